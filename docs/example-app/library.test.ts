@@ -43,6 +43,9 @@ test('borrowers give one to five stars, and nobody else does', async () => {
   await assert.rejects(review(cyd, 5), { code: 'REFUSED', message: 'Cyd has not borrowed Drill' });
   await assert.rejects(review(bob, 6), { code: 'BAD_INPUT' });
   await review(bob, 5);
+  await review(bob, 4);
+  const { tools } = await cyd.query(ShelfDocument, { orderBy: { rating: 'DESC' } });
+  assert.partialDeepStrictEqual(tools?.nodes, [{ name: 'Drill', rating: 4.5, reviewCount: 2 }]);
 });
 
 test('the owner gets a message, also if the mail service fails at first', async () => {

@@ -3,6 +3,7 @@ import { createRoot } from 'react-dom/client';
 import { connect, type Client } from 'instaface/client';
 import { useLive } from 'instaface/react';
 import {
+  AddReviewDocument,
   AddToolDocument,
   BorrowDocument,
   GiveBackDocument,
@@ -15,6 +16,7 @@ import {
 type Tool = NonNullable<NonNullable<ShelfQuery['tools']>['nodes'][number]>;
 
 interface Visitor {
+  readonly id: string;
   readonly handle: string;
   readonly graph: Client;
   /** Waits for a change, and shows why it was refused. */
@@ -36,7 +38,7 @@ function Page() {
   };
   const people = (useLive(graph, PeopleDocument).data?.users?.nodes ?? []).filter((person) => person !== null);
   const me = people.find((person) => person.handle === handle);
-  const visitor = { handle, graph, attempt };
+  const visitor = { id: me?.id ?? '', handle, graph, attempt };
   return (
     <>
       <header>
@@ -54,7 +56,7 @@ function Page() {
       </header>
       <p role="alert">{refusal}</p>
       <Shelf visitor={visitor} />
-      {me && <NewTool visitor={visitor} owner={me.id} />}
+      {me && <NewTool visitor={visitor} />}
     </>
   );
 }
@@ -62,6 +64,7 @@ function Page() {
 function Shelf({ visitor }: { readonly visitor: Visitor }) {
   const [text, setText] = useState('');
   const [kind, setKind] = useState('');
+  const [order, setOrder] = useState('createdAt');
   /** Only tools that are free at this time. */
   const [freeAt, setFreeAt] = useState<string | null>(null);
   const where = {
@@ -69,7 +72,7 @@ function Shelf({ visitor }: { readonly visitor: Visitor }) {
     ...(kind && { kind: { eq: kind as ToolKind } }),
     ...(freeAt && { loans: { none: { end: { gt: freeAt } } } }),
   };
-  const { data, error } = useLive(visitor.graph, ShelfDocument, { where });
+  const { data, error } = useLive(visitor.graph, ShelfDocument, { where, orderBy: { [order]: 'DESC' } });
   const counts = new Map(data?.toolsAggregate?.groups?.map(({ keys, count }) => [keys?.kind, count]));
   return (
     <>
@@ -82,6 +85,10 @@ function Shelf({ visitor }: { readonly visitor: Visitor }) {
               {name} ({counts.get(value as ToolKind) ?? 0})
             </option>
           ))}
+        </select>
+        <select aria-label="Order" value={order} onChange={({ target }) => setOrder(target.value)}>
+          <option value="createdAt">Newest first</option>
+          <option value="rating">Best first</option>
         </select>
         <label>
           <input type="checkbox" onChange={({ target }) => setFreeAt(target.checked ? tomorrow() : null)} /> Free
@@ -104,15 +111,27 @@ function Entry({ tool, visitor }: { readonly tool: Tool; readonly visitor: Visit
   const loan = last && new Date(last.end) > new Date() ? last : null;
   const review = tool.reviews?.nodes[0];
   const isOwner = tool.owner.handle === handle;
+  const rate = (stars: number): void =>
+    attempt(graph.mutate(AddReviewDocument, { input: { tool: tool.id, author: visitor.id, stars } }));
   return (
     <li>
       <div>
         <strong>{tool.name}</strong> from {tool.owner.name}
-        {review && <p>{`${'★'.repeat(review.stars)} ${review.text ?? ''}`}</p>}
+        {review && <p>{`★ ${tool.rating?.toFixed(1)} (${tool.reviewCount}) ${review.text ?? ''}`}</p>}
         {loan && (
           <p>{`With ${loan.borrower.name} until ${new Date(loan.end).toLocaleDateString()} ${loan.borrower.phone ?? ''}`}</p>
         )}
       </div>
+      {last?.borrower.handle === handle && (
+        <select aria-label={`Rate ${tool.name}`} value="" onChange={({ target }) => rate(Number(target.value))}>
+          <option value="">Rate</option>
+          {[5, 4, 3, 2, 1].map((stars) => (
+            <option key={stars} value={stars}>
+              {'★'.repeat(stars)}
+            </option>
+          ))}
+        </select>
+      )}
       {loan === null && !isOwner && (
         <button onClick={() => attempt(graph.mutate(BorrowDocument, { tool: tool.id, days: 3 }))}>Borrow</button>
       )}
@@ -123,9 +142,9 @@ function Entry({ tool, visitor }: { readonly tool: Tool; readonly visitor: Visit
   );
 }
 
-function NewTool({ visitor, owner }: { readonly visitor: Visitor; readonly owner: string }) {
+function NewTool({ visitor }: { readonly visitor: Visitor }) {
   const add = (form: FormData): void => {
-    const input = { name: form.get('name') as string, kind: form.get('kind') as ToolKind, owner };
+    const input = { name: form.get('name') as string, kind: form.get('kind') as ToolKind, owner: visitor.id };
     visitor.attempt(visitor.graph.mutate(AddToolDocument, { input }));
   };
   return (

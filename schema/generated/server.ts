@@ -756,6 +756,8 @@ export type DeclaredProperty = {
   readonly description: Maybe<Scalars['String']['output']>;
   /** Its name in the inputs of mutations. */
   readonly input: Scalars['String']['output'];
+  /** Whether the cluster computes it from a list. Inputs then have no field for it. */
+  readonly isComputed: Scalars['Boolean']['output'];
   /** Whether rules hide it from some of those who may read the entity. For them it is null. */
   readonly isGuarded: Scalars['Boolean']['output'];
   /** Whether lists are filtered and sorted by it. */

@@ -31,6 +31,11 @@ const ownFields: ReadonlySet<string> = new Set(['idempotencyKey', 'ifVersion']);
 
 /** `entity`: as it is written, or in its expanded form. */
 export function inputFields(entity: ObjectTypeDefinitionNode, known: KnownDefinitions): readonly InputField[] {
+  return declaredFields(entity, known).filter(({ node }) => directiveOf(node, 'computed') === undefined);
+}
+
+/** The same with the computed properties, which can only be read. */
+export function declaredFields(entity: ObjectTypeDefinitionNode, known: KnownDefinitions): readonly InputField[] {
   const inherited = new Set(known.interface('Entity')?.fields?.map((field) => field.name.value));
   return (entity.fields ?? []).flatMap((node): InputField[] => {
     const written = node.name.value;

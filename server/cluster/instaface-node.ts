@@ -64,6 +64,7 @@ export class InstafaceNode implements NodeService {
   readonly changeMembers: NodeService['changeMembers'] = (change) => this.#parts.operator.changeMembers(change);
   readonly storedTypes: NodeService['storedTypes'] = () => this.#parts.replica.storedTypes();
   readonly isPaired: NodeService['isPaired'] = (type) => this.#parts.replica.isPaired(type);
+  readonly isComputed: NodeService['isComputed'] = (computation) => this.#parts.replica.isComputed(computation);
   /** Calls the listener at each change of the leader or of its term. */
   readonly onLeadership = (listener: () => void): void => this.#parts.replica.raftStatus.onChange(listener);
   /** This node's report about itself. */
@@ -191,8 +192,8 @@ export class InstafaceNode implements NodeService {
       isPlugged: links.isPlugged(),
       links: links.states(),
       database: this.#databaseTrouble(),
-      // A node that has been ready stays ready while a changed schema rewrites stored keys.
-      isChangingKeys: !this.#hasBeenReady && schemaChanges.isBusy,
+      // A node that has been ready stays ready while a changed schema rewrites stored keys or computes properties.
+      isAdaptingData: !this.#hasBeenReady && schemaChanges.isBusy,
       warnings: [...replica.schema.warnings, ...this.#warnings()],
     });
     this.#hasBeenReady ||= health.ready;

@@ -1,6 +1,6 @@
 /** The interface between the gateway and a node. These are only types, without details of how the cluster works. */
 import type { CacheKey, ListStretch, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
-import type { AssociationDeclaration } from '#server/graph/declarations.ts';
+import type { AssociationDeclaration, Computation } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { Command } from '#server/graph/evaluation/command.ts';
 import type { Effect, OperationResult, RecordedMutation } from '#server/graph/payload/log-payload.ts';
@@ -299,6 +299,8 @@ export interface NodeService {
   storedTypes(): StoredTypes;
   /** Whether every association of this type has its inverse. Those from before a change of the schema may lack it. */
   isPaired(type: AssociationType): boolean;
+  /** Whether the leader has computed the property for all entities that were there before it. */
+  isComputed(computation: Computation): boolean;
   health(): NodeHealth;
   /** Role, term, applied index and milliseconds since the leader was last heard (0 on the leader, null: never). */
   raftStatus(): {

@@ -320,3 +320,29 @@ export const Tool = (tool, before) => {
     tools: { totalCount: 1, nodes: [{ price: 3 }] },
   });
 });
+
+test('a function reads computed properties with its own changes, and the function of a type also as they were', async () => {
+  const { graph } = await appWith(
+    `type Cart @entity {
+      lines: [Line!]! @association(type: "holds", inverse: "in")
+      total: Float! @computed(sum: "lines.price")
+    }
+    type Line @entity { price: Float! cart: Cart! @association(type: "in", inverse: "holds") }
+    extend type Mutation { fill(price: Float!, upTo: Float!): Cart! }`,
+    `export const fill = ({ price, upTo }, graph) => {
+      const cart = graph.createCart({});
+      while (cart.total < upTo) graph.createLine({ cart, price });
+      return cart;
+    };
+    export const Cart = (cart, before) => {
+      if (cart.total > 10) throw new Error('from ' + before.total + ' to ' + cart.total + ' is too much');
+    };`,
+  );
+  const { fill } = await change<{ fill: { id: string; lines: { nodes: readonly { id: string }[] } } }>(
+    graph,
+    '{ fill(price: 0.1, upTo: 0.8) { id total lines { totalCount nodes { id } } } }',
+  );
+  expect(fill).toMatchObject({ total: 0.8, lines: { totalCount: 8 } });
+  const dearer = `{ updateLine(input: { id: "${fill.lines.nodes[0]?.id}", price: 10 }) { line { id } } }`;
+  await expect(change(graph, dearer)).rejects.toThrow('from 0.8 to 10.7 is too much');
+});

@@ -123,6 +123,8 @@ function prototypeOf(type: string, fields: readonly FieldOutline[]): object {
         const entity = entities.get(this);
         if (entity === undefined) return undefined;
         if (field.association !== null) return associated(entity, field.association, field.isList);
+        const { id, isBefore = false } = entity;
+        if (field.isComputed) return ask({ kind: 'computed', id, name: field.name, isBefore });
         return withTimes(entity.properties[field.name] ?? field.fallback, outline.times[type]?.[field.name]);
       },
     });

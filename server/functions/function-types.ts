@@ -11,7 +11,7 @@ import { memberTypes } from '#schema/expand-entities.ts';
 import { byPresentName } from '#schema/later-files.ts';
 import { personOperations } from '#schema/typed/accounts.ts';
 import { allOperations, type EntityOperations } from '#schema/typed/entity-operations.ts';
-import { inputFields, type InputField } from '#schema/typed/input-fields.ts';
+import { declaredFields, type InputField } from '#schema/typed/input-fields.ts';
 import { KnownDefinitions } from '#schema/typed/known-definitions.ts';
 import { directiveOf, directiveText, namedType } from '#schema/type-nodes.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
@@ -118,7 +118,7 @@ ${[...this.#inputs.values()].join('\n')}`;
 
   #entity(type: string): string {
     const entity = this.#known.object(type);
-    const fields = entity === undefined ? [] : inputFields(entity, this.#known);
+    const fields = entity === undefined ? [] : declaredFields(entity, this.#known);
     const own = fields.map(
       (field) => `${described(field.node)}  readonly ${field.node.name.value}: ${this.#shown(field)};\n`,
     );

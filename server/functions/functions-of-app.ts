@@ -7,8 +7,10 @@ import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/r
 import type { ReadInput } from '#server/gateway/resolvers/mutations.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { SchemaContradiction } from '#server/gateway/schema-contradiction.ts';
+import { followComputed } from '#server/graph/computed/follow-changes.ts';
+import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';
-import type { Entity } from '#server/graph/entity.ts';
+import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import { errorCodes, GraphError } from '#server/graph/errors.ts';
 import { subjectEntity } from '#server/graph/evaluation/access-rules.ts';
 import {
@@ -22,7 +24,7 @@ import { KeysMissing, Refusal, type GraphDraft } from '#server/graph/evaluation/
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { entityTypeName, toSchemaNames } from '#server/graph/schema-names.ts';
+import { entityTypeName, shownProperties, toSchemaNames, valueIn } from '#server/graph/schema-names.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionThreadStart } from './function-thread.ts';
 import type { FromFunction, FunctionCall, Job, LoadedFile, Question, SentEntity, ToFunction } from './messages.ts';
@@ -169,6 +171,8 @@ export class FunctionsOfApp implements AppFunctions {
   }
 
   #thrown(name: string, { code, message, stack }: Extract<FromFunction, { kind: 'thrown' }>): Error {
+    // A refusal is logged, so a retry with the same key would get it again.
+    if (code === 'DATABASE_BEHIND') return new FunctionFailed(message);
     const known = errorCodes.find((each) => each === code);
     if (known !== undefined) return new Refusal(known, message);
     this.#options.log.error({ function: name, stack }, 'a function of the app has failed');
@@ -217,6 +221,8 @@ export class FunctionsOfApp implements AppFunctions {
         const edge = graph.association(from, type, decodeGlobalId(question.to).id);
         return edge && toSchemaNames(edge.properties, declarations.associations.get(type)?.properties?.properties);
       }
+      case 'computed':
+        return computedValueOf(question, place);
       case 'mutate': {
         const { name, input } = question;
         const read = this.#options.writes.get(name);
@@ -333,6 +339,20 @@ function entityByKey(
   const id = spellings.map((key) => draft.unique(found.space, key)).find((each) => each !== null) ?? null;
   const entity = id === null ? null : draft.entity(id);
   return entity?.deletingKey === null ? sentEntity(entity, draft.declarations) : null;
+}
+
+/** The value includes what the function has changed so far. */
+function computedValueOf(
+  { id: text, name, isBefore }: Extract<Question, { kind: 'computed' }>,
+  { before, draft }: FunctionPlace,
+): JsonValue {
+  const { declarations } = draft;
+  const { id, type } = decodeGlobalId(text);
+  const property = shownProperties(declarations.entities.get(type)?.properties ?? new Map()).get(name);
+  if (property?.computed === undefined || !isComputed(declarations, property.computed)) throw notComputedYet(name);
+  if (!isBefore) followComputed(draft, before.view);
+  const entity = (isBefore ? before : draft).entity(id);
+  return valueIn(property, entity?.properties ?? {}) ?? property.defaultValue ?? null;
 }
 
 function listOf(

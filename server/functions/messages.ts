@@ -53,6 +53,7 @@ export type Question =
   | (Ends & { readonly kind: 'ends'; readonly length: number })
   | (Ends & { readonly kind: 'count' })
   | (Ends & { readonly kind: 'edge'; readonly to: string })
+  | { readonly kind: 'computed'; readonly id: string; readonly name: string; readonly isBefore: boolean }
   | { readonly kind: 'mutate'; readonly name: string; readonly input: Properties };
 
 export interface Job {

@@ -7,7 +7,7 @@ import {
   type InputValueDefinitionNode,
 } from 'graphql';
 import { allOperations } from '#schema/typed/entity-operations.ts';
-import { inputFields } from '#schema/typed/input-fields.ts';
+import { declaredFields } from '#schema/typed/input-fields.ts';
 import { KnownDefinitions } from '#schema/typed/known-definitions.ts';
 import { directiveOf, namedType } from '#schema/type-nodes.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
@@ -17,6 +17,7 @@ export interface FieldOutline {
   /** The association type. Null: a property. */
   readonly association: string | null;
   readonly isList: boolean;
+  readonly isComputed: boolean;
   /** The value of entities that have none. */
   readonly fallback: JsonValue;
 }
@@ -37,13 +38,14 @@ export function outlineOf(typeDefs: DocumentNode): Outline {
   const operations = allOperations(known);
   const types = operations.map(({ type }) => {
     const entity = known.object(type);
-    const fields = entity === undefined ? [] : inputFields(entity, known);
+    const fields = entity === undefined ? [] : declaredFields(entity, known);
     return [
       type,
       fields.map((field): FieldOutline => ({
         name: field.node.name.value,
         association: field.kind === 'association' ? field.association : null,
         isList: field.kind === 'association' && field.isList,
+        isComputed: directiveOf(field.node, 'computed') !== undefined,
         fallback: fallbackOf(field.node),
       })),
     ] as const;

@@ -47,6 +47,7 @@ import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from '.
 import { formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
 import { isFunctionCall } from './resolvers/function-calls.ts';
 import type { ResolverMap } from './resolvers/resolver.ts';
+import { withComputed } from './computed-properties.ts';
 import { withConstraint } from './property-constraint.ts';
 import { canonicalRules, withNullableProperties, withStoredRules, readRules } from './rules/read-rules.ts';
 import { Contradictions } from './schema-contradiction.ts';
@@ -101,9 +102,10 @@ export function declarationsOf(
     if (!error.nodes?.some((node) => reader.builtIn.has(node)))
       contradictions.addError(error, adviceFor(error, typeDefs));
   }
-  contradictions.end();
-  const { entities, associations } = withStoredNames(declared, names);
+  const { entities: written, associations } = withStoredNames(declared, names);
   const rules = stated && withStoredRules(stated, names);
+  const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, contradictions);
+  contradictions.end();
   const digest = digestOf(entities, associations, rules);
   const declarations = { entities, associations, ...(rules && { rules }), digest };
   return { declarations, renames: names.renames };
@@ -377,15 +379,16 @@ function digestOf(
   const byName = <Value>(map: ReadonlyMap<string, Value>): readonly Value[] =>
     [...map].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, value]) => value);
   const propertiesIn = (properties: ReadonlyMap<string, PropertyDeclaration>): readonly unknown[] =>
-    byName(properties).map(({ name, kind, list, required, defaultValue, values, constraint }) => [
+    byName(properties).map(({ name, kind, list, required, defaultValue, values, constraint, computed }) => [
       name,
       kind,
       list,
       required,
       defaultValue ?? null,
-      // Left out if the property is not an enum or has no constraint, so that the digest is the same as in earlier versions.
+      // Left out where they do not apply, so that the digest is the same as in earlier versions.
       ...(values === undefined ? [] : [[...values].sort()]),
       ...(constraint === undefined ? [] : [boundsIn(constraint)]),
+      ...(computed === undefined ? [] : [computed.key]),
     ]);
   const canonical = [
     byName(entities).map(({ type, key, properties, unique }) => [

@@ -1,5 +1,5 @@
-import type { AssociationType, EntityType } from './identifiers.ts';
-import type { JsonValue } from './entity.ts';
+import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
+import type { JsonValue, ListPosition } from './entity.ts';
 import { assert } from './errors.ts';
 
 /** The type of a declared property's value, by the name of its scalar in the SDL. */
@@ -28,7 +28,39 @@ export interface PropertyDeclaration {
   readonly isSearched?: boolean;
   /** It is the text of a post (`@search(posts: true)`). See `SearchedType`. */
   readonly isPost?: boolean;
+  /** The leader computes its value (`@computed`). Absent: clients write it. */
+  readonly computed?: Computation;
 }
+
+/** How the value of a property follows from a list of its entity. See `computed/tally.ts`. */
+export type Computation = (ComputedList & { readonly kind: 'count' }) | Summation;
+
+interface ComputedList {
+  /** The hidden property that holds the tally. It changes with everything that determines the value. */
+  readonly key: string;
+  /** The type of the entities that have the list. */
+  readonly type: EntityType;
+  readonly association: AssociationType;
+}
+
+export interface Summation extends ComputedList {
+  readonly kind: 'sum' | 'avg';
+  /** The property whose values are added up. */
+  readonly property: PropertyDeclaration;
+  /** The entities that have this property, and the single association that leads back from each. Null: the associations have the property. */
+  readonly members: { readonly type: EntityType; readonly inverse: AssociationType } | null;
+}
+
+/** How far the leader has tallied the lists that were there before a computed property. It goes from the newest entity to the oldest. */
+export interface Progress {
+  /** All entities with greater ids are tallied. */
+  readonly entity: EntityId;
+  /** The list of `entity` is tallied up to and including this place. Null: all of it is. */
+  readonly place: ListPosition | null;
+}
+
+/** By the keys of the computations. Those that are not here have not begun. */
+export type Progresses = ReadonlyMap<string, Progress | 'done'>;
 
 /** The values that a property may have (`@constraint`), or each value of a list. Inclusive; lengths are in characters. */
 export type PropertyConstraint = { readonly [Bound in (typeof constraintBounds)[number]]?: number } & {
@@ -101,6 +133,8 @@ export interface Declarations {
   readonly associations: ReadonlyMap<AssociationType, AssociationDeclaration>;
   /** Absent: everybody may do everything. */
   readonly rules?: AccessRules;
+  /** From the record of the schema (`declarationsInForce`). Absent: every computed property counts as done. */
+  readonly progresses?: Progresses;
   /** SHA-256 of the canonical form, hex; part of the handshake between nodes. */
   readonly digest: string;
 }

@@ -4,6 +4,7 @@
  * the same data. Declarations hold the stored names; `renamed` is what clients see. No two things of a kind share a name, former ones
  * included.
  */
+import { computedValue, tallyPrefix } from './computed/tally.ts';
 import { accountProperty, typesIn, oncePer } from './declarations.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration, PropertyDeclaration } from './declarations.ts';
 import type { JsonValue, Properties } from './entity.ts';
@@ -99,7 +100,8 @@ function eachValue(value: JsonValue, change: (text: string) => string): JsonValu
  * have had that name before `@was` stated the former one. Such a value is the newer one, because every later change removes it.
  */
 export function valueIn(property: PropertyDeclaration, properties: Properties): JsonValue | undefined {
-  const { name, renamed } = property;
+  const { name, renamed, computed } = property;
+  if (computed !== undefined) return computedValue(computed, properties);
   const value = (renamed === undefined ? undefined : properties[renamed]) ?? properties[name];
   return value === undefined ? undefined : storedValue(property, value);
 }
@@ -131,7 +133,7 @@ const areRenamed = oncePer((declared: DeclaredMap) =>
 
 /** All properties of an entity or association as clients see them, those that are not declared included. */
 export function toSchemaNames(properties: Properties, declared: DeclaredMap | undefined): Properties {
-  const stored = withoutAccount(properties);
+  const stored = withoutHidden(properties, declared);
   if (declared === undefined || !areRenamed(declared)) return stored;
   const byName = shownProperties(declared);
   return Object.fromEntries(
@@ -144,11 +146,12 @@ export function toSchemaNames(properties: Properties, declared: DeclaredMap | un
   );
 }
 
-/** What anybody may see of the properties of a person: passwords are not for queries. */
-export function withoutAccount(properties: Properties): Properties {
-  if (!Object.hasOwn(properties, accountProperty)) return properties;
-  const { [accountProperty]: _, ...others } = properties;
-  return others;
+/** The stored properties without those that no client sees: accounts, tallies, and values from before a property was computed. */
+export function withoutHidden(properties: Properties, declared: DeclaredMap | undefined): Properties {
+  const isHidden = (name: string): boolean =>
+    name === accountProperty || name.startsWith(tallyPrefix) || declared?.get(name)?.computed !== undefined;
+  if (!Object.keys(properties).some(isHidden)) return properties;
+  return Object.fromEntries(Object.entries(properties).filter(([name]) => !isHidden(name)));
 }
 
 /** The opposite: properties that a client gives, under the names by which they are stored. */

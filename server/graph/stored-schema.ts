@@ -1,13 +1,14 @@
 /**
  * The cluster's record of the schemas that its graph was written under. Nodes read their schema from files. A file can be missing at one
  * start or differ at the next, while the stored graph stays. So the leader records every association type, and for each entity type the
- * property whose values are stored as keys.
+ * property whose values are stored as keys, and which computed properties are kept true.
  *
  * The record is itself an entity, so it is in the log and in the database like all others. Every leader finds it, whichever of them it
  * starts from, and older versions keep it without knowing of it.
  */
+import { computationsOf } from './computed/progress.ts';
 import { keySpaces, propertyOfSpace, typeOfSpace, joinTypes, typesIn } from './declarations.ts';
-import type { AssociationDeclaration, Declarations, EntityDeclaration } from './declarations.ts';
+import type { AssociationDeclaration, Declarations, EntityDeclaration, Progress, Progresses } from './declarations.ts';
 import type { Entity, JsonValue } from './entity.ts';
 import { assert } from './errors.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
@@ -55,17 +56,20 @@ export interface StoredSchema {
   readonly associations: ReadonlyMap<AssociationType, StoredAssociation>;
   /** By entity type; for a further unique property by its space, such as `Photo.slug` (`KeySpace`). */
   readonly keys: ReadonlyMap<string, StoredKey>;
+  /** Versions that do not know computed properties drop this part when they write the record, as they must. */
+  readonly computed: Progresses;
 }
 
-export const emptyStoredSchema: StoredSchema = { associations: new Map(), keys: new Map() };
+export const emptyStoredSchema: StoredSchema = { associations: new Map(), keys: new Map(), computed: new Map() };
 
 /** Reads the record from its entity. Null: nothing has been recorded yet. */
 export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): StoredSchema {
   if (entity === null) return emptyStoredSchema;
-  const { associations, keys } = entity.properties;
+  const { associations, keys, computed = {} } = entity.properties;
   return {
     associations: new Map(Object.entries(membersOf<StoredAssociation>(associations))),
     keys: new Map(Object.entries(membersOf<StoredKey>(keys))),
+    computed: new Map(Object.entries(membersOf<Progress | 'done'>(computed))),
   };
 }
 
@@ -75,14 +79,18 @@ function membersOf<Member>(value: JsonValue | undefined): Readonly<Record<string
   return value as unknown as Readonly<Record<string, Member>>;
 }
 
-export function schemaProperties({ associations, keys }: StoredSchema): Entity['properties'] {
+export function schemaProperties({ associations, keys, computed }: StoredSchema): Entity['properties'] {
   return {
     associations: Object.fromEntries(associations) as unknown as JsonValue,
     keys: Object.fromEntries(keys) as unknown as JsonValue,
+    ...(computed.size > 0 && { computed: Object.fromEntries(computed) as unknown as JsonValue }),
   };
 }
 
-/** The record with all that a schema adds to it, or the same object if that is nothing. Nothing is ever removed from the record. */
+/**
+ * The record with all that a schema adds to it, or the same object if nothing changes. Types are never removed from the record. Computed properties
+ * that the schema lacks are: a leader with this schema does not keep their tallies true, so they must be made again if the properties come back.
+ */
 export function recordTypes(stored: StoredSchema, own: Declarations): StoredSchema {
   const associations = new Map(stored.associations);
   for (const declaration of own.associations.values()) {
@@ -109,7 +117,11 @@ export function recordTypes(stored: StoredSchema, own: Declarations): StoredSche
       if (!keys.has(space)) keys.set(space, known);
     }
   const isNews = [...associations].some(([type, known]) => stored.associations.get(type) !== known);
-  return isNews || keys.size > stored.keys.size ? { associations, keys } : stored;
+  const computed = new Map(
+    [...stored.computed].filter(([key]) => computationsOf(own).some((each) => each.key === key)),
+  );
+  const isChanged = isNews || keys.size > stored.keys.size || computed.size < stored.computed.size;
+  return isChanged ? { associations, keys, computed } : stored;
 }
 
 /** The present and former types of an end, since entities of former types keep their edges. Null: it has always had one type. */
@@ -135,7 +147,7 @@ export function declarationsInForce(own: Declarations, stored: StoredSchema): De
     const unique = uniqueInForce(stored, type);
     if (unique.length > 0 || declaration.unique !== undefined) entities.set(type, { ...declaration, unique });
   }
-  return { ...own, entities, associations: associationsInForce(own, stored) };
+  return { ...own, entities, associations: associationsInForce(own, stored), progresses: stored.computed };
 }
 
 /** The further unique properties of a type (`@unique`) whose values are stored as keys, or soon will be. */

@@ -1,5 +1,6 @@
 /** Turns `where` and the orders, as clients give them, into conditions on the values of indexes (`indexed-query.ts`). */
-import type { AssociationDeclaration, EntityDeclaration, PropertyDeclaration } from './declarations.ts';
+import { notComputedYet } from './computed/progress.ts';
+import type { AssociationDeclaration, Computation, EntityDeclaration, PropertyDeclaration } from './declarations.ts';
 import type { JsonValue } from './entity.ts';
 import { GraphError } from './errors.ts';
 import type { AssociationType, EntityId } from './identifiers.ts';
@@ -27,6 +28,8 @@ export interface Filterable {
   readonly properties: ListProperties;
   /** What a field means that is not a property. */
   readonly meaningOf: (field: string) => Meaning;
+  /** Whether every entity has its value of a computed property. */
+  readonly isComputed: (computation: Computation) => boolean;
 }
 
 export type Meaning =
@@ -79,11 +82,7 @@ export function listProperties(
 export type FormOf = (property: PropertyDeclaration) => IndexForm;
 
 /** Without any, the list has its usual order. */
-export function ordersIn(
-  properties: ListProperties,
-  orders: readonly OrderBy[],
-  formOf: FormOf,
-): readonly IndexOrder[] {
+export function ordersIn(asked: Filterable, orders: readonly OrderBy[], formOf: FormOf): readonly IndexOrder[] {
   if (orders.length > ordersMax)
     throw new GraphError('BAD_INPUT', `a list is sorted by at most ${ordersMax} properties, not ${orders.length}`);
   const found = orders.flatMap((orderBy): readonly IndexOrder[] => {
@@ -94,7 +93,7 @@ export function ordersIn(
         `orderBy takes one property, not ${given.map(([name]) => name).join(' and ')}: give the others in thenBy, in their order`,
       );
     return given.map(([name, direction]) => {
-      const property = propertyNamed(properties, name);
+      const property = propertyNamed(asked, name);
       return { ...placeOf(property, formOf(property.property)), isDescending: direction === 'DESC' };
     });
   });
@@ -128,8 +127,8 @@ class WhereReader {
   /** `steps`: how many associations away the entities are. */
   conditions(asked: Filterable, where: Where, steps: number): Conditions {
     return Object.entries(where).flatMap(([name, filter]): Conditions => {
-      const found = asked.properties.get(name);
-      if (found?.property.isIndexed === true) return this.#ofProperty(found, filter);
+      const isIndexed = asked.properties.get(name)?.property.isIndexed === true;
+      if (isIndexed) return this.#ofProperty(propertyNamed(asked, name), filter);
       const meaning = asked.meaningOf(name);
       const each: readonly Where[] = isAbsent(filter) ? [] : [filter as Where | Where[]].flat();
       switch (meaning.kind) {
@@ -204,9 +203,12 @@ function idsIn({ eq, in: given }: Where, idOf: (id: string) => EntityId): Condit
   return lists.flatMap((ids) => (ids === null ? [] : [{ kind: 'ids', ids: ids.map((id) => idOf(String(id))) }]));
 }
 
-function propertyNamed(properties: ListProperties, name: string): ListProperty {
+/** A property by which entities can be found, sorted and grouped now. */
+export function propertyNamed({ properties, isComputed }: Filterable, name: string): ListProperty {
   const found = properties.get(name);
   if (found === undefined) throw new GraphError('BAD_INPUT', `there is no property ${name}`);
+  const { computed } = found.property;
+  if (computed !== undefined && !isComputed(computed)) throw notComputedYet(name);
   return found;
 }
 

@@ -40,9 +40,7 @@ export class EntityIndexes {
 
   rowsOfAssociation({ from, type, to, properties }: Association): readonly Tables['association_value'][] {
     const indexes = this.hasAssociation(type) ? (this.#ofAssociations.get(type) ?? []) : [];
-    return indexes.map(({ property, form }) => {
-      return { from_id: from, type, property: form.key, value: form.valueOf(valueIn(property, properties)), id: to };
-    });
+    return indexes.map((index) => associationValue(index, { from, to, properties }));
   }
 
   /** A property by which the query searches or sorts, although its index does not hold everything yet; else null. */
@@ -116,8 +114,9 @@ const end = Number.MAX_SAFE_INTEGER;
 
 /** The name of the migration. It changes with everything that determines the values, so that the index is then built again. */
 function indexName({ type, from, property, form }: IndexedProperty): string {
-  const { kind, defaultValue = null } = property;
-  const text = JSON.stringify([type, form.key, kind, defaultValue, ...(from === undefined ? [] : ['association'])]);
+  const { kind, defaultValue = null, computed } = property;
+  const holder = from === undefined ? computed?.key : 'association';
+  const text = JSON.stringify([type, form.key, kind, defaultValue, ...(holder === undefined ? [] : [holder])]);
   return `index ${digestOf(text)}`;
 }
 
@@ -135,6 +134,13 @@ function isOfIndex({ property, form }: IndexedProperty): RawBuilder<unknown> {
 function entityValue({ property, form }: IndexedProperty, entity: StoredEntity): Tables['entity_value'] {
   const { type, id } = entity;
   return { type, property: form.key, value: form.valueOf(valueOfEntity(property, entity)), id };
+}
+
+function associationValue(
+  { type, property, form }: IndexedProperty,
+  { from, to, properties }: Place & Pick<Association, 'properties'>,
+): Tables['association_value'] {
+  return { from_id: from, type, property: form.key, value: form.valueOf(valueIn(property, properties)), id: to };
 }
 
 /** What the rows of an entity in other tables follow from. */
@@ -185,11 +191,9 @@ function fillAssociations(index: IndexedProperty, startTypes: readonly string[])
       const gone = sql`delete from association_value where type = ${type} and ${isOfIndex(index)}
         and from_id >= ${begin.from} and (from_id > ${begin.from} or id > ${begin.to})
         and from_id <= ${reached.from} and (from_id < ${reached.from} or id <= ${reached.to})`;
-      const rows = edges.map(({ from_id, to_id: id, properties }) => {
-        const { property, form } = index;
-        const value = form.valueOf(valueIn(property, JSON.parse(properties) as Properties));
-        return { from_id, type, property: form.key, value, id };
-      });
+      const rows = edges.map(({ from_id: from, to_id: to, properties }) =>
+        associationValue(index, { from, to, properties: JSON.parse(properties) as Properties }),
+      );
       const added = rows.length === 0 ? [] : [db.insertInto('association_value').values(rows)];
       // An unfinished list comes after this place, so that it is written again after an interruption.
       const place = within === null ? last : within.from - 1;

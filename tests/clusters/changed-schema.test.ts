@@ -1,11 +1,12 @@
 // Goal: a changed schema damages no stored data, and nodes do the work that the change requires while the cluster serves. Method: three
 // real nodes in one process, restarted with one schema after the other.
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import { deleteEntity, idOf, createUser, mutate, read } from '#tests/support/graphs/graph-operations.ts';
-import { InProcessCluster, ownDeclarations } from '#tests/support/cluster/in-process-cluster.ts';
+import { ChangingCluster } from '#tests/support/cluster/changing-cluster.ts';
+import { ownDeclarations } from '#tests/support/cluster/in-process-cluster.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const boundMs = 60_000;
@@ -24,38 +25,6 @@ function withPhotos(key: string | null, unique: readonly string[] = []): Declara
   ];
   const associations = new Map([...ownDeclarations.associations, ...owned.map((one) => [one.type, one] as const)]);
   return { entities, associations, digest: `photos by ${[key, ...unique].join()}` };
-}
-
-class Changing {
-  readonly cluster: InProcessCluster;
-  readonly #schemas: Map<string, Declarations>;
-
-  private constructor(cluster: InProcessCluster, schemas: Map<string, Declarations>) {
-    this.cluster = cluster;
-    this.#schemas = schemas;
-  }
-
-  static async start(first: Declarations): Promise<Changing> {
-    const schemas = new Map<string, Declarations>();
-    const declarations = (node: string): Declarations => schemas.get(node) ?? first;
-    const cluster = await InProcessCluster.start({ declarations });
-    onTestFinished(async () => {
-      await cluster.close();
-      expect(cluster.ends).toEqual([]);
-    });
-    return new Changing(cluster, schemas);
-  }
-
-  /** Restarts one node after the other with this schema, as an operator does. */
-  async restartWith(schema: Declarations, nodes = this.cluster.ids): Promise<InstafaceNode> {
-    for (const id of nodes) {
-      await this.cluster.stopNode(id);
-      this.#schemas.set(id, schema);
-      const node = await this.cluster.startNode(id);
-      await waitFor(`${id} to be ready`, () => node.health().ready, boundMs);
-    }
-    return this.cluster.leader();
-  }
 }
 
 async function createPhotos(node: InstafaceNode, names: readonly string[]): Promise<readonly EntityId[]> {
@@ -80,7 +49,7 @@ async function byKey(node: InstafaceNode, key: string, type = 'Photo'): Promise<
 }
 
 test('deleting an entity also deletes its edges of types that are not declared', { timeout: boundMs }, async () => {
-  const changing = await Changing.start(withPhotos(null));
+  const changing = await ChangingCluster.start(withPhotos(null));
   const node = await changing.cluster.leader();
   const [user, other] = [idOf(await createUser(node, 'ann')), idOf(await createUser(node, 'bob'))];
   const [photo = 0 as EntityId] = await createPhotos(node, ['a']);
@@ -115,7 +84,7 @@ test(
   'a key property that is declared or changed later also applies to stored entities',
   { timeout: 2 * boundMs },
   async () => {
-    const changing = await Changing.start(withPhotos(null));
+    const changing = await ChangingCluster.start(withPhotos(null));
     const { cluster } = changing;
     const names = Array.from({ length: 1_100 }, (_, place) => `p${place}`);
     for (let from = 0; from < names.length; from += 550)
@@ -146,7 +115,7 @@ test(
   'a property can become unique for stored entities, and later allow duplicates again',
   { timeout: 2 * boundMs },
   async () => {
-    const changing = await Changing.start(withPhotos('url'));
+    const changing = await ChangingCluster.start(withPhotos('url'));
     const names = Array.from({ length: 600 }, (_, place) => `p${place}`);
     const [first] = await createPhotos(await changing.cluster.leader(), names);
     const leader = await changing.restartWith(withPhotos('url', ['code']));
@@ -185,7 +154,7 @@ test('an index for stored entities is built during a rolling upgrade', { timeout
     ...before.entities,
     ['Photo', { type: 'Photo', key: null, properties: new Map(properties) }],
   ]);
-  const changing = await Changing.start(before);
+  const changing = await ChangingCluster.start(before);
   const created = [...(await createPhotos(await changing.cluster.leader(), ['b', 'd', 'a']))];
   for (const [place, id] of changing.cluster.ids.entries()) {
     const leader = await changing.restartWith({ ...before, entities: indexed }, [id]);
@@ -223,7 +192,7 @@ test(
       ]);
       return { ...before, associations: new Map([...before.associations, ...changed]), digest: `owning ${isIndexed}` };
     };
-    const changing = await Changing.start(owning(false));
+    const changing = await ChangingCluster.start(owning(false));
     const node = await changing.cluster.leader();
     const user = idOf(await createUser(node, 'ann'));
     const photos = await createPhotos(node, ['a', 'b', 'c']);

@@ -40,39 +40,51 @@ describeWithService('a copy of the example app', findChromium(), (chromium: Chro
     execFileSync('npx', asBundler, { cwd: app, env, stdio: 'pipe' });
   });
 
-  test('lends tools to neighbours, and takes a changed function', { timeout: boundMs }, async () => {
-    const [node = 0, , , peer = 0, , , site = 0] = await freePorts(7);
-    const address = `http://127.0.0.1:${node}`;
-    edit('page.tsx', 'http://127.0.0.1:4000', address);
-    const origin = `http://localhost:${site}`;
-    const ports = ['--port', String(node), '--peer-port', String(peer)];
-    const graph = run('run', 'graph', '--', ...ports, '--allowed-origins', origin);
-    await graph.says('ready');
-    execFileSync('npx', ['instaface', 'seed', 'seed.json', '--url', address], { cwd: app, env, stdio: 'pipe' });
-    await run('start', '--', '--port', String(site)).says(origin);
+  test(
+    'lends tools to neighbours, sorts them by rating, and takes a changed function',
+    { timeout: boundMs },
+    async () => {
+      const [node = 0, , , peer = 0, , , site = 0] = await freePorts(7);
+      const address = `http://127.0.0.1:${node}`;
+      edit('page.tsx', 'http://127.0.0.1:4000', address);
+      const origin = `http://localhost:${site}`;
+      const ports = ['--port', String(node), '--peer-port', String(peer)];
+      const graph = run('run', 'graph', '--', ...ports, '--allowed-origins', origin);
+      await graph.says('ready');
+      execFileSync('npx', ['instaface', 'seed', 'seed.json', '--url', address], { cwd: app, env, stdio: 'pipe' });
+      await run('start', '--', '--port', String(site)).says(origin);
 
-    const browser = await launch(chromium);
-    onTestFinished(() => browser.close());
-    const open = async () => {
-      const watched = await openPage(browser);
-      await watched.page.goto(origin);
-      await watched.page.getByText('Circular saw').waitFor();
-      return watched;
-    };
-    const [ada, bob] = [await open(), await open()];
-    const drill = bob.page.getByRole('listitem').filter({ hasText: 'Drill' });
-    await bob.page.getByLabel('You are').selectOption('Bob');
-    await drill.getByRole('button', { name: 'Borrow' }).click();
-    await ada.page.getByText(/With Bob until .* 555 0102/).waitFor();
-    await ada.page.getByRole('button', { name: 'Give back' }).click();
-    await drill.getByRole('button', { name: 'Borrow' }).waitFor();
+      const browser = await launch(chromium);
+      onTestFinished(() => browser.close());
+      const open = async () => {
+        const watched = await openPage(browser);
+        await watched.page.goto(origin);
+        await watched.page.getByText('Circular saw').waitFor();
+        return watched;
+      };
+      const [ada, bob] = [await open(), await open()];
+      const drill = bob.page.getByRole('listitem').filter({ hasText: 'Drill' });
+      await bob.page.getByLabel('You are').selectOption('Bob');
+      await drill.getByRole('button', { name: 'Borrow' }).click();
+      await ada.page.getByText(/With Bob until .* 555 0102/).waitFor();
+      await ada.page.getByRole('button', { name: 'Give back' }).click();
+      await drill.getByRole('button', { name: 'Borrow' }).waitFor();
 
-    edit('instaface.functions.ts', 'const tool = graph.tool(id);', "throw new Error('closed on Sundays');");
-    await graph.says('All nodes use instaface.functions.ts');
-    await drill.getByRole('button', { name: 'Borrow' }).click();
-    await bob.page.getByRole('alert').getByText('closed on Sundays').waitFor();
-    expect([...ada.troubles, ...bob.troubles].filter((trouble) => !trouble.includes('WebSocket'))).toEqual([]);
-  });
+      await ada.page.getByLabel('Order').selectOption('Best first');
+      const best = ada.page.getByRole('listitem').first();
+      await best.getByText('★ 5.0 (1)').waitFor();
+      await drill.getByLabel('Rate Drill').selectOption('1');
+      await drill.getByText('★ 3.0 (2)').waitFor();
+      await drill.getByLabel('Rate Drill').selectOption('1');
+      await best.getByText('Lawn mower').waitFor();
+
+      edit('instaface.functions.ts', 'const tool = graph.tool(id);', "throw new Error('closed on Sundays');");
+      await graph.says('All nodes use instaface.functions.ts');
+      await drill.getByRole('button', { name: 'Borrow' }).click();
+      await bob.page.getByRole('alert').getByText('closed on Sundays').waitFor();
+      expect([...ada.troubles, ...bob.troubles].filter((trouble) => !trouble.includes('WebSocket'))).toEqual([]);
+    },
+  );
 
   function edit(name: string, from: string, to: string): void {
     const text = readFileSync(join(app, name), 'utf8');

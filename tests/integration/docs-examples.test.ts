@@ -95,3 +95,13 @@ test('the examples of docs/types.md work with the types that it declares', async
   for (const { text } of blocks)
     expect(Object.values(await own.data(text, variablesOf(text, { ada, bob, photo })))).not.toContain(null);
 });
+
+test('the query of docs/computed.md finds a tool by the properties that the page declares', async () => {
+  const [types, query] = codeBlocks(join(root, 'docs/computed.md'), { language: 'graphql' }).map(({ text }) => text);
+  const own = new TestGateway(schemaWith(types ?? ''));
+  const reviews = [5, 4, 3].map((stars) => `{ createReview: { tool: "#0", stars: ${stars} } }`);
+  await own.data(
+    `mutation { batch(input: { operations: [{ createTool: { name: "Saw" } }, ${reviews.join()}] }) { ids } }`,
+  );
+  expect(await own.data(query ?? '')).toEqual({ tools: { nodes: [{ name: 'Saw', rating: 4 }] } });
+});

@@ -123,7 +123,7 @@ function EntityForm(props: EntityDialogProps): ReactNode {
     <form ref={form} className="edit entity-form" onSubmit={(event) => void save(event)} noValidate>
       <UnsavedNote of={unsaved} />
       {type.properties
-        .filter(({ name }) => isOpen(name))
+        .filter(({ name, isComputed }) => !isComputed && isOpen(name))
         .map((property) => (
           <PropertyField key={property.name} {...common} property={property} name={property.name} />
         ))}

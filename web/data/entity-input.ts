@@ -18,7 +18,7 @@ export function entityInput(type: EntityType, written: Written, saved: Written |
   const problems: Record<string, string> = {};
   const isChanged = (name: string): boolean => saved === null || (written[name] ?? '') !== (saved[name] ?? '');
   for (const property of type.properties) {
-    if (!isChanged(property.name)) continue;
+    if (property.isComputed || !isChanged(property.name)) continue;
     const read = readField(property, written[property.name] ?? '');
     if ('problem' in read) problems[property.name] = read.problem;
     else if (saved !== null || read.value !== null) input[property.input] = read.value;

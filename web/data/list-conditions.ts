@@ -65,6 +65,7 @@ const time: Omit<Property, 'name' | 'input'> = {
   isUnique: false,
   isIndexed: true,
   isGuarded: false,
+  isComputed: false,
   defaultValue: null,
   min: null,
   max: null,

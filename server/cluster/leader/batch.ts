@@ -138,7 +138,7 @@ export class Batch {
    * answered with the result of the second.
    */
   #changesAgain(effects: readonly Effect[]): boolean {
-    return effects.some((effect) => isAnswered(effect) && this.#overlay.hasChanged(effect));
+    return effects.some((effect) => isAnswered(effect, this.#options.index) && this.#overlay.hasChanged(effect));
   }
 
   #nextId(): EntityId {
@@ -163,9 +163,10 @@ function ofClient({ outcome, effects }: Evaluation, client: string | undefined):
 
 /**
  * Whether the answer must show exactly this change. A count in an answer may be a later one, since counts change with every edge. Entities
- * and edges must be as the command left them.
+ * and edges must be as the command left them. A computed property is like a count: its entity keeps its version.
  */
-function isAnswered(effect: Effect): boolean {
+function isAnswered(effect: Effect, index: LogIndex): boolean {
+  if (effect.kind === 'entity-put') return effect.entity.version === index || effect.entity.deletingKey !== null;
   return effect.kind !== 'count-put';
 }
 

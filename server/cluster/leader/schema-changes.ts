@@ -1,9 +1,16 @@
-import type { CacheKey } from '#server/graph/cache-key.ts';
-import { keySpaces, typeOfSpace, type Declarations } from '#server/graph/declarations.ts';
+import { computationsOf } from '#server/graph/computed/progress.ts';
+import { talliedEntitiesMax, tallyCounts, tallySums } from '#server/graph/computed/tally-page.ts';
+import {
+  keySpaces,
+  typeOfSpace,
+  type Computation,
+  type Declarations,
+  type Progress,
+} from '#server/graph/declarations.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import { KeysMissing } from '#server/graph/evaluation/graph-draft.ts';
+import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
-import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
+import { idsPerEntryMax, type EntityId, type EntityType } from '#server/graph/identifiers.ts';
 import { keyChangeEntitiesMax, putKeys, removeKeys } from '#server/graph/evaluation/unique-keys.ts';
 import { encodePayload } from '#server/graph/payload/payload-codec.ts';
 import {
@@ -16,56 +23,35 @@ import {
   type StoredSchema,
 } from '#server/graph/stored-schema.ts';
 import type { NodeCore } from '../node-core.ts';
-import type { Fills } from '../replica/fills.ts';
-import { HeldValues } from '../replica/held-values.ts';
-import type { SchemaWatch } from '../replica/schema-watch.ts';
+import { EntityPages, type EntityPagesOptions } from './entity-pages.ts';
 import type { EntryHead } from './key-memory.ts';
 import type { OwnEntries } from './leader-queue.ts';
-import type { StoreReads } from './store-reads.ts';
 
-interface SchemaChangesOptions extends Pick<
-  NodeCore,
-  'self' | 'declarations' | 'cache' | 'clock' | 'log' | 'raftStatus'
-> {
-  readonly schema: SchemaWatch;
-  readonly fills: Fills;
-  readonly storeReads: StoreReads;
+interface SchemaChangesOptions
+  extends EntityPagesOptions, Pick<NodeCore, 'self' | 'declarations' | 'log' | 'raftStatus'> {
   /** Whether every member reports the schema of this node. Null: one has not reported yet. */
   readonly isDeclaredByAll: () => boolean | null;
-  /** Called when the next step can be taken. */
-  readonly schedule: () => void;
-}
-
-/** One page of entities whose stored keys are removed or written. */
-interface Page {
-  /** The space of the keys: an entity type, or one of its unique properties (`KeySpace`). */
-  readonly type: string;
-  readonly step: 'remove' | 'put';
-  readonly property: string;
-  /** The page has entities with smaller ids than this; null: it begins with the newest. */
-  readonly before: EntityId | null;
-  readonly held: HeldValues;
-  /** Null: being fetched. */
-  ids: readonly EntityId[] | null;
 }
 
 const retryMs = 500;
-const fetchMsMax = 10_000;
 const conflictsMax = 100;
 /** How long a new leader waits at most for the others to report their schema. */
 const reportsMsMax = 2_000;
 /** The least time between two checks of all entities of a type, if the second is needed only because a few of them changed. */
 const lookAgainMs = 10_000;
+/** A leader that starts is ready after so many pages of computed properties. So a small graph has them from the start, and a large one is served meanwhile. */
+const awaitedPagesMax = 20;
 
 /**
  * Adapts what is stored to a changed schema, at the leader. New types are recorded at once. A new key property of a type takes effect when
  * every node runs with the schema that declares it. The stored keys of all entities of the type are then replaced, one page per entry. The
  * progress is kept in the record of the schema, so that the next leader can continue. Until the change is done, only commands about this
- * key wait.
+ * key wait. A new computed property is computed in the same way, and no command waits for it.
  */
 export class SchemaChanges implements OwnEntries {
   readonly #options: SchemaChangesOptions;
-  #page: Page | null = null;
+  readonly #pages: EntityPages;
+  #computedPages = 0;
   /** The progress of a check that changes no key. The record does not hold it. */
   #looked: { readonly type: EntityType; readonly before: EntityId; readonly conflicts: readonly KeyConflict[] } | null =
     null;
@@ -75,14 +61,14 @@ export class SchemaChanges implements OwnEntries {
   #toldWaiting: StoredSchema | null = null;
   #ledSinceMs = 0;
   #lookedMs = Number.NEGATIVE_INFINITY;
-  #hasFailed = false;
   #cancel: () => void = () => undefined;
 
   constructor(options: SchemaChangesOptions) {
     this.#options = options;
+    this.#pages = new EntityPages(options);
     options.raftStatus.onChange((now, before) => {
       if (now.role === before.role && now.term === before.term) return;
-      this.#page = null;
+      this.#pages.forget();
       this.#looked = null;
       this.#done = null;
       this.#ledSinceMs = options.clock.monotonicMs();
@@ -90,19 +76,21 @@ export class SchemaChanges implements OwnEntries {
   }
 
   stop(): void {
+    this.#pages.forget();
     this.#cancel();
   }
 
   /** Whether work is left that clients would notice, and that can be done now. */
   get isBusy(): boolean {
     const { clock, declarations, isDeclaredByAll, schema, raftStatus } = this.#options;
-    if (raftStatus.now.role !== 'leader' || this.#hasFailed) return false;
+    if (raftStatus.now.role !== 'leader' || this.#pages.hasFailed) return false;
     const { stored } = schema;
     if (stored === null || !schema.isSettled) return !schema.isSettled;
     if ([...stored.keys.values()].some(({ change }) => change !== null)) return true;
+    if (unfinished(stored, declarations) !== null) return this.#computedPages < awaitedPagesMax;
     // The keys of a property that has just become unique may not be in the record yet.
     const recorded = recordTypes(stored, declarations);
-    if (withBegunChanges(recorded, declarations) === recorded) return false;
+    if (withBegunChanges(recorded, declarations, schemaEntityId) === recorded) return false;
     return isDeclaredByAll() ?? clock.monotonicMs() - this.#ledSinceMs < reportsMsMax;
   }
 
@@ -112,12 +100,14 @@ export class SchemaChanges implements OwnEntries {
     if (stored === null || (stored === this.#done && schema.touched.size === 0)) return null;
     const recorded = recordTypes(stored, declarations);
     if (recorded !== stored) return this.#encode(entry, recorded, []);
-    const begun = withBegunChanges(stored, declarations);
+    const begun = withBegunChanges(stored, declarations, (entry.index * idsPerEntryMax) as EntityId);
     if (begun !== stored && isDeclaredByAll() === true) return this.#encode(entry, begun, []);
     const keys = [...stored.keys];
     // Changes of keys come first, since commands wait for them.
     const work = keys.find(([, { change }]) => change !== null) ?? keys.find(([, { checked }]) => !checked);
-    if (work !== undefined) return this.#putRight(entry, stored, work);
+    if (work !== undefined) return this.#changeKeys(entry, stored, work);
+    const computing = unfinished(stored, declarations);
+    if (computing !== null) return this.#compute(entry, stored, computing);
     const isLate = this.#options.clock.monotonicMs() - this.#lookedMs > lookAgainMs;
     if (schema.touched.size > 0 && isLate) return this.#encode(entry, withoutConflicts(stored, schema.touched), []);
     // Check again later: other nodes may still be started with this schema, or more entities with a key conflict may soon be changed.
@@ -130,7 +120,7 @@ export class SchemaChanges implements OwnEntries {
   #tellWaiting(stored: StoredSchema): void {
     if (this.#toldWaiting === stored || this.#options.isDeclaredByAll() === null) return;
     this.#toldWaiting = stored;
-    this.#options.log.info({}, 'the new key of an entity type takes effect when every member runs with this schema');
+    this.#options.log.info({}, 'a new key or computed property takes effect when every member runs with this schema');
   }
 
   #wait(): void {
@@ -159,68 +149,62 @@ export class SchemaChanges implements OwnEntries {
     return encodePayload({ kind: 'mutations', time, leader: this.#options.self, records: [record], keyTimes }, index);
   }
 
-  #putRight(
-    entry: EntryHead,
-    stored: StoredSchema,
-    [type, known]: readonly [EntityType, StoredKey],
-  ): Uint8Array | null {
-    const page = this.#pageOf(type, known);
-    if (page === null) return this.#finish(entry, { stored, type, known, conflicts: known.conflicts });
-    const { ids } = page;
-    if (ids === null) return null;
-    try {
-      return this.#step(entry, { page, ids, stored, known });
-    } catch (error) {
-      if (!(error instanceof KeysMissing)) throw error;
-      this.#fetch(page, () => this.#fetchKeys(page, error.keys, ids));
-      return null;
-    }
+  /** Computes a property for the next entities. */
+  #compute(entry: EntryHead, stored: StoredSchema, { computation, progress }: Unfinished): Uint8Array | null {
+    const { key, type, association, kind } = computation;
+    const { entity, place } = progress;
+    const wanted = {
+      purpose: key,
+      type,
+      before: place === null ? entity : ((entity + 1) as EntityId),
+      length: talliedEntitiesMax,
+      ...(kind !== 'count' && { lists: { type: association, after: place } }),
+    };
+    return this.#pages.use(wanted, ({ view, ids, lists }) => {
+      // This page was read after the database got the last tally. So lists are sorted by the property from now on.
+      if (ids.length === 0) {
+        this.#options.log.info({ type, association, kind }, 'a computed property has its value for all entities');
+        return this.#encode(entry, withProgress(stored, key, 'done'), []);
+      }
+      const { declarations } = this.#options.schema;
+      const draft = new GraphDraft({ view, declarations, index: entry.index, now: entry.date });
+      const next =
+        computation.kind === 'count' ? tallyCounts(draft, computation, ids) : tallySums(draft, computation, lists);
+      this.#computedPages += 1;
+      return this.#encode(entry, withProgress(stored, key, next), draft.takeEffects());
+    });
   }
 
-  /** The next page. If it is not loaded yet, this starts to load it. Null: there are no keys to remove or write. */
-  #pageOf(type: EntityType, { property: stored, change }: StoredKey): Page | null {
+  /** Removes or writes the keys of the next entities. `space`: an entity type, or one of its unique properties (`KeySpace`). */
+  #changeKeys(entry: EntryHead, stored: StoredSchema, [space, known]: readonly [string, StoredKey]): Uint8Array | null {
+    const { change } = known;
     const step = change?.step ?? 'put';
-    const property = change === null || step === 'remove' ? stored : change.to;
-    if (property === null) return null;
-    const looked = this.#looked?.type === type ? this.#looked.before : null;
-    const before = looked ?? change?.before ?? null;
-    const page = this.#page;
-    if (page !== null && page.type === type && page.step === step && page.before === before) return page;
-    const next: Page = { type, step, property, before, held: new HeldValues(this.#options.cache), ids: null };
-    this.#page = next;
-    this.#fetch(next, () => this.#fetchPage(next));
-    return next;
-  }
-
-  #step(
-    entry: EntryHead,
-    work: {
-      readonly page: Page;
-      readonly ids: readonly EntityId[];
-      readonly stored: StoredSchema;
-      readonly known: StoredKey;
-    },
-  ): Uint8Array | null {
-    const { page, ids, stored, known } = work;
-    const { type, property } = page;
-    const { declarations } = this.#options.schema;
-    const place = { index: entry.index, now: entry.date, type: typeOfSpace(type), space: type };
-    const step = { view: page.held, declarations, ...place, ids, property };
-    const { effects, conflicts: found } =
-      page.step === 'remove' ? { effects: removeKeys(step), conflicts: [] } : putKeys(step);
-    const before = ids.at(-1) ?? null;
-    const conflicts = [...(this.#looked?.conflicts ?? known.conflicts), ...found].slice(0, conflictsMax);
-    if (before === null || ids.length < keyChangeEntitiesMax)
-      return this.#finish(entry, { stored, type, known, conflicts, effects });
-    if (known.change === null) {
+    const property = change === null || step === 'remove' ? known.property : change.to;
+    if (property === null) return this.#finish(entry, { stored, type: space, known, conflicts: known.conflicts });
+    const looked = this.#looked?.type === space ? this.#looked.before : null;
+    const type = typeOfSpace(space);
+    const wanted = { purpose: `${step} ${space}`, type, before: looked ?? change?.before ?? null };
+    return this.#pages.use({ ...wanted, length: keyChangeEntitiesMax }, ({ view, ids }) => {
+      const { declarations } = this.#options.schema;
+      const page = { view, declarations, index: entry.index, now: entry.date, type, space, ids, property };
+      const { effects, conflicts: found } =
+        step === 'remove' ? { effects: removeKeys(page), conflicts: [] } : putKeys(page);
+      const before = ids.at(-1) ?? null;
+      const conflicts = [...(this.#looked?.conflicts ?? known.conflicts), ...found].slice(0, conflictsMax);
+      if (before === null || ids.length < keyChangeEntitiesMax)
+        return this.#finish(entry, { stored, type: space, known, conflicts, effects });
+      if (change !== null)
+        return this.#encode(
+          entry,
+          withKey(stored, space, { ...known, change: { ...change, before }, conflicts }),
+          effects,
+        );
       // The entry may be discarded. So the page is checked again, and passed once it needs no change.
       if (effects.length > 0) return this.#encode(entry, stored, effects);
-      this.#looked = { type, before, conflicts };
+      this.#looked = { type: space, before, conflicts };
       this.#options.schedule();
       return null;
-    }
-    const next = { ...known, change: { ...known.change, before }, conflicts };
-    return this.#encode(entry, withKey(stored, type, next), effects);
+    });
   }
 
   /** All entities of the type were checked. */
@@ -236,7 +220,7 @@ export class SchemaChanges implements OwnEntries {
   ): Uint8Array {
     const { stored, type, known, conflicts, effects = [] } = work;
     const { change } = known;
-    this.#page = null;
+    this.#pages.forget();
     this.#looked = null;
     this.#lookedMs = this.#options.clock.monotonicMs();
     if (change?.step === 'remove' && change.to !== null) {
@@ -261,65 +245,16 @@ export class SchemaChanges implements OwnEntries {
       'several entities have the same key: it finds only the oldest, until the others get another key or are deleted',
     );
   }
-
-  #fetch(page: Page, fetch: () => Promise<readonly EntityId[]>): void {
-    const { clock, schedule } = this.#options;
-    page.ids = null;
-    fetch().then(
-      (ids) => {
-        page.ids = ids;
-        this.#hasFailed = false;
-        schedule();
-      },
-      // Without the database this has to wait. A later leader can continue.
-      () => {
-        this.#hasFailed = true;
-        this.#cancel();
-        this.#cancel = clock.after(retryMs, () => {
-          if (this.#page === page) this.#page = null;
-          schedule();
-        });
-      },
-    );
-  }
-
-  async #fetchPage(page: Page): Promise<readonly EntityId[]> {
-    const { clock, fills, schema } = this.#options;
-    const { type, before } = page;
-    // Entities created before the change began must be in the database. None is created since.
-    const min = schema.recordedAt;
-    const deadline = clock.monotonicMs() + fetchMsMax;
-    const { results } = await fills.query(
-      [{ kind: 'entities-of-type', type: typeOfSpace(type), before, length: keyChangeEntitiesMax }],
-      { min, deadline },
-    );
-    const [found] = results;
-    const ids = found?.kind === 'ids' ? found.ids : [];
-    return this.#fetchKeys(
-      page,
-      ids.map((id) => ({ kind: 'entity', id })),
-      ids,
-    );
-  }
-
-  /** Bypasses the cache, which should keep what clients ask for. */
-  async #fetchKeys(page: Page, keys: readonly CacheKey[], ids: readonly EntityId[]): Promise<readonly EntityId[]> {
-    if (keys.length === 0) return ids;
-    const { label, values } = await this.#options.storeReads.read({ keys, queries: [], mutations: [] });
-    keys.forEach((key, place) => {
-      const value = values[place];
-      if (value !== undefined) page.held.hold(key, value, label);
-    });
-    return ids;
-  }
 }
 
 /**
- * The record, with the changes of keys that a schema asks for marked as begun. Each type has one change at a time. Returns the same object
- * if there are none to begin.
+ * The record, with the changes of keys and the computed properties that a schema asks for marked as begun. Each type has one change of keys at a
+ * time. Returns the same object if there are none to begin. `nextId`: all entities so far have smaller ids.
  */
-function withBegunChanges(stored: StoredSchema, own: Declarations): StoredSchema {
+function withBegunChanges(stored: StoredSchema, own: Declarations, nextId: EntityId): StoredSchema {
   let begun = stored;
+  for (const { key } of computationsOf(own))
+    if (!stored.computed.has(key)) begun = withProgress(begun, key, { entity: nextId, place: null });
   for (const [space, known] of stored.keys) {
     const declaration = own.entities.get(typeOfSpace(space));
     if (declaration === undefined || known.change !== null) continue;
@@ -329,6 +264,24 @@ function withBegunChanges(stored: StoredSchema, own: Declarations): StoredSchema
     begun = withKey(begun, space, { ...known, change: { to, step, before: null }, conflicts: [] });
   }
   return begun;
+}
+
+interface Unfinished {
+  readonly computation: Computation;
+  readonly progress: Progress;
+}
+
+/** The first computed property that has begun and is not done. */
+function unfinished(stored: StoredSchema, own: Declarations): Unfinished | null {
+  for (const computation of computationsOf(own)) {
+    const progress = stored.computed.get(computation.key);
+    if (typeof progress === 'object') return { computation, progress };
+  }
+  return null;
+}
+
+function withProgress(stored: StoredSchema, key: string, progress: Progress | 'done'): StoredSchema {
+  return { ...stored, computed: new Map([...stored.computed, [key, progress]]) };
 }
 
 function withKey(stored: StoredSchema, type: EntityType, known: StoredKey): StoredSchema {

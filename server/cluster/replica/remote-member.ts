@@ -183,6 +183,7 @@ class RemoteMember {
       untilTouched: replica.untilTouched,
       storedTypes: replica.storedTypes,
       isPaired: replica.isPaired,
+      isComputed: replica.isComputed,
       setPlugged: (...node) => member.setPlugged(...node),
       setLink: (...link) => member.setLink(...link),
       transferLeadership: (to) => member.transferLeadership(to),

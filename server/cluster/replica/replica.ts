@@ -46,7 +46,8 @@ export interface ReplicaOptions extends Pick<
 const tailBytesShare = 1 / 8;
 const tailEntriesMax = 65_536;
 
-type ClientCalls = 'openRead' | 'mutate' | 'mutationStatus' | 'changes' | 'untilTouched' | 'storedTypes' | 'isPaired';
+type ClientCalls =
+  'openRead' | 'mutate' | 'mutationStatus' | 'changes' | 'untilTouched' | 'storedTypes' | 'isPaired' | 'isComputed';
 
 /**
  * The part of a node that answers clients. It applies the committed log to a cache, reads from there, and asks the leader for what it lacks
@@ -72,6 +73,7 @@ export class Replica implements Pick<NodeService, ClientCalls> {
   readonly untilTouched: NodeService['untilTouched'] = (options) => this.#touchWatch.untilTouched(options);
   readonly storedTypes: NodeService['storedTypes'] = () => this.schema.types;
   readonly isPaired: NodeService['isPaired'] = (type) => this.schema.isPaired(type);
+  readonly isComputed: NodeService['isComputed'] = (computation) => this.schema.isComputed(computation);
 
   /** The parts are notified of a change of leader in the order in which they are built: fills fail before new ones begin. */
   constructor(options: ReplicaOptions) {

@@ -1,6 +1,8 @@
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import { isCreation, type Command, type Operation } from '#server/graph/evaluation/command.ts';
-import { keySpaces, typeOfSpace, type Declarations, type EntityDeclaration } from '#server/graph/declarations.ts';
+import { computationsOf, isComputed } from '#server/graph/computed/progress.ts';
+import { keySpaces, typeOfSpace } from '#server/graph/declarations.ts';
+import type { Computation, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-draft.ts';
@@ -75,7 +77,7 @@ export class SchemaWatch {
   constructor(options: SchemaWatchOptions) {
     this.#options = options;
     this.#changed = new Signal(options.clock);
-    this.#declarations = options.declarations;
+    this.#declarations = { ...options.declarations, progresses: emptyStoredSchema.computed };
     // A log that reaches back to its first entry contains the record, if there is one.
     if (options.cache.tail.horizon === 0) this.#stored = emptyStoredSchema;
     options.raftStatus.onChange((now, before) => {
@@ -126,6 +128,10 @@ export class SchemaWatch {
   isPaired(type: AssociationType): boolean {
     const declaration = this.#declarations.associations.get(type);
     return this.#stored !== null && declaration?.formerInverses === undefined;
+  }
+
+  isComputed(computation: Computation): boolean {
+    return isComputed(this.#declarations, computation);
   }
 
   /** Problems of the schema that an operator should know of, with the remedy. */
@@ -312,8 +318,13 @@ export class SchemaWatch {
   }
 }
 
-/** True for deletions, which also remove edges of types that only the record may know, and for every operation about a key. */
-function needsRecord(operation: Operation, { entities }: Declarations): boolean {
+/**
+ * True for deletions, which also remove edges of types that only the record may know, and for every operation about a key. With computed properties,
+ * any operation may change a tally.
+ */
+function needsRecord(operation: Operation, declarations: Declarations): boolean {
+  const { entities } = declarations;
+  if (computationsOf(declarations).length > 0) return true;
   switch (operation.kind) {
     case 'delete-entity':
     case 'call':

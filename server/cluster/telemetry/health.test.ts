@@ -36,7 +36,7 @@ function healthAt(
     isPlugged: true,
     links: [],
     database,
-    isChangingKeys: false,
+    isAdaptingData: false,
     warnings: [],
   });
 }

@@ -80,7 +80,7 @@ export function healthOf(node: {
   readonly isPlugged: boolean;
   readonly links: readonly LinkState[];
   readonly database: DatabaseTrouble | null;
-  readonly isChangingKeys: boolean;
+  readonly isAdaptingData: boolean;
   /** Other problems that do not stop the node from serving, such as types that its schema lacks. */
   readonly warnings: readonly string[];
 }): NodeHealth {
@@ -97,7 +97,7 @@ export function healthOf(node: {
     reasons.push(
       `catching up with the log: applied ${appliedIndex} of ${Math.max(committedBefore, lastIndex)} entries`,
     );
-  if (node.isChangingKeys) reasons.push('stored keys are being rewritten for the changed schema');
+  if (node.isAdaptingData) reasons.push('stored keys or computed properties are being written for the changed schema');
   const degraded: string[] = [...node.warnings];
   // The node follows and answers like any other, so it stays ready for requests.
   if (status.lost !== undefined)

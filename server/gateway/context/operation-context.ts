@@ -1,5 +1,5 @@
 import type { GraphQLResolveInfo, ResponsePath } from 'graphql';
-import type { Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
+import type { Computation, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { isCreation, type Command, type Operation } from '#server/graph/evaluation/command.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
@@ -144,6 +144,11 @@ export class OperationContext {
    */
   isPaired(type: string): boolean {
     return this.#options.service.isPaired(type);
+  }
+
+  /** Whether every entity has its value of a computed property. Until then reading it fails, and answers with errors are not kept. */
+  isComputed(computation: Computation): boolean {
+    return this.#options.service.isComputed(computation);
   }
 
   /** Calls `act` only once per operation, however often the operation is run: for a mutation, or a request to another node. */

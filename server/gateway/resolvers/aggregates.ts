@@ -3,10 +3,10 @@ import { isObjectType } from 'graphql';
 import type { Aggregate } from '#schema/typed/aggregates.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import { assert, GraphError } from '#server/graph/errors.ts';
+import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions, Group, GroupsQuery } from '#server/graph/indexed-query.ts';
 import { numberOf, sortForm, valueForm } from '#server/graph/property-indexes.ts';
-import { conditionsOf, type Filterable, type Where } from '#server/graph/where.ts';
+import { conditionsOf, propertyNamed, type Filterable, type Where } from '#server/graph/where.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredAssociation, declaredEntity, pageLength } from './arguments.ts';
@@ -183,9 +183,7 @@ class Aggregation implements Summary {
   }
 
   #keyOf(name: string): string {
-    const found = this.#asked.properties.get(name);
-    assert(found !== undefined, `${name} is a property, since the schema has a field for it`);
-    return valueForm(found.property).key;
+    return valueForm(propertyNamed(this.#asked, name).property).key;
   }
 
   #ask(query: StoreQuery): MaybePromise<StoreResult> {

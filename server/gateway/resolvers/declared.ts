@@ -140,6 +140,7 @@ function describeProperties(
       isUnique: unique.has(property.name),
       isIndexed,
       isGuarded: guarded.has(property.name),
+      isComputed: property.computed !== undefined,
       defaultValue: defaultValue === undefined ? null : shownValue(property, defaultValue),
       ...constraint,
     };

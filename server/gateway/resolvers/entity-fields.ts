@@ -7,6 +7,7 @@ import type {
   PropertyDeclaration,
   PropertyKind,
 } from '#server/graph/declarations.ts';
+import { notComputedYet } from '#server/graph/computed/progress.ts';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { isOfKind } from '#server/graph/evaluation/validate.ts';
@@ -54,8 +55,10 @@ export function entityResolvers(
   };
   for (const property of declaration.properties.values()) {
     const read = storedValue(property, shown);
-    resolvers[propertyName(property)] = (entity: Entity) => {
+    const { computed } = property;
+    resolvers[propertyName(property)] = (entity: Entity, _args, context) => {
       check(entity);
+      if (computed !== undefined && !context.isComputed(computed)) throw notComputedYet(propertyName(property));
       return read(entity);
     };
   }
@@ -104,6 +107,8 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
     const value =
       valueIn(property, holder.properties) ?? defaultValue ?? (required ? undeclaredThen(holder, type, shown) : null);
     if (value === null || isWritable(property, value)) return value;
+    if (property.computed !== undefined)
+      throw new GraphError('LIMIT_EXCEEDED', `${shown} of this ${type} is too large for the type ${property.kind}`);
     const declared = property.list ? `a list of ${property.kind}` : property.kind;
     const message = `${shown} of this ${type} was written before it was declared as ${declared}: change its value`;
     throw schemaDiffers(holder, message);

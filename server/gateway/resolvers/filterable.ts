@@ -13,7 +13,7 @@ export type SchemaOfList = Pick<GraphQLResolveInfo, 'schema'>;
 
 /** `association`: by which the entities are in the list; null: the list has all entities of the type. */
 export function filterableOf(
-  context: Pick<OperationContext, 'declarations' | 'isPaired'>,
+  context: Pick<OperationContext, 'declarations' | 'isPaired' | 'isComputed'>,
   info: SchemaOfList,
   { type, association }: { readonly type: string; readonly association: AssociationDeclaration | null },
 ): Filterable {
@@ -42,5 +42,5 @@ export function filterableOf(
       target: () => filterableOf(context, info, { type: toType, association: declaration }),
     };
   };
-  return { properties, meaningOf };
+  return { properties, meaningOf, isComputed: (computation) => context.isComputed(computation) };
 }

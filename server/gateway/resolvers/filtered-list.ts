@@ -76,7 +76,7 @@ export function filteredAssociations(
 function wantedOf({ where, orderBy, thenBy }: ListArguments, { asked }: List, formOf: FormOf): Wanted {
   return {
     where: conditionsOf(asked, where ?? {}, formOf),
-    orders: ordersIn(asked.properties, [orderBy ?? {}, ...(thenBy ?? [])], formOf),
+    orders: ordersIn(asked, [orderBy ?? {}, ...(thenBy ?? [])], formOf),
     formOf,
   };
 }

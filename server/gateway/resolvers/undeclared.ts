@@ -11,7 +11,7 @@ import { typesIn } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
-import { entityTypeName, withoutAccount } from '#server/graph/schema-names.ts';
+import { entityTypeName, withoutHidden } from '#server/graph/schema-names.ts';
 import { andThen } from '../context/maybe-promise.ts';
 import { idOfType } from './arguments.ts';
 import { idAtEnd } from './changes.ts';
@@ -51,7 +51,8 @@ export const undeclaredResolvers: ResolverMap = {
   },
   UndeclaredEntity: {
     id: ({ type, id }: Entity) => encodeGlobalId(type, id),
-    properties: ({ properties }: Entity) => withoutAccount(properties),
+    properties: ({ type, properties }: Entity, _args, { declarations }) =>
+      withoutHidden(properties, declarations.entities.get(type)?.properties),
   },
   UndeclaredAssociationEdge: {
     cursor: (edge: Association) => encodeCursor(edge),

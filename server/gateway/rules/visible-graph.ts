@@ -698,7 +698,9 @@ function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEnt
   if (hidden.length === 0) return entity;
   const unreadable = new Set(hidden.map(({ property }) => property.name));
   // A value may also be stored under the present name of the property.
-  const names = new Set(hidden.flatMap(({ property }) => [property.name, propertyName(property)]));
+  const names = new Set(
+    hidden.flatMap(({ property }) => [property.name, propertyName(property), property.computed?.key]),
+  );
   const properties = Object.fromEntries(Object.entries(entity.properties).filter(([name]) => !names.has(name)));
   return { ...entity, properties, unreadable };
 }

@@ -200,6 +200,10 @@ export class MemoryNode implements NodeService {
     return true;
   }
 
+  isComputed(): boolean {
+    return true;
+  }
+
   storedTypes(): StoredTypes {
     const { entities, associations } = this.#declarations;
     return { entities: [...entities.keys()], associations: [...associations.values()] };

@@ -1,5 +1,8 @@
 import { associationsFrom, dependentsOn, isBound, typesIn, inverseTypes, keySpaces } from '../declarations.ts';
 import type { EntityDeclaration, AssociationDeclaration, Declarations, Dependents } from '../declarations.ts';
+import { followComputed } from '../computed/follow-changes.ts';
+import { computationsOf } from '../computed/progress.ts';
+import { withoutTallies } from '../computed/tally.ts';
 import type { Entity } from '../entity.ts';
 import { assert } from '../errors.ts';
 import type { EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
@@ -51,7 +54,7 @@ export function updateEntity(operation: OperationOf<'update-entity'>, context: O
   const changes = replacingNewNames(operation.properties, declaration.properties);
   const properties = mergeProperties(entity.properties, withStoredKeys(declaration, changes));
   if (jsonEqual(properties, entity.properties)) return { id: null, changed: false, type: null };
-  checkPropertiesSize(properties, 'properties');
+  checkPropertiesSize(withoutTallies(properties), 'properties');
 
   refuseTakenKeys(draft, { declaration, id: entity.id, before: entity.properties, after: properties });
   changeKeys(draft, { declaration, id: entity.id, before: entity.properties, after: properties });
@@ -301,7 +304,9 @@ export function deletionStep(options: {
   /** Called with the whole step. It may add effects. */
   readonly onChanged?: ((draft: GraphDraft) => void) | undefined;
 }): { readonly effects: readonly Effect[]; readonly finished: boolean } {
-  const { effectsMax = deletionStepEffectsMax } = options;
+  // With computed properties, each edge may bring the whole entity at its other end into the entry.
+  const share = computationsOf(options.declarations).length === 0 ? 1 : 1 / 2;
+  const { effectsMax = share * deletionStepEffectsMax } = options;
   const draft = new GraphDraft(options);
   const entity = draft.entity(options.id);
   assert(entity !== null && entity.deletingKey !== null, `entity ${options.id} is not marked as being deleted`);
@@ -312,6 +317,7 @@ export function deletionStep(options: {
   if (!edgesLeft) removeBareEntity(draft, entity);
   const { length } = draft.takeEffects();
   assert(length <= effectsMax, `${length} effects in one step of a deletion`);
+  followComputed(draft, options.view);
   options.onChanged?.(draft);
   followPictures(draft, options.view);
   return { effects: draft.takeEffects(), finished: !edgesLeft };

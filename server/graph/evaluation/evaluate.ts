@@ -1,6 +1,7 @@
 import { declaredAssociation, declaredInverse, isOneOf, associationsFrom, isBound, oncePer } from '../declarations.ts';
 import type { Declarations, AssociationDeclaration } from '../declarations.ts';
 import type { Effect, OperationResult, Outcome } from '../payload/log-payload.ts';
+import { followComputed } from '../computed/follow-changes.ts';
 import { GraphError } from '../errors.ts';
 import type { EntityId, LogIndex, TimeMs, AssociationType } from '../identifiers.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
@@ -99,6 +100,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     place = null;
     refuseIncomplete(draft, command, results);
     judge?.judgeAfter(results);
+    followComputed(draft, view);
     app?.judgeChanges(incompleteOf(command, results));
     followPictures(draft, view);
     draft.refuseTooMany();

@@ -1,3 +1,4 @@
+import { tallyPrefix } from '../computed/tally.ts';
 import { isOneOf, keySpaces } from '../declarations.ts';
 import type {
   AssociationDeclaration,
@@ -315,6 +316,7 @@ function checkProperties(properties: PropertyChanges, path: string): void {
   checkPlainObject(properties, path);
   for (const [name, value] of Object.entries(properties)) {
     if (name === '') throw new GraphError('BAD_INPUT', `${path} has a property without a name`);
+    if (name.startsWith(tallyPrefix)) throw new GraphError('BAD_INPUT', `${path}.${name} belongs to the cluster`);
     checkName(name, path);
     checkString(name, `the name of a property in ${path}`, propertyNameCharactersMax);
     checkJson(value, `${path}.${name}`);
@@ -349,6 +351,8 @@ export function checkEntityProperties(options: {
   for (const property of declaration.properties.values()) {
     const value = Object.hasOwn(properties, property.name) ? properties[property.name] : undefined;
     const place = `${path}.${propertyName(property)}`;
+    if (property.computed !== undefined && value !== undefined)
+      throw new GraphError('BAD_INPUT', `${place} is computed and cannot be written`);
     if (value === undefined || value === null) {
       if (!property.required) continue;
       if (value === null) throw new GraphError('BAD_INPUT', `${place} is required and cannot be null`);
@@ -425,7 +429,7 @@ export function isOfKind(kind: PropertyKind, value: JsonValue): boolean {
     case 'Int':
       return typeof value === 'number' && Number.isInteger(value) && Math.abs(value + 0.5) < 2 ** 31;
     case 'Float':
-      return typeof value === 'number';
+      return Number.isFinite(value);
     case 'Boolean':
       return typeof value === 'boolean';
     case 'DateTime':

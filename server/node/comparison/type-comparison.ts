@@ -36,7 +36,8 @@ export class TypeComparison {
   add({ properties: stored }: Pick<StoredEntity, 'properties'>): void {
     const properties = inStoredNames(stored as Properties, this.#declaration.properties);
     this.#leftovers.add(properties);
-    for (const { name, required, defaultValue } of this.#declaration.properties.values()) {
+    for (const { name, required, defaultValue, computed } of this.#declaration.properties.values()) {
+      if (computed !== undefined) continue;
       const value = properties[name] ?? null;
       if (value !== null) this.#check(name, value);
       else if (required && defaultValue === undefined) this.#missing.set(name, (this.#missing.get(name) ?? 0) + 1);
@@ -150,7 +151,9 @@ class LeftoverProperties {
 
   constructor(declaration: EntityDeclaration) {
     this.#declaration = declaration;
-    this.#unseen = new Set([...declaration.properties.values()].filter(({ renamed }) => renamed === undefined));
+    this.#unseen = new Set(
+      [...declaration.properties.values()].filter(({ renamed, computed }) => !renamed && !computed),
+    );
   }
 
   /** `properties`: as `inStoredNames` returns them. */

@@ -20,7 +20,7 @@ export function randomRead(model: Model, dice: Dice, me: string): Read {
   const [word, day, role] = [dice.word(), dice.day(), dice.role()];
   const phone = dice.phone();
   const one = { text: `{ found: ${type}(id: "${id}") { id } }`, expected: visible([id]) };
-  switch (dice.below(9)) {
+  switch (dice.below(11)) {
     case 0:
       return one;
     case 1:
@@ -60,6 +60,18 @@ export function randomRead(model: Model, dice: Dice, me: string): Read {
         text: `{ found: person(account: "${account}") { id } }`,
         expected: person === me && me !== '' ? [me] : [],
       };
+    }
+    case 8: {
+      const shown = [...people.keys()].map((person) => `${person} ${model.linked(person)['following']?.length}`);
+      return { text: `{ found: people(${all}) { totalCount nodes { id text: followingCount } } }`, expected: shown };
+    }
+    case 9: {
+      const least = dice.below(10);
+      const starsOf = (person: string): number =>
+        [...photos.values()].reduce((sum, { owner, stars }) => sum + (owner === person ? stars : 0), 0);
+      const shown = [...people.keys()].flatMap((each) => (starsOf(each) >= least ? `${each} ${starsOf(each)}` : []));
+      const found = `people(${all}, where: { stars: { gte: ${least} } }, orderBy: { stars: DESC })`;
+      return { text: `{ found: ${found} { totalCount nodes { id text: stars } } }`, expected: shown };
     }
     default: {
       const [field, ids] = dice.of([

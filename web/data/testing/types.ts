@@ -12,6 +12,7 @@ export function property(name: string, type: string, rest: Partial<Property> = {
     isUnique: false,
     isIndexed: false,
     isGuarded: false,
+    isComputed: false,
     defaultValue: null,
     min: null,
     max: null,

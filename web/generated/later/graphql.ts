@@ -607,12 +607,12 @@ export type ReplyNotificationsQueryVariables = Exact<{
 
 export type ReplyNotificationsQuery = { user: { id: string, statuses: { edges: Array<{ node: { id: string, replies: { edges: Array<{ time: string, node: { id: string, text: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null }> } | null } | null }> } | null } | null };
 
-export type PropertyOfTypeFragment = { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null };
+export type PropertyOfTypeFragment = { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null };
 
 export type EntityTypesQueryVariables = Exact<{ [key: string]: never; }>;
 
 
-export type EntityTypesQuery = { declared: { entityTypes: Array<{ type: string, key: string | null, singular: string, plural: string, description: string | null, search: string | null, aggregate: string, filter: string, order: string, create: string, update: string, delete: string, mayCreate: boolean, properties: Array<{ name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null }>, associations: Array<{ field: string, input: string, type: string, inverse: string | null, description: string | null, isList: boolean, isRequired: boolean, to: Array<string>, propertiesField: string | null, properties: Array<{ name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null }> }> }> } };
+export type EntityTypesQuery = { declared: { entityTypes: Array<{ type: string, key: string | null, singular: string, plural: string, description: string | null, search: string | null, aggregate: string, filter: string, order: string, create: string, update: string, delete: string, mayCreate: boolean, properties: Array<{ name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null }>, associations: Array<{ field: string, input: string, type: string, inverse: string | null, description: string | null, isList: boolean, isRequired: boolean, to: Array<string>, propertiesField: string | null, properties: Array<{ name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null }> }> }> } };
 
 export type EntityRightsQueryVariables = Exact<{
   id: string;
@@ -702,6 +702,7 @@ export const PropertyOfTypeFragmentDoc = gql`
   isUnique
   isIndexed
   isGuarded
+  isComputed
   defaultValue
   min
   max

@@ -1,0 +1,179 @@
+/** Loads the stored entities of a type page by page, for the entries by which the leader adapts them to a changed schema. */
+import { rollForward } from '#server/cache/values-in-tail.ts';
+import type { CacheKey, ListStretch, StoreQuery } from '#server/graph/cache-key.ts';
+import { talliedEdgesMax, type ListPart } from '#server/graph/computed/tally-page.ts';
+import type { ListPosition } from '#server/graph/entity.ts';
+import { assert } from '#server/graph/errors.ts';
+import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-draft.ts';
+import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
+import { comparePositions } from '#server/graph/opaque-text.ts';
+import type { NodeCore } from '../node-core.ts';
+import type { Fills } from '../replica/fills.ts';
+import { HeldValues } from '../replica/held-values.ts';
+import type { SchemaWatch } from '../replica/schema-watch.ts';
+import type { StoreReads } from './store-reads.ts';
+
+export interface EntityPagesOptions extends Pick<NodeCore, 'cache' | 'clock'> {
+  readonly schema: SchemaWatch;
+  readonly fills: Fills;
+  readonly storeReads: StoreReads;
+  /** Called when the next step can be taken. */
+  readonly schedule: () => void;
+}
+
+export interface WantedPage {
+  /** What it is for. Different work on the same entities has different pages. */
+  readonly purpose: string;
+  readonly type: EntityType;
+  /** The page has entities with smaller ids than this; null: it begins with the newest. */
+  readonly before: EntityId | null;
+  readonly length: number;
+  /** A list of each entity is loaded, too. `after`: where that of the entity right before `before` begins. */
+  readonly lists?: { readonly type: AssociationType; readonly after: ListPosition | null };
+}
+
+/** Everything in it is true at the applied index, except that entities may have been removed. */
+export interface EntityPage {
+  readonly view: GraphView;
+  /** Newest first. */
+  readonly ids: readonly EntityId[];
+  /** For the first of the `ids`, as many as fit. */
+  readonly lists: readonly ListPart[];
+}
+
+type ListQuery = Extract<StoreQuery, { kind: 'page' }>;
+
+interface Loaded {
+  readonly ids: readonly EntityId[];
+  /** As the database had them at `label`. */
+  readonly lists: readonly { readonly query: ListQuery; readonly stretch: ListStretch; readonly label: LogIndex }[];
+}
+
+interface Slot {
+  readonly name: string;
+  readonly held: HeldValues;
+  /** Null: being loaded. */
+  loaded: Loaded | null;
+}
+
+const retryMs = 500;
+const fetchMsMax = 10_000;
+
+/** Holds one page at a time. It bypasses the cache, which should keep what clients ask for. */
+export class EntityPages {
+  readonly #options: EntityPagesOptions;
+  #slot: Slot | null = null;
+  #hasFailed = false;
+  #cancel: () => void = () => undefined;
+
+  constructor(options: EntityPagesOptions) {
+    this.#options = options;
+  }
+
+  /** The database did not answer the last time. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
+  forget(): void {
+    this.#slot = null;
+    this.#cancel();
+  }
+
+  /** Calls `step` with the page, and returns its result. Null: the page is being loaded, or values for which `step` has thrown KeysMissing. */
+  use<Result>(wanted: WantedPage, step: (page: EntityPage) => Result): Result | null {
+    const { cache } = this.#options;
+    const name = JSON.stringify(wanted);
+    const slot = this.#slot;
+    const isTooOld = slot?.loaded?.lists.some(({ label }) => label < cache.tail.horizon) === true;
+    if (slot?.name !== name || isTooOld) {
+      const held = new HeldValues(cache);
+      this.#slot = { name, held, loaded: null };
+      return this.#fetch(this.#slot, this.#load(wanted, held));
+    }
+    const { held, loaded } = slot;
+    if (loaded === null) return null;
+    try {
+      return step({ view: held, ids: loaded.ids, lists: loaded.lists.map((list) => this.#upToDate(list)) });
+    } catch (error) {
+      if (!(error instanceof KeysMissing)) throw error;
+      return this.#fetch(
+        slot,
+        this.#hold(held, error.keys).then(() => loaded),
+      );
+    }
+  }
+
+  #upToDate({ query, stretch, label }: Loaded['lists'][number]): ListPart {
+    const { from, type, after } = query;
+    const changes = this.#options.cache.tail.touched({ kind: 'list', from, type, length: 0 }, label);
+    const now = rollForward({ kind: 'list', stretch }, changes);
+    assert(now.kind === 'list', 'a list stays a list');
+    const last = stretch.complete ? undefined : stretch.edges.at(-1);
+    const edges = now.stretch.edges.filter((edge) => after === null || comparePositions(edge, after) > 0);
+    return { from, after, upTo: last === undefined ? null : { time: last.time, to: last.to }, edges };
+  }
+
+  #fetch(slot: Slot, loading: Promise<Loaded>): null {
+    const { clock, schedule } = this.#options;
+    slot.loaded = null;
+    loading.then(
+      (loaded) => {
+        slot.loaded = loaded;
+        this.#hasFailed = false;
+        schedule();
+      },
+      // Without the database this has to wait. A later leader can continue.
+      () => {
+        this.#hasFailed = true;
+        if (this.#slot !== slot) return;
+        this.#cancel = clock.after(retryMs, () => {
+          if (this.#slot === slot) this.#slot = null;
+          schedule();
+        });
+      },
+    );
+    return null;
+  }
+
+  async #load({ type, before, length, lists }: WantedPage, held: HeldValues): Promise<Loaded> {
+    const { results } = await this.#query([{ kind: 'entities-of-type', type, before, length }]);
+    const ids = results[0]?.kind === 'ids' ? results[0].ids : [];
+    const entities = ids.map((id): CacheKey => ({ kind: 'entity', id }));
+    const counts = lists === undefined ? [] : ids.map((from): CacheKey => ({ kind: 'count', from, type: lists.type }));
+    await this.#hold(held, [...entities, ...counts]);
+    if (lists === undefined) return { ids, lists: [] };
+    const queries: ListQuery[] = [];
+    let left = talliedEdgesMax;
+    for (const from of ids) {
+      // The count only says how much to ask for. A list that has grown since is continued by the next page.
+      const wanted = Math.min(left, (held.count(from, lists.type) ?? left) + 1);
+      const after = from + 1 === before ? lists.after : null;
+      queries.push({ kind: 'page', from, type: lists.type, after, since: null, until: null, length: wanted });
+      left -= wanted;
+      if (left === 0) break;
+    }
+    const { label, results: pages } = await this.#query(queries);
+    const loaded = queries.map((query, place) => {
+      const stretch = pages[place];
+      assert(stretch?.kind === 'page', 'the database answers with a page of each list');
+      return { query, stretch, label };
+    });
+    return { ids, lists: loaded };
+  }
+
+  /** Waits until the database has the record of the schema, and with it every entity that was created before the work began. */
+  #query(queries: readonly StoreQuery[]): ReturnType<Fills['query']> {
+    const { clock, fills, schema } = this.#options;
+    return fills.query(queries, { min: schema.recordedAt, deadline: clock.monotonicMs() + fetchMsMax });
+  }
+
+  async #hold(held: HeldValues, keys: readonly CacheKey[]): Promise<void> {
+    if (keys.length === 0) return;
+    const { label, values } = await this.#options.storeReads.read({ keys, queries: [], mutations: [] });
+    keys.forEach((key, place) => {
+      const value = values[place];
+      if (value !== undefined) held.hold(key, value, label);
+    });
+  }
+}

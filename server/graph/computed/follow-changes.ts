@@ -1,0 +1,128 @@
+/** Keeps computed properties true: the commit that changes a list, or a value in it, also changes the tally of the list. */
+import type { Computation, Summation } from '../declarations.ts';
+import type { Association, Entity } from '../entity.ts';
+import { GraphDraft, type GraphView } from '../evaluation/graph-draft.ts';
+import type { EntityId } from '../identifiers.ts';
+import { computationsOf, isTallied } from './progress.ts';
+import { keysOfSummand, summandOf } from './summands.ts';
+import { emptyTally, exchanged, tallyIn, withTally, type Tally } from './tally.ts';
+
+/**
+ * Adds the tallies that follow from the effects of the draft. `view`: the graph before them. It can be called again after further effects. What it reads
+ * grows with these effects, and not with the length of a list. Throws KeysMissing.
+ */
+export function followComputed(draft: GraphDraft, view: GraphView): void {
+  const { declarations, index, now } = draft;
+  for (const computation of computationsOf(declarations)) {
+    // Versions and schemas that do not know the property must not meet its tallies.
+    if (declarations.progresses?.has(computation.key) === false) continue;
+    if (computation.kind === 'count') followCounts(draft, computation);
+    else new SumChanges(computation, { draft, before: new GraphDraft({ view, declarations, index, now }) }).follow();
+  }
+}
+
+function followCounts(draft: GraphDraft, computation: Computation): void {
+  const { association } = computation;
+  const ids = [...draft.effects].flatMap((effect) =>
+    effect.kind === 'count-put' && effect.type === association ? [effect.from] : [],
+  );
+  for (const owner of ownersOf(draft, computation, ids))
+    putTally(draft, { owner, computation, tally: [draft.count(owner.id, association), '0'] });
+}
+
+/** The entities among these that have the property. Those that are being deleted are left as they are. */
+export function ownersOf(draft: GraphDraft, { type }: Computation, ids: readonly EntityId[]): readonly Entity[] {
+  draft.need(ids.map((id) => ({ kind: 'entity', id })));
+  return ids.flatMap((id) => draft.entity(id) ?? []).filter((each) => each.type === type && each.deletingKey === null);
+}
+
+export function putTally(
+  draft: GraphDraft,
+  { owner, computation, tally }: { readonly owner: Entity; readonly computation: Computation; readonly tally: Tally },
+): void {
+  const changed = withTally(owner, computation, tally);
+  if (changed !== null) draft.putEntity(changed, { created: false });
+}
+
+type Ends = Pick<Association, 'from' | 'to'>;
+
+/** Compares the summands of one sum before and after a command. */
+class SumChanges {
+  readonly #summation: Summation;
+  readonly #draft: GraphDraft;
+  readonly #before: GraphDraft;
+
+  constructor(summation: Summation, { draft, before }: { readonly draft: GraphDraft; readonly before: GraphDraft }) {
+    this.#summation = summation;
+    this.#draft = draft;
+    this.#before = before;
+  }
+
+  follow(): void {
+    const [computation, draft, before] = [this.#summation, this.#draft, this.#before];
+    const byOwner = Map.groupBy([...this.#changedEdges(), ...this.#edgesOfChangedMembers()], ({ from }) => from);
+    const owners = ownersOf(draft, computation, [...byOwner.keys()]);
+    const lists = owners.map((owner) => {
+      const others = new Set(byOwner.get(owner.id)?.map(({ to }) => to));
+      return { owner, ends: [...others].map((to) => ({ from: owner.id, to })) };
+    });
+    const all = lists.flatMap(({ ends }) => ends);
+    for (const graph of [before, draft]) this.#load(graph, all);
+    for (const { owner, ends } of lists) {
+      const old = draft.view.hasCreated(owner.id) ? null : before.entity(owner.id);
+      let tally = old === null ? emptyTally : tallyIn(computation, old.properties);
+      for (const each of ends)
+        tally = exchanged(tally, { before: this.#summand(before, each), now: this.#summand(draft, each) });
+      putTally(draft, { owner, computation, tally });
+    }
+  }
+
+  #changedEdges(): readonly Ends[] {
+    return [...this.#draft.effects].flatMap((effect) => {
+      if (effect.kind !== 'association-put' && effect.kind !== 'association-removed') return [];
+      const edge = effect.kind === 'association-put' ? effect.association : effect;
+      return edge.type === this.#summation.association ? [edge] : [];
+    });
+  }
+
+  #edgesOfChangedMembers(): readonly Ends[] {
+    const [{ members }, draft] = [this.#summation, this.#draft];
+    if (members === null) return [];
+    const { type, inverse } = members;
+    // Also those whose value is the same as before: an earlier call may have seen another one.
+    const ids = [...draft.effects].flatMap((effect) => {
+      if (effect.kind !== 'entity-put' || effect.created) return [];
+      return effect.entity.type === type && effect.entity.version === draft.index ? [effect.entity.id] : [];
+    });
+    draft.need(ids.map((from) => ({ kind: 'count', from, type: inverse })));
+    // A member has several owners only if its association was declared as a list before.
+    const lists = ids
+      .map((from) => ({ kind: 'list', from, type: inverse, length: draft.count(from, inverse) }) as const)
+      .filter(({ length }) => length > 0);
+    draft.need(lists);
+    return lists.flatMap(({ from: member, length }) =>
+      draft.list(member, inverse, length).edges.map(({ to: owner }) => ({ from: owner, to: member })),
+    );
+  }
+
+  /** Asks for the associations together, and then for their members. */
+  #load(graph: GraphDraft, all: readonly Ends[]): void {
+    const { association: type } = this.#summation;
+    const known = all.filter((ends) => this.#mayHave(graph, ends));
+    graph.need(known.map(({ from, to }) => ({ kind: 'association', from, type, to })));
+    const edges = known.flatMap(({ from, to }) => graph.association(from, type, to) ?? []);
+    graph.need(edges.flatMap((edge) => keysOfSummand(graph, this.#summation, edge)));
+  }
+
+  #summand(graph: GraphDraft, ends: Ends): number | null {
+    const summation = this.#summation;
+    const edge = this.#mayHave(graph, ends) ? graph.association(ends.from, summation.association, ends.to) : null;
+    return edge !== null && isTallied(graph.declarations, summation, edge) ? summandOf(graph, summation, edge) : null;
+  }
+
+  /** The graph before the command cannot be asked about the entities that it creates. */
+  #mayHave(graph: GraphDraft, { from, to }: Ends): boolean {
+    const { view } = this.#draft;
+    return graph === this.#draft || !(view.hasCreated(from) || view.hasCreated(to));
+  }
+}

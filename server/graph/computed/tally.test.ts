@@ -1,0 +1,27 @@
+import * as fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { emptyTally, exchanged, type Tally } from './tally.ts';
+
+const added = (tally: Tally, now: number): Tally => exchanged(tally, { before: null, now });
+const removed = (tally: Tally, before: number): Tally => exchanged(tally, { before, now: null });
+
+test.each([
+  [[0.1, 0.2], 0.3],
+  [[1e21, 1, -1e21], 1],
+  [[19.99, 0.01, -20], 0],
+  [[5e-324, -0], 5e-324],
+  [[-1.5, 1e-7], -1.4999999],
+])('the sum of %j is %d', (values, sum) => {
+  const [count, text] = values.reduce(added, emptyTally);
+  expect([count, Number(text)]).toEqual([values.length, sum]);
+});
+
+test('values that came and went leave no trace, in whatever order', () => {
+  const numbers = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }));
+  fc.assert(
+    fc.property(numbers, numbers, (staying, passing) => {
+      const all = [...passing, ...staying.toReversed()].reduce(added, emptyTally);
+      expect(passing.reduce(removed, all)).toEqual(staying.reduce(added, emptyTally));
+    }),
+  );
+});
