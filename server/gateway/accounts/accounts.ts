@@ -125,14 +125,18 @@ export class Accounts {
     throw new GraphError('BAD_INPUT', `${this.#options.subject.property} is missing: it is the name of the account`);
   }
 
-  /** Always the same error, after the same time. */
   async signIn(name: string, password: string, address: string): Promise<SignedIn> {
+    return this.signedIn(await this.personWith(name, password, address));
+  }
+
+  /** The person with this name and password. Always the same error, after the same time. */
+  async personWith(name: string, password: string, address: string): Promise<Entity> {
     this.#countAttempt(name, address);
     const person = await this.personNamed(name);
     const account = person && accountOf(person);
     if (!(await isPassword(password, account?.password ?? null)) || person === null || account === null)
       throw new GraphError('UNAUTHENTICATED', 'the name or the password is wrong');
-    return this.signedIn(person);
+    return person;
   }
 
   async renew(renewal: string): Promise<SignedIn> {
@@ -167,10 +171,8 @@ export class Accounts {
 
   /** What the browser needs to create a passkey. It takes the password, since a passkey outlives the session. */
   async newPasskeyOptions(site: string, name: string, password: string, address: string): Promise<object> {
-    const { person } = await this.signIn(name, password, address);
-    const entity = await this.#entity(person);
-    const passkeys = (entity && accountOf(entity)?.passkeys) ?? [];
-    return this.#passkeys.optionsForNew(site, { id: person, name, passkeys });
+    const person = await this.personWith(name, password, address);
+    return this.#passkeys.optionsForNew(site, { id: person.id, name, passkeys: accountOf(person)?.passkeys ?? [] });
   }
 
   async signInWithPasskey(answer: unknown, address: string): Promise<SignedIn> {

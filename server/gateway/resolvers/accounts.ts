@@ -36,7 +36,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
         context.once(info, async (): Promise<SignedIn> => {
           const name = ownName(context);
           const { accounts, client } = context;
-          await accounts.signIn(name, password, client);
+          await accounts.personWith(name, password, client);
           const change = await accounts.changed(name, { password: next });
           await context.mutate(info, { operations: [change] }, null);
           return accounts.signedIn(await existing(context, name));
