@@ -5,7 +5,8 @@ import { isCreation, type Command, type Operation } from '#server/graph/evaluati
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { toStoredNames } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, NodeService, ReadSession } from '#server/cluster/node-service.ts';
-import { visibleGraph, type Actor } from '../rules/visible-graph.ts';
+import type { Actor } from '../rules/actors.ts';
+import { visibleGraph } from '../rules/visible-graph.ts';
 import { HeardChanges } from '../rules/heard-changes.ts';
 import { OwnRights } from '../rules/own-rights.ts';
 import type { Accounts } from '../accounts/accounts.ts';

@@ -8,7 +8,7 @@ import type { Subject } from '#server/graph/subjects.ts';
 import type { KeptAnswerFigures } from '#server/observability/metrics.ts';
 import type { Role } from '../documents/document-checks.ts';
 import { SeenRequests, type CompiledOperation } from '../documents/compiled-document.ts';
-import type { Actor } from '../rules/visible-graph.ts';
+import type { Actor } from '../rules/actors.ts';
 
 /** Answers to longer questions are not kept: making the key takes time even if there is no kept answer. */
 const questionBytesMax = 16_384;

@@ -9,7 +9,7 @@ import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GatewayOptions } from '../gateway-options.ts';
 import type { KnownClient } from '../http/client.ts';
 import { resolversFor } from '../resolvers/all-resolvers.ts';
-import { Actors, type Actor } from '../rules/visible-graph.ts';
+import { Actors, type Actor } from '../rules/actors.ts';
 import { SchemaContradiction } from '../schema-contradiction.ts';
 import { ClientShares, newClientFigures } from '../http/client-limits.ts';
 import { CompiledDocument, DocumentCache, TrustedDocuments } from '../documents/compiled-document.ts';

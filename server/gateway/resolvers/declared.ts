@@ -22,7 +22,7 @@ import {
 } from '#server/graph/schema-names.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import type { VisibleEntity } from '../rules/visible-graph.ts';
+import type { VisibleEntity } from '../rules/verdicts.ts';
 import type { ResolverMap } from './resolver.ts';
 
 export const declaredResolvers: ResolverMap = {

@@ -11,7 +11,7 @@ import { conditionsOf, ordersIn, type Filterable, type FormOf, type ListProperty
 import type { OrderBy, Where } from '#server/graph/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { isGuarded } from '../rules/visible-graph.ts';
+import { isGuarded } from '../rules/read-rights.ts';
 import { cursorOf, declaredAssociation, declaredEntity, pageLength } from './arguments.ts';
 import { allOfType, Connection, edgeTo, entitiesOf, isPartial, numberIn, type Edge } from './connections.ts';
 import { filterableOf, type SchemaOfList } from './filterable.ts';

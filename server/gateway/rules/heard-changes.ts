@@ -8,7 +8,9 @@ import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import { Reader, type GraphReader } from '../context/reader.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import { visibleGraph, type Actor, type JudgedReader } from './visible-graph.ts';
+import type { Actor } from './actors.ts';
+import type { JudgedReader } from './verdicts.ts';
+import { visibleGraph } from './visible-graph.ts';
 
 /** The limits that queries have by default. */
 const runsMax = 8;

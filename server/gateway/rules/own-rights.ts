@@ -7,7 +7,8 @@ import type { AccessPath, AccessRules, Declarations } from '#server/graph/declar
 import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import { Verdicts, type Actor, type JudgedReader } from './visible-graph.ts';
+import type { Actor } from './actors.ts';
+import { Verdicts, type JudgedReader } from './verdicts.ts';
 
 export class OwnRights {
   readonly #declarations: Declarations;

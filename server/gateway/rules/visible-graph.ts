@@ -2,32 +2,20 @@
  * The graph as seen by a client that is bound by rules: entities that it may not read do not exist, and properties that it may not read have no
  * value. All look-ups of the resolvers pass through here, so a new resolver is safe without checking rules.
  */
-import { hash } from 'node:crypto';
 import { idsIn, type ListStretch, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
-import { oncePer, propertyOfSpace, typesIn } from '#server/graph/declarations.ts';
-import type {
-  Declarations,
-  AccessPath,
-  Allowed,
-  PropertyDeclaration,
-  SubjectProperty,
-  AccessRules,
-} from '#server/graph/declarations.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { foundCountMax } from '#server/graph/word-search.ts';
-import { touchedBy, type Condition, type Conditions, type GroupsQuery } from '#server/graph/indexed-query.ts';
-import { spellingsOf } from '#server/graph/key-text.ts';
-import { sortForm, valueForm } from '#server/graph/property-indexes.ts';
+import type { Condition, Conditions, GroupsQuery } from '#server/graph/indexed-query.ts';
 import { groupsOf, Scan, weakened } from '#server/graph/scan.ts';
-import { propertyName, valueIn } from '#server/graph/schema-names.ts';
-import { isReached, subjectEntity, type JudgedView } from '#server/graph/evaluation/access-rules.ts';
-import { keyCharactersMax } from '#server/graph/limits.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { andThen, isPromise, allOf, type MaybePromise } from '../context/maybe-promise.ts';
-import type { Role } from '../documents/document-checks.ts';
+import { hidesAny, type Actor } from './actors.ts';
+import { rightsOf, type Guards, type ReadRights } from './read-rights.ts';
 import { SubjectEnd, type LongQuery } from './subject-end.ts';
+import { KnownValues, Verdicts, type JudgedReader, type VisibleEntity } from './verdicts.ts';
 
 /** How many entities are judged for one list, page or count. */
 const judgedMax = 10_000;
@@ -43,9 +31,6 @@ const noIds: StoreResult = { kind: 'ids', ids: [], isPartial: false };
 const noPlaces: StoreResult = { kind: 'found', places: [], isPartial: false };
 const noEntities: StoreResult = { kind: 'number', value: 0 };
 
-/** The paths to those who may read a property, for each of several properties. */
-type Guards = readonly (readonly AccessPath[])[];
-
 /** A query for entities of which the client may see some. */
 interface Asked {
   readonly query: LongQuery;
@@ -59,12 +44,6 @@ interface Asked {
   readonly where?: Conditions;
   /** The result holds no others. Null: they are not known. Absent: nobody has looked for them yet. */
   readonly candidates?: readonly EntityId[] | null;
-}
-
-/** An entity as a client sees it. */
-export interface VisibleEntity extends Entity {
-  /** Properties that the client may not read. They are not in `properties`. */
-  readonly unreadable?: ReadonlySet<string>;
 }
 
 interface List {
@@ -483,313 +462,5 @@ function tooMany(): never {
   throw new GraphError(
     'LIMIT_EXCEEDED',
     `a list with more than ${judgedMax} entities cannot be searched for those that you may read: ask for a shorter one, such as what belongs to your own user`,
-  );
-}
-
-interface ListEnds {
-  readonly fromType: EntityType;
-  readonly toType: EntityType;
-  /** Whether everybody may read all entities at this end. */
-  readonly isFromOpen: boolean;
-  readonly isToOpen: boolean;
-  /**
-   * Paths from the owner of the list. If one of them leads to the subject, the subject may read the whole list, because the paths of the
-   * listed entities lead through the owner.
-   */
-  readonly ofOwner: readonly AccessPath[];
-}
-
-const unknownEnds: ListEnds = { fromType: '', toType: '', isFromOpen: false, isToOpen: false, ofOwner: [] };
-
-/** The rules of a schema about reading, by type. Computed once for each schema, since they are needed for every entity. */
-class ReadRights {
-  readonly #readers: ReadonlyMap<EntityType, Allowed>;
-  readonly #guarded: ReadonlyMap<EntityType, readonly GuardedProperty[]>;
-  readonly #entities: Declarations['entities'];
-  readonly #ends: ReadonlyMap<AssociationType, ListEnds>;
-
-  constructor({ entities, associations, rules }: Declarations) {
-    this.#entities = entities;
-    this.#guarded = new Map(
-      [...(rules?.properties ?? [])].map(([type, byName]) => {
-        const declared = entities.get(type)?.properties;
-        return [type, [...byName].flatMap(([name, paths]) => guardedProperty(declared?.get(name), paths))];
-      }),
-    );
-    this.#readers = new Map([...entities.keys()].map((type) => [type, rules?.types.get(type)?.read ?? null]));
-    this.#ends = new Map(
-      [...associations.values()].map(({ type, inverse, fromType, toType }) => {
-        // Where a path goes on after a list, it follows only a part of the list, perhaps without this owner.
-        const paths = (this.#readers.get(toType) ?? []).filter(
-          ({ steps: [first, ...others] }) => first?.type === inverse && (first?.single || others.length === 0),
-        );
-        const ofOwner = paths.map((path) => ({ ...path, steps: path.steps.slice(1) }));
-        return [type, { fromType, toType, isFromOpen: this.isOpen(fromType), isToOpen: this.isOpen(toType), ofOwner }];
-      }),
-    );
-  }
-
-  /** The paths to those who may read this type. Null: everybody. Nobody may read undeclared types: a missing file may have their rules. */
-  readersOf(type: EntityType): Allowed {
-    const readers = this.#readers.get(type);
-    return readers === undefined ? [] : readers;
-  }
-
-  /** Whether everybody may read all entities of this type, or of all these types. */
-  isOpen(types: string): boolean {
-    const readers = this.#readers.get(types);
-    return (
-      readers === null || (readers === undefined && typesIn(types).every((type) => this.#readers.get(type) === null))
-    );
-  }
-
-  /** Whether a type is an entity type. Associations may also lead to several types. */
-  isEntityType(type: EntityType): boolean {
-    return this.#readers.has(type);
-  }
-
-  /** The properties of a type that have rules of their own. Undefined: none has. */
-  guardedOf(type: EntityType): readonly GuardedProperty[] | undefined {
-    return this.#guarded.get(type);
-  }
-
-  /** The rules of the properties by which the query finds or sorts its entities. */
-  guardsOf(query: StoreQuery): Guards {
-    if (query.kind !== 'indexed' && query.kind !== 'find-where') return noGuards;
-    const { type, where = [] } = query;
-    const touched = touchedBy(query.kind === 'indexed' ? query : { kind: 'count-indexed', type, within: null, where });
-    const keys = new Set(touched.flatMap((each) => (each.kind === 'property' && !each.isAway ? each.property : [])));
-    return this.#guardsBy(type, keys).map(({ paths }) => paths);
-  }
-
-  #guardsBy(type: EntityType, keys: ReadonlySet<string>): readonly GuardedProperty[] {
-    const guarded = this.#guarded.get(type) ?? [];
-    return guarded.filter(({ indexes }) => indexes.some((key) => keys.has(key)));
-  }
-
-  /** Whether everybody may read all other entities that the conditions are about, and the properties that they are about. */
-  isOpenAbout(type: EntityType, where: Conditions): boolean {
-    return touchedBy({ kind: 'count-indexed', type, within: null, where }).every((each) => {
-      if (each.kind === 'association') return this.isOpen(each.toType);
-      return !each.isAway || each.isOfAssociation || this.#guardsBy(each.type, new Set([each.property])).length === 0;
-    });
-  }
-
-  /** Whether the entity, as the client sees it, has this unique value. `space`: where the value is stored as a key. */
-  isFoundBy({ type, properties }: VisibleEntity, space: string, key: string): boolean {
-    if (!this.#guarded.has(type)) return true;
-    const declaration = this.#entities.get(type);
-    const property = declaration?.properties.get(propertyOfSpace(space) ?? declaration.key ?? '');
-    const value = property && valueIn(property, properties);
-    return typeof value === 'string' && spellingsOf(key).includes(value);
-  }
-
-  endsOf(type: AssociationType): ListEnds {
-    return this.#ends.get(type) ?? unknownEnds;
-  }
-}
-
-/** A property that not everybody may read who may read its entity. */
-interface GuardedProperty {
-  readonly property: PropertyDeclaration;
-  readonly paths: readonly AccessPath[];
-  /** The names of its indexes. */
-  readonly indexes: readonly string[];
-}
-
-const noGuards: Guards = [];
-
-function guardedProperty(
-  property: PropertyDeclaration | undefined,
-  paths: readonly AccessPath[],
-): readonly GuardedProperty[] {
-  if (property === undefined) return [];
-  return [{ property, paths, indexes: [valueForm(property).key, sortForm(property).key] }];
-}
-
-const rightsOf = oncePer((declarations: Declarations) => new ReadRights(declarations));
-
-/** Whether a query finds or sorts entities by a property that not everybody may read who may read the entities. */
-export function isGuarded(declarations: Declarations, query: StoreQuery): boolean {
-  return rightsOf(declarations).guardsOf(query).length > 0;
-}
-
-/** Decides which entities a client may read. Each entity is judged once in each run of an operation. */
-export class Verdicts {
-  readonly #reader: JudgedReader;
-  readonly #actor: Actor;
-  readonly #property: SubjectProperty | null;
-  readonly #known: KnownValues;
-  readonly #verdicts = new Map<EntityId, MaybePromise<boolean>>();
-  readonly #readable = new Map<EntityId, MaybePromise<VisibleEntity>>();
-  #subject: MaybePromise<EntityId | null> | undefined;
-  #run = -1;
-
-  constructor(reader: JudgedReader, actor: Actor, property: SubjectProperty | null) {
-    this.#reader = reader;
-    this.#actor = actor;
-    this.#property = property;
-    this.#known = new KnownValues(reader);
-  }
-
-  /** Undefined: it has not been judged yet. */
-  known(id: EntityId): MaybePromise<boolean> | undefined {
-    if (this.#run !== this.#reader.run) this.#begin();
-    return this.#verdicts.get(id);
-  }
-
-  of(id: EntityId, readers: NonNullable<Allowed>): MaybePromise<boolean> {
-    const known = this.known(id);
-    if (known !== undefined) return known;
-    const verdict = this.reaches(id, readers);
-    this.#verdicts.set(id, verdict);
-    return verdict;
-  }
-
-  /** Records that the client may read an entity, if this is known without judging it. */
-  allow(id: EntityId): void {
-    this.#verdicts.set(id, true);
-  }
-
-  /** The entity without those of its guarded properties that the client may not read. */
-  readable(entity: Entity, guarded: readonly GuardedProperty[]): MaybePromise<VisibleEntity> {
-    if (this.#run !== this.#reader.run) this.#begin();
-    let readable = this.#readable.get(entity.id);
-    if (readable === undefined) {
-      const verdicts = allOf(guarded.map(({ paths }) => this.reaches(entity.id, paths)));
-      readable = andThen(verdicts, (isOpen) =>
-        without(
-          entity,
-          guarded.filter((_, place) => isOpen[place] === false),
-        ),
-      );
-      this.#readable.set(entity.id, readable);
-    }
-    return readable;
-  }
-
-  /** Whether one of the paths leads from an entity to the client. */
-  reaches(from: EntityId, paths: readonly AccessPath[]): MaybePromise<boolean> {
-    const judge = (subject: EntityId | null): MaybePromise<boolean> =>
-      subject === null ? false : this.#known.decide((view) => isReached(view, paths, { from, subject }));
-    return andThen(this.subject(), judge);
-  }
-
-  /** The entity that the client acts as; null: there is none. */
-  subject(): MaybePromise<EntityId | null> {
-    const property = this.#property;
-    if (property === null) return null;
-    if (this.#run !== this.#reader.run) this.#begin();
-    if (this.#subject === undefined)
-      this.#subject = this.#known.decide((view) => subjectEntity(view, property, this.#actor.subject));
-    return this.#subject;
-  }
-
-  /** Drops all verdicts, because the graph may have changed since the last run. */
-  #begin(): void {
-    this.#run = this.#reader.run;
-    this.#verdicts.clear();
-    this.#readable.clear();
-    this.#subject = undefined;
-  }
-}
-
-function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEntity {
-  if (hidden.length === 0) return entity;
-  const unreadable = new Set(hidden.map(({ property }) => property.name));
-  // A value may also be stored under the present name of the property.
-  const names = new Set(
-    hidden.flatMap(({ property }) => [property.name, propertyName(property), property.computed?.key]),
-  );
-  const properties = Object.fromEntries(Object.entries(entity.properties).filter(([name]) => !names.has(name)));
-  return { ...entity, properties, unreadable };
-}
-
-/** Reads the whole graph, including hidden entities. `run` changes when the graph may have changed. */
-export interface JudgedReader extends GraphReader {
-  readonly run: number;
-}
-
-/** The values that the reader has in memory. Rules are evaluated on them, and missing values are loaded. */
-class KnownValues implements JudgedView {
-  readonly #reader: GraphReader;
-  #loading: Promise<unknown>[] = [];
-
-  constructor(reader: GraphReader) {
-    this.#reader = reader;
-  }
-
-  entity(id: EntityId): Entity | null | undefined {
-    return this.#inMemory(this.#reader.entity(id));
-  }
-
-  unique(type: EntityType, key: string): EntityId | null | undefined {
-    return this.#inMemory(this.#reader.unique(type, key));
-  }
-
-  association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
-    return this.#inMemory(this.#reader.association(from, type, to));
-  }
-
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
-    return this.#inMemory(this.#reader.list(from, type, length));
-  }
-
-  /** Calls `judge`, and again after each load, until all values that it needs are in memory. */
-  decide<Verdict>(judge: (view: JudgedView) => Verdict | undefined): MaybePromise<Verdict> {
-    const verdict = judge(this);
-    const loading = this.#loading;
-    if (loading.length > 0) this.#loading = [];
-    return verdict === undefined ? andThen(allOf(loading), () => this.decide(judge)) : verdict;
-  }
-
-  #inMemory<Value>(value: MaybePromise<Value>): Value | undefined {
-    if (!isPromise(value)) return value;
-    this.#loading.push(value);
-    return undefined;
-  }
-}
-
-/** A client that is bound by rules. */
-export interface Actor {
-  /** The subject of its token; null: the token names none. */
-  readonly subject: string | null;
-  /** A short ASCII text. Clients with the same text and role get the same answers. Empty: everybody may read everything. */
-  readonly audience: string;
-}
-
-const knownMax = 10_000;
-const audienceCharacters = 22;
-
-/** Decides which clients are bound by rules: all except operators, if the schema has rules. */
-export class Actors {
-  readonly #rules: AccessRules | undefined;
-  readonly #hidesAny: boolean;
-  readonly #known = new Map<string | null, Actor>();
-
-  constructor(rules: AccessRules | undefined) {
-    this.#rules = rules;
-    this.#hidesAny = hidesAny(rules);
-  }
-
-  /** Undefined: no rules bind the client, and it may do everything that its role allows. */
-  of({ role, subject: named }: { readonly role: Role; readonly subject: string | null }): Actor | undefined {
-    if (this.#rules === undefined || role === 'operate') return undefined;
-    const subject = this.#rules.subject === null ? null : named;
-    const known = this.#known.get(subject);
-    if (known !== undefined) return known;
-    const digest = subject === null ? 'nobody' : hash('sha256', subject, 'base64url').slice(0, audienceCharacters);
-    const actor = { subject, audience: this.#hidesAny ? digest : '' };
-    if (this.#known.size >= knownMax) this.#known.clear();
-    // Longer subjects are not cached. They cannot be keys, so no entity has them.
-    if (subject === null || subject.length <= keyCharactersMax) this.#known.set(subject, actor);
-    return actor;
-  }
-}
-
-/** Whether some entities or properties can be read by some clients only. */
-function hidesAny(rules: AccessRules | undefined): rules is AccessRules {
-  return (
-    rules !== undefined && (rules.properties.size > 0 || [...rules.types.values()].some(({ read }) => read !== null))
   );
 }

@@ -17,7 +17,7 @@ import type { ResultStream } from '../execution/streams.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { readDeclarations } from '../read-declarations.ts';
 import { resolvers } from '../resolvers/all-resolvers.ts';
-import { Actors } from '../rules/visible-graph.ts';
+import { Actors } from '../rules/actors.ts';
 import { MemoryNode } from './memory-node.ts';
 
 export const schemaFolder = join(import.meta.dirname, '..', '..', '..', 'schema');

@@ -4,7 +4,7 @@ import { KeptAnswers } from '#server/gateway/execution/kept-answers.ts';
 import { BotControl } from '#server/gateway/context/bot-control.ts';
 import { CompiledDocument, DocumentCache } from '#server/gateway/documents/compiled-document.ts';
 import { OperationExecutor } from '#server/gateway/execution/operation-executor.ts';
-import { Actors } from '#server/gateway/rules/visible-graph.ts';
+import { Actors } from '#server/gateway/rules/actors.ts';
 import { noCounters, recordingLog } from '#server/gateway/testing/test-gateway.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
