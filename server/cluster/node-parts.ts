@@ -78,7 +78,7 @@ function buildReplica(
     store,
     clock,
     log,
-    claimWaitMs: config.timings.databaseTimeoutMs,
+    timeoutMs: config.timings.databaseTimeoutMs,
     materialized: () => retention.materialized,
   });
   const replica: Replica = new Replica({

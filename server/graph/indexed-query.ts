@@ -98,7 +98,7 @@ export interface Group {
   /** One of the entities. Its properties show the values. */
   readonly example: EntityId;
   readonly count: number;
-  /** How many of them have a value; their sum, and the smallest and the greatest one as the index holds them. */
+  /** How many of them have a value; their sum, which is not finite if they are too large; the smallest and the greatest one as the index holds them. */
   readonly present: number;
   readonly sum: number;
   readonly least: string | null;

@@ -152,13 +152,16 @@ function numberValue(number: number): string {
   return `${present}${sorted.toString(16).padStart(16, '0')}`;
 }
 
-/** The number that `numberValue` has turned into this. */
+const double = new DataView(new ArrayBuffer(8));
+
+/** The number that `numberValue` has turned into this. SQLite calls it for each value of a sum. */
 export function numberOf(value: string): number {
-  const bits = BigInt(`0x${value.slice(present.length)}`);
-  const first = 1n << 63n;
-  const view = new DataView(new ArrayBuffer(8));
-  view.setBigUint64(0, bits & first ? bits ^ first : ~bits & 0xffff_ffff_ffff_ffffn);
-  return view.getFloat64(0);
+  const high = Number.parseInt(value.slice(-16, -8), 16);
+  const low = Number.parseInt(value.slice(-8), 16);
+  const isNegative = high < 2 ** 31;
+  double.setUint32(0, isNegative ? ~high : high - 2 ** 31);
+  double.setUint32(4, isNegative ? ~low : low);
+  return double.getFloat64(0);
 }
 
 function textValue(text: string): string {

@@ -19,6 +19,11 @@ export interface StoreRead {
   readonly queries: readonly StoreQuery[];
   /** Idempotency keys to look up. */
   readonly mutations: readonly string[];
+  /**
+   * Others wait for this read. So a query that would look at many entities is answered with `too-many`, and must be asked again without this. Such a
+   * long read has a connection of its own.
+   */
+  readonly isShort?: boolean;
 }
 
 /** Values in the order of the request, true together at `label`. */

@@ -73,8 +73,11 @@ export interface Engine {
   endRivals?(): Promise<void>;
   /** Null: `first` did not match exactly one row, and nothing was changed. Otherwise how many rows each of the `last` changed. */
   write(transaction: WriteTransaction): Promise<readonly number[] | null>;
-  /** Runs everything in order, in one snapshot. Returns the rows of each of the joined selects. */
-  read(reads: readonly JoinedSelects[]): Promise<readonly (readonly SqlRow[])[]>;
+  /** Runs everything in order, in one snapshot. Returns the rows of each of the joined selects. `isLong`: other reads must not wait for it. */
+  read(
+    reads: readonly JoinedSelects[],
+    options?: { readonly isLong: boolean },
+  ): Promise<readonly (readonly SqlRow[])[]>;
   close(): Promise<void>;
 }
 

@@ -21,19 +21,51 @@ import { isOn, isRange, listOf, meets, rowOf, subjectOf, tableOf } from './crite
 import type { Criteria, Criterion, Expression, ValueCriterion } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
 import { fewest, idsOf, isUnindexed, planOf } from './index-starts.ts';
+import type { EntityIndexes } from './schema-indexes.ts';
 import type { Flavour, Tables } from './tables.ts';
 
 /** If at most this many entities meet a condition, all of them are checked. */
 const candidatesMax = 5_000;
 /** The most entities that are checked for conditions that no index finds. */
 export const checkedMax = 50_000;
+/** The same in a short read. Most pages are full long before, and the database checks up to the bound even then. */
+const checkedAtFirstMax = 500;
 
-/** How many entities each start of the query has, up to `candidatesMax` + 1. Null: the query does not need these numbers. */
+/** The database for which a statement is written. `isShort`: see `StoreRead`. */
+export interface ReadTarget extends SqlTarget {
+  readonly isShort?: boolean;
+  readonly indexes: Pick<EntityIndexes, 'hasFewValues'>;
+}
+
+/** How many entities each start of the query has, up to `candidatesMax` + 1; for a count or a sum without any, how many the type has. Null: the query does not need these numbers. */
 export function conditionCounts(db: Kysely<Tables>, query: AnyIndexedQuery): Statement | null {
-  const { criteria, starts } = planOf(query);
+  if (isOneRange(query)) return null;
+  if (planOf(query).starts.length > 0) return statementOf(db, sql`select ${sql.join(startCounts(query))}`);
+  const ofType = db.selectFrom('entity_type_count').select('count').where('type', '=', query.type);
+  return query.kind === 'indexed' ? null : statementOf(db, ofType);
+}
+
+/** Whether one range of an index has exactly the entities of the list, in their order. */
+function isOneRange(query: AnyIndexedQuery): boolean {
+  const { criteria } = planOf(query);
+  if (query.kind === 'groups') return false;
+  if (query.kind === 'count-indexed')
+    return criteria.length === 1 && criteria.every((each) => each.kind === 'value' && isRange(each));
   const order = firstOrder(query);
-  const isAlone = query.kind === 'count-indexed' ? criteria.length < 2 : criteria.every((each) => isOn(each, order));
-  return isAlone || starts.length === 0 ? null : statementOf(db, sql`select ${sql.join(startCounts(query))}`);
+  return order === null
+    ? criteria.length === 1 && criteria.some(isOneValue)
+    : criteria.every((each) => isOn(each, order));
+}
+
+/** An index holds the entities with the same value in the order of their ids. */
+function isOneValue(criterion: Criterion | null): criterion is ValueCriterion {
+  if (criterion?.kind !== 'value') return false;
+  return criterion.conditions.some(({ operator, values }) => operator === '=' && values.length === 1);
+}
+
+/** Whether a count or a sum is a short read: it is about few entities, or it only counts a range of an index. */
+export function isShortCount(query: AnyIndexedQuery, counts: readonly number[]): boolean {
+  return isOneRange(query) || isFew(fewest(query, counts) ?? { count: counts[0] ?? 0 });
 }
 
 export function startCounts(query: AnyIndexedQuery): readonly Expression[] {
@@ -53,7 +85,7 @@ export interface BoundedBranch {
 }
 
 /** The branches for one page, in the order of the list. `counts`: the row of `conditionCounts`. */
-export function pageBranches(on: SqlTarget, query: IndexedQuery, counts: readonly number[]): readonly BoundedBranch[] {
+export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readonly number[]): readonly BoundedBranch[] {
   const { after, length } = query;
   const [first = null, ...others] = ordersOf(query);
   const source = sourceOf(on.flavour, query, counts);
@@ -64,8 +96,9 @@ export function pageBranches(on: SqlTarget, query: IndexedQuery, counts: readonl
   const byOthers = others.map((order, nth) => inOrder(sql.raw(`s${nth}.value`), order));
   const sorted = sql.join([...byFirst, byId]);
   const value = first === null ? {} : { t1: sql`cast(v.value as char)` };
+  const rowsMax = on.isShort === true ? length + checkedAtFirstMax : checkedMax;
   return placesAfter(after, isDescending).map((place): BoundedBranch => {
-    const { rows, conditions, beyond } = boundedRows(source, { place, sorted, hasValue: first !== null });
+    const { rows, conditions, beyond } = boundedRows(source, { place, sorted, hasValue: first !== null, rowsMax });
     // Bounded rows are in this order. To sort them again, the database would have to check all of them.
     const isSorted = beyond !== null && others.length === 0;
     const order = isSorted ? sql`` : sql`order by ${sql.join([...byFirst, ...byOthers, byId])}`;
@@ -77,14 +110,8 @@ export function pageBranches(on: SqlTarget, query: IndexedQuery, counts: readonl
 
 /** Selects how many entities meet the conditions, and how many were checked for them: null if it was all. */
 export function countBranch(on: SqlTarget, query: IndexedCountQuery, counts: readonly number[]): Statement {
-  const { criteria } = planOf(query);
-  const chosen = fewest(query, counts);
-  const covered = chosen?.starts.length === 1 ? chosen.starts[0]?.meets : null;
-  const others = criteria.filter((criterion) => criterion !== covered);
-  const ids = chosen === null ? sql`select i.id from entity as i where i.type = ${query.type}` : idsOf(chosen);
-  const isBounded = !isFew(chosen) && others.some((criterion) => isUnindexed(criterion, query));
-  const subject = subjectOf(query, sql`v.id`);
-  const conditions = sql.join([sql`v.id > 0`, ...others.map((criterion) => meets(criterion, subject))], sql` and `);
+  const { ids, checks, isBounded } = idsInOrder(query, counts);
+  const conditions = sql.join([sql`v.id > 0`, ...checks], sql` and `);
   if (!isBounded)
     return branchOf(on, sql`select ${sql.join(columns({ n1: sql`count(*)` }))} from (${ids}) as v where ${conditions}`);
   const numbers = columns({ n1: sql`count(case when ${conditions} then 1 end)`, n2: sql`count(*)` });
@@ -92,64 +119,105 @@ export function countBranch(on: SqlTarget, query: IndexedCountQuery, counts: rea
 }
 
 /**
- * Selects the largest groups: an example, how many entities each has, how many of them have a value, the sum of the values, the values of the group, the
- * smallest and the greatest value. The entities are read in the order of the first property of the groups, so those of a group follow each other by
- * their ids, and so do the look-ups of their other values. Without groups, equal values are counted first, so that each is converted to a number only once.
+ * Selects the entities among which are all that a count or a sum is about, and gives the conditions that are left. Many entities come in the order of
+ * their ids if further values are looked up: the look-ups then go through the index once. In any other order, each of them may read a page from disk.
  */
-export function groupsBranch(on: SqlTarget, query: GroupsQuery, counts: readonly number[]): BoundedBranch {
+function idsInOrder(query: IndexedCountQuery | GroupsQuery, counts: readonly number[]) {
+  const chosen = fewest(query, counts);
+  const covered = coveredBy(chosen);
+  const others = planOf(query).criteria.filter((criterion) => criterion !== covered);
+  const isBounded = !isFew(chosen) && others.some((criterion) => isUnindexed(criterion, query));
+  const checks = others.map((criterion) => meets(criterion, subjectOf(query, sql`v.id`)));
+  if (chosen === null)
+    return { ids: sql`select i.id from entity as i where i.type = ${query.type}`, checks, isBounded };
+  const hasLookUps = others.length > 0 || query.kind === 'groups';
+  const isInOrder = isOneValue(covered) || covered?.kind === 'listed';
+  if (isFew(chosen) || isBounded || !hasLookUps || isInOrder) return { ids: idsOf(chosen), checks, isBounded };
+  // Without a limit, planners ignore the order of a derived table. Without `distinct`, MariaDB sorts whole rows, which takes eight times as long.
+  const ids = sql`select distinct u.id from (${idsOf(chosen)}) as u order by u.id limit ${Number.MAX_SAFE_INTEGER}`;
+  return { ids, checks, isBounded };
+}
+
+/**
+ * Selects the largest groups: an example, how many entities each has, how many of them have a value, the sum of the values, the values of the group, the
+ * smallest and the greatest value.
+ */
+export function groupsBranch(on: ReadTarget, query: GroupsQuery, counts: readonly number[]): BoundedBranch {
   const { by, of, length } = query;
-  const source = sourceOf(on.flavour, query, counts);
-  const first = firstOrder(query);
-  const names = by.map((_, nth) => sql.raw(`g${nth}`));
-  const others = by.slice(1).map((property, nth) => joinedValue(query, { property }, sql.raw(`j${nth + 1}`)));
-  const summed = of === null || by.length === 0 ? [] : [joinedValue(query, { property: of }, sql`s`)];
-  const keys = by.map((_, nth) => (nth === 0 ? sql`v.value` : sql.raw(`j${nth}.value`)));
-  const { rows, conditions, beyond } = boundedRows(source, {
-    place: [],
-    sorted: first === null ? sql`v.id` : sql`v.value, v.id`,
-    hasValue: first !== null,
-  });
-  const value = of === null ? sql`${absentValue}` : by.length === 0 ? sql`v.value` : sql`s.value`;
-  const isCounted = summed.length === 0;
-  const selected = sql.join([
-    ...keys.map((key, nth) => sql`${key} as ${names[nth]}`),
-    isCounted ? sql`${value} as value, count(*) as n, min(v.id) as id` : sql`${value} as value, 1 as n, v.id as id`,
-  ]);
-  const grouped = by.length > 0 ? keys : of === null ? [] : [sql`v.value`];
-  const histogram = sql`select ${selected} from ${rows} ${sql.join([...others, ...summed], sql` `)}
-    where ${sql.join(conditions, sql` and `)} ${isCounted && grouped.length > 0 ? sql`group by ${sql.join(grouped)}` : sql``}`;
-  const present = sql`nullif(h.value, ${absentValue})`;
+  const { rows, conditions, valueOf, beyond } = groupedRows(on, query, counts);
+  const keys = by.map(valueOf);
+  const present = of === null ? null : sql`nullif(${valueOf(of)}, ${absentValue})`;
   const numbers = columns({
-    n1: sql`min(h.id)`,
-    n2: sql`sum(h.n)`,
-    n3: sql`sum(case when h.value = ${absentValue} then 0 else h.n end)`,
-    n4: sql`sum(case when h.value = ${absentValue} then 0 else h.n * ${numberIn(on.flavour, sql`h.value`)} end)`,
-    ...Object.fromEntries(names.map((name, nth) => [`t${nth + 1}`, sql`cast(h.${name} as char)`])),
-    t3: sql`cast(min(${present}) as char)`,
-    t4: sql`cast(max(${present}) as char)`,
+    n1: sql`min(v.id)`,
+    n2: sql`count(*)`,
+    n3: present === null ? sql`0` : sql`count(${present})`,
+    ...Object.fromEntries(keys.map((key, nth) => [`t${nth + 1}`, sql`cast(${key} as char)`])),
+    ...(of !== null && {
+      n4: sql`sum(case when ${valueOf(of)} > ${absentValue} then ${numberIn(on.flavour, valueOf(of))} end)`,
+      t3: sql`cast(min(${present}) as char)`,
+      t4: sql`cast(max(${present}) as char)`,
+    }),
   });
-  const inGroups = by.length === 0 ? sql`` : sql`group by ${sql.join(names.map((name) => sql`h.${name}`))}`;
-  const largest = sql.join([sql`sum(h.n) desc`, ...names.map((name) => sql`h.${name}`)]);
-  const groups = sql`select ${sql.join(numbers)} from (${histogram}) as h ${inGroups} order by ${largest} limit ${length}`;
+  const inGroups = by.length === 0 ? sql`` : sql`group by ${sql.join(keys)} order by count(*) desc, ${sql.join(keys)}`;
+  const groups = sql`select ${sql.join(numbers)} from ${rows} where ${sql.join(conditions, sql` and `)}
+    ${inGroups} limit ${length}`;
   return { branch: branchOf(on, groups), beyond: beyond && branchOf(on, beyond) };
+}
+
+/** A row `v` for each entity, with the values by which it is grouped and added up. */
+function groupedRows({ flavour, indexes }: ReadTarget, query: GroupsQuery, counts: readonly number[]) {
+  const { criteria } = planOf(query);
+  const properties = [...new Set([...query.by, ...(query.of === null ? [] : [query.of])])];
+  const rowFor = (name: string): Expression => sql.raw(`p${properties.indexOf(name)}`);
+  const joined = properties.map(
+    (name) => sql`${joinInOrder(flavour)} entity_value as ${rowFor(name)}
+      on ${rowFor(name)}.id = v.id and ${rowFor(name)}.property = ${name}`,
+  );
+  // The index of the first property saves a look-up. But the look-ups of the others then go through their index once for each of its values.
+  const [property] = properties;
+  const isFirstRead = property !== undefined && (properties.length === 1 || indexes.hasFewValues(query.type, property));
+  if (isFirstRead && criteria.every((each) => isOn(each, { property }) && isRange(each)))
+    return {
+      rows: sql`entity_value as v ${sql.join(joined.slice(1), sql` `)}`,
+      conditions: [sql`v.type = ${query.type}`, ...rowOf(ownCriterion(criteria, { property }), sql`v`)],
+      valueOf: (name: string) => (name === property ? sql`v.value` : sql`${rowFor(name)}.value`),
+      beyond: null,
+    };
+  const { ids, checks, isBounded } = idsInOrder(query, counts);
+  return {
+    rows: sql`(${ids} ${isBounded ? sql`limit ${checkedMax}` : sql``}) as v ${sql.join(joined, sql` `)}`,
+    conditions: [sql`v.id > 0`, ...checks],
+    valueOf: (name: string) => sql`${rowFor(name)}.value`,
+    beyond: isBounded
+      ? sql`select ${sql.join(columns({ n1: 'v.id' }))} from (${ids}) as v limit 1 offset ${checkedMax}`
+      : null,
+  };
+}
+
+/** A join whose left side the database must read first. */
+function joinInOrder(flavour: Flavour): Expression {
+  return flavour === 'sqlite' ? sql`cross join` : sql`straight_join`;
 }
 
 /** The number that `indexValue` has turned into a text. */
 function numberIn(flavour: Flavour, value: Expression): Expression {
   // The connection has this function (`sqlite-connection.ts`), because SQLite cannot read such texts.
   if (flavour === 'sqlite') return sql`number_of(${value})`;
-  const sorted = sql`cast(conv(substr(${value}, 2), 16, 10) as unsigned)`;
-  const isPositive = sql`substr(${value}, 2, 1) >= '8'`;
-  const bits = sql`(if(${isPositive}, ${sorted}, ~${sorted}) & 9223372036854775807)`;
-  const exponent = sql`(cast(${bits} >> 52 as signed) - 1075)`;
-  return sql`(if(${isPositive}, 1e0, -1e0) * pow(2, ${exponent}) * ((${bits} & 4503599627370495) + 4503599627370496))`;
+  // Three hexadecimal digits hold the sign and the exponent, and 13 the fraction. For negative numbers, all are inverted.
+  const [head, fraction] = [sql`conv(substr(${value}, 2, 3), 16, 10)`, sql`conv(substr(${value}, 5), 16, 10)`];
+  // The server would refuse to compute an infinite value. `groupOf` finds it among the bounds.
+  return sql`if(${value} >= '18',
+    pow(2, least(${head} - 3123, 971)) * (${2 ** 52} + ${fraction}),
+    -pow(2, least(972 - ${head}, 971)) * (${2 ** 53 - 1} - ${fraction}))`;
 }
 
-function firstOrder(query: AnyIndexedQuery): Pick<IndexOrder, 'property' | 'isOfAssociation'> | null {
-  if (query.kind === 'indexed') return ordersOf(query)[0] ?? null;
-  if (query.kind !== 'groups') return null;
-  const [property = query.of] = query.by;
-  return property === null ? null : { property };
+function firstOrder(query: IndexedQuery): IndexOrder | null {
+  return ordersOf(query)[0] ?? null;
+}
+
+/** The criterion that all entities of the start meet. */
+function coveredBy(chosen: ReturnType<typeof fewest>): Criterion | null {
+  return chosen?.starts.length === 1 ? (chosen.starts[0]?.meets ?? null) : null;
 }
 
 function isFew(chosen: { readonly count: number } | null): boolean {
@@ -168,34 +236,37 @@ interface Source {
 }
 
 /** The entities of a query, in its first order: read from the few that meet one of its conditions, or else from all. */
-function sourceOf(flavour: Flavour, query: AnyIndexedQuery, counts: readonly number[]): Source {
+function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number[]): Source {
   const { type } = query;
   const { criteria } = planOf(query);
   const subject = subjectOf(query, sql`v.id`);
   const order = firstOrder(query);
   const own = order === null ? null : ownCriterion(criteria, order);
   const chosen = fewest(query, counts);
-  const covered = chosen?.starts.length === 1 ? (chosen.starts[0]?.meets ?? null) : null;
+  const covered = coveredBy(chosen);
   const source = (rows: Expression, range: readonly Expression[], covers: readonly (Criterion | null)[]): Source => {
     const others = criteria.filter((criterion) => !covers.includes(criterion));
     const checks = others.map((criterion) => meets(criterion, subject));
     return { rows, range, checks, isBounded: !isFew(chosen) && others.some((each) => isUnindexed(each, query)) };
   };
+  const rangeOf = (criterion: ValueCriterion): readonly Expression[] => [
+    ...(criterion.isOfAssociation ? listOf(criterion, subject.list, sql`v`) : [sql`v.type = ${type}`]),
+    ...rowOf(criterion, sql`v`),
+  ];
   if (own === null) {
     // Entities of several types are not in one range of ids, but those of a list are.
     const isListed = typesIn(type).length > 1 && chosen !== null;
     if (chosen !== null && (isFew(chosen) || isListed))
       return source(sql`(${idsOf(chosen)}) as v`, [sql`v.id > 0`], [covered]);
-    return source(sql`entity as v`, [sql`v.type = ${type}`], []);
+    const same = criteria.find(isOneValue);
+    if (same === undefined) return source(sql`entity as v`, [sql`v.type = ${type}`], []);
+    return source(sql`${tableOf(same)} as v`, rangeOf(same), [same]);
   }
+  if (chosen === null || !isFew(chosen) || covered === own)
+    return source(sql`${tableOf(own)} as v`, rangeOf(own), [own]);
   const range = [...listOf(own, subject.list, sql`v`), ...rowOf(own, sql`v`)];
-  if (chosen === null || !isFew(chosen) || covered === own) {
-    const all = own.isOfAssociation ? range : [sql`v.type = ${type}`, ...range];
-    return source(sql`${tableOf(own)} as v`, all, [own]);
-  }
   // The values of one list are one range, and databases tend to read all of it first. This makes them begin with the few entities.
-  const inThisOrder = flavour === 'sqlite' ? sql`cross join` : sql`straight_join`;
-  const joined = own.isOfAssociation ? inThisOrder : sql`inner join`;
+  const joined = own.isOfAssociation ? joinInOrder(flavour) : sql`inner join`;
   const rows = sql`(${idsOf(chosen)}) as few ${joined} ${tableOf(own)} as v on v.id = few.id`;
   return source(rows, range, [own, covered]);
 }
@@ -218,16 +289,22 @@ function boundedRows(
     place,
     sorted,
     hasValue,
-  }: { readonly place: readonly Expression[]; readonly sorted: Expression; readonly hasValue: boolean },
+    rowsMax,
+  }: {
+    readonly place: readonly Expression[];
+    readonly sorted: Expression;
+    readonly hasValue: boolean;
+    readonly rowsMax: number;
+  },
 ) {
   const first = [...range, ...place];
   if (!isBounded) return { rows, conditions: [...first, ...checks], beyond: null };
   const found = sql`from ${rows} where ${sql.join(first, sql` and `)} order by ${sorted}`;
   const selected = hasValue ? sql`v.id, v.value` : sql`v.id`;
   return {
-    rows: sql`(select ${selected} ${found} limit ${checkedMax}) as v`,
+    rows: sql`(select ${selected} ${found} limit ${rowsMax}) as v`,
     conditions: [sql`v.id > 0`, ...checks],
-    beyond: sql`select ${sql.join(columns({ n1: 'v.id' }))} ${found} limit 1 offset ${checkedMax}`,
+    beyond: sql`select ${sql.join(columns({ n1: 'v.id' }))} ${found} limit 1 offset ${rowsMax}`,
   };
 }
 

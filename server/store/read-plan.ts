@@ -4,9 +4,10 @@ import type { LogIndex, EntityId } from '#server/graph/identifiers.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { AnyIndexedQuery, Group, IndexedCountQuery, IndexedQuery } from '#server/graph/indexed-query.ts';
+import { numberOf } from '#server/graph/property-indexes.ts';
 import type { FindCountQuery, FindPlace, FindQuery } from '#server/graph/word-search.ts';
 import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
-import type { Engine, SqlTarget, JoinedSelects, SqlRow, SqlValue, Statement } from './engine.ts';
+import type { Engine, JoinedSelects, SqlRow, SqlValue, Statement } from './engine.ts';
 import {
   addInBranches,
   mutationOf,
@@ -20,7 +21,8 @@ import {
 } from './branch-templates.ts';
 import type { AddBranch, BranchTemplates } from './branch-templates.ts';
 import type { EntityIndexes, EntitySearch } from './schema-indexes.ts';
-import { checkedMax, countBranch, groupsBranch, pageBranches, type BoundedBranch } from './index-branches.ts';
+import { checkedMax, countBranch, groupsBranch, isShortCount, pageBranches } from './index-branches.ts';
+import type { BoundedBranch, ReadTarget } from './index-branches.ts';
 import type { SplitPage } from './several-orders.ts';
 import { countBranches, findBranches, isBounded, searchOf, type Search } from './find-branches.ts';
 import { shuffleRange } from './tables.ts';
@@ -189,10 +191,10 @@ type ResultOf<Kind extends StoreResult['kind']> = Extract<StoreResult, { kind: K
 /** The number of rows for each word or condition of a query, in order. They decide with which of them the database begins. */
 export type RowCounts = readonly number[];
 
-export interface ReadParts extends SqlTarget {
+export interface ReadParts extends ReadTarget {
   readonly kind: Engine['kind'];
   readonly templates: BranchTemplates;
-  readonly indexes: Pick<EntityIndexes, 'missing'>;
+  readonly indexes: Pick<EntityIndexes, 'missing' | 'hasFewValues'>;
   readonly search: Pick<EntitySearch, 'isComplete' | 'hasParts'>;
   /** For the queries whose words or conditions were counted. */
   readonly counts: ReadonlyMap<StoreQuery, RowCounts>;
@@ -201,6 +203,7 @@ export interface ReadParts extends SqlTarget {
 }
 
 const searchMissing: StoreResult = { kind: 'index-missing', property: '@search' };
+const needsLongRead: StoreResult = { kind: 'too-many', checked: 0 };
 
 /** The branches for queries that only the database can answer. Each reads a bounded range of an index. */
 class QueryBranches {
@@ -266,6 +269,7 @@ class QueryBranches {
     const property = this.#parts.indexes.missing(query);
     if (property !== null) return () => ({ kind: 'index-missing', property });
     if (query.kind === 'indexed') return this.#wantIndexedPage(query);
+    if (this.#parts.isShort === true && !isShortCount(query, this.#countsOf(query))) return () => needsLongRead;
     return query.kind === 'groups' ? this.#wantGroups(query) : this.#wantCount(query);
   }
 
@@ -293,6 +297,7 @@ class QueryBranches {
       const known = end < 0 ? found : found.slice(0, end + 1);
       const ids = [...new Set(known.flatMap((each) => each.ids))].slice(0, query.length);
       const isPartial = ids.length < query.length && (end >= 0 || isCut);
+      if (end >= 0 && ids.length < query.length && this.#parts.isShort === true) return needsLongRead;
       if (end >= 0 && ids.length === 0) return { kind: 'too-many', checked: checkedMax };
       return { kind: 'ids', ids, ...(isPartial ? { isPartial } : {}) };
     };
@@ -404,13 +409,16 @@ class QueryBranches {
 
 function groupOf(row: SqlRow, { by }: QueryOf<'groups'>): Group {
   const text = (place: number): string | null => (row[place] === null ? null : textAt(row, place));
+  const [present, least, greatest] = [numberAt(row, at.n3), text(at.t3), text(at.t4)];
+  // MySQL answers 0 for a sum beyond the range of a double.
+  const mayOverflow = [least, greatest].some((bound) => bound !== null && !Number.isFinite(present * numberOf(bound)));
   return {
     values: by.map((_, nth) => textAt(row, at.t1 + nth)),
     example: idAt(row, at.n1),
     count: numberAt(row, at.n2),
-    present: numberAt(row, at.n3),
-    sum: Number(row[at.n4] ?? 0),
-    least: text(at.t3),
-    greatest: text(at.t4),
+    present,
+    sum: mayOverflow ? Number.POSITIVE_INFINITY : Number(row[at.n4] ?? 0),
+    least,
+    greatest,
   };
 }

@@ -34,6 +34,12 @@ export class EntityIndexes {
     return (this.#ofEntities.get(entity.type) ?? []).map((index) => entityValue(index, entity));
   }
 
+  /** Whether this is the key of an enum or a Boolean. */
+  hasFewValues(type: string, key: string): boolean {
+    const property = this.#ofEntities.get(type)?.find(({ form }) => form.key === key)?.property;
+    return property?.values !== undefined || property?.kind === 'Boolean';
+  }
+
   hasAssociation(type: AssociationType): boolean {
     return this.#ofAssociations.has(type) && this.#migrations.hasTable('association_value');
   }

@@ -164,13 +164,14 @@ export class SqlGraphStore implements GraphStore {
   }
 
   async read(request: StoreRead): Promise<StoreAnswer> {
-    const split = await this.#splitPages(request.queries);
+    const { queries, isShort = false } = request;
+    const split = await this.#splitPages(queries);
     const pages = [...split.values()].flatMap((each) => each.pages);
-    const counts = await this.#countRows([...request.queries.filter((query) => !split.has(query)), ...pages]);
-    const plan = new ReadPlan({ ...this.#parts(), counts, split }, request);
+    const counts = await this.#countRows([...queries.filter((query) => !split.has(query)), ...pages]);
+    const plan = new ReadPlan({ ...this.#parts(), counts, split, isShort }, request);
     const reads = plan.reads();
     this.statements += reads.length;
-    return plan.answer(await this.#engine.read(reads));
+    return plan.answer(await this.#engine.read(reads, { isLong: !isShort && queries.some(usesIndex) }));
   }
 
   close(): Promise<void> {
@@ -209,7 +210,7 @@ export class SqlGraphStore implements GraphStore {
 
   async #lastValue(page: IndexedQuery): Promise<string | null> {
     const counts = (await this.#countRows([page])).get(page) ?? [];
-    const branches = pageBranches(this.#engine, page, counts).map(({ branch }) => branch);
+    const branches = pageBranches(this.#parts(), page, counts).map(({ branch }) => branch);
     this.statements += branches.length;
     const rows = await this.#engine.read([
       branches.map(({ sql, parameters }) => ({ sql, parameters: [0, ...parameters] })),

@@ -34,7 +34,7 @@ const declared = (name: string, kind: PropertyDeclaration['kind']): PropertyDecl
 });
 const properties = {
   place: declared('place', 'String'),
-  light: declared('light', 'String'),
+  light: { ...declared('light', 'String'), values: ['day', 'night'] },
   size: declared('size', 'Int'),
 };
 const city = declared('city', 'String');
@@ -155,7 +155,7 @@ async function measure(name: string, store: GraphStore): Promise<readonly BenchR
   for (let turn = 0; turn < turns; turn += 1)
     for (const [query, times] of timesMs) {
       const [startMs, before] = [performance.now(), store.statements];
-      const { results } = await store.read({ keys: [], queries: [query], mutations: [] });
+      const { results } = await store.read({ keys: [], queries: [query], mutations: [], isShort: true });
       times.push(performance.now() - startMs);
       statements.set(query, store.statements - before);
       if (results[0]?.kind !== 'ids' || results[0].ids.length !== 20)
@@ -187,6 +187,8 @@ async function measureAggregates(
     'the sum of the sizes of all photos': { ...asked, of: 'size' },
     'the number of photos by light': { ...asked, by: ['light'] },
     'the sum of the sizes by light': { ...asked, by: ['light'], of: 'size' },
+    'the sum of the sizes at night': { ...asked, where: [is('light', 'night')], of: 'size' },
+    'the sum of the sizes by place': { ...asked, by: ['place'], of: 'size' },
     'the sum of the sizes of one of 1,000 places': { ...asked, where: [is('place', 'place 7')], of: 'size' },
   };
   const ofOwner = (from: number): StoreQuery => {

@@ -22,7 +22,7 @@ import { indexedAnswer } from '#server/graph/indexed-answer.ts';
 import { searchedTypes, type FindQuery } from '#server/graph/word-search.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
 
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`STORE_SEED=${seed}`);
@@ -156,7 +156,8 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
     ...entities.map((entity): Effect => ({ kind: 'entity-put', created: true, entity })),
     ...edges.map((association): Effect => ({ kind: 'association-put', association })),
   ];
-  const listOf = (from: EntityId, type: string) => edges.filter((each) => each.from === from && each.type === type);
+  const lists = Map.groupBy(edges, ({ from, type }) => `${from} ${type}`);
+  const listOf = (from: EntityId, type: string) => lists.get(`${from} ${type}`) ?? [];
   const graph: ScannedGraph = {
     entity: (id) => entities.find((entity) => entity.id === id) ?? null,
     list: (from, type) => ({ edges: listOf(from, type), complete: true }),
@@ -216,6 +217,84 @@ await describeEveryStore('a store', (place) => {
         await store.close();
       }),
       { numRuns: 4, seed, endOnFailure: true },
+    );
+  });
+
+  it(
+    'answers questions about many entities in a long read, and in a short one either alike or not at all',
+    { timeout: 240_000 },
+    async () => {
+      const [drawn] = fc.sample(fc.tuple(toolsMade, citiesMade, questions), { seed, numRuns: 1 });
+      const [kinds = [], citiesOfPeople = [], asked = []] = drawn ?? [];
+      // More than the database checks one by one. Only the oldest ones are new, so a page of these is at the end of the list.
+      const made = Array.from({ length: 6_000 }, (_, nth) => kinds[nth % kinds.length] ?? [])
+        .flat()
+        .map((each, nth) => ({ ...each, state: nth < 3 ? ('NEW' as const) : ('USED' as const) }));
+      const { entities, graph, entry } = play(made, citiesOfPeople);
+      const used = is(state, '=', 'USED');
+      const broad: readonly Conditions[] = [
+        [],
+        [used],
+        [is(entityTimes.updatedAt, '>', 0)],
+        [is(entityTimes.updatedAt, '>', 0), used],
+        [{ kind: 'not', where: [used] }],
+      ];
+      await withStore(
+        place.freshUrl(),
+        async (store) => {
+          await store.claim(claimOf(1));
+          await store.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: [entry] });
+          const common = { type: 'Tool', within: null, length: 3 };
+          const long = new Set<string>();
+          for (const [nth, where] of [...broad, ...asked.slice(0, 5).map((each) => each.where)].entries())
+            for (const query of [
+              { kind: 'indexed', ...common, where, order: asked[nth]?.orders[0] ?? null, after: null },
+              { kind: 'indexed', ...common, where, order: null, after: { value: null, id: 30_000 as EntityId } },
+              { kind: 'count-indexed', ...common, where },
+              ...[[], ['state'], ['name'], ['state', 'name']].map(
+                (by) => ({ kind: 'groups', ...common, where, by, of: 'price' }) as const,
+              ),
+            ] as const) {
+              const expected = indexedAnswer(entities, query, declarations, { graph });
+              expect(await ask(store, query), JSON.stringify(query)).toEqual(expected);
+              const [short] = (await store.read({ keys: [], queries: [query], mutations: [], isShort: true })).results;
+              if (short?.kind === 'too-many') long.add(query.kind);
+              else expect(short, JSON.stringify(query)).toEqual(expected);
+            }
+          expect([...long].toSorted()).toEqual(['count-indexed', 'groups', 'indexed']);
+        },
+        { indexes, searched, timeoutMs: 60_000 },
+      );
+    },
+  );
+
+  it('does not take a sum beyond the range of a number for 0', async () => {
+    const made = [1.7e308, 1.7e308].map((price) => ({
+      name: 'Säge',
+      state: undefined,
+      price,
+      owner: null,
+      updatedAt: 1,
+    }));
+    await withStore(
+      place.freshUrl(),
+      async (store) => {
+        await store.claim(claimOf(1));
+        await store.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: [play(made, []).entry] });
+        for (const by of [[], ['name']]) {
+          const sum = await ask(store, {
+            kind: 'groups',
+            type: 'Tool',
+            within: null,
+            where: [],
+            by,
+            of: 'price',
+            length: 1,
+          });
+          expect(sum).toMatchObject({ groups: [{ present: 2, sum: Number.POSITIVE_INFINITY }] });
+        }
+      },
+      { indexes, searched },
     );
   });
 });

@@ -1,5 +1,6 @@
-// Goal: a read notices a database that is away, or holds less than it did. Method: a store that answers what the test says.
+// Goal: a read notices a database that is away, or holds less than it did, and long reads hold up no others. Method: a store that answers what the test says.
 import { expect, test } from 'vitest';
+import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { StoreError, type GraphStore } from '#server/graph/store-port.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
@@ -8,7 +9,7 @@ import { StoreReads } from './store-reads.ts';
 class Bench {
   alarms = 0;
   readonly reads: StoreReads;
-  readonly #clock = new ManualClock();
+  readonly clock = new ManualClock();
 
   constructor(options: { readonly read: GraphStore['read']; readonly materialized: () => LogIndex }) {
     const { read, materialized } = options;
@@ -17,9 +18,9 @@ class Bench {
     const store = { kind: 'test', statements: 0, ...calls };
     this.reads = new StoreReads({
       store,
-      clock: this.#clock,
+      clock: this.clock,
       log: { warn: () => undefined },
-      claimWaitMs: 100,
+      timeoutMs: 100,
       materialized,
     });
     this.reads.whenInDoubt(() => {
@@ -31,7 +32,7 @@ class Bench {
   async readOnce(): Promise<void> {
     const answer = this.reads.read({ keys: [{ kind: 'entity', id: 4096 as never }], queries: [], mutations: [] });
     const settled = Promise.allSettled([answer]);
-    await this.#clock.advance(1);
+    await this.clock.advance(1);
     await settled;
   }
 }
@@ -69,4 +70,58 @@ test.each(['refused', 'unavailable'] as const)('a read that is %s raises it too,
   const bench = new Bench({ read, materialized: () => 7 as LogIndex });
   await bench.readOnce();
   expect(bench.alarms).toBe(1);
+});
+
+/** Sums are long reads. They end when the test says so. */
+function withLongReads() {
+  const long: { readonly queries: readonly StoreQuery[]; readonly end: (error?: Error) => void }[] = [];
+  const bench = new Bench({
+    read: async ({ queries, isShort }) => {
+      if (isShort !== true)
+        await new Promise<void>((resolve, reject) =>
+          long.push({ queries, end: (error) => (error ? reject(error) : resolve()) }),
+        );
+      const results = queries.map(({ kind }) =>
+        kind === 'groups' && isShort === true
+          ? ({ kind: 'too-many', checked: 0 } as const)
+          : ({ kind: 'number', value: 1 } as const),
+      );
+      return { label: 7 as LogIndex, values: [], results, mutations: [] };
+    },
+    materialized: () => 7 as LogIndex,
+  });
+  /** Resolves to the kind of the result, or the code of the error. */
+  const ask = (query: StoreQuery): Promise<unknown> =>
+    bench.reads.read({ keys: [], queries: [query], mutations: [] }).then(
+      ({ results }) => results[0]?.kind,
+      (error: { readonly code: string }) => error.code,
+    );
+  const sum = (of: string) => ask({ kind: 'groups', type: 'Tool', within: null, where: [], by: [], of, length: 1 });
+  return { bench, long, ask, sum };
+}
+
+test('a long read holds up no other query, and those who wait for the same one share it', async () => {
+  const { bench, long, ask, sum } = withLongReads();
+  const sums = [sum('price'), sum('weight'), sum('price')];
+  await bench.clock.advance(1);
+  const count = ask({ kind: 'count-of-type', type: 'Tool' });
+  await bench.clock.advance(1);
+  expect(await count).toBe('number');
+  for (const place of [0, 1]) {
+    long[place]?.end();
+    await bench.clock.advance(1);
+  }
+  expect(await Promise.all(sums)).toEqual(['number', 'number', 'number']);
+  expect(long.map(({ queries }) => queries)).toMatchObject([[{ of: 'price' }], [{ of: 'weight' }]]);
+});
+
+test('a long read that runs out of time raises no alarm, and those who have waited as long are not read', async () => {
+  const { bench, long, sum } = withLongReads();
+  const sums = [sum('price'), sum('weight')];
+  await bench.clock.advance(1);
+  await bench.clock.advance(150);
+  long[0]?.end(new StoreError('unavailable', 'no answer in 100 ms'));
+  await bench.clock.advance(1);
+  expect(await Promise.all(sums)).toEqual(['DEADLINE_EXCEEDED', 'OVERLOADED']);
+  expect([bench.alarms, long.length]).toEqual([0, 1]);
 });

@@ -13,6 +13,7 @@ import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import { StoreError, type GraphStore, type StoreAnswer } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Clock } from '../clock.ts';
+import { tooLongRead } from '../protocol/fill-protocol.ts';
 import { Signal } from '../signal.ts';
 import type { DatabaseState } from './materializer.ts';
 
@@ -41,6 +42,7 @@ interface LookedUp {
 
 interface Waiting {
   readonly lookups: Lookups;
+  readonly sinceMs: number;
   readonly resolve: (answer: LookedUp) => void;
   readonly reject: (error: Error) => void;
 }
@@ -49,14 +51,16 @@ interface StoreReadsOptions {
   readonly store: GraphStore;
   readonly clock: Clock;
   readonly log: Pick<Log, 'warn'>;
-  readonly claimWaitMs: number;
+  /** That of a statement. A read waits as long for the claim of a new leader, and for its turn among long reads. */
+  readonly timeoutMs: number;
   /** The last entry that is known to be in the database. */
   readonly materialized: () => LogIndex;
 }
 
 /**
- * The leader's reads from the database. There are two queues, each with one read at a time for many callers. Quick look-ups (by key) do not
- * wait behind searches, which may take long.
+ * The leader's reads from the database. There are three queues, each with one read at a time for many callers. Quick look-ups (by key) do not
+ * wait behind searches and sorted lists. These do not wait behind long reads, such as a sum over a million entities, which take seconds. Only the
+ * database can tell that a read is long, so each one is tried in the slow queue first.
  */
 export class StoreReads {
   readonly #options: StoreReadsOptions;
@@ -66,7 +70,7 @@ export class StoreReads {
   readonly #claimed: Signal;
   /** The database is further than before, or its state has changed. */
   readonly #moved: Signal;
-  readonly #queues = { quick: new ReadQueue(), slow: new ReadQueue() };
+  readonly #queues = { quick: new ReadQueue(), slow: new ReadQueue(), long: new ReadQueue() };
   #reads = 0;
   /** The reads under way are true at this index or later; infinite if there are none. */
   readFrom = Number.POSITIVE_INFINITY;
@@ -128,14 +132,14 @@ export class StoreReads {
     if (state.kind !== 'claiming') this.#claimed.wakeAll();
     this.#moved.wakeAll();
     if (state.kind === 'not-leading') {
-      for (const queue of Object.values(this.#queues)) queue.failWaiting(notLeading());
+      for (const queue of Object.values(this.#queues)) queue.failWaiting(notLeading);
     }
   }
 
   /** Rejects with DATABASE_UNAVAILABLE, OVERLOADED, or NO_LEADER when this node does not lead. */
   async read(lookups: Lookups): Promise<LookedUp> {
     // The claim of a new leader usually takes milliseconds.
-    if (this.#state.kind === 'claiming') await this.#claimed.wait({ withinMs: this.#options.claimWaitMs });
+    if (this.#state.kind === 'claiming') await this.#claimed.wait({ withinMs: this.#options.timeoutMs });
     switch (this.#state.kind) {
       case 'not-leading':
         throw notLeading();
@@ -146,7 +150,9 @@ export class StoreReads {
       case 'foreign':
         throw databaseUnavailable();
       case 'ready':
-        return this.#enqueue(lookups);
+        return lookups.queries.some((query) => query.kind !== 'page' && query.kind !== 'deleting')
+          ? this.#readAtAnyLength(lookups)
+          : this.#enqueue(this.#queues.quick, lookups);
     }
   }
 
@@ -174,13 +180,20 @@ export class StoreReads {
     return sinceMs !== null && this.#options.clock.monotonicMs() - sinceMs > answerMsMax;
   }
 
-  #enqueue(lookups: Lookups): Promise<LookedUp> {
-    const isSlow = lookups.queries.some((query) => query.kind !== 'page' && query.kind !== 'deleting');
-    const queue = isSlow ? this.#queues.slow : this.#queues.quick;
+  async #readAtAnyLength(lookups: Lookups): Promise<LookedUp> {
+    const { slow, long } = this.#queues;
+    const short = await this.#enqueue(slow, lookups);
+    if (!short.results.some(({ kind }) => kind === 'too-many')) return short;
+    if (this.#state.kind === 'not-leading') throw notLeading();
+    const whole = await this.#enqueue(long, lookups);
+    return { ...whole, statements: short.statements + whole.statements };
+  }
+
+  #enqueue(queue: ReadQueue, lookups: Lookups): Promise<LookedUp> {
     if (queue.size + sizeOf(lookups) > lookupsWaitingMax)
       return Promise.reject(new GraphError('OVERLOADED', `${queue.size} look-ups are waiting for the database`));
     return new Promise((resolve, reject) => {
-      queue.add({ lookups, resolve, reject });
+      queue.add({ lookups, sinceMs: this.#options.clock.monotonicMs(), resolve, reject });
       this.#schedule(queue);
     });
   }
@@ -201,25 +214,33 @@ export class StoreReads {
   }
 
   async #readOnce(queue: ReadQueue): Promise<void> {
-    const { store, materialized } = this.#options;
-    const asked = queue.take();
+    const { timeoutMs, clock, store, materialized } = this.#options;
+    const isLong = queue === this.#queues.long;
+    // Their clients have given up. If these were read, later ones would wait too long as well.
+    if (isLong) queue.failWaiting(tooBusy, clock.monotonicMs() - timeoutMs);
+    const asked = isLong ? queue.takeSame() : queue.take();
     if (asked.length === 0) return;
-    const before = store.statements;
+    const different = isLong ? asked.slice(0, 1) : asked;
+    const [before, beganMs] = [store.statements, clock.monotonicMs()];
     const least = materialized();
     this.#readsFrom(queue, least);
     try {
       this.#reads += 1;
       const answer = await store.read({
-        keys: asked.flatMap(({ lookups }) => lookups.keys),
-        queries: asked.flatMap(({ lookups }) => lookups.queries),
-        mutations: asked.flatMap(({ lookups }) => lookups.mutations),
+        keys: different.flatMap(({ lookups }) => lookups.keys),
+        queries: different.flatMap(({ lookups }) => lookups.queries),
+        mutations: different.flatMap(({ lookups }) => lookups.mutations),
+        isShort: !isLong,
       });
       if (answer.label < least && this.#state.kind === 'ready') this.#onDoubt();
-      handOut(asked, answer, Math.max(1, store.statements - before));
+      const statements = Math.max(1, store.statements - before);
+      for (const callers of isLong ? asked.map((one) => [one]) : [asked]) handOut(callers, answer, statements);
     } catch (error) {
+      // The database has just answered the short read of these callers, so it is their query that takes too long.
+      const isTooLong = isLong && clock.monotonicMs() - beganMs >= timeoutMs;
       // The database may be away, or its tables may be gone. A claim finds out, and creates the tables again if nothing is left.
-      if (error instanceof StoreError && this.#state.kind === 'ready') this.#onDoubt();
-      const failure = this.#readFailure(error);
+      if (error instanceof StoreError && this.#state.kind === 'ready' && !isTooLong) this.#onDoubt();
+      const failure = isTooLong ? tooLongRead() : this.#readFailure(error);
       for (const { reject } of asked) reject(failure);
     } finally {
       this.#readsFrom(queue, Number.POSITIVE_INFINITY);
@@ -228,7 +249,7 @@ export class StoreReads {
 
   #readsFrom(queue: ReadQueue, index: number): void {
     queue.readFrom = index;
-    this.readFrom = Math.min(this.#queues.quick.readFrom, this.#queues.slow.readFrom);
+    this.readFrom = Math.min(this.#queues.quick.readFrom, this.#queues.slow.readFrom, this.#queues.long.readFrom);
   }
 
   /** The error for clients. The message of the database is only logged. */
@@ -269,15 +290,27 @@ class ReadQueue {
       if (count > 0 && weight > fillWeightMax) break;
       count += 1;
     }
-    const taken = this.#waiting.splice(0, count);
-    for (const { lookups } of taken) this.#size -= sizeOf(lookups);
-    return taken;
+    return this.#remove((_, place) => place < count);
   }
 
-  failWaiting(error: Error): void {
-    for (const { reject } of this.#waiting) reject(error);
-    this.#waiting = [];
-    this.#size = 0;
+  /** Takes the first caller, and all who ask for the same. */
+  takeSame(): readonly Waiting[] {
+    const wanted = JSON.stringify(this.#waiting[0]?.lookups);
+    return this.#remove(({ lookups }) => JSON.stringify(lookups) === wanted);
+  }
+
+  /** `beforeMs`: only those who have waited since before this time. */
+  failWaiting(error: () => Error, beforeMs = Number.POSITIVE_INFINITY): void {
+    for (const { reject } of this.#remove(({ sinceMs }) => sinceMs < beforeMs)) reject(error());
+  }
+
+  #remove(isTaken: (waiting: Waiting, place: number) => boolean): readonly Waiting[] {
+    const { taken = [], left = [] } = Object.groupBy(this.#waiting, (each, place) =>
+      isTaken(each, place) ? 'taken' : 'left',
+    );
+    this.#waiting = left;
+    for (const { lookups } of taken) this.#size -= sizeOf(lookups);
+    return taken;
   }
 }
 
@@ -296,6 +329,10 @@ function handOut(asked: readonly Waiting[], answer: StoreAnswer, statements: num
       statements,
     });
   }
+}
+
+function tooBusy(): GraphError {
+  return new GraphError('OVERLOADED', 'the database is busy with other queries about many entities');
 }
 
 function notLeading(): GraphError {

@@ -147,3 +147,11 @@ export function readFillAnswer(payload: unknown, { keys, queries }: FillRequest)
   if (isWhole) return payload;
   throw new Error('the answer of the leader to a request for values is not valid');
 }
+
+/** The error for a query that reads many entities, and was not answered in time. */
+export function tooLongRead(): GraphError {
+  return new GraphError(
+    'DEADLINE_EXCEEDED',
+    'the database did not count or add up these entities in time: if there are many, add a condition that fewer of them meet',
+  );
+}

@@ -41,7 +41,7 @@ class Bench {
       store,
       clock,
       log: { warn: () => undefined },
-      claimWaitMs: 100,
+      timeoutMs: 100,
       materialized: () => 0 as LogIndex,
     });
     this.#fills = new Fills({
@@ -170,7 +170,7 @@ test('a stretch is long enough although the database still has edges that the lo
     store,
     clock,
     log: { warn: () => undefined },
-    claimWaitMs: 100,
+    timeoutMs: 100,
     materialized: () => 1 as LogIndex,
   });
   storeReads.onState({ kind: 'ready' });

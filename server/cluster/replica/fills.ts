@@ -17,7 +17,7 @@ import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { NodeCore } from '../node-core.ts';
 import { answeredError } from '../protocol/forward-protocol.ts';
 import { withDeadline } from '../clock.ts';
-import { readFillAnswer, type FillAnswer, type FillRequest } from '../protocol/fill-protocol.ts';
+import { readFillAnswer, tooLongRead, type FillAnswer, type FillRequest } from '../protocol/fill-protocol.ts';
 import type { Leadership } from '../raft-status.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
 import type { HeldValues } from './held-values.ts';
@@ -60,7 +60,7 @@ interface Part {
 
 /** How often a fetch is tried in all, when its leader is lost and another one is found. */
 const attemptsMax = 3;
-/** The longest that one request waits for the leader. The callers of a fill also have deadlines. */
+/** The longest that one request for keys waits for the leader. The callers of a fill also have deadlines. */
 const flightMsMax = 5_000;
 /** How often a fetch that waits for the link to its leader checks whether it is open again. */
 const linkPollMs = 20;
@@ -129,7 +129,8 @@ export class Fills {
     options: FetchOptions,
   ): Promise<{ readonly label: LogIndex; readonly results: readonly StoreResult[] }> {
     if (queries.length === 0) return { label: 0 as LogIndex, results: [] };
-    return this.#retrying(options, async () => {
+    const isCounting = queries.some(({ kind }) => kind === 'groups' || kind === 'count-indexed');
+    return this.#retrying({ ...options, late: isCounting ? tooLongRead : notArrived }, async () => {
       if (this.#options.raftStatus.now.role !== 'leader') {
         const asked = this.#ask({ keys: [], queries, min: options.min }, options.cost ?? null, options.deadline);
         const answer = await this.#untilLeaderChanges(asked);
@@ -153,7 +154,10 @@ export class Fills {
   }
 
   /** The only place in the read path that retries, and only if the leader was lost during a fetch and one can be asked again. */
-  async #retrying<Value>(options: FetchOptions, fetch: () => Promise<Value>): Promise<Value> {
+  async #retrying<Value>(
+    options: FetchOptions & { readonly late?: () => GraphError },
+    fetch: () => Promise<Value>,
+  ): Promise<Value> {
     const { clock, raftStatus } = this.#options;
     for (let attempt = 1; ; attempt++) {
       const before = raftStatus.now;
@@ -161,7 +165,7 @@ export class Fills {
         return await withDeadline(fetch(), {
           clock,
           deadline: options.deadline,
-          error: () => new GraphError('DEADLINE_EXCEEDED', 'missing values did not arrive in time'),
+          error: options.late ?? notArrived,
         });
       } catch (error) {
         const isLost = error instanceof GraphError && error.code === 'NO_LEADER' && attempt < attemptsMax;
@@ -260,7 +264,7 @@ export class Fills {
     const { leader } = raftStatus.now;
     if (leader === null || leader === self || !links.isPlugged())
       throw new GraphError('NO_LEADER', 'this node lacks values and knows no leader to ask for them');
-    const waitMs = Math.max(1, Math.min(flightMsMax, deadline - clock.monotonicMs()));
+    const waitMs = Math.max(1, deadline - clock.monotonicMs());
     const request = { ...what, waitMs };
     this.#pay(cost, { leaderFetches: 1, databaseFetches: 0 });
     let payload: unknown;
@@ -304,6 +308,10 @@ function withSpareEdges(key: CacheKey, tail: Tail, materialized: LogIndex): Cach
     .touched(key, materialized)
     .filter((effect) => effect.kind !== 'association-put' || effect.created !== true);
   return changed.length === 0 ? key : { ...key, length: key.length + 2 * changed.length };
+}
+
+function notArrived(): GraphError {
+  return new GraphError('DEADLINE_EXCEEDED', 'missing values did not arrive in time');
 }
 
 /** The database is further behind than the tail reaches back, so its values cannot be brought up to date. */

@@ -92,7 +92,11 @@ function numberResolvers(properties: readonly string[]): FieldResolvers {
     properties.map((name): readonly [string, Resolver] => [
       name,
       ({ summary, numberIn: numberOfGroup }: Part) =>
-        andThen(summary.about(name), (found) => (found === null ? null : numberOfGroup(found))),
+        andThen(summary.about(name), (found) => {
+          const number = found === null ? null : numberOfGroup(found);
+          if (number === null || Number.isFinite(number)) return number;
+          throw new GraphError('LIMIT_EXCEEDED', `the values of ${name} are too large to be added up`);
+        }),
     ]),
   );
 }

@@ -22,7 +22,7 @@ import { loadedDriver, MysqlLane, MysqlSession } from './mysql-session.ts';
 /** The number of sessions that read. Reads hardly wait for each other; more sessions would only slow the server down. */
 const readingLanes = 2;
 
-/** MySQL, MariaDB or TiDB: one session writes, two read. */
+/** MySQL, MariaDB or TiDB: one session writes, two read, and another one takes long reads. */
 export class MysqlEngine implements Engine {
   readonly flavour = 'mysql';
   readonly db: Kysely<Tables>;
@@ -31,6 +31,7 @@ export class MysqlEngine implements Engine {
   readonly #log: Pick<Log, 'info' | 'warn'>;
   readonly #writer: MysqlLane;
   readonly #readers: readonly MysqlLane[];
+  readonly #longReader: MysqlLane;
   /** Our sessions with their connection ids. The ids are text, because those of TiDB exceed the range of a number. */
   readonly #own = new Map<MysqlSession, string>();
   kind = 'mysql';
@@ -50,6 +51,7 @@ export class MysqlEngine implements Engine {
     const lane = () => new MysqlLane(() => this.#alone(() => this.#connect()), options.timeoutMs);
     this.#writer = lane();
     this.#readers = Array.from({ length: readingLanes }, lane);
+    this.#longReader = lane();
     this.db = dbOf((act) => this.#on(this.#writer, act));
   }
 
@@ -69,7 +71,7 @@ export class MysqlEngine implements Engine {
   async claimed(guard: Guard): Promise<void> {
     this.#guard = guard;
     // A new connection may lead to another server than before. Open reading sessions would stay with the old one.
-    for (const lane of this.#readers) lane.drop();
+    for (const lane of [...this.#readers, this.#longReader]) lane.drop();
     await this.endRivals();
   }
 
@@ -88,9 +90,9 @@ export class MysqlEngine implements Engine {
     });
   }
 
-  read(reads: readonly JoinedSelects[]): Promise<readonly (readonly SqlRow[])[]> {
+  read(reads: readonly JoinedSelects[], { isLong } = { isLong: false }): Promise<readonly (readonly SqlRow[])[]> {
     const statements = reads.map(joined);
-    const [lane] = this.#readers.toSorted((a, b) => a.users - b.users);
+    const [lane] = isLong ? [this.#longReader] : this.#readers.toSorted((a, b) => a.users - b.users);
     return this.#on(lane ?? this.#writer, async (session) => {
       const [only] = statements;
       if (only !== undefined && statements.length === 1) return [await session.rows(only.sql, only.parameters)];
@@ -109,7 +111,7 @@ export class MysqlEngine implements Engine {
   async close(): Promise<void> {
     this.#closed = true;
     this.#guard = null;
-    for (const lane of [this.#writer, ...this.#readers]) lane.drop();
+    for (const lane of [this.#writer, ...this.#readers, this.#longReader]) lane.drop();
   }
 
   async #transact(session: MysqlSession, { first, rows, last }: WriteTransaction): Promise<readonly number[] | null> {

@@ -28,6 +28,8 @@ export class SqliteEngine implements Engine {
   readonly #log: Pick<Log, 'info' | 'warn'>;
   readonly #writer: SqliteThread;
   readonly #reader: SqliteThread;
+  /** Starts with the first long read. */
+  readonly #longReader: SqliteThread;
   readonly #holders: FileHolders;
 
   constructor(options: { file: string; timeoutMs: number; log: Pick<Log, 'info' | 'warn'> }) {
@@ -36,6 +38,7 @@ export class SqliteEngine implements Engine {
     this.#log = options.log;
     this.#writer = new SqliteThread({ file, use: 'write', timeoutMs, lockWaitMs });
     this.#reader = new SqliteThread({ file, use: 'read', timeoutMs, lockWaitMs });
+    this.#longReader = new SqliteThread({ file, use: 'read', timeoutMs, lockWaitMs });
     this.#holders = new FileHolders(file);
     const execute = (sql: string, parameters: Statement['parameters']) =>
       this.#writer.call({ kind: 'execute', sql, parameters });
@@ -82,9 +85,9 @@ export class SqliteEngine implements Engine {
     return this.#writer.call({ kind: 'write', transaction });
   }
 
-  async read(reads: readonly JoinedSelects[]): Promise<readonly (readonly SqlRow[])[]> {
+  async read(reads: readonly JoinedSelects[], { isLong } = { isLong: false }): Promise<readonly (readonly SqlRow[])[]> {
     try {
-      return await this.#reader.call({ kind: 'read', reads });
+      return await (isLong ? this.#longReader : this.#reader).call({ kind: 'read', reads });
     } catch (error) {
       // Readers of a WAL wait only for a connection that recovers it.
       if (error instanceof LockWait) throw new StoreError('unavailable', error.message, { cause: error });
@@ -93,7 +96,7 @@ export class SqliteEngine implements Engine {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#writer.close(), this.#reader.close()]);
+    await Promise.all([this.#writer.close(), this.#reader.close(), this.#longReader.close()]);
     this.#holders.leave();
   }
 }

@@ -77,9 +77,8 @@ export const takeoverMutants: readonly Mutant[] = [
     judge: 'caches are true',
     source: `${github}/openark/orchestrator/issues/1260 (a replica that lags is promoted before it has caught up)`,
     file: storeReads,
-    find: 'handOut(asked, answer, Math.max(1, store.statements - before));',
-    replace:
-      'handOut(asked, { ...answer, label: answer.label < least ? least : answer.label }, Math.max(1, store.statements - before));',
+    find: 'handOut(callers, answer, statements);',
+    replace: 'handOut(callers, { ...answer, label: answer.label < least ? least : answer.label }, statements);',
   }),
   mutant({
     name: 'lane to the database stays busy after a failure',
