@@ -14,7 +14,7 @@ function Unreadable(): ReactNode {
 }
 
 interface FieldValueProps {
-  readonly property: Pick<Property, 'type' | 'isList'> & { readonly isGuarded?: boolean };
+  readonly property: Pick<Property, 'type' | 'isList'> & Partial<Pick<Property, 'isGuarded' | 'isComputed'>>;
   readonly value: unknown;
 }
 
@@ -28,6 +28,13 @@ export function FieldValue({ property, value }: FieldValueProps): ReactNode {
     return (
       <span className="written" dir="auto">
         <LinkedText text={value} />
+      </span>
+    );
+  // An average has 17 digits.
+  if (property.isComputed === true && typeof value === 'number')
+    return (
+      <span className="figure" title={String(value)}>
+        {Math.abs(value) < 1 ? Number(value.toPrecision(3)) : Number(value.toFixed(2))}
       </span>
     );
   return <span className="figure">{textOf(value)}</span>;

@@ -34,6 +34,14 @@ test('data that the schema fits has no findings', async () => {
   expect(await codesOf(schemaOf({ type: 'Photo', key: 'url', properties }), graph)).toEqual([]);
 });
 
+test('values that clients have written for a property that is computed now are named', async () => {
+  const computed = { kind: 'count', key: '', type: 'Photo', association: 'likedby' } as const;
+  const properties = new Map([property('likes', { kind: 'Int', required: true, defaultValue: 0, computed })]);
+  const schema = schemaOf({ type: 'Photo', key: null, properties });
+  expect(await codesOf(schema, graphOf([{ width: 3 }], null))).toEqual([]);
+  expect(await codesOf(schema, graphOf([{ likes: 3 }, {}], null))).toEqual(['VALUES_HIDDEN Photo.likes']);
+});
+
 test('types that are stored and no longer declared are named', async () => {
   const graph = { ...graphOf([{ url: 'a' }], 'url'), associationTypes: ['owns'] };
   const nothing: Declarations = { entities: new Map(), associations: new Map(), digest: '' };

@@ -6,6 +6,8 @@ export interface SchemaFinding {
     | 'KEY_CONFLICTS'
     | 'VALUES_MISSING'
     | 'VALUES_REFUSED'
+    /** Clients have written a property that is computed now. */
+    | 'VALUES_HIDDEN'
     | 'ASSOCIATION_MISSING'
     | 'RENAMED'
     /** A property seems to have been renamed without `@was`. */

@@ -12,6 +12,8 @@ export class TypeComparison {
   readonly #declaration: EntityDeclaration;
   readonly #keyBefore: string | null | undefined;
   readonly #missing = new Map<string, number>();
+  /** How many have a value of their own for a computed property. */
+  readonly #written = new Map<string, number>();
   readonly #refused = new Map<string, { count: number; readonly reason: string }>();
   /** By unique property: the values so far, and how many of them occurred before. */
   readonly #keys: ReadonlyMap<string, { readonly seen: Set<string>; conflicts: number }>;
@@ -37,9 +39,9 @@ export class TypeComparison {
     const properties = inStoredNames(stored as Properties, this.#declaration.properties);
     this.#leftovers.add(properties);
     for (const { name, required, defaultValue, computed } of this.#declaration.properties.values()) {
-      if (computed !== undefined) continue;
       const value = properties[name] ?? null;
-      if (value !== null) this.#check(name, value);
+      if (value !== null && computed !== undefined) this.#written.set(name, (this.#written.get(name) ?? 0) + 1);
+      else if (value !== null) this.#check(name, value);
       else if (required && defaultValue === undefined) this.#missing.set(name, (this.#missing.get(name) ?? 0) + 1);
     }
     for (const [property, found] of this.#keys) {
@@ -107,6 +109,13 @@ export class TypeComparison {
         advice: 'declare a value for them with @default, or make the property optional',
       });
     }
+    for (const [name, count] of this.#written)
+      findings.push({
+        code: 'VALUES_HIDDEN',
+        subject: `${type}.${this.#nameOf(name)}`,
+        message: `computed now, and ${count} stored have a value that a client has written: it is hidden and not deleted`,
+        advice: 'to keep reading these values, give the computed property another name',
+      });
     for (const [name, { count, reason }] of this.#refused)
       findings.push({
         code: 'VALUES_REFUSED',
