@@ -346,3 +346,20 @@ test('a function reads computed properties with its own changes, and the functio
   const dearer = `{ updateLine(input: { id: "${fill.lines.nodes[0]?.id}", price: 10 }) { line { id } } }`;
   await expect(change(graph, dearer)).rejects.toThrow('from 0.8 to 10.7 is too much');
 });
+
+test('only an operator gets around the function of a type by importing', async () => {
+  const { graph } = await appWith(
+    `extend type User @subject
+    type Note @entity { text: String author: User! @association(type: "notedby", inverse: "noted") }`,
+    `export const Note = (note) => { if (note.author.name !== note.text) throw new Error('no'); };`,
+  );
+  const ada = await person(graph, 'ada');
+  const note = '{ createEntity: { type: "Note", properties: { text: "x" } } }';
+  for (const options of ['allowIncomplete: true', 'allowIncomplete: true, skipFunctions: true']) {
+    const imported = `{ batch(input: { operations: [${note}], ${options} }) { ids } }`;
+    expect([await codeOf(change(graph, imported)), await codeOf(change(ada, imported))]).toEqual([
+      'done',
+      'FUNCTION_FAILED',
+    ]);
+  }
+});

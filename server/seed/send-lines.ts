@@ -1,7 +1,11 @@
 /** Sends operations for the lines of a file, and names the line that the cluster refuses. */
 import { GraphError, type Client } from '#client/client.ts';
 
-export const operationsPerBatch = 1_000;
+/** The functions of an app have 100 ms for all entities of a commit, so they get smaller batches. */
+export function operationsPerBatch({ functions }: Pick<BatchTarget, 'functions'>): number {
+  return functions === 'called' ? 100 : 1_000;
+}
+
 /** A request body may have 4 MiB, and an entity 16 KiB. */
 export const bytesPerBatch = 1024 * 1024;
 
@@ -12,6 +16,17 @@ export interface BatchTarget {
   readonly startIndex: number;
   /** Whether associations that exist can keep what the file does not say. In earlier versions they cannot. */
   readonly takesMerges: boolean;
+  /** What becomes of the functions of the app. Absent: it has none. */
+  readonly functions?: 'called' | 'skipped';
+}
+
+/** What the nodes take in a batch. */
+export async function askForBatchOptions(client: Client): Promise<Omit<BatchTarget, 'startIndex'>> {
+  const { batch } = await client.query<{ batch: { inputFields: readonly { name: string }[] } }>(
+    'query BatchOptions { batch: __type(name: "BatchInput") { inputFields { name } } }',
+  );
+  const names = new Set(batch.inputFields.map(({ name }) => name));
+  return { takesMerges: names.has('mergeAssociations'), ...(names.has('skipFunctions') && { functions: 'called' }) };
 }
 
 export interface BatchAnswer {
@@ -30,12 +45,15 @@ export interface BatchAnswer {
 async function sendBatch(
   client: Client,
   input: { readonly operations: readonly object[]; readonly idempotencyKey: string; readonly allowIncomplete: boolean },
-  { startIndex, takesMerges }: BatchTarget,
+  { startIndex, takesMerges, functions }: BatchTarget,
 ): Promise<BatchAnswer> {
-  const merges = takesMerges ? { mergeAssociations: true } : {};
+  const options = {
+    ...(takesMerges && { mergeAssociations: true }),
+    ...(functions === 'skipped' && { skipFunctions: true }),
+  };
   const { batch } = await client.mutate<{
     batch: { ids: (string | null)[]; commit: { index: string; replayed: boolean } };
-  }>(document, { input: { ...input, ...merges } });
+  }>(document, { input: { ...input, ...options } });
   const { ids, commit } = batch;
   const index = Number(commit.index);
   return { ids, index, isOld: commit.replayed && index <= startIndex, refused: 0 };

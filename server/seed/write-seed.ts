@@ -4,7 +4,7 @@ import { findPresent, uniqueOf, type PresentEntity } from './present-entities.ts
 import { SeedReader, type SeedEntity, type SeedLink } from './seed-entities.ts';
 import { SeedError, textOf } from './seed-forms.ts';
 import { askForSeedTypes } from './seed-types.ts';
-import { bytesPerBatch, operationsPerBatch } from './send-lines.ts';
+import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from './send-lines.ts';
 import type { BatchAnswer, LineBatch, LineOperation } from './send-lines.ts';
 
 /** Sends the operations of a batch, which gets a new idempotency key. */
@@ -40,7 +40,7 @@ export async function writeSeed({ client, send, ...file }: Seed): Promise<SeedSu
       `${file.file}, line ${missing.line}: neither the file nor the graph has a ${missing.type.type} ${textOf(name)}. Nothing was written.`,
     );
   }
-  const writer = new SeedWriter(send, present);
+  const writer = new SeedWriter(send, present, operationsPerBatch(await askForBatchOptions(client)));
   await writer.write(inOrder);
   const { created, commitIndex } = writer;
   const count = inOrder.filter((entity) => !entity.isMentioned).length;
@@ -64,6 +64,7 @@ function othersFirst(entities: readonly SeedEntity[]): readonly SeedEntity[] {
 /** Sends as much as possible in one commit. An entity and its single associations are never in different ones. */
 class SeedWriter {
   readonly #send: SendSeed;
+  readonly #operationsMax: number;
   readonly #present: ReadonlyMap<SeedEntity, PresentEntity>;
   /** An id, or the place of the operation that creates the entity: `#3`. */
   readonly #ids: Map<SeedEntity, string>;
@@ -72,7 +73,8 @@ class SeedWriter {
   created = 0;
   commitIndex = 0;
 
-  constructor(send: SendSeed, present: ReadonlyMap<SeedEntity, PresentEntity>) {
+  constructor(send: SendSeed, present: ReadonlyMap<SeedEntity, PresentEntity>, operationsMax: number) {
+    this.#operationsMax = operationsMax;
     this.#send = send;
     this.#present = present;
     this.#ids = new Map([...present].map(([entity, { id }]) => [entity, id]));
@@ -124,7 +126,7 @@ class SeedWriter {
   }
 
   async #makeRoom(operations: number): Promise<void> {
-    if (this.#lines.length + operations > operationsPerBatch || this.#bytes > bytesPerBatch) await this.#flush();
+    if (this.#lines.length + operations > this.#operationsMax || this.#bytes > bytesPerBatch) await this.#flush();
   }
 
   async #flush(): Promise<void> {

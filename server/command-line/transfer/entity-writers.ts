@@ -120,7 +120,7 @@ export class NamedEntities extends EntityWriter {
       entity,
       operation: { createEntity: { type: entity.kind.type, properties: propertiesOf(entity) } },
     }));
-    await eachInFlight(this.#sending.target.clients, batchesOf(all), async (batch, client) => {
+    await eachInFlight(this.#sending.target.clients, batchesOf(all, this.#sending.target), async (batch, client) => {
       let lines = batch;
       for (let attempt = 1; lines.length > 0; attempt += 1) {
         try {
@@ -163,7 +163,7 @@ export class NamedEntities extends EntityWriter {
         ...entity,
         operation: { updateEntity: { id: ids.get(entity.key), properties: entity.properties } },
       }));
-    await eachInFlight(clients, batchesOf(changes), async (lines, client) => {
+    await eachInFlight(clients, batchesOf(changes, this.#sending.target), async (lines, client) => {
       // An earlier import may have sent the same changes, and others may have been made since. So the key is new for each import.
       await this.#send(client, lines, { again: `:${startIndex}` });
       this.changed += lines.length;
@@ -229,7 +229,7 @@ export class CopiedEntities extends EntityWriter {
       `import:${this.#begun.digest}:${sent[0]?.line}-${sent.at(-1)?.line}`;
     const [client] = this.#sending.target.clients;
     // One by one: entities get their ids, and so their order, in the order of the commits.
-    for (const batch of batchesOf(lines)) {
+    for (const batch of batchesOf(lines, this.#sending.target)) {
       for (const { line, pictures = {} } of batch) await this.#sendPictures(client, line, pictures);
       const answer = await sendLines(client, { lines: batch, keyOf, adviceOnConflict }, this.#sending);
       this.#notes.atomically(() => {

@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import Papa from 'papaparse';
 import type { EntityOutline } from '#schema/graph-outline.ts';
+import { builtInName } from '#schema/later-files.ts';
 import { allAssociations, type ListPlace } from '#server/node/comparison/stored-graph.ts';
 import { UsageError } from '../start/cluster-plan.ts';
 import { degradedIn, healthAt } from '../start/node-process.ts';
@@ -78,7 +79,8 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
   let after: string | null = null;
   do {
     const { items, next, totalCount } = await reader.entities(entity.type, after);
-    stage.addEntities(items.map(({ id, type, properties }) => ({ kind: 'entity', id, type, properties })));
+    const kept = items.filter((item) => !isScheduledJob(item));
+    stage.addEntities(kept.map(({ id, type, properties }) => ({ kind: 'entity', id, type, properties })));
     if (stage.form.holdsPictures)
       for (const address of addressesIn({ items }))
         if (!stage.hasPicture(address)) stage.addPicture(address, await reader.picture(address));
@@ -90,6 +92,12 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
     onProgress({ stage: items[0]?.type ?? entity.type, done, total: Math.max(totalCount ?? 0, done) });
     after = next;
   } while (after !== null);
+}
+
+/** Each cluster makes these jobs itself, from the `schedule` of its functions. An import of them would be a CONFLICT even in an empty one. */
+function isScheduledJob({ type, properties }: Pick<EntityLine, 'type' | 'properties'>): boolean {
+  const { function: name, schedule, times } = properties;
+  return builtInName(type) === 'Job' && typeof times === 'string' && schedule !== undefined && schedule === name;
 }
 
 /** The addresses of pictures that the properties refer to, whatever the schema declares them as. */

@@ -3,7 +3,8 @@ import type { Client } from '#client/client.ts';
 import { patientClient } from '../wait-for-cluster.ts';
 import type { AssociationRecord, SentRecord } from './import-source.ts';
 import { askForDeclaredTypes } from '#server/seed/declared-entities.ts';
-import { bytesPerBatch, operationsPerBatch, type LineOperation } from '#server/seed/send-lines.ts';
+import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/seed/send-lines.ts';
+import type { BatchTarget, LineOperation } from '#server/seed/send-lines.ts';
 import { anyRead } from './declared-types.ts';
 
 /** How many batches are sent in parallel: enough that a node parses one while the leader evaluates another. */
@@ -13,7 +14,6 @@ export type ImportTarget = Awaited<ReturnType<typeof openTarget>>;
 
 interface Begun {
   readonly cluster: { readonly id: string; readonly leader: { readonly publicUrl: string } | null };
-  readonly batch: { readonly inputFields: readonly { readonly name: string }[] };
 }
 
 /**
@@ -23,8 +23,8 @@ interface Begun {
 export async function openTarget(urls: readonly string[]) {
   const first = patientClient(urls);
   const read = anyRead(await askForDeclaredTypes(first));
-  const { cluster, batch } = await first.query<Begun>(
-    `query Begin @read(consistency: LINEARIZABLE) { cluster { id leader { publicUrl } } batch: __type(name: "BatchInput") { inputFields { name } } ${read} }`,
+  const { cluster } = await first.query<Begun>(
+    `query Begin @read(consistency: LINEARIZABLE) { cluster { id leader { publicUrl } } ${read} }`,
   );
   const followers = urls.filter((url) => url !== cluster.leader?.publicUrl);
   const readers = followers.length > 0 ? followers : urls;
@@ -37,8 +37,7 @@ export async function openTarget(urls: readonly string[]) {
     cluster: cluster.id,
     /** Everything that was acknowledged before the import began is in a commit up to this one. */
     startIndex: first.connection.seen,
-    /** Whether associations that exist can keep what the file does not say. In earlier versions they cannot. */
-    takesMerges: batch.inputFields.some(({ name }) => name === 'mergeAssociations'),
+    ...(await askForBatchOptions(first)),
     clients: [clientOf(0), ...Array.from({ length: batchesInFlight - 1 }, (_, place) => clientOf(place + 1))] as const,
   };
 }
@@ -50,14 +49,17 @@ export function keyOfContent(lines: readonly LineOperation[]): string {
 }
 
 /** The lines in batches that a node takes: of so many operations and bytes at most. */
-export function batchesOf<Line extends LineOperation>(lines: readonly Line[]): readonly (readonly Line[])[] {
+export function batchesOf<Line extends LineOperation>(
+  lines: readonly Line[],
+  target: BatchTarget,
+): readonly (readonly Line[])[] {
   const batches: Line[][] = [];
   let batch: Line[] = [];
   let bytes = 0;
   for (const line of lines) {
     // A character has up to three bytes.
     const size = JSON.stringify(line.operation).length * 3;
-    if (batch.length === 0 || batch.length === operationsPerBatch || bytes + size > bytesPerBatch) {
+    if (batch.length === 0 || batch.length === operationsPerBatch(target) || bytes + size > bytesPerBatch) {
       batches.push((batch = []));
       bytes = 0;
     }

@@ -64,7 +64,13 @@ export class GraphSender {
     this.#commitIndex = this.#begun.commitIndex;
     this.leftOut = new LeftOutLines(source.leftOut, { header: graph.header, notes });
     const onRefused = (line: LineOperation, cause: string): void => this.leftOut.add(line, cause);
-    this.#sending = { file: options.file, target, onRefused: options.skipErrors === true ? onRefused : null };
+    // Functions would judge half of a graph, such as a review whose loan comes later in the file.
+    const isSkipping = kinds === null && target.functions !== undefined;
+    this.#sending = {
+      file: options.file,
+      target: isSkipping ? { ...target, functions: 'skipped' } : target,
+      onRefused: options.skipErrors === true ? onRefused : null,
+    };
     this.entities =
       kinds === null
         ? new CopiedEntities(this.#sending, { notes, begun: this.#begun })
@@ -99,7 +105,9 @@ export class GraphSender {
       await this.#noted;
       const send = (batch: readonly LineOperation[], client: Client): Promise<void> =>
         this.#sendAssociations(batch, client);
-      this.#noted = eachInFlight(target.clients, batchesOf(lines), send).then(() => this.#note(seen));
+      this.#noted = eachInFlight(target.clients, batchesOf(lines, this.#sending.target), send).then(() =>
+        this.#note(seen),
+      );
       // A failure is thrown by the next step, or at the end.
       this.#noted.catch(() => {});
     }

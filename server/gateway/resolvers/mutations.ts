@@ -20,7 +20,7 @@ import { accountProperty, type Declarations } from '#server/graph/declarations.t
 import { GraphError } from '#server/graph/errors.ts';
 import { asksForFriendships } from '#server/graph/evaluation/people-functions.ts';
 import { isCreation } from '#server/graph/evaluation/command.ts';
-import type { EntityReference, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
+import type { Command, EntityReference, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { isBlank } from '#server/graph/key-text.ts';
 import { operationsMax } from '#server/graph/limits.ts';
@@ -84,7 +84,8 @@ export interface InputIds {
 
 /** `typed`: the mutations of the entity types, by their names. They can be operations of a batch, too. */
 export function batchMutation(typed: ReadonlyMap<string, TypedOperations>): Resolver {
-  return graphMutation((input: BatchInput, declarations) => {
+  // Only the schemas of apps with functions have `skipFunctions`.
+  return graphMutation((input: BatchInput & { readonly skipFunctions?: boolean | null }, declarations) => {
     const { operations } = input;
     if (operations.length > operationsMax)
       throw new GraphError('TOO_LARGE', `a batch takes at most ${operationsMax} operations, not ${operations.length}`);
@@ -95,6 +96,7 @@ export function batchMutation(typed: ReadonlyMap<string, TypedOperations>): Reso
     const starts = parts.map((part) => (count += part.length) - part.length);
     return {
       operations: parts.flat().map((operation) => withPlaces(operation, starts)),
+      ...(input.skipFunctions === true && { skipsFunctions: true }),
       placeOf: (operation) => starts.findLastIndex((start) => start <= operation),
       payload: (results) => ({ ids: createdIds(starts.flatMap((start) => results[start] ?? [])) }),
     };
@@ -150,7 +152,7 @@ export const socialMutationResolvers: ResolverMap = {
 };
 
 /** The content of a mutation: the operations of its command, and the fields of its payload except `commit`. */
-interface GraphMutation {
+interface GraphMutation extends Pick<Command, 'skipsFunctions'> {
   /** For a client that has sent the operations as a list: the place in it of each of the `operations`. Errors refer to them by it. */
   readonly placeOf?: (operation: number) => number;
   readonly operations: readonly Operation[];
@@ -171,10 +173,10 @@ export function inputReaderOf(resolver: Resolver): ReadInput | undefined {
 export function graphMutation(read: ReadInput): Resolver {
   const resolver: Resolver = (_, { input }: { readonly input: Input }, context, info) =>
     context.once(info, async () => {
-      const { operations, payload, placeOf } = read(input, context.declarations);
+      const { payload, placeOf, ...command } = read(input, context.declarations);
       try {
-        refuseBlankTexts(operations, context.declarations);
-        const { commit, results } = await context.mutate(info, { operations }, input.idempotencyKey);
+        refuseBlankTexts(command.operations, context.declarations);
+        const { commit, results } = await context.mutate(info, command, input.idempotencyKey);
         return { ...payload(results), commit };
       } catch (error) {
         throw error instanceof GraphError

@@ -113,6 +113,8 @@ export interface Command {
   readonly intent?: JsonValue;
   /** The subject of the client's token, by which the rules of the schema judge; null: it has none. Absent: no rules bind the client. */
   readonly actor?: string | null;
+  /** For the import of an export: the functions of entity types do not judge it, unless it has an actor. */
+  readonly skipsFunctions?: boolean;
 }
 
 /** A command with its identity, as it is sent to the leader. */

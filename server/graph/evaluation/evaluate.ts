@@ -101,7 +101,9 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     refuseIncomplete(draft, command, results);
     judge?.judgeAfter(results);
     followComputed(draft, view);
-    app?.judgeChanges(incompleteOf(command, results));
+    // Only operators import. Others could get around a function by claiming that they do.
+    if (command.actor !== undefined) app?.judgeChanges(nothing);
+    else if (command.skipsFunctions !== true) app?.judgeChanges(incompleteOf(command, results));
     followPictures(draft, view);
     draft.refuseTooMany();
   } catch (error) {

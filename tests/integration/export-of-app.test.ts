@@ -1,0 +1,45 @@
+// Goal: an app with functions, a schedule and computed properties can import its own export. Method: the example app, in two graphs of this process.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { exportGraph } from '#server/command-line/transfer/export-graph.ts';
+import { start, type Graph } from '#server/embedded/start.ts';
+import { importGraph } from '#tests/support/graphs/import-graph.ts';
+import { waitFor } from '#tests/support/wait.ts';
+
+const schema = resolve(import.meta.dirname, '../../docs/example-app/instaface.graphql');
+const people = 150;
+const fill = `mutation ($handle: String!) { batch(input: { operations: [
+  { createUser: { handle: $handle, name: "Ada" } }
+  { createTool: { name: "Drill", kind: WORKSHOP, owner: "#0" } }
+  { createLoan: { tool: "#1", borrower: "#0", start: "2999-01-01T00:00:00Z", end: "2999-01-02T00:00:00Z" } }
+  { createReview: { tool: "#1", author: "#0", stars: 5 } }
+  { createReview: { tool: "#1", author: "#0", stars: 2 } }
+] }) { ids } }`;
+
+async function untilOnlyScheduled(graph: Graph): Promise<void> {
+  const query = '{ jobs { nodes { function } } }';
+  await waitFor('the nightly job alone', async () => {
+    const { jobs } = await graph.query<{ jobs: { nodes: readonly { function: string }[] } }>(query);
+    return jobs.nodes.map((job) => job.function).join() === 'forgetLoans';
+  });
+}
+
+test('the export of an app is imported beside the jobs that an empty cluster has', { timeout: 60_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'instaface-export-of-app-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const file = join(folder, 'graph.jsonl');
+  await using first = await start({ schema, memory: true, port: 0 });
+  await using second = await start({ schema, memory: true, port: 0 });
+  // So many that a review and its loan are in different batches.
+  for (let nth = 0; nth < people; nth++) await first.mutate(fill, { handle: `person${nth}` });
+  await Promise.all([first, second].map(untilOnlyScheduled));
+  await exportGraph({ file, urls: [first.url ?? ''], onProgress: () => undefined });
+  await importGraph({ file, urls: [second.url ?? ''], onProgress: () => undefined });
+  expect(
+    await second.query('{ tools(first: 1, where: { rating: { eq: 3.5 } }) { totalCount nodes { reviewCount } } }'),
+  ).toEqual({
+    tools: { totalCount: people, nodes: [{ reviewCount: 2 }] },
+  });
+});
