@@ -151,7 +151,7 @@ export class SeedReader {
   #associationOf(type: SeedType, field: string, line: number): SeedAssociation | null {
     const found = namedIn(type.associations, field) ?? namedIn(type.associations, field.replace(/_?ids?$/i, ''));
     if (found !== undefined) return found;
-    if (!isOfCluster(field)) {
+    if (!isOfCluster(field) && !type.computed.has(field)) {
       const fields = [...type.properties.keys(), ...type.associations.keys()].join(', ');
       this.#refuse(line, `${type.type} has no field ${field}. It has ${fields}`);
     }

@@ -30,6 +30,8 @@ export interface SeedType {
   readonly unique: readonly string[];
   readonly properties: ReadonlyMap<string, SeedProperty>;
   readonly associations: ReadonlyMap<string, SeedAssociation>;
+  /** The computed properties. A file that was saved from a query has them. */
+  readonly computed: ReadonlySet<string>;
 }
 
 interface Named {
@@ -71,12 +73,15 @@ function seedTypeOf(declared: DeclaredType, types: Types): SeedType {
   }));
   const reading = types.get('Query')?.fields?.find(({ name }) => name === singular);
   const others = (reading?.args ?? []).map(({ name }) => name).filter((name) => name !== 'id' && name !== key);
+  const isComputed = (name: string, of: TypeOfField): boolean =>
+    kindOfScalar(of) === 'number' && inputs.every((input) => input.name !== name);
   return {
     type,
     singular,
     plural,
     unique: [...(key === null ? [] : [key]), ...others],
     properties: propertiesOf(inputs.filter(({ name }) => associations.every(({ field }) => field !== name))),
+    computed: new Set([...outputs].flatMap(([name, of]) => (isComputed(name, of) ? [name] : []))),
     associations: new Map(
       associations.map((association) => {
         const input = inputs.find(({ name }) => name === association.field);

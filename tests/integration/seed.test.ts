@@ -35,6 +35,7 @@ const schema = `
   }
   extend type Tool { loans: [Loan!]! @association(type: "lentin", inverse: "lends") }
   extend type Neighbour { loans: [Loan!]! @association(type: "borrows", inverse: "lentto") }
+  extend type Neighbour { toolCount: Int! @computed(count: "tools") }
   type Report @entity { text: String! about: Thing @association(type: "about", inverse: "reportedin") }
   union Thing = Tool | Neighbour`;
 
@@ -289,4 +290,14 @@ test('properties that a type does not declare stand apart from the others', asyn
     '{ neighbour(email: "far@example.org") { properties } }',
   );
   expect(neighbour).toEqual({ properties: { email: 'far@example.org', name: 'Far', shoeSize: 42 } });
+});
+
+test('the values of computed properties in a file are left out, and named', async () => {
+  expect(await seed({ Neighbour: [{ ...ada('computed'), toolCount: 7 }] })).toMatchObject({
+    created: 1,
+    leftOut: ['toolCount'],
+  });
+  expect(await graph.query('{ neighbour(email: "ada@computed") { toolCount } }')).toEqual({
+    neighbour: { toolCount: 0 },
+  });
 });
