@@ -37,7 +37,10 @@ export interface ReadTarget extends SqlTarget {
   readonly indexes: Pick<EntityIndexes, 'hasFewValues'>;
 }
 
-/** How many entities each start of the query has, up to `candidatesMax` + 1; for a count or a sum without any, how many the type has. Null: the query does not need these numbers. */
+/**
+ * How many entities each start of the query has, up to `candidatesMax` + 1. For a count or a sum without a start: how many the type has. Null: the query
+ * does not need these numbers.
+ */
 export function conditionCounts(db: Kysely<Tables>, query: AnyIndexedQuery): Statement | null {
   if (isOneRange(query)) return null;
   if (planOf(query).starts.length > 0) return statementOf(db, sql`select ${sql.join(startCounts(query))}`);
@@ -110,7 +113,7 @@ export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readon
 
 /** Selects how many entities meet the conditions, and how many were checked for them: null if it was all. */
 export function countBranch(on: SqlTarget, query: IndexedCountQuery, counts: readonly number[]): Statement {
-  const { ids, checks, isBounded } = idsInOrder(query, counts);
+  const { ids, checks, isBounded } = idsInOrder(on.flavour, query, counts);
   const conditions = sql.join([sql`v.id > 0`, ...checks], sql` and `);
   if (!isBounded)
     return branchOf(on, sql`select ${sql.join(columns({ n1: sql`count(*)` }))} from (${ids}) as v where ${conditions}`);
@@ -122,14 +125,16 @@ export function countBranch(on: SqlTarget, query: IndexedCountQuery, counts: rea
  * Selects the entities among which are all that a count or a sum is about, and gives the conditions that are left. Many entities come in the order of
  * their ids if further values are looked up: the look-ups then go through the index once. In any other order, each of them may read a page from disk.
  */
-function idsInOrder(query: IndexedCountQuery | GroupsQuery, counts: readonly number[]) {
+function idsInOrder(flavour: Flavour, query: IndexedCountQuery | GroupsQuery, counts: readonly number[]) {
   const chosen = fewest(query, counts);
   const covered = coveredBy(chosen);
   const others = planOf(query).criteria.filter((criterion) => criterion !== covered);
   const isBounded = !isFew(chosen) && others.some((criterion) => isUnindexed(criterion, query));
   const checks = others.map((criterion) => meets(criterion, subjectOf(query, sql`v.id`)));
+  // Planners would also take the index of the shuffled order.
+  const byType = flavour === 'sqlite' ? sql`indexed by entity_by_type` : sql`force index (entity_by_type)`;
   if (chosen === null)
-    return { ids: sql`select i.id from entity as i where i.type = ${query.type}`, checks, isBounded };
+    return { ids: sql`select i.id from entity as i ${byType} where i.type = ${query.type}`, checks, isBounded };
   const hasLookUps = others.length > 0 || query.kind === 'groups';
   const isInOrder = isOneValue(covered) || covered?.kind === 'listed';
   if (isFew(chosen) || isBounded || !hasLookUps || isInOrder) return { ids: idsOf(chosen), checks, isBounded };
@@ -183,7 +188,7 @@ function groupedRows({ flavour, indexes }: ReadTarget, query: GroupsQuery, count
       valueOf: (name: string) => (name === property ? sql`v.value` : sql`${rowFor(name)}.value`),
       beyond: null,
     };
-  const { ids, checks, isBounded } = idsInOrder(query, counts);
+  const { ids, checks, isBounded } = idsInOrder(flavour, query, counts);
   return {
     rows: sql`(${ids} ${isBounded ? sql`limit ${checkedMax}` : sql``}) as v ${sql.join(joined, sql` `)}`,
     conditions: [sql`v.id > 0`, ...checks],

@@ -14,7 +14,7 @@ import { emptyTally, exchanged, tallyIn, withTally, type Tally } from './tally.t
 export function followComputed(draft: GraphDraft, view: GraphView): void {
   const { declarations, index, now } = draft;
   for (const computation of computationsOf(declarations)) {
-    // Versions and schemas that do not know the property must not meet its tallies.
+    // It begins when every node runs with it. Earlier versions would show the tallies to clients.
     if (declarations.progresses?.has(computation.key) === false) continue;
     if (computation.kind === 'count') followCounts(draft, computation);
     else new SumChanges(computation, { draft, before: new GraphDraft({ view, declarations, index, now }) }).follow();
