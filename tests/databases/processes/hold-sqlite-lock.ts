@@ -9,4 +9,5 @@ const database = new DatabaseSync(file);
 database.exec('begin immediate');
 database.exec('update materialized set log_term = log_term');
 process.stdout.write('locked\n');
-setInterval(() => {}, 1_000);
+// The timer refers to the connection. Otherwise the garbage collector would close it, and free the lock.
+setInterval(() => database.isOpen, 1_000);
