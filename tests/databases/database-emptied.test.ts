@@ -1,19 +1,16 @@
 // Goal: if the database is replaced by an empty one, the nodes fill it again, even if nobody writes. Method: drop the schema while three
 // nodes run in this process, then send a query that only the database can answer.
 import { createConnection } from 'mysql2/promise';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { createUser, idOf, read } from '#tests/support/graphs/graph-operations.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
-import { describeWithService, isMissing, privateDatabase } from '#tests/support/services/services.ts';
+import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** A query that only the database can answer. */
 const users = { kind: 'entities-of-type', type: 'User', before: null, length: 5 } as const;
 
 const database = await privateDatabase();
-afterAll(async () => {
-  if (!isMissing(database)) await database.stop();
-});
 
 describeWithService('a cluster over MySQL', database, (service) => {
   it('fills an empty database from its log', async () => {

@@ -1,16 +1,13 @@
 /** Goal: long names of types work in MySQL and MariaDB as they do in SQLite, also in tables that an earlier version has created. */
 import { createConnection } from 'mysql2/promise';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
-import { describeWithService, isMissing, privateDatabase } from '#tests/support/services/services.ts';
+import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
 import { claimOf, withStore } from '#tests/support/services/store-places.ts';
 
 const database = await privateDatabase();
-afterAll(async () => {
-  if (!isMissing(database)) await database.stop();
-});
 
 describeWithService('names in MySQL', database, (service) => {
   it('takes long names of types, also in the tables of an earlier version', async () => {

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { ConfigError } from '#server/config/config.ts';
 import { SharedKeys, type MemberAddress } from '#server/config/member-directory.ts';
@@ -18,9 +18,6 @@ const service = await privateRedis();
 const redisUrl = isMissing(service) ? '' : service.url;
 // A Redis given by its URL may have other users, so the tests neither kill it nor change its settings.
 const mayBreak = !isMissing(service) && service.kill !== null;
-afterAll(async () => {
-  if (!isMissing(service)) await service.stop();
-});
 
 interface Opened extends OpenedConfig {
   readonly heard: MemberAddress[];

@@ -1,6 +1,6 @@
 /** Only for MySQL and MariaDB: rights, passwords, sessions that outlive their clients, lost answers, and unavailable servers. */
 import { createConnection, type Connection } from 'mysql2/promise';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { valueForm } from '#server/graph/property-indexes.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
@@ -11,9 +11,6 @@ import { entryWith, friendPut, userPut } from '#tests/support/graphs/store-entri
 import { claimOf, withStore } from '#tests/support/services/store-places.ts';
 
 const database = await privateDatabase();
-afterAll(async () => {
-  if (!isMissing(database)) await database.stop();
-});
 const first = claimOf(1);
 /** A takeover takes one or two seconds, and more on a busy machine. It would wait for ever if the other session were not ended. */
 const takeoverMsMax = 15_000;

@@ -35,10 +35,7 @@ describeWithService('a database that is away for long', server, (database) => {
         },
         onExit: (_id, exit) => exits.push(exit),
       });
-      onTestFinished(async () => {
-        await cluster.stop();
-        await database.stop();
-      });
+      onTestFinished(() => cluster.stop());
       const node = await cluster.leader();
       const users = await writeBatch(
         node.url,

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { askUntilAnswered } from '#tests/support/cluster/cluster-process.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
-import { describeWithService, isMissing, privateDatabase } from '#tests/support/services/services.ts';
+import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -21,9 +21,8 @@ const [backup, restore] = blocksOf('Backup and restore');
 const token = 'a-token-of-this-test';
 const network = `127.${(process.pid >> 7) & 127 || 1}.${process.pid & 127}`;
 
-const database = await privateDatabase();
-afterAll(() => (isMissing(database) ? undefined : database.stop()));
-const onLinux = process.platform === 'linux' ? database : ({ kind: 'none', reason: 'addresses of Linux' } as const);
+const onLinux =
+  process.platform === 'linux' ? await privateDatabase() : ({ kind: 'none', reason: 'addresses of Linux' } as const);
 
 describeWithService('five nodes on three machines', onLinux, (service) => {
   const folder = mkdtempSync(join(tmpdir(), 'instaface-machines-'));

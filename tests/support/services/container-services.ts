@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { MySqlContainer } from '@testcontainers/mysql';
 import { RedisContainer } from '@testcontainers/redis';
 import { getContainerRuntimeClient } from 'testcontainers';
@@ -9,13 +10,15 @@ import { waitFor } from '../wait.ts';
 
 const mysqlPort = 3306;
 const redisPort = 6379;
-const password = 'private';
+/** Docker publishes the ports of containers on all addresses of the machine. */
+const password = randomUUID();
 
 export async function mysqlContainer(): Promise<DatabaseService> {
   // With a fixed port, the port stays the same when the container is restarted.
   const [port = 0] = await freePorts(1);
   const container = await new MySqlContainer('mysql:8.4')
     .withRootPassword(password)
+    .withUserPassword(password)
     .withExposedPorts({ container: mysqlPort, host: port })
     .withStartupTimeout(120_000)
     .start();
@@ -47,19 +50,10 @@ async function serverAnswers(url: string): Promise<boolean> {
 export async function redisContainer(): Promise<RedisService> {
   const [port = 0] = await freePorts(1);
   const container = await new RedisContainer('redis:8')
+    .withPassword(password)
     // Makes Redis reachable from outside the container, whatever the image's configuration is, and keeps its data if it
     // is killed.
-    .withCommand([
-      'redis-server',
-      '--bind',
-      '0.0.0.0',
-      '--protected-mode',
-      'no',
-      '--appendonly',
-      'yes',
-      '--appendfsync',
-      'always',
-    ])
+    .withCommand(['redis-server', '--bind', '0.0.0.0', '--appendonly', 'yes', '--appendfsync', 'always'])
     .withExposedPorts({ container: redisPort, host: port })
     .start();
   const { container: containers } = await getContainerRuntimeClient();

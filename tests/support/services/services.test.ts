@@ -1,13 +1,10 @@
 import { createConnection } from 'mysql2/promise';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { answersPing } from './redis-server.ts';
-import { describeWithService, isMissing, privateDatabase, privateRedis } from './services.ts';
+import { describeWithService, privateDatabase, privateRedis } from './services.ts';
 
 const database = await privateDatabase();
 const redis = await privateRedis();
-afterAll(async () => {
-  for (const service of [database, redis]) if (!isMissing(service)) await service.stop();
-});
 
 describeWithService('a database for tests', database, (service) => {
   it('returns a new schema name each time', () => {

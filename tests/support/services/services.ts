@@ -4,7 +4,7 @@
  * otherwise none, with the reason. Servers that already run on the machine are never used. With REQUIRE_SERVICES=1 a
  * missing service is a failure.
  */
-import { describe, it } from 'vitest';
+import { afterAll, describe, it } from 'vitest';
 import { dockerMissing } from './docker-engine.ts';
 import type { DatabaseService, MissingService, RedisService } from './service.ts';
 import { mysqlService } from './mysql-service.ts';
@@ -28,16 +28,24 @@ export async function privateRedis(): Promise<RedisService | MissingService> {
   return (await privateRedisServer()) ?? missing('redis-server', 'TEST_REDIS_URL', noDocker);
 }
 
+interface FoundService {
+  readonly kind: string;
+  readonly name: string;
+  /** Absent if nothing was started. May be called several times. */
+  stop?(): Promise<void>;
+}
+
 /**
  * A suite that needs a service. Without it the suite is skipped, with the reason in its name, or fails with
- * REQUIRE_SERVICES=1.
+ * REQUIRE_SERVICES=1. A server is stopped after the last test of the file.
  */
-export function describeWithService<Service extends { readonly kind: string; readonly name: string }>(
+export function describeWithService<Service extends FoundService>(
   name: string,
   service: Service | MissingService,
   suite: (service: Service) => void,
 ): void {
   if (!isMissing(service)) {
+    afterAll(() => service.stop?.());
     describe(`${name}, ${service.name}`, { meta: { usesService: true } }, () => suite(service));
     return;
   }

@@ -5,7 +5,7 @@ import { afterAll, describe } from 'vitest';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import type { NodeId, Term } from '#server/graph/identifiers.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
-import { describeWithService, isMissing, privateDatabase } from './services.ts';
+import { describeWithService, privateDatabase } from './services.ts';
 
 export interface StorePlace {
   /** The URL of a database that does not exist yet. */
@@ -21,10 +21,7 @@ const searched = [{ type: 'User', properties: ['handle', 'name'].map((name) => (
 export async function describeEveryStore(name: string, suite: (place: StorePlace) => void): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'instaface-store-'));
   const database = await privateDatabase();
-  afterAll(async () => {
-    if (!isMissing(database)) await database.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
   let files = 0;
   describe(`${name}, SQLite`, () => suite({ freshUrl: () => `sqlite:${join(folder, `graph-${++files}.db`)}` }));
   describeWithService(name, database, suite);
