@@ -47,6 +47,18 @@ test.each([
   for (const found of [entities.get(place), entities.get(place)]) expect(found).toStrictEqual(person(1, properties));
 });
 
+test('the properties of a large entity are parsed once, when they are first read, even after its removal', () => {
+  const entities = new PackedEntities();
+  const large = { ...person(1, { text: 'line\n'.repeat(1_000) }), deletingKey: 'a\nb' };
+  const place = entities.add(large);
+  const found = entities.get(place);
+  expect([found.type, found.deletingKey]).toEqual(['User', 'a\nb']);
+  expect(entities.parsedCharacters).toBeLessThan(100);
+  entities.remove(place);
+  for (const copy of [{ ...found }, structuredClone(found)]) expect(copy).toStrictEqual(large);
+  expect(Math.floor(entities.parsedCharacters / JSON.stringify(large.properties).length)).toBe(1);
+});
+
 /** Goal: packed stretches behave like the plain ones of `rollForward`. Method: the same random edges are put and removed in both. */
 
 const from = 1 as EntityId;

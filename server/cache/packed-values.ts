@@ -8,6 +8,8 @@ import { assert } from '#server/graph/errors.ts';
 const objectsMax = 16_384;
 /** Longer texts are parsed at each read, so that the objects have a bound in bytes: 30 MB, though 4 MB are usual. */
 const objectTextMax = 1_024;
+/** In longer texts, the properties are parsed only when they are read. For shorter ones, a getter costs more than it saves. */
+const eagerTextMax = 4_096;
 
 /**
  * Entities, each found by a number, its place. They are held as JSON: for the garbage collector a text is one object without references, where
@@ -19,9 +21,18 @@ export class PackedEntities {
   /** Entities by the low bits of their places, and these places. */
   readonly #objects: (Entity | null)[] = Array.from({ length: objectsMax }, () => null);
   readonly #places = new Int32Array(objectsMax).fill(-1);
+  #parsedCharacters = 0;
+
+  /** The length of all texts that were parsed so far. */
+  get parsedCharacters(): number {
+    return this.#parsedCharacters;
+  }
 
   add(entity: Entity): number {
     const text = textOf(entity);
+    // A long text begins with a line for the entity without its properties.
+    if (text.length > eagerTextMax)
+      return this.#texts.add(`${textOf({ ...entity, properties: noProperties })}\n${text}`);
     const place = this.#texts.add(text);
     this.#hold(place, text, entity);
     return place;
@@ -32,7 +43,8 @@ export class PackedEntities {
     const known = this.#places[slot] === place ? this.#objects[slot] : null;
     if (known) return known;
     const text = this.#texts.get(place);
-    const entity = entityOf(text);
+    if (text.length > eagerTextMax) return this.#large(text);
+    const entity = this.#parse(text);
     this.#hold(place, text, entity);
     return entity;
   }
@@ -53,6 +65,30 @@ export class PackedEntities {
     this.#texts.clear();
     this.#objects.fill(null);
     this.#places.fill(-1);
+  }
+
+  /** Its properties are parsed when they are first read. That takes up to 200 µs, and a write of an association needs only its type. */
+  #large(text: string): Entity {
+    const lineEnd = text.indexOf('\n');
+    const { id, type, createdAt, updatedAt, version, deletingKey } = this.#parse(text.slice(0, lineEnd));
+    let properties: Properties | undefined;
+    const read = (): Properties => (properties ??= this.#parse(text.slice(lineEnd)).properties);
+    return {
+      id,
+      type,
+      get properties() {
+        return read();
+      },
+      createdAt,
+      updatedAt,
+      version,
+      deletingKey,
+    };
+  }
+
+  #parse(text: string): Entity {
+    this.#parsedCharacters += text.length;
+    return entityOf(text);
   }
 
   #hold(place: number, text: string, entity: Entity): void {

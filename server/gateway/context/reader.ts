@@ -14,12 +14,26 @@ const lookupsPerRunMax = 100_000;
 /** Thrown by a look-up in a run that reads only memory. Created once, because creating an error with its stack is expensive. */
 export const missed = new Error('not in memory');
 
-/** The work of an operation so far: its look-ups and edges, and the objects of its answer. */
-export interface Workload {
-  done: number;
-}
 /** 16 edges of a list are as much work as one look-up. */
 const edgesPerLookupLog2 = 4;
+/** So are 64 characters of deeply nested JSON. */
+const charactersPerLookup = 64;
+
+/** The work of an operation, in look-ups. */
+export class Workload {
+  readonly #session: ReadSession | null;
+  /** Its look-ups and edges so far, and the objects of its answer. */
+  done = 0;
+
+  constructor(session: ReadSession | null) {
+    this.#session = session;
+  }
+
+  /** With the parsing of entities. Other operations add to that, so only a difference within one macrotask is the work of this one. */
+  get total(): number {
+    return this.done + (this.#session?.parsedCharacters() ?? 0) / charactersPerLookup;
+  }
+}
 
 /**
  * The look-ups of one operation. A cache hit is returned without a promise. The misses of one level are loaded together, in one fill. A
@@ -27,7 +41,7 @@ const edgesPerLookupLog2 = 4;
  */
 export class Reader {
   readonly #session: ReadSession | null;
-  readonly work: Workload = { done: 0 };
+  readonly work: Workload;
   readonly #failures = new Map<string, unknown>();
   /** Null: everything was in memory so far. */
   #loader: DataLoader<Need, true, string> | null = null;
@@ -45,6 +59,7 @@ export class Reader {
   /** `session`: null if the operation does not read the graph. */
   constructor(session: ReadSession | null) {
     this.#session = session;
+    this.work = new Workload(session);
   }
 
   /** `memoryOnly`: a miss throws instead of starting a fill. */

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { GraphError } from '#server/graph/errors.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { propertiesBytesMax } from '#server/graph/limits.ts';
 import { at, TestGateway, textAt } from '../testing/test-gateway.ts';
 import { runsMax } from './operation-executor.ts';
 import { answerBytesMax, errorsMax } from './program-run.ts';
@@ -21,6 +22,9 @@ async function circle(friends: number, statuses: number): Promise<{ gateway: Tes
 
 const friendsAndStatuses = `query($id: ID!) { user(id: $id) { friends(first: 20) { totalCount edges { node { name
   statuses(first: 5) { nodes { text author { handle } } pageInfo { hasNextPage } } } } } } }`;
+
+const nested = (levels: number): string =>
+  `query($id: ID!) { user(id: $id) { ${'friends { nodes { '.repeat(levels)} name ${'} } '.repeat(levels)} } }`;
 
 describe('what a query costs', () => {
   test('20 friends with 5 statuses each, cold: one fill a level, then an answer at one index', async () => {
@@ -107,8 +111,6 @@ describe('what a query costs', () => {
 
   test('a query that reads too much is refused as a whole', async () => {
     const { gateway, ada } = await circle(20, 0);
-    const nested = (levels: number): string =>
-      `query($id: ID!) { user(id: $id) { ${'friends { nodes { '.repeat(levels)} name ${'} } '.repeat(levels)} } }`;
     expect(await gateway.errors(nested(5), { id: ada })).toEqual([]);
     // From ada to 20, back to her 20 times, to 400 …
     const result = await gateway.execute(nested(7), { id: ada });
@@ -126,6 +128,50 @@ describe('what a query costs', () => {
     expect((await ask(fitting)).errors).toBeUndefined();
     const { data, errors } = await ask(fitting + 1);
     expect([data, errors?.map((error) => error.extensions['code'])]).toEqual([null, ['LIMIT_EXCEEDED']]);
+  });
+});
+
+describe('other work of the node goes on', () => {
+  /** The most entities that a query reads in one macrotask. `characters`: the JSON that is parsed for each. */
+  async function mostAtOnce(gateway: TestGateway, ask: () => Promise<unknown>, characters = 0): Promise<number> {
+    let [read, readBefore, most] = [0, 0, 0];
+    const openRead = gateway.node.openRead.bind(gateway.node);
+    gateway.node.openRead = (options) => {
+      const session = openRead(options);
+      const entity = session.entity.bind(session);
+      return Object.assign(session, {
+        entity: (id: EntityId) => ((read += 1), entity(id)),
+        parsedCharacters: () => read * characters,
+      });
+    };
+    const endTurn = (): void => {
+      [most, readBefore] = [Math.max(most, read - readBefore), read];
+      next = setImmediate(endTurn);
+    };
+    let next = setImmediate(endTurn);
+    await ask();
+    endTurn();
+    clearImmediate(next);
+    return most;
+  }
+
+  test('while a query reads few entities that take long to parse', async () => {
+    const { gateway, ada } = await circle(20, 0);
+    // Some 800 entities of the largest size.
+    const most = await mostAtOnce(gateway, () => gateway.data(nested(4), { id: ada }), propertiesBytesMax);
+    expect(most).toBeGreaterThan(20);
+    expect(most).toBeLessThan(100);
+  });
+
+  test('while a long answer is made in the fifth run, as after a start with an empty cache', async () => {
+    const { gateway, ada } = await circle(20, 0);
+    const openRead = gateway.node.openRead.bind(gateway.node);
+    let runs = 0;
+    gateway.node.openRead = (options) => Object.assign(openRead(options), { endRun: () => (runs += 1) === 5 });
+    // Some 17,000 entities.
+    const most = await mostAtOnce(gateway, () => gateway.data(nested(6), { id: ada }));
+    expect(runs).toBe(5);
+    expect(most).toBeLessThan(10_000);
   });
 });
 

@@ -24,8 +24,8 @@ import { questionFor, type KeptAnswers, type Question } from './kept-answers.ts'
 export const runsMax = 8;
 /** How many runs of a query may be given up. Each may find only some of what is missing, so the later runs go on to their end. */
 const givenUpRunsMax = 3;
-/** How many runs of an operation may take several turns. */
-const inTurnsMax = 3;
+/** How many runs of an operation may take several turns. A query of which little is in memory needs those that are given up, and then some. */
+const inTurnsMax = givenUpRunsMax + 3;
 /** The log index of an answer that was made without a read session. */
 const none = 0 as LogIndex;
 

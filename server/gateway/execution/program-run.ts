@@ -105,11 +105,11 @@ export class AnswerRun extends ProgramRun {
   constructor(parts: RunParts, onLate: (() => void) | null) {
     super(parts);
     this.#onLate = onLate;
-    this.#lateFrom = onLate === null ? Number.POSITIVE_INFINITY : parts.work.done + workPerTurn.answer;
+    this.#lateFrom = onLate === null ? Number.POSITIVE_INFINITY : parts.work.total + workPerTurn.answer;
   }
 
   get isLate(): boolean {
-    return this.work.done >= this.#lateFrom;
+    return this.work.total >= this.#lateFrom;
   }
 
   postpone(complete: () => void): void {
@@ -146,9 +146,9 @@ export class AnswerRun extends ProgramRun {
       await new Promise((resolve) => {
         setImmediate(resolve);
       });
-      this.#lateFrom = this.work.done + workPerTurn.answer;
+      this.#lateFrom = this.work.total + workPerTurn.answer;
       // The last first, so that what these postpone in turn does not pile up.
-      while (this.work.done < this.#lateFrom) {
+      while (this.work.total < this.#lateFrom) {
         const next = this.#postponed.pop();
         if (next === undefined) break;
         const before = this.placed.length;
@@ -184,7 +184,7 @@ export class SearchRun extends ProgramRun {
   readonly #ended = Promise.withResolvers<void>();
 
   get isLate(): boolean {
-    return this.work.done >= this.#lateFrom;
+    return this.work.total >= this.#lateFrom;
   }
 
   /** Resolves when nothing is left to read. Never rejects. */
@@ -230,7 +230,7 @@ export class SearchRun extends ProgramRun {
   }
 
   #take(): void {
-    this.#lateFrom = this.work.done + workPerTurn.search;
+    this.#lateFrom = this.work.total + workPerTurn.search;
     const tasks = this.#tasks;
     this.#tasks = [];
     let taken = 0;
