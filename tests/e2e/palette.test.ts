@@ -56,6 +56,8 @@ describeWithService('the palette', findChromium(), (chromium: ChromiumService) =
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[0]}/`);
     await page.locator('.dot-ok').first().waitFor();
+    // The box appears once the page knows the schema, which may be after it has connected.
+    await page.getByRole('combobox', { name: 'Search people' }).waitFor();
     const find = async (key: string, box: string): Promise<void> => {
       await page.keyboard.press(key);
       await page.getByRole('combobox', { name: box }).and(page.locator(':focus')).waitFor();

@@ -16,6 +16,7 @@ describeWithService('paths between people', findChromium(), (chromium: ChromiumS
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[1]}/u/${grace}`);
     await page.getByRole('heading', { name: 'Grace Hopper' }).waitFor();
+    await page.getByRole('combobox', { name: 'Search people' }).waitFor();
     await page.keyboard.press('/');
     await page.keyboard.type('radia');
     await page.getByRole('option', { name: /Radia Perlman/ }).waitFor();
