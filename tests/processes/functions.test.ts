@@ -82,13 +82,15 @@ test('neighbours borrow tools while the leader is killed', { timeout: 120_000 },
 
   const lent = new Map<string, string[]>();
   let asked = 0;
+  const logs = (): string => cluster.nodes.map((node) => `running: ${node.running}\n${node.lastLines(20)}`).join('\n');
   const borrowAll = async (handle: string): Promise<void> => {
     const own = connect(cluster.urls, { token: `as:${handle}` });
     for (const [name, tool] of tools) {
       asked += 1;
       await own.mutate('mutation ($tool: ID!) { borrow(tool: $tool, days: 3) { id } }', { tool }).then(
         () => lent.set(name, [...(lent.get(name) ?? []), handle]),
-        (error: { readonly code?: string }) => expect(error.code).toBe('REFUSED'),
+        (error: { readonly code?: string }) =>
+          expect(error.code, error.code === 'REFUSED' ? '' : logs()).toBe('REFUSED'),
       );
     }
     own.close();
