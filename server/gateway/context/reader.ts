@@ -16,7 +16,7 @@ export const missed = new Error('not in memory');
 
 /** 16 edges of a list are as much work as one look-up. */
 const edgesPerLookupLog2 = 4;
-/** So are 64 characters of deeply nested JSON. */
+/** Parsing 64 characters of deeply nested JSON is as much work as one look-up. */
 const charactersPerLookup = 64;
 
 /** The work of an operation, in look-ups. */
@@ -29,7 +29,7 @@ export class Workload {
     this.#session = session;
   }
 
-  /** With the parsing of entities. Other operations add to that, so only a difference within one macrotask is the work of this one. */
+  /** `done` plus the parsing of entities. All operations share the count of parsing, so compare two totals only within one macrotask. */
   get total(): number {
     return this.done + (this.#session?.parsedCharacters() ?? 0) / charactersPerLookup;
   }

@@ -24,7 +24,7 @@ import { questionFor, type KeptAnswers, type Question } from './kept-answers.ts'
 export const runsMax = 8;
 /** How many runs of a query may be given up. Each may find only some of what is missing, so the later runs go on to their end. */
 const givenUpRunsMax = 3;
-/** How many runs of an operation may take several turns. A query of which little is in memory needs those that are given up, and then some. */
+/** How many runs of an operation may take several turns. With a cold cache, the first runs only find what is missing, so there must be more. */
 const inTurnsMax = givenUpRunsMax + 3;
 /** The log index of an answer that was made without a read session. */
 const none = 0 as LogIndex;
