@@ -4,15 +4,14 @@
  * sizes:
  * - plain LRU;
  * - a static cache that knows every key's frequency in advance, by frequency and by frequency per byte. No online cache can
- *   beat this on such a load;
- * - Belady's algorithm, which knows the trace in advance and evicts what is read again last.
+ *   beat this on such a load.
  */
 import { diceOf } from '#consensus/core/testing/network.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import type { BenchRow } from './row.ts';
-import { ZipfRanks } from './zipf-ranks.ts';
+import { atLeast, type BenchRow } from './support/row.ts';
+import { ZipfRanks } from './support/zipf-ranks.ts';
 
 const people = 20_000;
 const reads = 2_000_000;
@@ -44,7 +43,6 @@ export async function run(): Promise<BenchRow[]> {
   const trace = traceOf(random);
   const own = ownHitRate(items, trace, bytesMax);
   const lru = lruHitRate(items, trace, bytesMax);
-  const belady = beladyHitRate(items, trace, bytesMax);
   const frequencies = frequenciesOf(trace, items.length);
   const perfect = perfectHitRate(items, trace, bytesMax, (item) => frequencies[item] ?? 0);
   const perByte = perfectHitRate(
@@ -53,17 +51,15 @@ export async function run(): Promise<BenchRow[]> {
     bytesMax,
     (item) => (frequencies[item] ?? 0) / (items[item]?.bytes ?? 1),
   );
-  const note = `${reads.toLocaleString('en')} reads, ${items.length.toLocaleString('en')} keys, ${Math.round(bytesMax / 1024)} KiB`;
-  const ratio = own / perfect;
+  const others = `LRU ${lru.toFixed(2)}, perfect frequency ${perfect.toFixed(2)}, and per byte ${perByte.toFixed(2)}`;
   return [
-    { name: 'hit rate against perfect frequency', measured: ratio, unit: '×', bound: 0.9, ok: ratio >= 0.9, note },
-    ...[
-      { name: 'hit rate', measured: own },
-      { name: 'hit rate of LRU', measured: lru },
-      { name: "hit rate of Belady's choice", measured: belady },
-      { name: 'hit rate of perfect frequency', measured: perfect },
-      { name: 'hit rate of perfect frequency per byte', measured: perByte },
-    ].map((row) => ({ ...row, unit: 'of reads', bound: null, ok: true })),
+    {
+      name: 'hit rate against perfect frequency',
+      measured: own / perfect,
+      unit: '×',
+      target: atLeast({ goal: 0.9, bound: 0.9 }),
+      note: `hits ${own.toFixed(2)} of ${reads.toLocaleString('en')} reads in ${Math.round(bytesMax / 1024)} KiB; ${others}`,
+    },
   ];
 }
 
@@ -171,96 +167,6 @@ function lruHitRate(items: readonly Item[], trace: Uint32Array, bytesMax: number
     }
     return false;
   });
-}
-
-/**
- * Belady's algorithm (1966): keeps the items that are read again soonest. Optimal for items of equal size, which these
- * are not.
- */
-function beladyHitRate(items: readonly Item[], trace: Uint32Array, bytesMax: number): number {
-  const nextReads = nextReadsOf(trace, items.length);
-  // Maps the next read of each cached item to the item. At each place of the trace at most one item is read, so the
-  // place identifies it.
-  const heldFor = new Int32Array(items.length).fill(-1);
-  const latest = new LatestFirst();
-  let bytes = 0;
-  let place = -1;
-  return hitRate(trace, (item) => {
-    place += 1;
-    const isHeld = heldFor[item] === place;
-    const next = nextReads[place] ?? never;
-    if (!isHeld) bytes += items[item]?.bytes ?? 0;
-    heldFor[item] = next;
-    latest.push(next, item);
-    while (bytes > bytesMax) {
-      const victim = latest.pop();
-      if (victim === null) throw new Error(`${bytes} bytes are held by nothing`);
-      // The item was read, so its next read is now a later one.
-      if (heldFor[victim.item] !== victim.place) continue;
-      heldFor[victim.item] = -1;
-      bytes -= items[victim.item]?.bytes ?? 0;
-    }
-    return isHeld;
-  });
-}
-
-const never = 2 ** 31 - 1;
-
-/** For each place of the trace, the place where its item is read again. */
-function nextReadsOf(trace: Uint32Array, items: number): Int32Array {
-  const nexts = new Int32Array(trace.length);
-  const seen = new Int32Array(items).fill(never);
-  for (let place = trace.length - 1; place >= 0; place--) {
-    const item = trace[place] ?? 0;
-    nexts[place] = seen[item] ?? never;
-    seen[item] = place;
-  }
-  return nexts;
-}
-
-/** A heap of items by their next read. */
-class LatestFirst {
-  readonly #places: number[] = [];
-  readonly #items: number[] = [];
-
-  push(place: number, item: number): void {
-    let at = this.#places.push(place) - 1;
-    this.#items.push(item);
-    while (at > 0) {
-      const above = (at - 1) >> 1;
-      if (this.#at(above) >= place) break;
-      this.#swap(at, above);
-      at = above;
-    }
-  }
-
-  pop(): { readonly place: number; readonly item: number } | null {
-    const [place] = this.#places;
-    const [item] = this.#items;
-    if (place === undefined || item === undefined) return null;
-    this.#swap(0, this.#places.length - 1);
-    this.#places.pop();
-    this.#items.pop();
-    for (let at = 0; ;) {
-      const [left, right] = [2 * at + 1, 2 * at + 2];
-      const below = this.#at(right) > this.#at(left) ? right : left;
-      if (this.#at(below) <= this.#at(at)) return { place, item };
-      this.#swap(at, below);
-      at = below;
-    }
-  }
-
-  #at(at: number): number {
-    return this.#places[at] ?? -1;
-  }
-
-  #swap(one: number, other: number): void {
-    const [place = 0, item = 0] = [this.#places[one], this.#items[one]];
-    this.#places[one] = this.#places[other] ?? 0;
-    this.#items[one] = this.#items[other] ?? 0;
-    this.#places[other] = place;
-    this.#items[other] = item;
-  }
 }
 
 function perfectHitRate(

@@ -11,7 +11,7 @@ import type { Effect, CommandRecord } from '#server/graph/payload/log-payload.ts
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { logged } from '#server/graph/testing/logged.ts';
-import type { BenchRow } from './row.ts';
+import { atMost, type BenchRow, type Target } from './support/row.ts';
 
 const million = 1_000_000;
 /** The size of the imported real graph: 88,234 friendships between 4,039 people. */
@@ -30,20 +30,20 @@ export async function run(): Promise<BenchRow[]> {
     return heapUsed + external;
   };
   return [
-    ...rows('an edge, both ends', 64, memory, fillEdges),
-    ...rows('an edge, both ends, written by the log', 64, memory, applyEdges),
-    ...rows('a count', 40, memory, (cache) => {
+    ...rows('an edge, both ends', atMost({ goal: 64, bound: 60 }), memory, fillEdges),
+    ...rows('an edge, both ends, written by the log', atMost({ goal: 64, bound: 60 }), memory, applyEdges),
+    ...rows('a count', atMost({ goal: 40, bound: 35 }), memory, (cache) => {
       for (let number = 0; number < million; number++) {
         cache.fill({ kind: 'count', from: id(number), type: 'friend' }, { kind: 'count', count: number % 50 }, horizon);
       }
     }),
-    ...rows('an absent edge', 32, memory, (cache) => {
+    ...rows('an absent edge', atMost({ goal: 32, bound: 35 }), memory, (cache) => {
       for (let number = 0; number < million; number++) {
         const key = { kind: 'association', from: id(number % 5_000), type: 'likes', to: id(number) } as const;
         cache.fill(key, { kind: 'association', association: null }, horizon);
       }
     }),
-    ...rows('an absent entity', 32, memory, (cache) => {
+    ...rows('an absent entity', atMost({ goal: 32, bound: 35 }), memory, (cache) => {
       for (let number = 0; number < million; number++) {
         cache.fill({ kind: 'entity', id: id(number) }, { kind: 'entity', entity: null }, horizon);
       }
@@ -67,7 +67,7 @@ function tailRow(memory: () => number): BenchRow {
   }
   const measured = (memory() - before) / million;
   const note = `the tail believes ${(tail.bytes / million).toFixed(1)}`;
-  return { name: 'a like in the tail', measured, unit: 'bytes', bound: 200, ok: measured <= 200, note };
+  return { name: 'a like in the tail', measured, unit: 'bytes', target: atMost({ goal: 200, bound: 220 }), note };
 }
 
 function likeRecord(index: LogIndex, place: number): CommandRecord {
@@ -90,14 +90,14 @@ function likeRecord(index: LogIndex, place: number): CommandRecord {
   };
 }
 
-function rows(name: string, bound: number, memory: () => number, fill: (cache: GraphCache) => void): BenchRow[] {
+function rows(name: string, target: Target, memory: () => number, fill: (cache: GraphCache) => void): BenchRow[] {
   const cache = new GraphCache({ bytesMax: Number.MAX_SAFE_INTEGER, horizon });
   const before = memory();
   fill(cache);
   const measured = (memory() - before) / million;
   const believed = cache.stats().bytes / million;
   const note = `the cache believes ${believed.toFixed(1)}`;
-  return [{ name, measured, unit: 'bytes', bound, ok: measured <= bound, note }];
+  return [{ name, measured, unit: 'bytes', target, note }];
 }
 
 /** A million friendships are two million edges in lists. */

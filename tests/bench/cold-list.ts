@@ -3,7 +3,7 @@ import { coolDown, startForgetfulCluster } from '#tests/support/cluster/cold-clu
 import { writeBatch } from '#tests/support/load/write-batch.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { quantile } from '#tests/support/load/statistics.ts';
-import type { BenchRow } from './row.ts';
+import { atMost, type BenchRow } from './support/row.ts';
 
 const nodes = 5;
 const friends = 20;
@@ -41,16 +41,15 @@ export async function run(): Promise<readonly BenchRow[]> {
     const asked = (await statements(leader.url)) - before;
     const [answer = ''] = answers;
     const isRight = answers.size === 1 && answer.split('"node"').length === friends + 1;
+    if (!isRight) throw new Error(`wrong answers: ${[...answers].join(' | ').slice(0, 200)}`);
+    if (asked === 0) throw new Error('the list was already in memory');
     return [
       {
         name: `statements of the database for ${readers.toLocaleString('en')} readers of one cold list at once, ${nodes} nodes`,
         measured: asked,
         unit: 'statements',
-        bound: 1,
-        ok: isRight && asked === 1,
-        note: isRight
-          ? `the last one was answered after ${quantile(latenciesMs, 1).toFixed(0)} ms`
-          : `wrong answers: ${answer.slice(0, 200)}`,
+        target: atMost({ goal: 1, bound: 1 }),
+        note: `the last one was answered after ${quantile(latenciesMs, 1).toFixed(0)} ms`,
       },
     ];
   } finally {

@@ -15,15 +15,13 @@ import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { measureLoad } from '#tests/support/load/measured-load.ts';
 import { median, quantile } from '#tests/support/load/statistics.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { onEachDatabase } from './on-each-database.ts';
-import { roundsOf, secondsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { onEachDatabase } from './support/on-each-database.ts';
+import { roundsOf, secondsOf } from './support/parameters.ts';
+import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const tools = 100_000;
 const timeoutMs = 60_000;
 const computingMsMax = 1_200_000;
-const waitMsMax = 1_000;
-const ratioMax = 3;
 
 /** Notes are like reviews, and nothing is computed from them. */
 const types = (computed: string): string => `
@@ -92,15 +90,13 @@ class Library {
         name: `computing the ratings of ${tools.toLocaleString('en')} tools`,
         measured: ms / 1_000,
         unit: 's',
-        bound: null,
-        ok: true,
+        target: atMost({ goal: 200, bound: 400 }),
       },
       {
         name: 'the longest wait for a review meanwhile',
         measured: longestMs,
         unit: 'ms',
-        bound: waitMsMax,
-        ok: longestMs <= waitMsMax,
+        target: atMost({ goal: 1_000, bound: 1_000 }),
         note: `${othersMs.length} reviews, median ${median(othersMs).toFixed(1)} ms, p99 ${quantile(othersMs, 0.99).toFixed(0)} ms`,
       },
     ];
@@ -117,8 +113,7 @@ class Library {
       name: 'the 10 best tools, against the 10 newest',
       measured: sorted / newest,
       unit: '×',
-      bound: ratioMax,
-      ok: sorted <= ratioMax * newest,
+      target: atMost({ goal: 3, bound: 2.1 }),
       note: `${sorted.toFixed(2)} ms against ${newest.toFixed(2)} ms`,
     };
   }
@@ -137,8 +132,7 @@ class Library {
         name: `reviews of ${among === 1 ? 'the same tool' : 'any tools'} a second, against notes, which change no rating`,
         measured: median(rates.map(([reviews, notes]) => reviews / notes)),
         unit: '×',
-        bound: null,
-        ok: true,
+        target: atLeast({ goal: 0.65, bound: 0.45 }),
         note: `${Math.round(median(rates.map(([reviews]) => reviews)))}/s`,
       });
     }
@@ -154,8 +148,7 @@ class Library {
       name: 'the longest wait for a review and the best tools, beside the average of all reviews',
       measured: longestMs,
       unit: 'ms',
-      bound: waitMsMax,
-      ok: longestMs <= waitMsMax,
+      target: atMost({ goal: 1_000, bound: 300 }),
       note: `the average took ${ms.toFixed(0)} ms`,
     };
   }

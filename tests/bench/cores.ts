@@ -5,14 +5,13 @@ import { circleQuery, writeCircle } from '#tests/support/graphs/circle-of-people
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { costOf, measureLoad, type LoadFigures } from '#tests/support/load/measured-load.ts';
 import { median } from '#tests/support/load/statistics.ts';
-import { minutesOf, secondsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { minutesOf, secondsOf } from './support/parameters.ts';
+import { atMost, zero, type BenchRow, type Target } from './support/row.ts';
 
 const threadCounts = [0, 1, 2];
 const clients = 32;
 const heavyClients = 4;
 const timeoutMs = 60_000;
-const stallMsMax = 50;
 const env = { INSTAFACE_READ_DEADLINE_MS: String(timeoutMs) };
 const read = 'query ($id: ID!) { user(id: $id) { name friends(first: 20) { nodes { id handle name } } } }';
 const write = 'mutation ($input: UpdateUserInput!) { updateUser(input: $input) { commit { index } } }';
@@ -60,32 +59,36 @@ async function measure(cluster: WatchedCluster, threads: number): Promise<readon
     const isLast = threads === threadCounts.at(-1);
     if (isLast) await restart(cluster);
     const heavy = await beHeavy(cluster, ids, isLast ? minutesOf(10) * 60 : secondsOf(4) * 5);
-    return [
-      { name: `${name}: reads`, measured: reads.perSecond, unit: '/s', bound: null, ok: true, note: costOf(reads) },
-      { name: `${name}: writes`, measured: writes.perSecond, unit: '/s', bound: null, ok: true, note: costOf(writes) },
+    const costRow = (what: string, figures: LoadFigures, target: Target): BenchRow => ({
+      name: `${name}: processor time of ${what}`,
+      measured: figures.cpuMicros.get('node') ?? Number.NaN,
+      unit: 'µs',
+      target,
+      note: `${figures.perSecond.toFixed(0)}/s; ${costOf(figures)}`,
+    });
+    const rows: readonly BenchRow[] = [
+      costRow('a read', reads, atMost({ goal: 60, bound: 120 })),
+      costRow('a write', writes, atMost({ goal: 550, bound: 1_100 })),
       {
         name: `${name}: a small read beside heavy queries, median`,
         measured: heavy.readMs,
         unit: 'ms',
-        bound: null,
-        ok: true,
-        note: `${heavy.answered} heavy queries answered`,
+        target: atMost({ goal: 60, bound: 120 }),
+        note: `${heavy.answered} heavy queries answered, ${heavy.elections} changes of leader`,
       },
       {
         name: `${name}: the longest stall of the consensus beside them`,
         measured: heavy.stallMs,
         unit: 'ms',
-        bound: threads === 0 ? null : stallMsMax,
-        ok: threads === 0 || heavy.stallMs <= stallMsMax,
+        target: threads === 0 ? atMost({ goal: 500, bound: 1_000 }) : atMost({ goal: 50, bound: 100 }),
         note: 'without the time in which no processor was free; those below 50 ms are not noted',
       },
-      {
-        name: `${name}: changes of leader beside them`,
-        measured: heavy.elections,
-        unit: '',
-        bound: threads === 0 ? null : 0,
-        ok: threads === 0 || heavy.elections === 0,
-      },
+    ];
+    // Without threads, a stall may be longer than the election timeout.
+    if (threads === 0) return rows;
+    return [
+      ...rows,
+      { name: `${name}: changes of leader beside them`, measured: heavy.elections, unit: '', target: zero },
     ];
   } finally {
     posts.close();

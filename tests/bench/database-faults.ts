@@ -17,10 +17,10 @@ import {
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { lostAndDoubled } from './lost-and-doubled.ts';
-import { leftOut } from './on-each-database.ts';
-import { roundsOf, secondsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { lostAndDoubled } from './support/lost-and-doubled.ts';
+import { leftOut } from './support/on-each-database.ts';
+import { roundsOf, secondsOf } from './support/parameters.ts';
+import { atLeast, atMost, zero, type BenchRow } from './support/row.ts';
 
 const inFlight = 16;
 const pauseMs = 10;
@@ -34,6 +34,8 @@ const lagMs = 5_000;
  */
 const caughtUpBoundMs = 120_000;
 const acknowledgementsBetweenKills = 50;
+/** In seconds. */
+const catchingUp = atMost({ goal: 10, bound: 30 });
 
 export async function run(): Promise<readonly BenchRow[]> {
   const database = await privateDatabase();
@@ -87,8 +89,7 @@ async function underLoad(
       name: `${name}: kinds of contradiction in the database`,
       measured: halves.length,
       unit: 'kinds',
-      bound: 0,
-      ok: halves.length === 0,
+      target: zero,
       note: halves.join('; '),
     };
     return [...rows, ...lostAndDoubled(name, verdicts), half];
@@ -111,16 +112,14 @@ async function stopForAWhile({ cluster, client, database }: Load): Promise<reado
       name: `mutations acknowledged while the database was away ${secondsOf(outageSeconds)} s, against before`,
       measured: ratio,
       unit: '×',
-      bound: 0.5,
-      ok: ratio >= 0.5,
+      target: atLeast({ goal: 0.5, bound: 0.5 }),
       note: `${away.perSecond.toFixed(0)}/s against ${before.perSecond.toFixed(0)}/s; ${cost}`,
     },
     {
       name: 'from its start until it had all that was acknowledged meanwhile',
       measured: (performance.now() - fromMs) / 1_000,
       unit: 's',
-      bound: null,
-      ok: true,
+      target: catchingUp,
     },
   ];
 }
@@ -137,6 +136,7 @@ async function goBack({ cluster, database }: Load): Promise<readonly BenchRow[]>
   await elapse(lagMs);
   await caughtUp(cluster);
   const reached = await materialized(cluster);
+  if (!(reached > kept)) throw new Error(`the database stayed at index ${kept}, so it cannot go back`);
   await database.kill();
   rmSync(dataFolder, { recursive: true });
   cpSync(copy, dataFolder, { recursive: true });
@@ -148,8 +148,7 @@ async function goBack({ cluster, database }: Load): Promise<readonly BenchRow[]>
       name: 'until a database that went back had everything again',
       measured: (performance.now() - fromMs) / 1_000,
       unit: 's',
-      bound: null,
-      ok: reached > kept,
+      target: catchingUp,
       note: `it had been at index ${reached}, and was at about ${kept} again`,
     },
   ];
@@ -177,8 +176,7 @@ async function killAgainAndAgain({ cluster, client, database }: Load): Promise<r
       name: `kill -9 of the database, ${rounds} times: the longest from its start until it had caught up`,
       measured: longestMs / 1_000,
       unit: 's',
-      bound: null,
-      ok: true,
+      target: catchingUp,
     },
   ];
 }

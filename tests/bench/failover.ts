@@ -4,15 +4,15 @@ import { breakLeaderAgainAndAgain, type FaultRunOptions } from '#tests/support/s
 import { privateDatabase } from '#tests/support/services/services.ts';
 import { createUser } from '#tests/support/load/recording-client.ts';
 import { median, quantile } from '#tests/support/load/statistics.ts';
-import { lostAndDoubled } from './lost-and-doubled.ts';
-import { leftOut } from './on-each-database.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { lostAndDoubled } from './support/lost-and-doubled.ts';
+import { leftOut } from './support/on-each-database.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, type BenchRow, type Target } from './support/row.ts';
 
 /** Mutations in flight of the client that checks that nothing is lost or duplicated. */
 const inFlight = 4;
 const kills = 100;
-/** Number of rounds for the other figures, which have no bound. */
+/** Number of rounds for the other faults. */
 const roundsBeside = 20;
 
 interface Measurement {
@@ -21,9 +21,8 @@ interface Measurement {
   readonly databaseUrl: string | null;
   readonly fault: FaultRunOptions['fault'];
   readonly rounds: number;
-  readonly medianBoundMs: number;
-  /** Null if the figure has no bound. */
-  readonly p99BoundMs: number | null;
+  readonly medianTarget: Target;
+  readonly p99Target: Target;
 }
 
 /**
@@ -36,8 +35,20 @@ export async function run(): Promise<readonly BenchRow[]> {
   const beside = Math.min(rounds, roundsBeside);
   const sqlite = { name: 'SQLite', databaseUrl: null } as const;
   const rows = [
-    ...(await measure({ ...sqlite, fault: 'kill', rounds, medianBoundMs: 150, p99BoundMs: 400 })),
-    ...(await measure({ ...sqlite, fault: 'unplug', rounds: beside, medianBoundMs: 1_000, p99BoundMs: null })),
+    ...(await measure({
+      ...sqlite,
+      fault: 'kill',
+      rounds,
+      medianTarget: atMost({ goal: 150, bound: 150 }),
+      p99Target: atMost({ goal: 400, bound: 400 }),
+    })),
+    ...(await measure({
+      ...sqlite,
+      fault: 'unplug',
+      rounds: beside,
+      medianTarget: atMost({ goal: 1_000, bound: 800 }),
+      p99Target: atMost({ goal: 1_000, bound: 1_200 }),
+    })),
   ];
   const database = await privateDatabase();
   if (database.kind === 'none') return [...rows, leftOut(database.reason)];
@@ -48,8 +59,8 @@ export async function run(): Promise<readonly BenchRow[]> {
       databaseUrl,
       fault: 'kill',
       rounds: beside,
-      medianBoundMs: 1_000,
-      p99BoundMs: null,
+      medianTarget: atMost({ goal: 1_000, bound: 150 }),
+      p99Target: atMost({ goal: 400, bound: 400 }),
     } as const;
     return [...rows, ...(await measure(mariadb))];
   } finally {
@@ -58,7 +69,7 @@ export async function run(): Promise<readonly BenchRow[]> {
 }
 
 async function measure(measurement: Measurement): Promise<readonly BenchRow[]> {
-  const { databaseUrl, fault, rounds, medianBoundMs, p99BoundMs } = measurement;
+  const { databaseUrl, fault, rounds, medianTarget, p99Target } = measurement;
   const cluster = await startCluster(databaseUrl === null ? {} : { databaseUrl });
   const users = new Users(cluster.urls);
   try {
@@ -76,15 +87,13 @@ async function measure(measurement: Measurement): Promise<readonly BenchRow[]> {
         name: `${name}: median gap of ${rounds}`,
         measured: middle,
         unit,
-        bound: medianBoundMs,
-        ok: middle <= medianBoundMs,
+        target: medianTarget,
       },
       {
         name: `${name}: p99`,
         measured: late,
         unit,
-        bound: p99BoundMs,
-        ok: p99BoundMs === null || late <= p99BoundMs,
+        target: p99Target,
         note,
       },
       ...lostAndDoubled(name, verdicts),

@@ -11,14 +11,14 @@ import type { GraphStore } from '#server/graph/store-port.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { onEachDatabase } from './on-each-database.ts';
-import type { BenchRow } from './row.ts';
+import { onEachDatabase } from './support/on-each-database.ts';
+import { atMost, type BenchRow } from './support/row.ts';
 
 const members = 100_000;
 const membersPerEntry = 2_000;
 const turns = 60;
 /** With conditions, an additional statement first counts the members that meet them. */
-const ratioMax = 5;
+const target = atMost({ goal: 5, bound: 6.6 });
 const log = { info: () => {}, warn: () => {} };
 const property = (name: string, kind: PropertyDeclaration['kind']): PropertyDeclaration => ({
   name,
@@ -117,8 +117,7 @@ async function measure(name: string, store: GraphStore): Promise<readonly BenchR
       name: `${name}: 20 of ${members.toLocaleString('en')} members ${what}, as a multiple of the 20 newest`,
       measured: ms / plainMs,
       unit: '×',
-      bound: ratioMax,
-      ok: ms <= ratioMax * plainMs,
+      target,
       note: `${ms.toFixed(2)} ms against ${plainMs.toFixed(2)} ms`,
     };
   });

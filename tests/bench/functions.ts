@@ -7,8 +7,8 @@ import { elapse } from '#tests/support/elapse.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { costOf, measureLoad, type LoadFigures } from '#tests/support/load/measured-load.ts';
 import { median } from '#tests/support/load/statistics.ts';
-import { roundsOf, secondsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { roundsOf, secondsOf } from './support/parameters.ts';
+import { atMost, zero, type BenchRow } from './support/row.ts';
 
 const timeoutMs = 60_000;
 const clients = 32;
@@ -20,10 +20,14 @@ const functions = `
 export const add = ({ text }, graph) => graph.createPlain({ text });
 export const Judged = (now) => { if (now?.text === '') throw new Error('a text is not empty'); };
 export const loop = () => { for (;;); };`;
+const plainField = 'createPlain(input: { text: $text }) { commit { index } }';
 const kinds = [
-  { name: 'without a function', field: 'createPlain(input: { text: $text }) { commit { index } }' },
-  { name: 'judged by the function of its type', field: 'createJudged(input: { text: $text }) { commit { index } }' },
-  { name: 'made by a function', field: 'add(text: $text) { id }' },
+  {
+    name: 'checks its entity',
+    field: 'createJudged(input: { text: $text }) { commit { index } }',
+    target: atMost({ goal: 65, bound: 130 }),
+  },
+  { name: 'makes its entity', field: 'add(text: $text) { id }', target: atMost({ goal: 120, bound: 240 }) },
 ];
 
 /** What functions of an app add to a mutation on three nodes, and what a function without end costs the cluster. */
@@ -45,10 +49,11 @@ export async function run(): Promise<readonly BenchRow[]> {
 async function compare(cluster: WatchedCluster): Promise<readonly BenchRow[]> {
   const leader = await cluster.leader();
   const posts = new KeepAlivePost();
-  const figures = kinds.map((): LoadFigures[] => []);
+  const fields = [plainField, ...kinds.map(({ field }) => field)];
+  const figures = fields.map((): LoadFigures[] => []);
   try {
     for (let round = 0; round < roundsOf(4); round++)
-      for (const [place, { field }] of kinds.entries()) {
+      for (const [place, field] of fields.entries()) {
         const body = JSON.stringify({ query: `mutation ($text: String!) { ${field} }`, variables: { text: 'A text' } });
         const load = await measureLoad({
           inFlight: clients,
@@ -62,17 +67,16 @@ async function compare(cluster: WatchedCluster): Promise<readonly BenchRow[]> {
   } finally {
     posts.close();
   }
-  const [plain = []] = figures;
-  return kinds.map(({ name }, place) => {
-    const own = figures[place] ?? [];
-    const ratios = own.map(({ perSecond }, round) => perSecond / (plain[round]?.perSecond ?? Number.NaN));
+  const [plain = [], ...others] = figures;
+  const micros = (load: LoadFigures | undefined): number => load?.cpuMicros.get('leader') ?? Number.NaN;
+  return kinds.map(({ name, target }, place) => {
+    const own = others[place] ?? [];
     const last = own.at(-1);
     return {
-      name: `mutations ${name}, against those without`,
-      measured: median(ratios),
-      unit: '×',
-      bound: null,
-      ok: true,
+      name: `processor time of the leader that a function adds to a mutation if it ${name}`,
+      measured: median(own.map((load, round) => micros(load) - micros(plain[round]))),
+      unit: 'µs',
+      target,
       note: last === undefined ? '' : `${Math.round(last.perSecond)}/s; ${costOf(last)}`,
     };
   });
@@ -109,10 +113,9 @@ async function loopWithoutEnd(cluster: WatchedCluster): Promise<readonly BenchRo
       name: 'the longest stall of the leader while four clients call a function without end',
       measured: longestMs,
       unit: 'ms',
-      bound: 150,
-      ok: longestMs <= 150,
+      target: atMost({ goal: 150, bound: 150 }),
       note: `${written} other mutations took effect`,
     },
-    { name: 'changes of leader meanwhile', measured: changes, unit: '', bound: 0, ok: changes === 0 },
+    { name: 'changes of leader meanwhile', measured: changes, unit: '', target: zero },
   ];
 }

@@ -4,14 +4,14 @@ import { fuzzFunctions } from '#tests/fuzz/function-calls.ts';
 import { fuzzNode, type FuzzedNode } from '#tests/fuzz/fuzz-node.ts';
 import { sendHeavyRequests } from '#tests/fuzz/heavy-requests.ts';
 import { fuzzTypedRequests } from '#tests/fuzz/typed-requests.ts';
-import { onEachDatabase } from './on-each-database.ts';
-import { fuzzCountOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { onEachDatabase } from './support/on-each-database.ts';
+import { fuzzCountOf } from './support/parameters.ts';
+import { atMost, zero, type BenchRow } from './support/row.ts';
 
 /** The heap size varies with garbage collection. Only a leak keeps growing. */
-const growthBound = 1.3;
+const growthTarget = atMost({ goal: 1.3, bound: 1.3 });
 /** No request within the limits may hold the thread of the consensus for longer. */
-const stallMsBound = 100;
+const stallTarget = atMost({ goal: 100, bound: 100 });
 
 export async function run(): Promise<readonly BenchRow[]> {
   const seed = Number(process.env['FUZZ_SEED'] ?? Date.now() % 1e9);
@@ -54,14 +54,13 @@ function stall(of: string, measured: number): BenchRow {
     name: `longest stall: ${of}`,
     measured,
     unit: 'ms',
-    bound: stallMsBound,
-    ok: measured <= stallMsBound,
+    target: stallTarget,
     note: '',
   };
 }
 
 function none(name: string, measured: number, note = ''): BenchRow {
-  return { name, measured, unit: '', bound: 0, ok: measured === 0, note };
+  return { name, measured, unit: '', target: zero, note };
 }
 
 function growth(of: string, [early, late]: readonly [number, number]): BenchRow {
@@ -71,8 +70,7 @@ function growth(of: string, [early, late]: readonly [number, number]): BenchRow 
     name: `resident memory over the ${of}`,
     measured,
     unit: '×',
-    bound: growthBound,
-    ok: measured <= growthBound,
+    target: growthTarget,
     note,
   };
 }

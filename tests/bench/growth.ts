@@ -7,8 +7,8 @@ import { writeSocialGraph } from '#tests/support/graphs/social-graph-file.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { residentMegabytes } from '#tests/support/load/process-usage.ts';
 import { median } from '#tests/support/load/statistics.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, zero, type BenchRow, type Target } from './support/row.ts';
 
 const people = 4_039;
 const friendships = 88_234;
@@ -17,12 +17,21 @@ const reads = 3_000;
 const paths = 200;
 const restarts = 3;
 const requestTimeoutMs = 30_000;
-const restartGrowthMax = 1.5;
+/** Relative to the restart with the smallest graph. */
+const restartGrowthGoal = 1.5;
+const restartSecondsBound = 2.6;
+
+/** The goals for graphs up to ten times as large as the first, and for those that are larger than the cache. */
+function goalsOf(factor: number) {
+  if (factor > 10) return { importSeconds: 9 * factor, readMs: 1.4, pathMs: 21, residentMb: 725 };
+  return { importSeconds: 5 * factor, readMs: 0.3, pathMs: 0.4, residentMb: factor > 1 ? 540 : 300 };
+}
 const person =
   'query ($handle: String!) { user(handle: $handle) { id name friends(first: 20) { totalCount nodes { name } } } }';
 const path = 'query ($from: ID!, $to: ID!) { friendPath(from: $from, to: $to) { id } }';
 
 interface Grown {
+  readonly factor: number;
   readonly friendships: number;
   readonly importSeconds: number;
   readonly leaderChanges: number;
@@ -78,6 +87,7 @@ async function grow(factor: number): Promise<Grown> {
       if (typeof answer === 'object' && answer !== null && 'errors' in answer) pathsRefused += 1;
     }
     return {
+      factor,
       friendships: summary.friendships,
       importSeconds: summary.materializedSeconds,
       leaderChanges,
@@ -114,24 +124,21 @@ async function restart(cluster: TestCluster): Promise<number> {
 
 function rowsOf(size: Grown, smallest: Grown): readonly BenchRow[] {
   const of = `${size.friendships.toLocaleString('en')} friendships`;
-  const plain = (name: string, measured: number, unit: string): BenchRow => ({
-    name: `${of}: ${name}`,
-    measured,
-    unit,
-    bound: null,
-    ok: true,
-  });
-  const restartMax = smallest.restartSeconds * restartGrowthMax;
+  const row = (name: string, measured: number, unit: string, target: Target): BenchRow => {
+    return { name: `${of}: ${name}`, measured, unit, target };
+  };
+  const near = (goal: number, room: number): Target => atMost({ goal, bound: goal * room });
+  const goals = goalsOf(size.factor);
+  const restart = atMost({ goal: smallest.restartSeconds * restartGrowthGoal, bound: restartSecondsBound });
   return [
-    plain('import', size.importSeconds, 's'),
-    { ...plain('changes of leader during the import', size.leaderChanges, ''), bound: 0, ok: size.leaderChanges === 0 },
-    plain('read of a person with 20 friends', size.readMs, 'ms'),
-    { ...plain('shortest path', size.pathMs, 'ms'), note: `${size.pathsRefused} of ${paths} refused` },
-    plain('memory of the largest node', size.residentMb, 'MB'),
+    row('import', size.importSeconds, 's', near(goals.importSeconds, 2)),
+    { name: `${of}: changes of leader during the import`, measured: size.leaderChanges, unit: '', target: zero },
+    row('read of a person with 20 friends', size.readMs, 'ms', near(goals.readMs, 2)),
     {
-      ...plain('restart of a node', size.restartSeconds, 's'),
-      bound: restartMax,
-      ok: size.restartSeconds <= restartMax,
+      ...row('shortest path', size.pathMs, 'ms', near(goals.pathMs, 2)),
+      note: `${size.pathsRefused} of ${paths} refused`,
     },
+    row('memory of the largest node', size.residentMb, 'MB', near(goals.residentMb, 1.25)),
+    row('restart of a node', size.restartSeconds, 's', restart),
   ];
 }

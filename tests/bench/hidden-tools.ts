@@ -11,15 +11,14 @@ import { coolDown, startForgetfulCluster } from '#tests/support/cluster/cold-clu
 import { entriesNeeded, id, longListLength, numbers, people, runAll } from '#tests/support/graphs/long-list.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { median } from '#tests/support/load/statistics.ts';
-import { onEachDatabase } from './on-each-database.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { onEachDatabase } from './support/on-each-database.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, type BenchRow } from './support/row.ts';
 
 const own = 20;
 const prices = 10;
 const requestTimeoutMs = 60_000;
 const warmUps = 300;
-const ratioMax = 2;
 
 const types = `
 type Person @entity(key: "login", plural: "people") {
@@ -78,8 +77,7 @@ async function measure(database: string, databaseUrl: string | null): Promise<re
         name: `${database}: ${name} of ${own} tools among ${longListLength.toLocaleString('en')} hidden ones, against none`,
         measured: among / alone,
         unit: '×',
-        bound: ratioMax,
-        ok: among <= ratioMax * alone,
+        target: atMost({ goal: 2, bound: 2 }),
         note: `${among.toFixed(2)} ms against ${alone.toFixed(2)} ms`,
       };
     });

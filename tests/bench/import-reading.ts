@@ -5,13 +5,10 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { BenchRow } from './row.ts';
+import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const lines = 10_000_000;
 const people = 1_000_000;
-const linesPerSecondBound = 250_000;
-const memoryBoundMb = 400;
-const growthBoundMb = 50;
 const linesPerWrite = 100_000;
 
 interface Reading {
@@ -32,23 +29,20 @@ export async function run(): Promise<readonly BenchRow[]> {
         name: 'lines of an edge list read before an import',
         measured: perSecond,
         unit: '/s',
-        bound: linesPerSecondBound,
-        ok: perSecond >= linesPerSecondBound,
+        target: atLeast({ goal: 250_000, bound: 750_000 }),
         note: `${lines} lines in ${long.seconds.toFixed(1)} s, ${lines / 10} in ${short.seconds.toFixed(1)} s`,
       },
       {
         name: 'memory of the import meanwhile',
         measured: long.megabytes,
         unit: 'MB',
-        bound: memoryBoundMb,
-        ok: long.megabytes <= memoryBoundMb,
+        target: atMost({ goal: 400, bound: 350 }),
       },
       {
         name: 'memory beyond that for a tenth of the lines',
         measured: growth,
         unit: 'MB',
-        bound: growthBoundMb,
-        ok: growth <= growthBoundMb,
+        target: atMost({ goal: 50, bound: 50 }),
       },
     ];
   } finally {

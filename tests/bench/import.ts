@@ -5,13 +5,12 @@ import { importEdges } from '#tests/support/graphs/import-graph.ts';
 import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { residentMegabytes } from '#tests/support/load/process-usage.ts';
 import { degreesOf, type SocialGraphFile, writeSocialGraph } from '#tests/support/graphs/social-graph-file.ts';
-import { onEachDatabase } from './on-each-database.ts';
-import type { BenchRow } from './row.ts';
+import { onEachDatabase } from './support/on-each-database.ts';
+import { atLeast, atMost, zero, type BenchRow } from './support/row.ts';
 
 const size = { people: 4_039, friendships: 88_234 };
-/** Two for each friendship. */
-const associationsPerSecondBound = 40_000;
-const memoryBoundMb = 300;
+/** Associations a second, two for each friendship. */
+const rateTarget = atLeast({ goal: 40_000, bound: 9_000 });
 const handlesPerRequest = 200;
 
 export function run(): Promise<readonly BenchRow[]> {
@@ -33,31 +32,27 @@ async function measure(name: string, databaseUrl: string | null): Promise<readon
         name: `${name}: associations acknowledged`,
         measured: acknowledged,
         unit: '/s',
-        bound: associationsPerSecondBound,
-        ok: acknowledged >= associationsPerSecondBound,
+        target: rateTarget,
         note: `${summary.friendships} friendships in ${summary.acknowledgedSeconds.toFixed(2)} s`,
       },
       {
         name: `${name}: associations materialized`,
         measured: materialized,
         unit: '/s',
-        bound: associationsPerSecondBound,
-        ok: materialized >= associationsPerSecondBound,
+        target: rateTarget,
         note: `after ${summary.materializedSeconds.toFixed(2)} s`,
       },
       {
         name: `${name}: people whose totalCount differs from the file, over all nodes`,
         measured: wrong,
         unit: 'people',
-        bound: 0,
-        ok: wrong === 0,
+        target: zero,
       },
       {
         name: `${name}: largest node with the graph in its cache`,
         measured: largest,
         unit: 'MB',
-        bound: memoryBoundMb,
-        ok: largest <= memoryBoundMb,
+        target: atMost({ goal: 300, bound: 375 }),
       },
     ];
   } finally {

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import type { NodeId } from '#consensus/core/types.ts';
 import { openLinks, type TcpLinks } from '#consensus/transport/tcp-links.ts';
-import type { BenchRow } from './row.ts';
+import { atLeast, type BenchRow } from './support/row.ts';
 
 const here = 'n1' as NodeId;
 const there = 'n2' as NodeId;
@@ -38,9 +38,8 @@ export async function run(): Promise<readonly BenchRow[]> {
     // The first round warms up both processes.
     await messagesPerSecond(links, peer);
     const messages = await messagesPerSecond(links, peer);
-    const bound = 100_000;
     return [
-      { name: 'messages a second', measured: messages, unit: '/s', bound, ok: messages >= bound },
+      { name: 'messages a second', measured: messages, unit: '/s', target: atLeast({ goal: 100_000, bound: 165_000 }) },
       await roundTrips(links),
     ];
   } finally {
@@ -71,7 +70,12 @@ async function roundTrips(links: TcpLinks): Promise<BenchRow> {
   };
   await Promise.all(Array.from({ length: requestsInFlight }, ask));
   const measured = (requestCount / (performance.now() - startMs)) * 1_000;
-  return { name: `round trips, ${requestsInFlight} in flight`, measured, unit: '/s', bound: null, ok: true };
+  return {
+    name: `round trips, ${requestsInFlight} in flight`,
+    measured,
+    unit: '/s',
+    target: atLeast({ goal: 100_000, bound: 50_000 }),
+  };
 }
 
 function open(self: NodeId): Promise<TcpLinks> {

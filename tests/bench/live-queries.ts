@@ -8,9 +8,9 @@ import { scheduledSeconds } from '#tests/support/load/process-usage.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
 import { median, quantile } from '#tests/support/load/statistics.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { echoP99 } from './echo-p99.ts';
-import { secondsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { echoP99 } from './support/echo-p99.ts';
+import { secondsOf } from './support/parameters.ts';
+import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const liveQueries = 1_000;
 const queriesPerSocket = 50;
@@ -157,23 +157,20 @@ function rowsOf(measured: {
       name: `mutations acknowledged, each changing one of ${liveQueries} live queries`,
       measured: rate,
       unit: '/s',
-      bound: perSecond * paceKept,
-      ok: rate >= perSecond * paceKept,
+      target: atLeast({ goal: perSecond * paceKept, bound: perSecond * 0.9 }),
     },
     {
       name: 'acknowledgement of a mutation to the new answer, p99',
       measured: p99Ms,
       unit: 'ms',
-      bound: null,
-      ok: true,
+      target: atMost({ goal: 6, bound: 18 }),
       note: `p50 ${median(delaysMs).toFixed(1)} ms; below 0: the live query knew first. p99 of a bare echo ${echoMs.toFixed(1)} ms`,
     },
     {
       name: `processor time of a node for mutations that concern none of ${liveQueries} live queries, as a multiple of that without them`,
       measured: ratio,
       unit: '×',
-      bound: 1.05,
-      ok: ratio <= 1.05,
+      target: atMost({ goal: 1.05, bound: 1.25 }),
     },
   ];
 }

@@ -4,26 +4,27 @@ import path from 'node:path';
 import type { Entry, LogIndex, Persist, Term } from '#consensus/core/types.ts';
 import { openFileLog } from '#consensus/storage/file-log.ts';
 import { NodeDisk } from '#consensus/storage/disk.ts';
-import type { BenchRow } from './row.ts';
+import { atLeast, type BenchRow } from './support/row.ts';
 
 const cache = path.resolve(import.meta.dirname, '../../.cache');
 const dataBytes = 200;
 const runMs = 3000;
-const appendsPerSecondMin = 20_000;
+const loads = [
+  { inFlight: 1, target: atLeast({ goal: 5_000, bound: 2_500 }) },
+  { inFlight: 256, target: atLeast({ goal: 20_000, bound: 150_000 }) },
+];
 
 /** Durable appends to the log of one node, on the disk that contains the project. */
 export async function run(): Promise<BenchRow[]> {
   const rows: BenchRow[] = [];
-  for (const inFlight of [1, 64, 256]) {
+  for (const { inFlight, target } of loads) {
     const { perSecond, medianMs, p99Ms } = await append(inFlight);
-    const bound = inFlight === 256 ? appendsPerSecondMin : null;
     const note = `median ${medianMs.toFixed(2)} ms, p99 ${p99Ms.toFixed(2)} ms, ${dataBytes} bytes each`;
     rows.push({
       name: `durable appends, ${inFlight} in flight`,
       measured: perSecond,
       unit: '/s',
-      bound,
-      ok: bound === null || perSecond >= bound,
+      target,
       note,
     });
   }

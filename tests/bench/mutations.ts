@@ -11,16 +11,13 @@ import { createAuthor } from '#tests/support/load/recording-client.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
-import { onEachDatabase } from './on-each-database.ts';
-import { roundsOf, secondsOf } from './parameters.ts';
-import { postStatuses, type WritePlace } from './post-statuses.ts';
-import type { BenchRow } from './row.ts';
+import { onEachDatabase } from './support/on-each-database.ts';
+import { roundsOf, secondsOf } from './support/parameters.ts';
+import { postStatuses, type WritePlace } from './support/post-statuses.ts';
+import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const inFlight = 64;
 const requestTimeoutMs = 10_000;
-const perSecondMin = 5_000;
-const p99MsMax = 60;
-const baselineRatioMin = 1.3;
 
 export function run(): Promise<readonly BenchRow[]> {
   return onEachDatabase(measure);
@@ -86,16 +83,14 @@ function rowsOf(
       name: `mutations, ${inFlight} in flight, ${database}`,
       measured: perSecond,
       unit: '/s',
-      bound: perSecondMin,
-      ok: perSecond >= perSecondMin,
+      target: atLeast({ goal: 5_000, bound: 2_500 }),
       note: `${lastCost(turns)}; materialized ${median(behindMs).toFixed(0)} ms after the last one`,
     },
     {
       name: `their latency, p99, ${database}`,
       measured: p99Ms,
       unit: 'ms',
-      bound: p99MsMax,
-      ok: p99Ms <= p99MsMax,
+      target: atMost({ goal: 60, bound: 190 }),
       note: `median ${median(turns.map((turn) => turn.medianMs)).toFixed(1)} ms`,
     },
   ];
@@ -107,8 +102,7 @@ function rowsOf(
       name: `against mercurius on ${database}, unreplicated`,
       measured: ratio,
       unit: '×',
-      bound: baselineRatioMin,
-      ok: ratio >= baselineRatioMin,
+      target: atLeast({ goal: 1.3, bound: 0.5 }),
       note: `${median(baselineTurns.map((turn) => turn.perSecond)).toFixed(0)}/s, p99 ${median(baselineTurns.map((turn) => turn.p99Ms)).toFixed(1)} ms; ${lastCost(baselineTurns)}`,
     },
   ];

@@ -10,8 +10,8 @@ import { elapse } from '#tests/support/elapse.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { cpuSeconds, residentMegabytes } from '#tests/support/load/process-usage.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, type BenchRow } from './support/row.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const programs = {
@@ -21,7 +21,6 @@ const programs = {
 const rounds = 5;
 const settleMs = 5_000;
 const readyMsMax = 60_000;
-const embeddedMsMax = 1_000;
 
 interface Start {
   readonly cpuMs: number;
@@ -44,16 +43,14 @@ export async function run(): Promise<readonly BenchRow[]> {
       name: 'processor time of a node until it serves',
       measured: node.cpuMs,
       unit: 'ms',
-      bound: null,
-      ok: true,
+      target: atMost({ goal: 900, bound: 1_800 }),
       note: `${(node.cpuMs / slow.cpuMs).toFixed(2)} × the ${slow.cpuMs.toFixed(0)} ms from the sources`,
     },
     {
       name: 'memory of an idle node',
       measured: node.idleMb,
       unit: 'MB',
-      bound: null,
-      ok: true,
+      target: atMost({ goal: 200, bound: 200 }),
       note: `${(node.idleMb / slow.idleMb).toFixed(2)} × the ${slow.idleMb.toFixed(0)} MB from the sources`,
     },
     ...(['first', 'second'] as const).map((which) => embeddedRow(which, Math.min(...embedded.map((ms) => ms[which])))),
@@ -119,7 +116,6 @@ function embeddedRow(which: string, measured: number): BenchRow {
     name: `processor time until the ${which} graph in memory of a program has answered, its process included`,
     measured,
     unit: 'ms',
-    bound: embeddedMsMax,
-    ok: measured <= embeddedMsMax,
+    target: atMost({ goal: 1_000, bound: which === 'first' ? 1_400 : 200 }),
   };
 }

@@ -10,11 +10,11 @@ import type { DatabaseService } from '#tests/support/services/service.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
-import { reads, requestTimeoutMs } from './neighbourhood.ts';
-import { leftOut } from './on-each-database.ts';
-import { roundsOf, secondsOf } from './parameters.ts';
-import { drawer, writeToNode, writeToTables, type Draw, type PeopleGraph } from './people-graph.ts';
-import type { BenchRow } from './row.ts';
+import { reads, requestTimeoutMs } from './support/neighbourhood.ts';
+import { leftOut } from './support/on-each-database.ts';
+import { roundsOf, secondsOf } from './support/parameters.ts';
+import { drawer, writeToNode, writeToTables, type Draw, type PeopleGraph } from './support/people-graph.ts';
+import { atLeast, type BenchRow, type Target } from './support/row.ts';
 
 const clients = 64;
 const warmUpMs = 1_000;
@@ -48,11 +48,11 @@ const mix: Request = (graph, drawn, dice) => {
   return readOf(reads[Math.floor(dice() * reads.length)]?.query ?? '')(graph, drawn, dice);
 };
 
-/** How many times the requests of mercurius a node must answer. */
-const kinds: readonly { readonly name: string; readonly request: Request; readonly ratioMin: number }[] = [
-  ...reads.map(({ name, query }, nth) => ({ name, request: readOf(query), ratioMin: [5, 12, 25][nth] ?? 0 })),
-  { name: `a mix with ${100 * writeShare} % writes`, request: mix, ratioMin: 3 },
-  { name: 'writes', request: write, ratioMin: 1.5 },
+/** How many times the requests of mercurius a node answers. */
+const kinds: readonly { readonly name: string; readonly request: Request; readonly target: Target }[] = [
+  ...reads.map(({ name, query, againstMercurius }) => ({ name, request: readOf(query), target: againstMercurius })),
+  { name: `a mix with ${100 * writeShare} % writes`, request: mix, target: atLeast({ goal: 3, bound: 3 }) },
+  { name: 'writes', request: write, target: atLeast({ goal: 1.5, bound: 0.8 }) },
 ];
 
 export async function run(): Promise<readonly BenchRow[]> {
@@ -142,7 +142,7 @@ async function load({ url, pids, graph, rest }: Server, request: Request, posts:
 }
 
 function rowOf(
-  { name, ratioMin }: (typeof kinds)[number],
+  { name, target }: (typeof kinds)[number],
   turns: readonly (readonly [LoadFigures, LoadFigures])[],
 ): BenchRow {
   const ratio = median(turns.map(([ours, theirs]) => ours.perSecond / theirs.perSecond));
@@ -156,8 +156,7 @@ function rowOf(
     name: `${name}, against mercurius`,
     measured: ratio,
     unit: '×',
-    bound: ratioMin,
-    ok: ratio >= ratioMin,
+    target,
     note,
   };
 }

@@ -7,8 +7,8 @@ import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-p
 import { scheduledSeconds } from '#tests/support/load/process-usage.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
 import { quantile } from '#tests/support/load/statistics.ts';
-import { secondsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { secondsOf } from './support/parameters.ts';
+import { atMost, type BenchRow } from './support/row.ts';
 
 /** About what the web client makes of a photograph. */
 const pictureBytes = 200_000;
@@ -16,9 +16,7 @@ const picturesMeasured = 60;
 const statusesMeasured = 600;
 const turns = 5;
 /** Base64 has four bytes for three. */
-const logRatioMax = 1.4;
-/** Of the median. */
-const writeRatioMax = 10;
+const logTarget = atMost({ goal: 1.4, bound: 1.4 });
 const post = 'mutation ($input: PostStatusInput!) { postStatus(input: $input) { commit { index } } }';
 
 /** What pictures cost the log, a follower, and the writes of others, as ratios. The nodes and the clients share the machine. */
@@ -61,15 +59,13 @@ async function costs(
       name: 'bytes of the log for each byte of a picture',
       measured: logRatio,
       unit: '×',
-      bound: logRatioMax,
-      ok: logRatio <= logRatioMax,
+      target: logTarget,
     },
     {
       name: `processor time of a follower for a picture of ${kilobytes} kB, as a multiple of that for a status`,
       measured: picture.us / status.us,
       unit: '×',
-      bound: null,
-      ok: true,
+      target: atMost({ goal: 10, bound: 14 }),
       note: `${picture.us.toFixed(0)} µs against ${status.us.toFixed(0)} µs`,
     },
   ];
@@ -104,18 +100,16 @@ async function writesBeside(cluster: TestCluster, write: () => Promise<unknown>)
   const perSecond = (pictures * 1_000) / periodMs / turns;
   return (
     [
-      ['median', 0.5],
-      ['p99', 0.99],
+      ['median', 0.5, atMost({ goal: 10, bound: 4 })],
+      ['p99', 0.99, atMost({ goal: 4, bound: 10 })],
     ] as const
-  ).map(([name, share]) => {
+  ).map(([name, share, target]) => {
     const [withMs, withoutMs] = [quantile(beside, share), quantile(alone, share)];
-    const bound = name === 'median' ? writeRatioMax : null;
     return {
       name: `a write while another client sends pictures without a pause, ${name}, as a multiple of one without them`,
       measured: withMs / withoutMs,
       unit: '×',
-      bound,
-      ok: bound === null || withMs / withoutMs <= bound,
+      target,
       note: `${withMs.toFixed(1)} ms against ${withoutMs.toFixed(1)} ms, ${perSecond.toFixed(0)} pictures/s`,
     };
   });

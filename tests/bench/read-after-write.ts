@@ -2,14 +2,13 @@ import { startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { createUser } from '#tests/support/load/recording-client.ts';
 import { median, quantile } from '#tests/support/load/statistics.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, zero, type BenchRow } from './support/row.ts';
 
 const pairsWanted = 100_000;
 const people = 200;
 const inFlight = 8;
 const requestTimeoutMs = 10_000;
-const waitBoundMs = 2;
 
 const update = 'mutation ($input: UpdateUserInput!) { updateUser(input: $input) { commit { index } } }';
 const readAtLeast = 'query ($id: ID!, $index: LogIndex) @read(atLeast: $index) { user(id: $id) { name } }';
@@ -80,15 +79,13 @@ export async function run(): Promise<readonly BenchRow[]> {
         name: `stale, of ${pairs.toLocaleString('en')} changes read on another node with their commit`,
         measured: stale,
         unit: 'reads',
-        bound: 0,
-        ok: stale === 0,
+        target: zero,
       },
       {
         name: 'the wait of such a read, p99',
         measured: wait,
         unit: 'ms',
-        bound: waitBoundMs,
-        ok: wait <= waitBoundMs,
+        target: atMost({ goal: 2, bound: 2 }),
         note: `median ${median(waitsMs).toFixed(2)} ms; whole reads p99 ${quantile(atLeastMs, 0.99).toFixed(1)} ms, plain ones ${quantile(plainMs, 0.99).toFixed(1)} ms`,
       },
     ];

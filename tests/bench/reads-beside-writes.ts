@@ -7,12 +7,10 @@ import { PacedWriter } from '#tests/support/load/paced-writer.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
 import { median, quantile } from '#tests/support/load/statistics.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
-import { secondsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { secondsOf } from './support/parameters.ts';
+import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const writesPerSecond = 1_000;
-const writesPerSecondMin = 980;
-const p99MsMax = 10;
 const warmUpMs = 5_000;
 const friends = 20;
 const betweenReadsMs = 2;
@@ -46,16 +44,14 @@ export async function run(): Promise<readonly BenchRow[]> {
         name: `a read of a person with friends and statuses beside ${writesPerSecond} writes a second, p99`,
         measured: p99Ms,
         unit: 'ms',
-        bound: p99MsMax,
-        ok: p99Ms <= p99MsMax,
+        target: atMost({ goal: 10, bound: 18 }),
         note: `median ${median(latenciesMs).toFixed(1)} ms of ${latenciesMs.length}`,
       },
       {
         name: 'writes acknowledged meanwhile',
         measured: perSecond,
         unit: '/s',
-        bound: writesPerSecondMin,
-        ok: perSecond >= writesPerSecondMin,
+        target: atLeast({ goal: 980, bound: 900 }),
       },
     ];
   } finally {

@@ -5,12 +5,12 @@ import { startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { residentMegabytes } from '#tests/support/load/process-usage.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
-import { startConstantAnswer } from './constant-answer.ts';
+import { startConstantAnswer } from './support/constant-answer.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
-import { bodyOf, createNeighbourhood, microsecondsInTurns, reads, requestTimeoutMs } from './neighbourhood.ts';
-import type { Place, Read } from './neighbourhood.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { bodyOf, createNeighbourhood, microsecondsInTurns, reads, requestTimeoutMs } from './support/neighbourhood.ts';
+import type { Place, Read } from './support/neighbourhood.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, type BenchRow, type Target } from './support/row.ts';
 
 const requestsPerTurn = 2_000;
 /** One request costs mercurius as much time as dozens cost a node. */
@@ -71,17 +71,16 @@ async function compare(
   const asked = [{ place: ours, posts, isNew: true }, ...places.map((place) => ({ place, posts }))];
   const [executed = 0, kept = 0, ofConstant = 0, ofBaseline] = await microsecondsInTurns(read, asked, roundsOf(8));
   const memory = ours.pids.map((pid) => residentMegabytes(pid).toFixed(0)).join(' + ');
-  const rowOf = (what: string, ofNode: number, bound: number): BenchRow => ({
+  const theirs =
+    ofBaseline === undefined
+      ? ''
+      : `; mercurius ${ofBaseline.toFixed(0)} µs ${baseline?.pids.length === 2 ? 'with' : 'without'} its database`;
+  const rowOf = (what: string, ofNode: number, target: Target): BenchRow => ({
     name: `${read.name}, ${what}, processor time against a constant answer`,
     measured: ofNode / ofConstant,
     unit: '×',
-    bound,
-    ok: ofNode / ofConstant <= bound,
-    note: `${ofNode.toFixed(0)} µs against ${ofConstant.toFixed(0)} µs a request, ${bytes} bytes; ${memory} MB resident`,
+    target,
+    note: `${ofNode.toFixed(0)} µs against ${ofConstant.toFixed(0)} µs a request, ${bytes} bytes; ${memory} MB resident${theirs}`,
   });
-  const rows = [rowOf('executed', executed, read.bound), rowOf('kept', kept, read.keptBound)];
-  if (ofBaseline === undefined) return rows;
-  const note = `${ofBaseline.toFixed(0)} µs a request, the database's time ${baseline?.pids.length === 2 ? '' : 'not '}in it`;
-  const theirs = { measured: ofBaseline / ofConstant, unit: '×', bound: null, ok: true, note };
-  return [...rows, { name: `${read.name}, mercurius with its database against a constant answer`, ...theirs }];
+  return [rowOf('executed', executed, read.executed), rowOf('kept', kept, atMost({ goal: 2, bound: 2.7 }))];
 }

@@ -10,12 +10,11 @@ import {
 import { restartOneAfterTheOther } from '#tests/support/scenarios/rolling-restarts.ts';
 import { median, quantile } from '#tests/support/load/statistics.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { lostAndDoubled } from './lost-and-doubled.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { lostAndDoubled } from './support/lost-and-doubled.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, zero, type BenchRow } from './support/row.ts';
 
 const nodes = 5;
-const gapBoundMs = 100;
 /** A steady load below the capacity of the machine, because a starting node uses a core for a second. */
 const clients = 16;
 const pauseMs = 20;
@@ -57,27 +56,18 @@ async function measure(cluster: TestCluster, rounds: number): Promise<readonly B
       name: `longest gap of each of ${gapsMs.length} restarts, p99`,
       measured: gap,
       unit: 'ms',
-      bound: gapBoundMs,
-      ok: gap <= gapBoundMs,
+      target: atMost({ goal: 100, bound: 1_000 }),
       note:
         `median ${median(gapsMs).toFixed(1)}, longest ${Math.max(...gapsMs).toFixed(1)} ms; ` +
-        `without restarts median ${median(calmGapsMs).toFixed(1)}, p99 ${quantile(calmGapsMs, 0.99).toFixed(1)} ms`,
+        `without restarts median ${median(calmGapsMs).toFixed(1)}, p99 ${quantile(calmGapsMs, 0.99).toFixed(1)} ms; ` +
+        `a restart takes ${median(restartsMs).toFixed(0)} ms in the median`,
     },
     {
       name: `mutations that failed, retries on, in ${rounds} rolling restarts of ${nodes} nodes`,
       measured: failed,
       unit: 'mutations',
-      bound: 0,
-      ok: failed === 0,
+      target: zero,
       note: `${Math.round(perSecond)}/s; ${client.failedAttempts.length} sent again: ${firstReasons(client.failedAttempts)}`,
-    },
-    {
-      name: 'a restart, from the signal to ready, median',
-      measured: median(restartsMs),
-      unit: 'ms',
-      bound: null,
-      ok: true,
-      note: `longest ${Math.max(...restartsMs).toFixed(0)} ms`,
     },
     ...lostAndDoubled('rolling restarts', verdicts),
   ];

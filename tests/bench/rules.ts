@@ -4,10 +4,10 @@
 import { writeFileSync } from 'node:fs';
 import { startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import { bodyOf, createNeighbourhood, microsecondsInTurns, reads, requestTimeoutMs } from './neighbourhood.ts';
-import type { Place, Read } from './neighbourhood.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { bodyOf, createNeighbourhood, microsecondsInTurns, reads, requestTimeoutMs } from './support/neighbourhood.ts';
+import type { Place, Read } from './support/neighbourhood.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, type BenchRow, type Target } from './support/row.ts';
 
 const requestsPerTurn = 2_000;
 const tokens = { operator: 'operator-of-this-benchmark', reader: 'reader-of-this-benchmark' };
@@ -15,7 +15,7 @@ const tokens = { operator: 'operator-of-this-benchmark', reader: 'reader-of-this
 interface Rules {
   readonly name: string;
   readonly types: string;
-  readonly bound: number | null;
+  readonly target: Target;
 }
 
 const statuses = 'extend type Status @access(read: ["author", "author.friends"], write: ["author"])';
@@ -23,13 +23,13 @@ const kinds: readonly Rules[] = [
   {
     name: 'statuses for friends',
     types: `extend type User @subject @access(write: ["self"])\n${statuses}`,
-    bound: 1.2,
+    target: atMost({ goal: 1.2, bound: 1.8 }),
   },
   {
     // To count likes, the node must check for each one whether its user is visible.
     name: 'users and statuses for friends',
     types: `extend type User @subject @access(read: ["self", "friends"], write: ["self"])\n${statuses}`,
-    bound: null,
+    target: atMost({ goal: 1.3, bound: 1.8 }),
   },
 ];
 
@@ -39,7 +39,7 @@ export async function run(): Promise<readonly BenchRow[]> {
   return rows;
 }
 
-async function measure({ name, types, bound }: Rules): Promise<readonly BenchRow[]> {
+async function measure({ name, types, target }: Rules): Promise<readonly BenchRow[]> {
   const cluster = await startCluster({
     nodes: 1,
     place: ({ folder }) => {
@@ -66,8 +66,7 @@ async function measure({ name, types, bound }: Rules): Promise<readonly BenchRow
         name: `${name}: ${read.name}, processor time with rules against without`,
         measured: bounded / without,
         unit: '×',
-        bound,
-        ok: bound === null || bounded / without <= bound,
+        target,
         note: `${bounded.toFixed(0)} µs against ${without.toFixed(0)} µs a request`,
       });
     }

@@ -12,8 +12,8 @@ import { entityWords } from '#server/store/schema-indexes.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { claimOf } from '#tests/support/services/store-places.ts';
-import { onEachDatabase } from './on-each-database.ts';
-import type { BenchRow } from './row.ts';
+import { onEachDatabase } from './support/on-each-database.ts';
+import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const people = 1_000_000;
 /**
@@ -24,7 +24,6 @@ const written = 40_000;
 const peoplePerEntry = 2_000;
 const rowsPerStatement = 5_000;
 const turns = 15;
-const msMax = 50;
 const log = { info: () => {}, warn: () => {} };
 const text = { kind: 'String', list: false, required: true, defaultValue: undefined, isSearched: true } as const;
 const searched: readonly SearchedType[] = [
@@ -45,12 +44,11 @@ export function run(): Promise<readonly BenchRow[]> {
       const without = await withStore(freshUrl(), [], write);
       const perSecond = await withStore(freshUrl(), searched, write);
       const row: BenchRow = {
-        name: `${name}: people written with their search words`,
-        measured: perSecond,
-        unit: 'people/s',
-        bound: null,
-        ok: true,
-        note: `without these words: ${Math.round(without).toLocaleString('en')}`,
+        name: `${name}: people written with their search words, against without them`,
+        measured: perSecond / without,
+        unit: '×',
+        target: atLeast({ goal: 0.3, bound: 0.15 }),
+        note: `${perSecond.toFixed(0)}/s against ${without.toFixed(0)}/s`,
       };
       const url = freshUrl();
       await load(url);
@@ -150,8 +148,7 @@ async function measure(name: string, store: GraphStore): Promise<readonly BenchR
       name: `${name}: 20 of ${people.toLocaleString('en')} people by ${what}`,
       measured: ms,
       unit: 'ms',
-      bound: msMax,
-      ok: ms <= msMax,
+      target: atMost({ goal: 50, bound: 50 }),
       note: `found ${found.join(' and ')}; their number: ${countMs.toFixed(1)} ms`,
     });
   }

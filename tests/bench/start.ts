@@ -8,15 +8,11 @@ import { fileURLToPath } from 'node:url';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { environmentOutsideNpm, installPackage, packProject } from '#tests/support/installed-package.ts';
-import { median } from '#tests/support/load/statistics.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { run as startOfNode } from './node-start.ts';
-import type { BenchRow } from './row.ts';
+import { atMost, zero, type BenchRow } from './support/row.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const firstBoundS = 30;
-const againBoundS = 10;
-const packageBoundS = 5;
 const packageStarts = 5;
 const startBoundMs = 300_000;
 const stopBoundMs = 20_000;
@@ -38,7 +34,7 @@ export async function run(): Promise<readonly BenchRow[]> {
     const app = join(folder, 'app');
     installPackage(app, packed);
     const installed = await startInEmptyFolder(app);
-    const late = installed.filter(({ readyS }) => readyS > packageBoundS);
+    if (first.people.length === 0) throw new Error('the first start has no people');
     const all = [first, again, ...installed];
     return [
       ...(await startOfNode()),
@@ -46,31 +42,27 @@ export async function run(): Promise<readonly BenchRow[]> {
         name: 'npm start on a fresh clone, beyond npm ci',
         measured: beyondS,
         unit: 's',
-        bound: firstBoundS,
-        ok: beyondS <= firstBoundS,
+        target: atMost({ goal: 30, bound: 15 }),
         note: `npm ci alone ${installS.toFixed(1)} s`,
       },
       {
         name: 'npm start again',
         measured: again.readyS,
         unit: 's',
-        bound: againBoundS,
-        ok: again.readyS <= againBoundS,
+        target: atMost({ goal: 10, bound: 5.2 }),
       },
       {
-        name: 'npx instaface up in an empty folder with the package',
-        measured: median(installed.map(({ readyS }) => readyS)),
+        name: `npx instaface up in an empty folder with the package, the longest of ${installed.length}`,
+        measured: Math.max(...installed.map(({ readyS }) => readyS)),
         unit: 's',
-        bound: packageBoundS,
-        ok: late.length === 0,
-        note: `${late.length} of ${installed.length} starts took longer; ${installed.map(({ readyS }) => readyS.toFixed(1)).join(', ')} s; load ${loadavg()[0]?.toFixed(1)}`,
+        target: atMost({ goal: 5, bound: 10 }),
+        note: `${installed.map(({ readyS }) => readyS.toFixed(1)).join(', ')} s; load ${loadavg()[0]?.toFixed(1)}`,
       },
       {
         name: 'the packed file',
         measured: statSync(packed).size / 1e6,
         unit: 'MB',
-        bound: null,
-        ok: true,
+        target: atMost({ goal: 7.5, bound: 9 }),
       },
       noneOf('addresses that did not answer', 'addresses', sum(all.map(({ silent }) => silent))),
       noneOf('processes left after Ctrl-C', 'processes', sum(all.map(({ left }) => left))),
@@ -78,8 +70,7 @@ export async function run(): Promise<readonly BenchRow[]> {
         name: 'people of the first start missing in the second',
         measured: missing(first.people, again.people),
         unit: 'people',
-        bound: 0,
-        ok: first.people.length > 0 && missing(first.people, again.people) === 0,
+        target: zero,
         note: `${first.people.length} people`,
       },
     ];
@@ -103,7 +94,7 @@ function sum(figures: readonly number[]): number {
 }
 
 function noneOf(name: string, unit: string, measured: number): BenchRow {
-  return { name, measured, unit, bound: 0, ok: measured === 0 };
+  return { name, measured, unit, target: zero };
 }
 
 interface Started {

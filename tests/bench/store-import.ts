@@ -4,14 +4,13 @@ import { join } from 'node:path';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
 import { openStore } from '#server/store/open-store.ts';
-import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { writeSocialGraph } from '#tests/support/graphs/social-graph-file.ts';
-import type { BenchRow } from './row.ts';
+import { onEachDatabase } from './support/on-each-database.ts';
+import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const people = 4_039;
 const friendships = 88_234;
 const friendshipsPerEntry = 1_000;
-const rowsPerSecondBound = 20_000;
 const log = { info: () => {}, warn: () => {} };
 
 /** How fast the store writes a graph of friendships: both directions of each, the counts, and one record per commit. */
@@ -25,17 +24,7 @@ export async function run(): Promise<readonly BenchRow[]> {
       .split('\n')
       .sort((a, b) => Number.parseInt(a) - Number.parseInt(b));
     const entries = friendshipEntries(lines);
-    const rows = await measure('SQLite', `sqlite:${join(folder, 'graph.db')}`, entries);
-    const database = await privateDatabase();
-    if (isMissing(database)) {
-      const note = `left out: ${database.reason}`;
-      return [...rows, { name: 'MySQL or MariaDB', measured: 0, unit: 'rows/s', bound: null, ok: false, note }];
-    }
-    try {
-      return [...rows, ...(await measure(database.name, database.freshUrl(), entries))];
-    } finally {
-      await database.stop();
-    }
+    return await onEachDatabase((name, url) => measure(name, url ?? `sqlite:${join(folder, 'graph.db')}`, entries));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -62,11 +51,15 @@ async function measure(name: string, url: string, entries: readonly AppliedEntry
         name: `${name}: association rows, ${friendshipsPerEntry} friendships a commit`,
         measured: rowsPerSecond,
         unit: 'rows/s',
-        bound: rowsPerSecondBound,
-        ok: rowsPerSecond >= rowsPerSecondBound,
+        target: atLeast({ goal: 20_000, bound: name === 'SQLite' ? 30_000 : 20_000 }),
         note: `${written} rows in ${seconds.toFixed(2)} s`,
       },
-      { name: `${name}: CPU of this process a row`, measured: cpuMicros, unit: 'µs', bound: null, ok: true },
+      {
+        name: `${name}: CPU of this process a row`,
+        measured: cpuMicros,
+        unit: 'µs',
+        target: atMost({ goal: 8, bound: 16 }),
+      },
     ];
   } finally {
     await store.close();

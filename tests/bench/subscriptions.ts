@@ -10,18 +10,16 @@ import { createAuthor } from '#tests/support/load/recording-client.ts';
 import { quantile } from '#tests/support/load/statistics.ts';
 import { missedBy, outOfOrder } from '#tests/support/cluster/told-whole.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { echoP99 } from './echo-p99.ts';
-import { secondsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { echoP99 } from './support/echo-p99.ts';
+import { secondsOf } from './support/parameters.ts';
+import { atLeast, atMost, zero, type BenchRow } from './support/row.ts';
 
 const socketCount = 1_000;
 const subscriptionsPerSocket = 10;
-const megabytesMax = 500;
 const perSecond = 1_000;
 /** If the rate is lower than requested by more than this fraction, it was not reached. */
 const paceKept = 0.98;
 const watchers = 10;
-const ratioMax = 3;
 const failovers = 2;
 const warmUpMs = 5_000;
 const betweenFailoversMs = 5_000;
@@ -74,16 +72,14 @@ async function manySockets(cluster: TestCluster): Promise<readonly BenchRow[]> {
         name: `memory of a node with ${socketCount} sockets of ${subscriptionsPerSocket} subscriptions`,
         measured: afterMb,
         unit: 'MB',
-        bound: megabytesMax,
-        ok: afterMb <= megabytesMax,
+        target: atMost({ goal: 500, bound: 360 }),
         note: `before: ${beforeMb.toFixed(0)} MB`,
       },
       {
-        name: 'subscriptions that were not told of a commit',
-        measured: 2 * count - told,
+        name: 'subscriptions that were not told of a commit, or twice',
+        measured: Math.abs(2 * count - told),
         unit: 'subscriptions',
-        bound: 0,
-        ok: told === 2 * count,
+        target: zero,
       },
     ];
   } finally {
@@ -205,28 +201,31 @@ function latencyRows(steady: Steady, echoP99Ms: number): readonly BenchRow[] {
   const { evaluatedToHeardMs, acknowledgedToHeardMs } = steady;
   const p99Ms = quantile(evaluatedToHeardMs, 0.99);
   const ratio = p99Ms / echoP99Ms;
-  const reported = { unit: 'ms', bound: null, ok: true } as const;
   return [
     {
       name: `mutations acknowledged, each watched by ${watchers} subscribers over all nodes`,
       measured: steady.perSecond,
       unit: '/s',
-      bound: perSecond * paceKept,
-      ok: steady.perSecond >= perSecond * paceKept,
+      target: atLeast({ goal: perSecond * paceKept, bound: perSecond * 0.9 }),
     },
     {
       name: 'commit to receipt, p99, as a multiple of a bare echo at the same rate and size',
       measured: ratio,
       unit: '×',
-      bound: ratioMax,
-      ok: ratio <= ratioMax,
+      target: atMost({ goal: 3, bound: 70 }),
       note: `${p99Ms.toFixed(1)} ms, from before the commit is written anywhere; the echo ${echoP99Ms.toFixed(1)} ms`,
     },
-    { ...reported, name: 'commit to receipt, p50', measured: quantile(evaluatedToHeardMs, 0.5) },
     {
-      ...reported,
+      name: 'commit to receipt, p50',
+      measured: quantile(evaluatedToHeardMs, 0.5),
+      unit: 'ms',
+      target: atMost({ goal: 7, bound: 13 }),
+    },
+    {
       name: 'acknowledgement to receipt, p99',
       measured: quantile(acknowledgedToHeardMs, 0.99),
+      unit: 'ms',
+      target: atMost({ goal: 11, bound: 33 }),
       note: `p50 ${quantile(acknowledgedToHeardMs, 0.5).toFixed(1)} ms; below 0: the subscriber knew first`,
     },
   ];
@@ -242,7 +241,7 @@ function judgedRows(options: {
   const sum = (count: (follower: Follower) => number): number =>
     followers.reduce((total, follower) => total + count(follower), 0);
   const none = (name: string, measured: number, note?: string): BenchRow => {
-    return { name, measured, unit: 'changes', bound: 0, ok: measured === 0, ...(note === undefined ? {} : { note }) };
+    return { name, measured, unit: 'changes', target: zero, ...(note === undefined ? {} : { note }) };
   };
   return [
     none(

@@ -2,11 +2,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ask, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atMost, type BenchRow } from './support/row.ts';
 
 const kills = 20;
-const boundMs = 200;
 /** A node prepares its store only after it has followed a leader for a while. */
 const calmMs = 4_000;
 const pollMs = 3;
@@ -60,8 +59,7 @@ function rowOf(what: string, times: readonly number[]): BenchRow {
     name: `${what} after a kill of the leader`,
     measured,
     unit: 'ms',
-    bound: boundMs,
-    ok: measured <= boundMs,
+    target: atMost({ goal: 200, bound: 230 }),
     note,
   };
 }

@@ -10,9 +10,9 @@ import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import type { LoadFigures } from '#tests/support/load/measured-load.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
 import { median } from '#tests/support/load/statistics.ts';
-import { roundsOf, secondsOf } from './parameters.ts';
-import { postStatuses, type WritePlace } from './post-statuses.ts';
-import type { BenchRow } from './row.ts';
+import { roundsOf, secondsOf } from './support/parameters.ts';
+import { postStatuses, type WritePlace } from './support/post-statuses.ts';
+import { atLeast, type BenchRow } from './support/row.ts';
 
 const inFlight = 64;
 /** In the first rounds the nodes still compile their code. */
@@ -75,7 +75,13 @@ function rowsOf(before: readonly LoadFigures[], now: readonly LoadFigures[]): re
     const pairs = now.map((turn, round) => [figureOf(turn), figureOf(before[round] ?? turn)] as const);
     const ratio = median(pairs.map(([ours, theirs]) => (isCost ? theirs / ours : ours / theirs)));
     const [ours, theirs] = [0, 1].map((side) => median(pairs.map((pair) => pair[side] ?? 0)).toFixed(0));
-    return { name, measured: ratio, unit: '×', bound: null, ok: true, note: `${ours} and ${theirs} ${unit}` };
+    return {
+      name,
+      measured: ratio,
+      unit: '×',
+      target: atLeast({ goal: 1, bound: 0.85 }),
+      note: `${ours} and ${theirs} ${unit}`,
+    };
   };
   return [
     row(`mutations, ${inFlight} in flight, against the other version`, ({ perSecond }) => perSecond, 'a second', false),

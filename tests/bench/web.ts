@@ -14,8 +14,8 @@ import { askForData, type TestCluster } from '#tests/support/cluster/cluster-pro
 import { writeSocialGraph } from '#tests/support/graphs/social-graph-file.ts';
 import { median, quantile } from '#tests/support/load/statistics.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { roundsOf } from './parameters.ts';
-import type { BenchRow } from './row.ts';
+import { roundsOf } from './support/parameters.ts';
+import { atLeast, atMost, zero, type BenchRow } from './support/row.ts';
 
 const people = 4_039;
 const friendships = 88_234;
@@ -70,7 +70,7 @@ async function idOf(cluster: TestCluster, handle: number): Promise<string> {
 
 function scriptRow(): BenchRow {
   const measured = firstLoadScriptBytes() / 1_000;
-  return { name: 'script of the first load, gzip', measured, unit: 'kB', bound: 150, ok: measured <= 150 };
+  return { name: 'script of the first load, gzip', measured, unit: 'kB', target: atMost({ goal: 150, bound: 150 }) };
 }
 
 /**
@@ -110,9 +110,21 @@ async function coldLoadRows(context: BrowserContext, cluster: TestCluster): Prom
   const paint = median(paints);
   const live = median(lives);
   return [
-    { name: 'first contentful paint', measured: paint, unit: 'ms', bound: 800, ok: paint <= 800, note: note(paints) },
-    { name: 'who leads is drawn', measured: live, unit: 'ms', bound: 1_000, ok: live <= 1_000, note: note(lives) },
-    { name: 'largest layout shift of a load', measured: shift, unit: '', bound: 0.02, ok: shift <= 0.02 },
+    {
+      name: 'first contentful paint',
+      measured: paint,
+      unit: 'ms',
+      target: atMost({ goal: 800, bound: 500 }),
+      note: note(paints),
+    },
+    {
+      name: 'who leads is drawn',
+      measured: live,
+      unit: 'ms',
+      target: atMost({ goal: 1_000, bound: 1_300 }),
+      note: note(lives),
+    },
+    { name: 'largest layout shift of a load', measured: shift, unit: '', target: atMost({ goal: 0.02, bound: 0.03 }) },
   ];
 }
 
@@ -160,7 +172,7 @@ async function openingRow(browser: Browser, cluster: TestCluster): Promise<Bench
   const measured = median(times);
   const note = `${times.length} times, longest ${Math.max(...times).toFixed(0)} ms`;
   const name = `a person with ${hubFriends.toLocaleString('en')} friends opens`;
-  return { name, measured, unit: 'ms', bound: 500, ok: measured <= 500, note };
+  return { name, measured, unit: 'ms', target: atMost({ goal: 500, bound: 500 }), note };
 }
 
 /** Drags the map to and fro, a little in each frame. */
@@ -193,7 +205,13 @@ async function movingRow(browser: Browser, cluster: TestCluster): Promise<BenchR
     const apartMs = await page.evaluate<readonly number[]>(dragMap);
     const measured = 1_000 / median([...apartMs]);
     const note = `${apartMs.length} frames, p95 ${quantile([...apartMs], 0.95).toFixed(0)} ms apart`;
-    return { name: 'a graph of 1,001 people moves', measured, unit: 'frames/s', bound: 50, ok: measured >= 50, note };
+    return {
+      name: 'a graph of 1,001 people moves',
+      measured,
+      unit: 'frames/s',
+      target: atLeast({ goal: 50, bound: 50 }),
+      note,
+    };
   });
 }
 
@@ -225,23 +243,22 @@ async function pictureRows(browser: Browser, cluster: TestCluster): Promise<read
     ];
     if (one !== other) different += 1;
   }
+  if (names === 0) throw new Error('no names were drawn');
   const note = troubles.slice(0, 3).join('; ');
   return [
-    { name: 'people in the largest graph', measured: people, unit: '', bound: 2_000, ok: people >= 2_000 },
+    { name: 'people in the largest graph', measured: people, unit: '', target: atLeast({ goal: 2_000, bound: 2_000 }) },
     {
       name: `names that touch, of ${names}`,
       measured: troubles.length,
       unit: 'pairs',
-      bound: 0,
-      ok: names > 0 && troubles.length === 0,
+      target: zero,
       note,
     },
     {
       name: `graphs that look different when opened again, of ${mostConnected.length}`,
       measured: different,
       unit: '',
-      bound: 0,
-      ok: different === 0,
+      target: zero,
     },
   ];
 }
@@ -265,7 +282,7 @@ async function previewRow(cluster: TestCluster): Promise<BenchRow> {
   }
   const measured = median(times);
   const note = `${firstMs.toFixed(1)} ms the first time; ${bytes} bytes, compressed`;
-  return { name: 'preview of a graph, in the node', measured, unit: 'ms', bound: 1, ok: measured <= 1, note };
+  return { name: 'preview of a graph, in the node', measured, unit: 'ms', target: atMost({ goal: 1, bound: 1 }), note };
 }
 
 async function onPage<Result>(

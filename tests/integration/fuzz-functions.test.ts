@@ -1,7 +1,7 @@
 // Goal: no call of `graph`, result or thrown value of a function harms the node or the graph. Method: see tests/fuzz/function-calls.ts. Each run has a new
 // seed. FUZZ_SEED repeats the calls of one, and FUZZ_COUNT makes it longer.
 import { expect, test } from 'vitest';
-import { fuzzCountOf } from '#tests/bench/parameters.ts';
+import { fuzzCountOf } from '#tests/bench/support/parameters.ts';
 import { fuzzFunctions } from '#tests/fuzz/function-calls.ts';
 
 const count = fuzzCountOf(1_500);

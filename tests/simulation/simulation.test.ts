@@ -14,7 +14,7 @@ import { keptSeeds } from './kept-seeds.ts';
 
 const threads = 2;
 const seedCount = 2000;
-/** Time limit on two shared cores. `npm run bench -- sim` requires 60 s. */
+/** Time limit on two shared cores. The seeds take less than a minute on a quiet machine. */
 const runMsMax = 240_000;
 
 test(

@@ -30,8 +30,7 @@ export function clusterCoverageGaps(results: readonly ClusterSeedResult[]): read
   const gaps = [...mustOccur, ...clusterFaultKinds].filter((what) => totalSeen(results, what) === 0);
   const still = results.filter(({ mutations, hearings }) => mutations === 0 || hearings === 0);
   const kinds = new Set(results.map(({ weather }) => weather.kind));
-  // The product's timings are only used on request, to measure speed.
-  const missing = clusterWeatherKinds.filter((kind) => kind !== 'product' && !kinds.has(kind));
+  const missing = clusterWeatherKinds.filter((kind) => !kinds.has(kind));
   return [...[...gaps, ...missing].map((what) => `no ${what}`), ...still.map(({ seed }) => `seed ${seed} did nothing`)];
 }
 

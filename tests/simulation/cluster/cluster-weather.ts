@@ -8,7 +8,6 @@ export const clusterWeatherKinds = [
   'second-thoughts',
   'stalls',
   'new-disks',
-  'product',
 ] as const;
 export type ClusterWeatherKind = (typeof clusterWeatherKinds)[number];
 

@@ -62,7 +62,7 @@ function drawWithoutThreads(seed: number, dice: Dice): ClusterWeather {
   }
 }
 
-function kindOf(drawn: number): Exclude<ClusterWeatherKind, 'product'> {
+function kindOf(drawn: number): ClusterWeatherKind {
   if (drawn < 0.4) return 'any';
   if (drawn < 0.5) return 'short-logs';
   if (drawn < 0.6) return 'unsteady-database';

@@ -33,7 +33,6 @@ export interface ClusterSeedResult {
 export interface ClusterSeedOptions {
   readonly declarations: Declarations;
   readonly trace?: (line: string) => void;
-  readonly weather?: Partial<ClusterWeather>;
   readonly sweepEvery?: number | undefined;
 }
 
@@ -47,7 +46,7 @@ const livenessMs = 40_000;
 export function runClusterSeed(seed: number, options: ClusterSeedOptions): Promise<ClusterSeedResult> {
   return inMacrotask(() => {
     const dice = new Dice(seed);
-    const weather = { ...drawClusterWeather(seed, dice), ...options.weather };
+    const weather = drawClusterWeather(seed, dice);
     let run: Run | null = null;
     try {
       run = new Run(weather, dice, options);

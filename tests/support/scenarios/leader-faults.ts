@@ -19,7 +19,7 @@ export interface FaultRunOptions {
   readonly rounds: number;
   readonly inFlight: number;
   /** The fault of the leader. Each fault is healed later. */
-  readonly fault: 'kill' | 'unplug' | 'pause';
+  readonly fault: 'kill' | 'unplug';
   /** When the writes were acknowledged whose pauses are measured. Default: the writes of the recording client. */
   readonly acknowledgedAtMs?: readonly number[];
 }
@@ -72,14 +72,13 @@ async function breakNode(node: NodeProcess, fault: FaultRunOptions['fault']): Pr
     return performance.now();
   }
   const atMs = performance.now();
-  node.signal(fault === 'kill' ? 'SIGKILL' : 'SIGSTOP');
-  if (fault === 'kill') await waitFor(`${node.options.id} to be gone`, () => !node.running);
+  node.signal('SIGKILL');
+  await waitFor(`${node.options.id} to be gone`, () => !node.running);
   return atMs;
 }
 
 async function mendNode(cluster: TestCluster, node: NodeProcess, fault: FaultRunOptions['fault']): Promise<void> {
   if (fault === 'unplug') await setPlugged({ urls: cluster.urls, json: false }, node.options.id, true);
-  else if (fault === 'pause') node.signal('SIGCONT');
   else node.start();
   await waitFor(`${node.options.id} to be ready again`, async () => (await node.health(1_000))?.ready === true, 60_000);
 }

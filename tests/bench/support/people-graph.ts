@@ -106,7 +106,7 @@ export async function writeToNode(url: string): Promise<PeopleGraph> {
   return { people: ids, statuses };
 }
 
-/** Writes the same graph into the tables of `mercurius/server.ts`, which exist already. */
+/** Writes the same graph into the tables of `../mercurius/server.ts`, which exist already. */
 export async function writeToTables(databaseUrl: string): Promise<PeopleGraph> {
   const { friendships, authors, likes } = plan();
   const pool = createPool(databaseUrl);

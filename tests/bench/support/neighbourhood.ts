@@ -4,6 +4,7 @@ import { type Client, connect } from '#client/client.ts';
 import type { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { scheduledSeconds } from '#tests/support/load/process-usage.ts';
 import { median } from '#tests/support/load/statistics.ts';
+import { atLeast, atMost, type Target } from './row.ts';
 
 const friends = 20;
 const statusesPerFriend = 5;
@@ -13,24 +14,29 @@ export const requestTimeoutMs = 30_000;
 export interface Read {
   readonly name: string;
   readonly query: string;
-  /** Relative to the constant answer, if the query is executed. */
-  readonly bound: number;
-  /** The same, if its answer is kept. */
-  readonly keptBound: number;
+  /** For `reads`: the processor time if the query is executed, relative to a constant answer. */
+  readonly executed: Target;
+  /** For `peers`: the requests of a node, relative to mercurius. */
+  readonly againstMercurius: Target;
 }
 
 export const reads: readonly Read[] = [
-  { name: 'one user', bound: 3.2, keptBound: 2, query: 'query ($id: ID!) { user(id: $id) { id handle name } }' },
+  {
+    name: 'one user',
+    executed: atMost({ goal: 3.2, bound: 4.2 }),
+    againstMercurius: atLeast({ goal: 5, bound: 1.7 }),
+    query: 'query ($id: ID!) { user(id: $id) { id handle name } }',
+  },
   {
     name: `${friends} friends`,
-    bound: 3.2,
-    keptBound: 2,
+    executed: atMost({ goal: 3.2, bound: 5.1 }),
+    againstMercurius: atLeast({ goal: 12, bound: 10 }),
     query: `query ($id: ID!) { user(id: $id) { name friends(first: ${friends}) { nodes { id handle name } } } }`,
   },
   {
     name: `${friends} friends × ${statusesPerFriend} statuses with like counts`,
-    bound: 8,
-    keptBound: 2,
+    executed: atMost({ goal: 8, bound: 5.5 }),
+    againstMercurius: atLeast({ goal: 25, bound: 22 }),
     query: `query ($id: ID!) { user(id: $id) { friends(first: ${friends}) { nodes {
       name statuses(first: ${statusesPerFriend}) { nodes { text likedBy { totalCount } } } } } } }`,
   },

@@ -1,6 +1,6 @@
 import { privateDatabase } from '#tests/support/services/services.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
-import type { BenchRow } from './row.ts';
+import { zero, type BenchRow } from './row.ts';
 
 /**
  * Runs the same with SQLite and then with the available database server. `databaseUrl` and `server` are null for
@@ -19,7 +19,7 @@ export async function onEachDatabase(
   }
 }
 
-/** A bound for a server counts as missed if no server is available. */
+/** A run that could not measure everything fails, since it may hide a regression. */
 export function leftOut(reason: string): BenchRow {
-  return { name: 'MariaDB', measured: 0, unit: 'runs', bound: null, ok: false, note: `left out: ${reason}` };
+  return { name: 'left out', measured: 1, unit: 'runs', target: zero, note: reason };
 }
