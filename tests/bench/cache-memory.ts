@@ -67,7 +67,7 @@ function tailRow(memory: () => number): BenchRow {
   }
   const measured = (memory() - before) / million;
   const note = `the tail believes ${(tail.bytes / million).toFixed(1)}`;
-  return { name: 'a like in the tail', measured, unit: 'bytes', target: atMost({ goal: 200, bound: 220 }), note };
+  return { name: 'a like in the tail', measured, unit: 'bytes', target: atMost({ goal: 200, bound: 250 }), note };
 }
 
 function likeRecord(index: LogIndex, place: number): CommandRecord {

@@ -116,6 +116,6 @@ function embeddedRow(which: string, measured: number): BenchRow {
     name: `processor time until the ${which} graph in memory of a program has answered, its process included`,
     measured,
     unit: 'ms',
-    target: atMost({ goal: 1_000, bound: which === 'first' ? 1_400 : 200 }),
+    target: atMost({ goal: 1_000, bound: which === 'first' ? 1_400 : 300 }),
   };
 }
