@@ -1,10 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { passedFiles } from './tests/support/passed-files.ts';
+import { isFullRun, passedFiles } from './tests/support/passed-files.ts';
 
 // `npm test` has the quick suites. Those that take long, or need a service, a browser or Docker, join in `npm run test:all`.
-const everything = process.env['REQUIRE_SERVICES'] === '1';
-const slow = everything ? [] : ['tests/{clusters,databases,e2e,faults,manual,processes}/**'];
+const slow = isFullRun ? [] : ['tests/{clusters,databases,e2e,faults,manual,processes}/**'];
 const compose = 'tests/e2e/compose*.test.ts';
 const passed = passedFiles();
 const exclude = ['**/node_modules/**', '.cache/**', ...slow, ...passed];

@@ -1,14 +1,29 @@
 // `npm run test:all`: runs every suite, including the slow ones and those that need a service. A missing service is a failure.
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { isMissing, privateDatabase } from './support/services/services.ts';
 
-function run(...options: readonly string[]): boolean {
-  const { status } = spawnSync('vitest', ['run', ...options], {
+async function run(options: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<boolean> {
+  const vitest = spawn('vitest', ['run', ...options], {
     stdio: 'inherit',
-    env: { ...process.env, REQUIRE_SERVICES: '1' },
+    env: { ...process.env, REQUIRE_SERVICES: '1', ...env },
   });
-  return status === 0;
+  await once(vitest, 'exit');
+  return vitest.exitCode === 0;
+}
+
+/** Starts the server that `sharedDatabase()` gives to the suites. Without one, they say what is missing. */
+async function runWithSharedDatabase(options: readonly string[]): Promise<boolean> {
+  const database = await privateDatabase();
+  if (isMissing(database)) return run(options);
+  const passed = await run(options, { TEST_SHARED_DATABASE_URL: database.url });
+  await database.stop();
+  return passed;
 }
 
 const chosen = process.argv.slice(2);
-const results = chosen.length > 0 ? [run(...chosen)] : [run('--project', 'compose'), run('--project', '!compose')];
+const results =
+  chosen.length > 0
+    ? [await run(chosen)]
+    : [await run(['--project', 'compose']), await runWithSharedDatabase(['--project', '!compose'])];
 process.exit(results.every(Boolean) ? 0 : 1);

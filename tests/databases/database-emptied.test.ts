@@ -4,13 +4,13 @@ import { createConnection } from 'mysql2/promise';
 import { expect, it, onTestFinished } from 'vitest';
 import { createUser, idOf, read } from '#tests/support/graphs/graph-operations.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
-import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
+import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** A query that only the database can answer. */
 const users = { kind: 'entities-of-type', type: 'User', before: null, length: 5 } as const;
 
-const database = await privateDatabase();
+const database = await sharedDatabase();
 
 describeWithService('a cluster over MySQL', database, (service) => {
   it('fills an empty database from its log', async () => {

@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
-import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
+import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
 import { claimOf, withStore } from '#tests/support/services/store-places.ts';
 
-const database = await privateDatabase();
+const database = await sharedDatabase();
 
 describeWithService('names in MySQL', database, (service) => {
   it('takes long names of types, also in the tables of an earlier version', async () => {

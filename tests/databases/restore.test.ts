@@ -7,7 +7,7 @@ import { delimiter, join } from 'node:path';
 import { createConnection } from 'mysql2/promise';
 import { expect, onTestFinished, test } from 'vitest';
 import { findProgram } from '#tests/support/services/service-process.ts';
-import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
+import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
 
 const script = join(import.meta.dirname, '..', '..', 'server', 'operations', 'databases');
 
@@ -32,7 +32,7 @@ function operatorOf(url: string): (command: string, input: string) => string {
 
 const client = findProgram(['mysqldump']);
 const service =
-  client === null ? ({ kind: 'none', reason: 'mysqldump is not there' } as const) : await privateDatabase();
+  client === null ? ({ kind: 'none', reason: 'mysqldump is not there' } as const) : await sharedDatabase();
 
 describeWithService('a restored database', service, (database) => {
   test('equals the backup, or stays unchanged if the backup is incomplete', async () => {

@@ -5,7 +5,7 @@ import { startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { killEverythingAndJudge } from '#tests/support/scenarios/kill-everything.ts';
 import { breakLeaderAgainAndAgain, type FaultRun } from '#tests/support/scenarios/leader-faults.ts';
 import type { Verdict } from '#tests/support/load/recording-client.ts';
-import { privateDatabase } from '#tests/support/services/services.ts';
+import { sharedDatabase } from '#tests/support/services/services.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 
 const databases = ['SQLite', 'MariaDB or MySQL'] as const;
@@ -15,7 +15,7 @@ describe.each(databases)('over %s', (kind) => {
 
   beforeAll(async () => {
     if (kind === 'SQLite') return;
-    const found = await privateDatabase();
+    const found = await sharedDatabase();
     if (found.kind === 'none') throw new Error(found.reason);
     service = found;
   });

@@ -11,7 +11,7 @@ import { examine, checkDatabase, checkDatabaseHolder, checkDisk, type Finding } 
 import { MysqlSession } from '#server/store/mysql/mysql-session.ts';
 import { parseMysqlUrl } from '#server/store/mysql/mysql-errors.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
-import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
+import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
 
 const secret = 'a secret of some length';
 const gibibyte = 1024 ** 3;
@@ -123,7 +123,7 @@ test('a folder that cannot be created is a problem', async () => {
   expect(troubles(await checkDisk('/proc/instaface', 1))).toEqual(['problem DISK_ACCESS']);
 });
 
-const service = await privateDatabase();
+const service = await sharedDatabase();
 
 describeWithService('a database', service, (database) => {
   test('is checked for its availability, schema, tables and rights', async () => {

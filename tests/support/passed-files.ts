@@ -7,31 +7,39 @@ import type { TestModule } from 'vitest/node';
 
 declare module 'vitest' {
   interface TaskMeta {
-    /** The suite runs against a database or Redis, and another run may use another server. */
-    usesService?: boolean;
+    /** In `npm run test:all` the suite has a long form, or may find another server. */
+    differsInFullRun?: boolean;
   }
 }
 
+/** Whether this is `npm run test:all`. */
+export const isFullRun = process.env['REQUIRE_SERVICES'] === '1';
+
 const listFile = process.env['TEST_PASSED_FILE'];
+/** Marks a file that the full run must still run. */
+const quickOnly = '\tquick';
 
 /** Paths relative to the project's root. */
 export function passedFiles(): readonly string[] {
   if (!listFile || !existsSync(listFile)) return [];
-  return readFileSync(listFile, 'utf8').split('\n').filter(Boolean);
+  const lines = readFileSync(listFile, 'utf8').split('\n').filter(Boolean);
+  return lines.filter((line) => !(isFullRun && line.endsWith(quickOnly))).map((line) => line.replace(quickOnly, ''));
 }
 
 export function addPassedFiles(modules: readonly TestModule[]): void {
   if (!listFile) return;
-  const passed = modules.filter(isDone).map((module) => `${module.relativeModuleId}\n`);
-  appendFileSync(listFile, passed.join(''));
+  const lines = modules
+    .filter(hasPassed)
+    .map((module) => `${module.relativeModuleId}${!isFullRun && differsInFullRun(module) ? quickOnly : ''}\n`);
+  appendFileSync(listFile, lines.join(''));
 }
 
-/**
- * Whether the file need not run again. A file with skipped tests, or with tests that depend on a service, must run
- * again.
- */
-function isDone(module: TestModule): boolean {
+/** A file with skipped tests has not passed. */
+function hasPassed(module: TestModule): boolean {
   const tests = [...module.children.allTests()];
-  const usesService = [...module.children.allSuites()].some((suite) => suite.meta().usesService);
-  return tests.length > 0 && !usesService && tests.every((test) => test.result().state === 'passed');
+  return tests.length > 0 && tests.every((test) => test.result().state === 'passed');
+}
+
+function differsInFullRun(module: TestModule): boolean {
+  return [module, ...module.children.allSuites()].some((suite) => suite.meta().differsInFullRun);
 }

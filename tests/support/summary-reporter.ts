@@ -13,7 +13,8 @@ export interface TestFailure {
 /**
  * The last lines of a run: the names of skipped tests, and `N passed, N failed` on a separate line. A suite that is skipped because of a
  * missing service has the reason in its name. TEST_FAILED_FILE names a file that collects the failures of several runs, a line of JSON each,
- * so that `tests/run-failed-again.ts` can tell those that happen only now and then.
+ * so that `tests/run-failed-again.ts` can tell those that happen only now and then. TEST_TIMES_FILE collects the seconds that each file
+ * took.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
@@ -49,8 +50,16 @@ export default class SummaryReporter implements Reporter {
     if (summaryFile) appendFileSync(summaryFile, `${JSON.stringify({ passed, failed, leftOut: leftOut.length })}\n`);
     const failedFile = process.env['TEST_FAILED_FILE'];
     if (failedFile) appendFileSync(failedFile, failures.map((failure) => `${JSON.stringify(failure)}\n`).join(''));
+    const timesFile = process.env['TEST_TIMES_FILE'];
+    if (timesFile) appendFileSync(timesFile, modules.map(timeLine).join(''));
     addPassedFiles(modules);
   }
+}
+
+/** Includes the time to load the file, in which many suites start their servers. */
+function timeLine(module: TestModule): string {
+  const { collectDuration, duration } = module.diagnostic();
+  return `${((collectDuration + duration) / 1000).toFixed(0).padStart(5)} s  ${module.relativeModuleId}\n`;
 }
 
 function firstLine(error: unknown): string {

@@ -19,6 +19,8 @@ export async function mysqlContainer(): Promise<DatabaseService> {
   const container = await new MySqlContainer('mysql:8.4')
     .withRootPassword(password)
     .withUserPassword(password)
+    // Loading the time zones takes most of a first start.
+    .withEnvironment({ MYSQL_INITDB_SKIP_TZINFO: '1' })
     .withExposedPorts({ container: mysqlPort, host: port })
     .withStartupTimeout(120_000)
     .start();

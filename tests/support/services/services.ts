@@ -5,6 +5,7 @@
  * missing service is a failure.
  */
 import { afterAll, describe, it } from 'vitest';
+import { isFullRun } from '../passed-files.ts';
 import { dockerMissing } from './docker-engine.ts';
 import type { DatabaseService, MissingService, RedisService } from './service.ts';
 import { mysqlService } from './mysql-service.ts';
@@ -13,11 +14,20 @@ import { answersPing, privateRedisServer } from './redis-server.ts';
 
 export async function privateDatabase(options: PrivateDatabaseOptions = {}): Promise<DatabaseService | MissingService> {
   const given = process.env['TEST_DATABASE_URL'];
-  if (given) return mysqlService({ url: given, origin: 'given', faults: null, stop: () => Promise.resolve() });
+  if (given) return givenDatabase(given);
   const noDocker = await dockerMissing();
   if (noDocker === null) return (await import('./container-services.ts')).mysqlContainer();
   const server = await privateDatabaseServer(options);
   return server ?? missing('mariadbd or mysqld', 'TEST_DATABASE_URL', noDocker);
+}
+
+/**
+ * For suites that use only schemas of their own, and neither break the server nor change its settings. A MySQL takes many seconds to start,
+ * so `npm run test:all` starts one for all of them.
+ */
+export function sharedDatabase(): Promise<DatabaseService | MissingService> {
+  const shared = process.env['TEST_SHARED_DATABASE_URL'];
+  return shared ? givenDatabase(shared) : privateDatabase();
 }
 
 export async function privateRedis(): Promise<RedisService | MissingService> {
@@ -46,11 +56,11 @@ export function describeWithService<Service extends FoundService>(
 ): void {
   if (!isMissing(service)) {
     afterAll(() => service.stop?.());
-    describe(`${name}, ${service.name}`, { meta: { usesService: true } }, () => suite(service));
+    describe(`${name}, ${service.name}`, { meta: { differsInFullRun: true } }, () => suite(service));
     return;
   }
   const { reason } = service;
-  if (process.env['REQUIRE_SERVICES'] === '1') {
+  if (isFullRun) {
     it(`${name}: needs its service`, () => {
       throw new Error(reason);
     });
@@ -65,6 +75,10 @@ export function isMissing(service: { readonly kind: string }): service is Missin
 
 function missing(program: string, variable: string, noDocker: string): MissingService {
   return { kind: 'none', reason: `no ${program}, no ${variable}, no Docker engine (${noDocker})` };
+}
+
+function givenDatabase(url: string): Promise<DatabaseService> {
+  return mysqlService({ url, origin: 'given', faults: null, stop: () => Promise.resolve() });
 }
 
 async function givenRedis(url: string): Promise<RedisService> {

@@ -5,7 +5,7 @@ import { afterAll, describe } from 'vitest';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import type { NodeId, Term } from '#server/graph/identifiers.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
-import { describeWithService, privateDatabase } from './services.ts';
+import { describeWithService, sharedDatabase } from './services.ts';
 
 export interface StorePlace {
   /** The URL of a database that does not exist yet. */
@@ -20,7 +20,7 @@ const searched = [{ type: 'User', properties: ['handle', 'name'].map((name) => (
 /** Runs the same suite with every supported database. */
 export async function describeEveryStore(name: string, suite: (place: StorePlace) => void): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'instaface-store-'));
-  const database = await privateDatabase();
+  const database = await sharedDatabase();
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   let files = 0;
   describe(`${name}, SQLite`, () => suite({ freshUrl: () => `sqlite:${join(folder, `graph-${++files}.db`)}` }));
