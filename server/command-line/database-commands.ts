@@ -151,12 +151,15 @@ function noteRestored({ data, database }: Pick<DatabaseCommand, 'data' | 'databa
   writeFileSync(file, `${withoutPassword(database)}\n`);
 }
 
+function restoredFor(data: string): string | null {
+  const file = join(data, restoredFile);
+  return existsSync(file) ? readFileSync(file, 'utf8').trim() : null;
+}
+
 /** Whoever makes a copy of a cluster often has DATABASE_URL set to the original, which must not be given to the copy. */
 function refuseOtherThanRestored({ data, database }: DatabaseCommand, databaseUrl: string): void {
-  const file = join(data, restoredFile);
-  if (database !== null || !existsSync(file)) return;
-  const [restored, meant] = [readFileSync(file, 'utf8').trim(), withoutPassword(databaseUrl)];
-  if (restored === meant) return;
+  const [restored, meant] = [restoredFor(data), withoutPassword(databaseUrl)];
+  if (database !== null || restored === null || restored === meant) return;
   throw new UsageError(
     `The backup for ${data} was restored into ${restored}, but this would take ${meant}: name the database with --database. Nothing was changed.`,
   );
@@ -180,13 +183,16 @@ export async function recoverCommand(command: RecoverCommand): Promise<string> {
     throw new UsageError('Recovering loses everything that is not in the database. To confirm this, add --yes.');
   const databaseUrl = databaseUrlFor(command);
   refuseOtherThanRestored(command, databaseUrl);
+  const present = membersIn(data);
+  const isCopy = present.length === 0 && restoredFor(data) === withoutPassword(databaseUrl);
   const plan = await recover({
     databaseUrl,
     ignoresSessions: command.ignoreSessions === true,
     dataFolder: data,
-    members: command.members ?? membersIn(data),
+    members: command.members ?? (present.length > 0 ? present : ['n1', 'n2', 'n3']),
     confirm: async (found) => {
-      await refuseRunning(urls, found.oldCluster);
+      // The original of a copy has the same identity, and may go on running with its own database.
+      if (!isCopy) await refuseRunning(urls, found.oldCluster);
       process.stderr.write(describeLoss(found, databaseUrl));
       if (command.yes) return true;
       return confirmByTyping('recover', { input: process.stdin, output: process.stderr });
@@ -202,7 +208,7 @@ function membersIn(data: string): readonly string[] {
   const found = existsSync(data)
     ? readdirSync(data).filter((name) => existsSync(join(data, name, 'identity.json')))
     : [];
-  return found.length > 0 ? found.toSorted() : ['n1', 'n2', 'n3'];
+  return found.toSorted();
 }
 
 function describeLoss({ oldCluster, materializedIndex, folders }: RecoverPlan, databaseUrl: string): string {
