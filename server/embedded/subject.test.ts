@@ -1,5 +1,4 @@
-// Goal: a program can act as several people, each bound by the rules of the schema, and the manual says how. Method: the schema and the program
-// of docs/rules.md.
+// Goal: a program can act as several people, each bound by the rules of the schema. Method: the schema of docs/rules.md.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, afterAll, expect, test } from 'vitest';
@@ -8,7 +7,6 @@ import { start, type Graph } from './start.ts';
 
 const manual = readFileSync(join(programFolder, 'docs', 'rules.md'), 'utf8');
 const [schema = ''] = /(?<=```graphql\n)extend type User.*?(?=```)/s.exec(manual) ?? [];
-const [program = ''] = /(?<=```ts\n).*?(?=```)/s.exec(manual) ?? [];
 let graph: Graph;
 let ids: Record<string, string>;
 
@@ -127,24 +125,6 @@ test('nobody acts for a token without a subject, and no rules bind without a sch
   await using other = await start({ memory: true });
   const { errors } = await other.execute('{ users { totalCount } }', {}, { subject: 'ada' });
   expect(errors?.[0]?.extensions.code).toBe('BAD_INPUT');
-});
-
-test('the program of the manual is told what it says', async () => {
-  const [, subject = ''] = /as\('(\w+)'\)/.exec(program) ?? [];
-  const own = await start({ schema, memory: true });
-  const codes = [];
-  for (const [, operation = ''] of program.matchAll(/mutate\('(.*?)'\)/gs)) {
-    const outcome = own.as(subject).mutate(operation);
-    codes.push(
-      await outcome.then(
-        () => 'done',
-        ({ code }: { readonly code: string }) => code,
-      ),
-    );
-  }
-  await own.stop();
-  expect(codes).toEqual(['done', 'FORBIDDEN']);
-  expect(program).toContain('// FORBIDDEN');
 });
 
 test('`as` gives a graph that acts as this person', async () => {

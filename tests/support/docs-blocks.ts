@@ -1,32 +1,43 @@
 import { readFileSync } from 'node:fs';
 
 export interface CodeBlock {
+  readonly chapter: string;
+  /** Empty if the block names none. */
+  readonly language: string;
   /** The beginning of the paragraph before the block. */
   readonly title: string;
   readonly text: string;
 }
 
-/** The code blocks of a Markdown page in one language, in order. With `chapter`, only those of that chapter. */
+/** A fenced block, also one that is indented in a list. */
+const fenced = /^(?<indent> *)(?<fence>```+|~~~+)(?<language>\S*).*\n(?<text>[^]*?)^\k<indent>\k<fence>$/gm;
+
+/** The code blocks of a Markdown page, in order: all, or those of one chapter or language. */
 export function codeBlocks(
   file: string,
-  {
-    chapter,
-    language,
-  }: { readonly chapter?: string; readonly language: 'sh' | 'js' | 'ts' | 'tsx' | 'graphql' | 'nginx' | 'yaml' },
+  only: { readonly chapter?: string; readonly language?: string } = {},
 ): readonly CodeBlock[] {
-  const parts = chapterOf(file, chapter).split(`\n\`\`\`${language}\n`);
-  return parts.slice(1).map((part, nth) => ({
-    title: titleOf(parts[nth] ?? ''),
-    text: part.slice(0, part.indexOf('\n```') + 1),
-  }));
+  const page = readFileSync(file, 'utf8');
+  if (only.chapter !== undefined && !page.includes(`\n## ${only.chapter}\n`))
+    throw new Error(`${file} has no chapter ${only.chapter}`);
+  return [...page.matchAll(fenced)]
+    .map(({ groups, index }) => ({
+      chapter: [...page.slice(0, index).matchAll(/^## (.*)/gm)].at(-1)?.[1] ?? '',
+      language: groups?.['language'] ?? '',
+      title: titleOf(page.slice(0, index)),
+      text: groups?.['text'] ?? '',
+    }))
+    .filter(({ chapter }) => chapter === (only.chapter ?? chapter))
+    .filter(({ language }) => language === (only.language ?? language));
 }
 
-function chapterOf(file: string, chapter: string | undefined): string {
-  const text = readFileSync(file, 'utf8');
-  if (chapter === undefined) return text;
-  const body = text.split(/^## /m).find((part) => part.startsWith(`${chapter}\n`));
-  if (body === undefined) throw new Error(`${file} has no chapter ${chapter}`);
-  return body;
+/** The inline code of a Markdown page, each text once and on one line. */
+export function codeSpans(file: string): readonly string[] {
+  const spans =
+    readFileSync(file, 'utf8')
+      .replaceAll(fenced, '')
+      .match(/`[^`]+`/g) ?? [];
+  return [...new Set(spans.map((span) => span.slice(1, -1).replaceAll(/\s+/g, ' ').replaceAll('\\|', '|')))];
 }
 
 /** The last paragraph before the block, up to its first full stop. */

@@ -1,11 +1,44 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { runAfterThisProcess } from './after-this-process.ts';
+import { waitFor } from './wait.ts';
+
+const installMsMax = 600_000;
 
 /** The environment without the variables that npm sets for scripts, because they would make npm use other folders. */
 export const environmentOutsideNpm = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')),
 );
+
+export interface SharedPackage {
+  /** The file that `npm pack` has written. */
+  readonly file: string;
+  /** The folder of an app that has installed this file. Copy it, and do not change it. */
+  readonly app: string;
+}
+
+/** The package of this clone. The first test file of a run that asks packs and installs it, and the others wait for that. */
+export async function sharedPackage(): Promise<SharedPackage> {
+  // The parent of each worker is Vitest.
+  const folder = join(tmpdir(), `instaface-package-of-${process.ppid}`);
+  const shared = { file: join(folder, 'instaface-shared.tgz'), app: join(folder, 'app') };
+  const outcome = join(folder, 'outcome');
+  if (mkdirSync(folder, { recursive: true }) !== undefined) {
+    runAfterThisProcess('while kill -0 "$1"; do sleep 0.2; done; rm -rf "$2"', String(process.ppid), folder);
+    try {
+      renameSync(packProject(resolve(import.meta.dirname, '../..'), folder), shared.file);
+      installPackage(shared.app, shared.file);
+      writeFileSync(outcome, 'installed');
+    } catch (error) {
+      writeFileSync(outcome, String(error));
+    }
+  }
+  const text = await waitFor('the package', () => readFileSync(outcome, 'utf8') || null, installMsMax);
+  if (text !== 'installed') throw new Error(text);
+  return shared;
+}
 
 /** Packs the project in `root` into a file in `folder` and returns its path. */
 export function packProject(root: string, folder: string): string {
@@ -27,6 +60,6 @@ function npm(cwd: string, ...args: readonly string[]): string {
     cwd,
     env: environmentOutsideNpm,
     encoding: 'utf8',
-    stdio: ['ignore', 'pipe', 'ignore'],
+    stdio: ['ignore', 'pipe', 'pipe'],
   });
 }

@@ -199,3 +199,13 @@ test('the last voter stays, and a node that does not lead changes nothing', asyn
   expect(await bench.change({ ...newcomer, voter: false })).toMatchObject({ code: 'NO_LEADER' });
   expect(bench.raft.log).toHaveLength(0);
 });
+
+test('a cluster has at most 64 members', async () => {
+  const bench = new Bench();
+  const learners = Array.from({ length: 62 }, (_, nth) => id(`learner${nth}`));
+  bench.set({ configuration: { ...bench.raft.status_.configuration, learners } });
+  const last = bench.change({ ...newcomer, voter: false });
+  await bench.commit();
+  expect(await last).toBe(1);
+  expect(await bench.change({ ...newcomer, id: id('n5'), voter: false })).toMatchObject({ code: 'LIMIT_EXCEEDED' });
+});

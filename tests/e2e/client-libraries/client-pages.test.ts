@@ -45,7 +45,7 @@ describeWithService('pages of an app', findChromium(), (found) => {
   let browser: BrowserServer;
 
   beforeAll(async () => {
-    app = buildOutsideApp(join(folder, 'app'));
+    app = await buildOutsideApp(join(folder, 'app'));
     site = serve(app.pages);
     await new Promise<void>((resolve) => void site.listen(0, '127.0.0.1', resolve));
     writeFileSync(join(folder, 'secret'), secret);

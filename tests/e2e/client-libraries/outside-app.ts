@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
-import { environmentOutsideNpm as env, installPackage, packProject } from '#tests/support/installed-package.ts';
+import { environmentOutsideNpm as env, installPackage, sharedPackage } from '#tests/support/installed-package.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -82,7 +82,7 @@ export interface OutsideApp {
 }
 
 /** Builds an app in an empty folder that has installed the packed package, with TypeScript and Vite. */
-export function buildOutsideApp(folder: string): OutsideApp {
+export async function buildOutsideApp(folder: string): Promise<OutsideApp> {
   const { devDependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     readonly devDependencies: Readonly<Record<string, string>>;
   };
@@ -92,7 +92,7 @@ export function buildOutsideApp(folder: string): OutsideApp {
     join(folder, 'package.json'),
     JSON.stringify({ private: true, type: 'module', devDependencies: wanted }),
   );
-  installPackage(folder, packProject(root, folder));
+  installPackage(folder, (await sharedPackage()).file);
   const pages = { react: reactPage(), urql: urqlPage() };
   for (const [name, text] of Object.entries(pages)) {
     writeFileSync(join(folder, `${name}.tsx`), text);

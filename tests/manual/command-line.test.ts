@@ -1,0 +1,175 @@
+// Goal: every command of docs/command-line.md works as written, with and without accounts. Method: a cluster from the package on its default
+// ports. Placeholders get values, and options in brackets are given.
+import { expect, test } from 'vitest';
+import { commands } from './examples.ts';
+import { newMachine, stepMsMax, type Machine } from './machine.ts';
+import { startMariadb } from './mariadb.ts';
+import { describePage, type Page } from './page.ts';
+
+const types = `type Photo @entity(key: "url") {
+  url: String!, caption: String, takenAt: DateTime
+  owner: User @association(type: "ownedby", inverse: "owns")
+  tags: [User!]! @association(type: "tags", inverse: "taggedin")
+}`;
+
+/** Runs the examples of the page, which leave out the name of the program. */
+function commandsOf(page: Page, machine: Machine, used = new Set<string>()) {
+  const line = (text: string): string => {
+    used.add(text.split(' ')[0] ?? '');
+    return `instaface ${text.replaceAll(/[[\]]/g, '')}`;
+  };
+  return {
+    line,
+    plain: (text: string) => machine.run(line(text)),
+    example: (part: string, values: Readonly<Record<string, string>> = {}, input = '') =>
+      machine.run(line(page.take(part, values)), input),
+  };
+}
+
+describePage('docs/command-line.md', (page) => {
+  const used = new Set<string>();
+
+  test.each(['', '--accounts'])('operates a cluster and moves its data: up %s', async (accounts) => {
+    const machine = await newMachine();
+    const { line, plain, example } = commandsOf(page, machine, used);
+    machine.write('instaface.graphql', types);
+    await machine.run(`${page.take('instaface schema >')} ${accounts}`);
+    expect(machine.read('schema.graphql').includes('signIn(')).toBe(accounts !== '');
+    expect(await plain(`schema ${accounts}`)).toBe(machine.read('schema.graphql'));
+    expect(await plain(`types ${accounts}`)).toContain('instaface.types.ts is written');
+    const up = await machine.up(
+      line(`${page.take('up --no-demo')} --no-bot ${accounts && page.take('up --accounts').slice(3)}`),
+    );
+
+    machine.write('seed.json', page.take('"User": ['));
+    await example('seed FILE', { FILE: 'seed.json' });
+    machine.write('friends.txt', 'ada bob\nbob cy\n');
+    await example('import FILE --dry-run', { FILE: 'friends.txt' });
+    const counts = '{ users { totalCount } photos { totalCount } }';
+    const people = (totalCount: number) => ({ users: { totalCount }, photos: { totalCount: 2 } });
+    expect(await machine.data(counts)).toEqual(people(2));
+    await example('import FILE', { FILE: 'friends.txt' });
+    await example('export FILE.csv', { FILE: 'friends' });
+    expect(machine.read('friends.csv').trim().split('\n')).toHaveLength(3);
+    await example('export FILE', { FILE: 'graph.jsonl' });
+    expect(machine.read('graph.jsonl')).toContain('photos.example/2');
+    if (accounts !== '') {
+      const account = page.take('account NAME', { NAME: 'ada' });
+      await machine.run(line(account.replace(/ \[.*/, '')), 'correct horse battery\n');
+      for (const option of account.match(/--[\w-]+/g) ?? []) await plain(`account ada ${option}`);
+    }
+    await example('backup FILE', { FILE: 'backup.db' });
+    const url = `http://127.0.0.1:4000 ${accounts}`;
+    expect(await example('check [--data', { DIR: '.instaface', URL: url })).toContain('can be used');
+    await example('bot [--rate', { N: '5' });
+
+    const state = () => plain('status --json');
+    await example('transfer ID', { ID: 'n2' });
+    expect(await state()).toContain('"leader":{"id":"n2"}');
+    expect(await example('unplug ID', { ID: 'n3' })).toContain('n3');
+    expect(await example('plug ID', { ID: 'n3' })).toContain('n3');
+    expect(await example('cut A B', { A: 'n1', B: 'n3' })).toContain('n3');
+    expect(await example('join A B', { A: 'n1', B: 'n3' })).toContain('n3');
+    await example('add ID', { ID: 'n4', 'HOST:PORT': '127.0.0.1:4103', URL: 'http://127.0.0.1:4003' });
+    await example('promote ID', { ID: 'n4' });
+    expect(await state()).toContain('"n4"');
+    await example('remove ID', { ID: 'n4' });
+    expect(await state()).not.toContain('"n4"');
+    await up.stop();
+
+    await example('restore FILE', { FILE: 'backup.db' });
+    await machine.run('rm -r .instaface/n?/log');
+    await example('recover [--members');
+    await machine.up(line(`up --no-demo --no-bot ${accounts}`));
+    expect(await machine.data(counts)).toEqual(people(3));
+    if (accounts !== '')
+      await machine.data('mutation { signIn(name: "ada", password: "correct horse battery") { token } }');
+  });
+
+  test('starts with every option of up, and a node by itself', async () => {
+    const machine = await newMachine();
+    const { line, plain } = commandsOf(page, machine, used);
+    machine.write('shop.graphql', 'type Customer @entity(key: "mail") @subject { mail: String! }');
+    const values = { DIR: 'shop', URL: 'sqlite:shop.db', PATH: 'shop.graphql', LIST: 'https://shop.example' };
+    const up = await machine.up(line(page.take('up [--nodes', values)));
+    expect(await machine.data('{ customers { totalCount } }')).toEqual({ customers: { totalCount: 0 } });
+    await up.stop();
+
+    const redis = machine.start('redis-server --save ""');
+    await redis.prints('Ready to accept connections');
+    machine.env['REDIS_URL'] = 'redis://127.0.0.1';
+    await plain(page.take('config [NAME', { 'NAME=VALUE …': 'queryDepthMax=2' }));
+    const node = page.take('node --id', { 'host:port,…': '127.0.0.1:4100' });
+    await plain(node.replace('node', 'doctor'));
+    machine.start(line(node));
+    await expect
+      .poll(() => machine.ask('{ users { nodes { friends { totalCount } } } }'), { timeout: stepMsMax })
+      .toMatchObject({ errors: [{ extensions: { code: 'LIMIT_EXCEEDED' } }] });
+    expect([...used].toSorted()).toEqual(commands.toSorted());
+  });
+
+  test('imports from other systems', async () => {
+    const machine = await newMachine();
+    await Promise.all([machine.up(), startMariadb(machine)]);
+    await machine.run('mysql', "create database app; use app; create table friends as select 'me' a, 'mysql' b");
+    const node = (id: string, name: string) => ({ type: 'node', id, labels: ['User'], properties: { name } });
+    const friendship = { type: 'relationship', id: '0', label: 'KNOWS', start: { id: '1' }, end: { id: '2' } };
+    const neo4j = [node('1', 'neo'), node('2', 'trinity'), friendship].map((line) => JSON.stringify(line)).join('\n');
+    // By a part of the command: the files that it reads, and the name of somebody whom it imports.
+    const sources: Readonly<Record<string, readonly [Readonly<Record<string, string | Buffer>>, string]>> = {
+      'import graph.json': [{ 'graph.json': neo4j }, 'trinity'],
+      'cat header.csv': [{ 'header.csv': 'personId:ID,name\n', 'nodes.csv': 'p1,Morpheus\n' }, 'Morpheus'],
+      'mysql -B -e': [{}, 'mysql'],
+      '.links[]': [
+        { 'graph.json': '{ "nodes": [{ "id": "j1", "name": "Jay" }], "links": [{ "source": "j1", "target": "me" }] }' },
+        'Jay',
+      ],
+      // Facebook writes each byte of UTF-8 as a character.
+      friends_v2: [
+        { 'your_friends.json': '{ "friends_v2": [{ "name": "Zo\\u00c3\\u00ab", "timestamp": 1600000000 }] }' },
+        'Zoë',
+      ],
+      'follower.js': [
+        { 'follower.js': 'window.YTD.follower.part0 = [\n{ "follower": { "accountId": "4711" } }]' },
+        'Person 4711',
+      ],
+      'Connections.csv': [
+        {
+          'Connections.csv':
+            'Notes:\n"Some mail addresses are missing."\n\nFirst Name,Last Name,URL,Connected On\nLin,Ked,https://www.linkedin.com/in/lin,05 Jan 2024\n',
+        },
+        'Lin Ked',
+      ],
+      'contacts.csv': [
+        { 'contacts.csv': 'First Name,Last Name,E-mail 1 - Value\nGoo,Gle,goo@example.org\nNo,Mail,\n' },
+        'Goo Gle',
+      ],
+      'windows-1252': [{ FILE: Buffer.from('me René\n', 'latin1') }, 'René'],
+    };
+    const names = async () => JSON.stringify(await machine.data('{ users(first: 100) { nodes { name } } }'));
+    const run = (command: string) => machine.run(command.replace(/(^|\| )import /, '$1instaface import '));
+    for (const [part, [files, name]] of Object.entries(sources)) {
+      for (const [file, text] of Object.entries(files)) machine.write(file, text);
+      await run(page.take(part));
+      await expect.poll(names).toContain(`"${name}"`);
+    }
+    // Without a PostgreSQL server: what `psql --csv` prints.
+    await run(page.take('psql --csv').replace(/^psql .*'/, "printf 'from,to\\nme,postgres\\n'"));
+    await machine.run(page.take('npm run instaface -- import -'), 'me piped\n');
+    await expect.poll(names).toMatch(/"piped".*"postgres"/);
+  });
+
+  test('names commands of other programs, and parts of commands', () => {
+    page.notRun('a command of Neo4j', 'CALL apoc');
+    page.notRun('a program that the app installs', 'graphql-codegen --watch');
+    const pieces = [
+      'npm run instaface -- COMMAND',
+      'npm --prefix CLONE',
+      'check --data',
+      'check --url',
+      'import -',
+      'mysql -B',
+    ];
+    page.notRun('the beginning of a command', ...pieces);
+  });
+});

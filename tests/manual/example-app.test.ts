@@ -1,0 +1,71 @@
+// Goal: whoever copies the example app has a page that works. Method: do what its README says in a copy of the one that the package contains,
+// as two neighbours in a real browser.
+import { execFileSync } from 'node:child_process';
+import { chmodSync, cpSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { findChromium, launch, openPage } from '#tests/e2e/chromium.ts';
+import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';
+import { newMachine } from './machine.ts';
+import { describePage } from './page.ts';
+
+describePage('docs/example-app/README.md', (page) => {
+  test('passes its tests, lends tools to neighbours, sorts them by rating, and takes a changed function', async () => {
+    const chromium = findChromium();
+    if (chromium.kind === 'none') throw new Error(chromium.reason);
+    const machine = await newMachine({ installed: false });
+    const { file, app } = await sharedPackage();
+    cpSync(join(app, 'node_modules', 'instaface', 'docs', 'example-app'), machine.folder, { recursive: true });
+    page.split('npm install');
+    page.split('seed.json');
+    page.notRun('every test of the manual uses its result', 'npm pack');
+    const install = page.take('npm install', { '/path/to/clone': dirname(file) });
+    const env = { ...environmentOutsideNpm, npm_config_audit: 'false' };
+    execFileSync('bash', ['-c', install], { cwd: machine.folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
+
+    const graph = await machine.up(page.take('npm run graph'));
+    await machine.run(page.take('seed.json'));
+    expect(await machine.run(page.take('npm test'))).toMatch(/^ℹ pass [1-9][^]*^ℹ fail 0$/m);
+    // `npm test` has checked the types as Node finds them; bundlers look for them in another way.
+    await machine.run('tsc --module esnext --moduleResolution bundler');
+    await machine.start(page.take('npm start')).prints('localhost:5173');
+
+    // The browser needs only the network of the machine. Playwright talks to it over pipes.
+    const program = join(machine.folder, 'chromium');
+    machine.write('chromium', `#!/bin/sh\nexec nsenter ${machine.enter[0]} ${chromium.program} "$@"\n`);
+    chmodSync(program, 0o755);
+    const browser = await launch({ ...chromium, program });
+    onTestFinished(() => browser.close());
+    const open = async () => {
+      const watched = await openPage(browser);
+      await watched.page.goto('http://localhost:5173/');
+      await watched.page.getByText('Circular saw').waitFor();
+      return watched;
+    };
+    const [ada, bob] = [await open(), await open()];
+    const drill = bob.page.getByRole('listitem').filter({ hasText: 'Drill' });
+    await bob.page.getByLabel('You are').selectOption('Bob');
+    await drill.getByRole('button', { name: 'Borrow' }).click();
+    await ada.page.getByText(/With Bob until .* 555 0102/).waitFor();
+    await ada.page.getByRole('button', { name: 'Give back' }).click();
+    await drill.getByRole('button', { name: 'Borrow' }).waitFor();
+
+    await ada.page.getByLabel('Order').selectOption('Best first');
+    const best = ada.page.getByRole('listitem').first();
+    await best.getByText('★ 5.0 (1)').waitFor();
+    await drill.getByLabel('Rate Drill').selectOption('1');
+    await drill.getByText('★ 3.0 (2)').waitFor();
+    await drill.getByLabel('Rate Drill').selectOption('1');
+    await best.getByText('Lawn mower').waitFor();
+
+    const functions = machine.read('instaface.functions.ts');
+    machine.write(
+      'instaface.functions.ts',
+      functions.replace('const tool = graph.tool(id);', "throw new Error('closed on Sundays');"),
+    );
+    await graph.prints('All nodes use instaface.functions.ts');
+    await drill.getByRole('button', { name: 'Borrow' }).click();
+    await bob.page.getByRole('alert').getByText('closed on Sundays').waitFor();
+    expect([...ada.troubles, ...bob.troubles].filter((trouble) => !trouble.includes('WebSocket'))).toEqual([]);
+  });
+});

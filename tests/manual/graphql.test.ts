@@ -1,0 +1,218 @@
+// Goal: the types and operations of the manual work as written. Method: for each page, one node from the package, with the types of the page.
+import { expect, test } from 'vitest';
+import { newMachine, type Machine, type Variables } from './machine.ts';
+import { describePage } from './page.ts';
+
+async function people(machine: Machine): Promise<{ readonly ada: string; readonly bob: string }> {
+  const ada = await machine.create('User', { handle: 'ada', name: 'Ada' });
+  return { ada, bob: await machine.create('User', { handle: 'bob', name: 'Bob' }) };
+}
+
+const names = (...all: readonly string[]) => all.map((name) => ({ name }));
+
+describePage('docs/queries.md', (page) => {
+  test('reads, writes and follows the built-in graph', async () => {
+    const machine = await newMachine();
+    await machine.up();
+    const ids = await people(machine);
+    const answer = (part: string) => machine.data(page.take(part), ids);
+
+    const live = machine.follow(page.take('query @live'));
+    const changes = machine.follow(page.take('subscription ($ada'), ids);
+    await Promise.all([live.prints('"totalCount":0'), changes.prints(':\n')]);
+    expect(await answer('befriend(')).toMatchObject({ befriend: { changed: true, commit: { replayed: false } } });
+    await live.prints('"totalCount":1');
+    await changes.prints(`"kind":"ADDED","to":"${ids.bob}","totalCount":1`);
+
+    await machine.create('Status', { author: ids.bob, text: 'Hi' });
+    const nodes = [{ text: 'Hi' }];
+    const answers: Readonly<Record<string, Variables>> = {
+      'feed(first: 5)': { user: { friends: { nodes: [{ handle: 'bob' }] }, feed: { nodes } } },
+      'orderBy: { updatedAt': { statuses: { nodes } },
+      'usersAggregate(': { usersAggregate: { count: 2 } },
+      'searchUsers(': { searchUsers: { nodes: names('Ada') } },
+      'batch(': { batch: { ids: expect.arrayContaining([expect.any(String)]) } },
+      'upsertUser(': { upsertUser: { user: { id: expect.any(String) } } },
+      'updateUsers(': { updateUsers: { count: 1 }, deleteStatuses: { count: 0 } },
+      LINEARIZABLE: { user: { name: 'Ada' } },
+    };
+    for (const [part, data] of Object.entries(answers)) expect(await answer(part)).toMatchObject(data);
+
+    // The message names a commit, so the log must reach it.
+    const { extensions } = await machine.ask('{ users { totalCount } }');
+    const message = page.take('"atLeast": "4711"', { 4711: String(extensions?.instaface?.['index']) });
+    machine.write(
+      'socket.js',
+      `const socket = new WebSocket('ws://127.0.0.1:4000/graphql', 'graphql-transport-ws');
+      socket.onopen = () => socket.send('{ "type": "connection_init" }');
+      socket.onmessage = ({ data }) => {
+        console.log(data);
+        if (data.includes('connection_ack')) socket.send(JSON.stringify({ id: '1', type: 'subscribe', payload: ${message} }));
+      };`,
+    );
+    const socket = machine.start('node socket.js');
+    await socket.prints('"totalCount":3');
+    await machine.create('User', { handle: 'dan', name: 'Dan' });
+    await socket.prints('"totalCount":4');
+  });
+
+  test('adds up the numbers of an app', async () => {
+    const machine = await newMachine();
+    machine.write(
+      'instaface.graphql',
+      `type Tool @entity { state: String @index, price: Int @index, reviews: [Review!]! @association(type: "has", inverse: "about") }
+      type Review @entity { stars: Int @index, tool: Tool @association(type: "about", inverse: "has") }`,
+    );
+    await machine.up();
+    const tool = await machine.create('Tool', { state: 'new', price: 7 });
+    for (const stars of [2, 5]) await machine.create('Review', { tool, stars });
+    expect(await machine.data(`{ ${page.take('toolsAggregate')} }`)).toEqual({
+      toolsAggregate: { groups: [{ keys: { state: 'new' }, count: 1, sum: { price: 7 } }] },
+    });
+    expect(await machine.data(`query ($id: ID!) { ${page.take('reviewsAggregate')} }`, { id: tool })).toEqual({
+      tool: { reviewsAggregate: { count: 2, avg: { stars: 3.5 } } },
+    });
+  });
+});
+
+describePage('docs/types.md', (page) => {
+  test('declares types, uses them, and renames them while the node runs', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.takeAll('Declare', 'graphql').join('\n'));
+    await machine.run(page.take('instaface schema > schema.graphql'));
+    const up = await machine.up();
+    const ids = await people(machine);
+    const photo = await machine.create('Photo', { url: 'x', caption: 'x', width: 1, audience: 'FRIENDS' });
+    await machine.create('Photo', { url: 'wide', caption: 'y', width: 640, takenAt: '2026-01-01T00:00:00Z' });
+    const answers: Readonly<Record<string, Variables>> = {
+      'createPhoto(': { createPhoto: { photo: { owner: { name: 'Ada' } } } },
+      'updatePhoto(': { updatePhoto: { photo: { tags: { nodes: names('Ada') } } } },
+      'photo(url: "https': { photo: { caption: 'The sea' }, photos: { totalCount: 3 } },
+      'createClub(': { createClub: { club: { members: { edges: expect.objectContaining({ length: 2 }) } } } },
+      'width: { gte': { photos: { nodes: [{ url: 'wide' }] } },
+      'eq: ADMIN': { club: { members: { nodes: names('Ada') } } },
+      'searchPhotos(': { searchPhotos: { nodes: [{ caption: 'The sea' }] } },
+    };
+    for (const [part, data] of Object.entries(answers))
+      expect(await machine.data(page.take(part), { ...ids, photo })).toMatchObject(data);
+
+    await machine.create('Report', { reason: 'dull', subject: photo });
+    await machine.create('Album', { title: 'Sea', owner: ids.ada });
+    const selections = `{
+      ${page.take('user(handle: "ada") { photos', { '…': 'totalCount' })}
+      club(slug: "chess") { ${page.take('members { edges')} }
+      reports { nodes { ${page.take('subject { __typename')} } }
+      albums { nodes { owner { name albums { totalCount } } } }
+    }`;
+    expect(await machine.data(selections)).toEqual({
+      user: { photos: { totalCount: 1 } },
+      club: { members: { edges: expect.arrayContaining([{ node: { name: 'Ada' }, properties: { role: 'ADMIN' } }]) } },
+      reports: { nodes: [{ subject: { __typename: 'Photo', url: 'x' } }] },
+      albums: { nodes: [{ owner: { name: 'Ada', albums: { totalCount: 1 } } }] },
+    });
+
+    const person = `${page.take('type Person')} {
+      owner: User @association(type: "servedby", properties: "Serving")
+    }
+    type Serving { since: Int }`;
+    machine.write('instaface.graphql', `${page.take('@was(name: "Photo")')}\n${person}`);
+    expect(await machine.run(page.take('instaface check --url'))).toContain('can be used');
+    await up.prints('All nodes use instaface.graphql');
+    expect(await machine.data('{ picture(url: "x") { title audience people { nodes { name } } } }')).toEqual({
+      picture: { title: 'x', audience: 'CIRCLE', people: { nodes: names('Ada') } },
+    });
+    await machine.create('Person', { owner: { id: ids.bob, since: 7 } });
+    expect(await machine.data(`{ people { nodes { ${page.take('ownerProperties')} } } }`)).toEqual({
+      people: { nodes: [{ owner: { name: 'Bob' }, ownerProperties: { since: 7 } }] },
+    });
+    expect(machine.read('schema.graphql')).toContain('type Person ');
+
+    page.runBy('tests/processes/own-schema.test.ts', 'npm --prefix');
+    page.runBy('tests/e2e/compose-own-schema.test.ts', 'node1: &types');
+  });
+});
+
+describePage('docs/computed.md', (page) => {
+  test('finds a tool by its computed properties', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Tool'));
+    await machine.up();
+    for (const [name, ratings] of Object.entries({ Saw: [5, 4, 3], Drill: [5] })) {
+      const tool = await machine.create('Tool', { name });
+      for (const stars of ratings) await machine.create('Review', { tool, stars });
+    }
+    expect(await machine.data(page.take('tools(where'))).toEqual({ tools: { nodes: [{ name: 'Saw', rating: 4 }] } });
+  });
+});
+
+describePage('docs/rules.md', (page) => {
+  test('lets the admins of a club delete its photos, but not change them', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Club'));
+    machine.write('try.ts', page.take("graph.as('ada')"));
+    expect(await machine.run('node try.ts')).toBe('FORBIDDEN\n');
+
+    await machine.up();
+    const [asAda, asBob] = [{ token: 'as:ada' }, { token: 'as:bob' }];
+    const signUp = page.take('mutation {\n  createUser');
+    const ada = (await machine.data<{ createUser: { user: { id: string } } }>(signUp, {}, asAda)).createUser.user.id;
+    const bob = await machine.create('User', { handle: 'bob', name: 'Bob' }, asBob);
+    const club = await machine.create('Club', { slug: 'chess', admins: [ada], members: [ada, bob] });
+    const id = await machine.create('Photo', { url: 'x', owner: bob, club }, asBob);
+    const change = 'mutation ($id: ID!) { updatePhoto(input: { id: $id, url: "y" }) { commit { index } } }';
+    expect(await machine.ask(change, { id }, asAda)).toMatchObject({ errors: [{ extensions: { code: 'FORBIDDEN' } }] });
+    await machine.data('mutation ($id: ID!) { deletePhoto(input: { id: $id }) { commit { index } } }', { id }, asAda);
+  });
+
+  test('hides a property', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Person'));
+    await machine.up();
+    for (const handle of ['ada', 'bob']) await machine.create('Person', { handle, account: `${handle}.mail` });
+    const query = '{ persons { nodes { account } } person(account: "ada.mail") { handle } }';
+    expect(await machine.data(query, {}, { token: 'as:bob.mail' })).toEqual({
+      persons: { nodes: [{ account: 'bob.mail' }, { account: null }] },
+      person: null,
+    });
+  });
+});
+
+describePage('docs/accounts.md', (page) => {
+  test('signs people in, who ask each other for friendship, and makes one an operator', async () => {
+    const machine = await newMachine();
+    await machine.up(page.take('npm start -- --accounts'));
+    const signUp = async (handle: string) => {
+      const mutation = `mutation { signUp(input: { handle: "${handle}", name: "${handle}" }, password: "a first password") { token person { id } } }`;
+      const { token, person } = (await machine.data<{ signUp: Session }>(mutation)).signUp;
+      return { token, id: person.id };
+    };
+    const [ada, bob] = [await signUp('ada'), await signUp('bob')];
+    const ask = `mutation { befriend(input: { user: "${ada.id}", friend: "${bob.id}" }) { changed } }`;
+    const list = async (part: string, person: typeof ada) =>
+      JSON.stringify(await machine.data(`{ ${page.take(part, { '…': 'name' })} }`, {}, person));
+    const update = (part: string, me: typeof ada, other: typeof ada) => {
+      const field = page.take(part, { ME: `"${me.id}"`, OTHER: `"${other.id}"` });
+      return machine.data(`mutation { ${field} { commit { index } } }`, {}, me);
+    };
+    for (const end of [() => update('friendRequests: {', bob, ada), () => update('askedFriends: {', ada, bob)]) {
+      await machine.data(ask, {}, ada);
+      expect(await list('me { friendRequests', bob)).toContain('[{"name":"ada"}]');
+      await end();
+      expect(await list('me { askedFriends', ada)).toContain('[]');
+    }
+    await update('blocked: {', bob, ada);
+    expect(await machine.ask(ask, {}, ada)).toMatchObject({ errors: [{ extensions: { code: 'FORBIDDEN' } }] });
+
+    await machine.run(page.take('instaface account NAME', { NAME: 'ada' }), 'correct horse battery\n');
+    await machine.run(page.take('--operator', { NAME: 'ada' }));
+    const { signIn } = await machine.data<{ signIn: Session }>(page.take('signIn('));
+    expect(signIn.person.id).toBe(ada.id);
+    await machine.create('Status', { author: bob.id, text: 'Only an operator writes for others' }, signIn);
+    expect(await machine.run(page.take('openssl rand'))).toMatch(/^\w{32}\n$/);
+  });
+});
+
+interface Session {
+  readonly token: string;
+  readonly person: { readonly id: string };
+}

@@ -1,0 +1,315 @@
+// Goal: the limits that the manual states are those of the product. Method: each figure is read from its page, where `#` stands in the tables
+// below. Most are tried at the limit and one beyond it. Those that a test near the code tries are compared with the constant that it uses.
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { decodeJwt } from 'jose';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { heldBytesMax } from '#server/cluster/replica/held-values.ts';
+import { readConfig } from '#server/config/read-config.ts';
+import { start, type Graph } from '#server/embedded/start.ts';
+import { AccountLimits } from '#server/gateway/accounts/account-limits.ts';
+import * as documents from '#server/gateway/documents/document-checks.ts';
+import * as inputs from '#server/gateway/documents/input-limits.ts';
+import { answerBytesMax, errorsMax } from '#server/gateway/execution/program-run.ts';
+import { newClientFigures } from '#server/gateway/http/client-limits.ts';
+import { pathBounds } from '#server/gateway/resolvers/friend-path.ts';
+import { changedAccount, type Account } from '#server/graph/accounts/account.ts';
+import { smallDeletionEdgesMax } from '#server/graph/limits.ts';
+import { pictureBytesMax } from '#server/graph/pictures.ts';
+import { root } from './examples.ts';
+import type { Variables } from './machine.ts';
+
+const types = `
+  extend type User @subject { clubs: [Club!]! @association(type: "in", inverse: "has"), led: [Club!]! @association(type: "leads", inverse: "ledby") }
+  type Club @entity { admin: User @association(type: "ledby", inverse: "leads") }
+  type Diary @entity @access(read: ["owner.clubs.admin"]) { owner: User @association(type: "of", inverse: "keeps") }
+  type Note @entity { code: String @unique, words: String @search, batch: Int @index }
+  type Grain @entity { kind: String @index @search }
+  extend type Mutation { run(code: String!, padding: [String!]): [Note!] }`;
+const functions = `
+  export const run = ({ code }, graph) => new Function('graph', 'hold', code)(graph, hold) ?? [];
+  export async function hold() { console.log('a job has begun'); await new Promise((done) => setTimeout(done, 50_000)); }`;
+
+const folder = mkdtempSync(join(tmpdir(), 'instaface-limits-'));
+const log: string[] = [];
+let graph: Graph;
+
+beforeAll(async () => {
+  writeFileSync(join(folder, 'instaface.graphql'), types);
+  writeFileSync(join(folder, 'instaface.functions.mjs'), functions);
+  const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_CLUSTER_SECRET: 'a secret of this test alone, of some length' };
+  graph = await start({
+    schema: join(folder, 'instaface.graphql'),
+    memory: true,
+    port: 0,
+    env,
+    log: (line) => log.push(line),
+  });
+});
+afterAll(async () => {
+  await graph.stop();
+  rmSync(folder, { recursive: true });
+});
+
+function figureOf(page: string, phrase: string): number {
+  const text = readFileSync(join(root, 'docs', `${page}.md`), 'utf8').replaceAll(/\s+/g, ' ');
+  const pattern = phrase
+    .replaceAll(/[|.()*]/g, '\\$&')
+    .replace('#', '(\\d+(?:,\\d{3})*)')
+    .replaceAll('…', '[^|]*?');
+  const [, figure = ''] = new RegExp(pattern).exec(text) ?? expect.fail(`${page}.md does not say: ${phrase}`);
+  return Number(figure.replaceAll(',', ''));
+}
+
+const times = <Item>(length: number, item: (nth: number) => Item): Item[] =>
+  Array.from({ length }, (_, nth) => item(nth));
+const letters = (length: number): string => 'abcdefghijklmnopqrstuvwxyz'.repeat(9).slice(0, length);
+const logged = (text: string): number => log.filter((line) => line.includes(text)).length;
+const run = (code: string, padding?: readonly string[]) =>
+  graph.mutate('mutation ($code: String!, $padding: [String!]) { run(code: $code, padding: $padding) { id } }', {
+    code,
+    padding,
+  });
+
+/** Returns the ids. */
+async function write(operations: readonly Variables[]): Promise<readonly string[]> {
+  const ids: string[] = [];
+  const mutation = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+  for (let first = 0; first < operations.length; first += 500) {
+    const variables = { operations: operations.slice(first, first + 500) };
+    ids.push(...(await graph.mutate<{ batch: { ids: string[] } }>(mutation, variables)).batch.ids);
+  }
+  return ids;
+}
+
+/** The `totalCount` of a list; throws if there is none. */
+async function countOf(list: string): Promise<number> {
+  const { all } = await graph.query<{ all: { totalCount: number | null } }>(`{ all: ${list} { totalCount } }`);
+  return all.totalCount ?? expect.fail('no count');
+}
+
+async function fillGrains(count: number): Promise<void> {
+  await write(times(count - (await countOf('grains')), () => ({ createGrain: { kind: 'rye' } })));
+}
+
+async function finds(words: string, text: string): Promise<void> {
+  const [id] = await write([{ createNote: { words } }]);
+  const found = await countOf(`searchNotes(text: "${text}")`);
+  await write([{ deleteNote: { id } }]);
+  expect(found, 'not found').toBe(1);
+}
+
+/** A mutation with this number of tokens. */
+function withTokens(count: number): string {
+  const frame =
+    'mutation { createEntity ( input : { type : "Note" properties : { a : [ LIST ] } } ) { entity { id } } }';
+  const left = count - frame.split(' ').length + 1;
+  return frame.replace('LIST', '[[]]'.repeat(Math.floor(left / 4)) + ' 0'.repeat(left % 4));
+}
+
+/** The search text has a short word that the note lacks, and longer ones that it has. */
+function missesShortestOf(count: number): Promise<void> {
+  const words = times(count - 1, (nth) => `word${nth}`).join(' ');
+  return expect(finds(words, `${words} no`)).rejects.toThrow('not found');
+}
+
+async function readsThroughClubs(count: number): Promise<void> {
+  const [admin, owner] = await write(
+    ['admin', 'owner'].map((name) => ({ createUser: { handle: name + count, name } })),
+  );
+  // Each in a commit of its own, so that the club of the admin is the oldest.
+  const oldest = await write([{ createClub: { admin } }]);
+  const others = await write(times(count - 1, () => ({ createClub: {} })));
+  for (const connect of [oldest, others]) await write([{ updateUser: { id: owner, clubs: { connect } } }]);
+  const [id] = await write([{ createDiary: { owner } }]);
+  expect(await graph.as(`admin${count}`).query(`{ diary(id: "${id}") { id } }`), 'hidden').toEqual({ diary: { id } });
+}
+
+async function checksGrains(count: number): Promise<void> {
+  await fillGrains(count);
+  await graph.query('{ grains(where: { not: { kind: { eq: "rye" } } }) { nodes { id } } }');
+}
+
+async function hasPageOf(length: number): Promise<void> {
+  expect(await graph.query('{ grains { nodes { id } } }'), 'length').toHaveProperty('grains.nodes.length', length);
+}
+
+async function deletesNotes(count: number): Promise<void> {
+  await write(times(count, () => ({ createNote: { batch: count } })));
+  await graph.mutate(`mutation { deleteNotes(input: { where: { batch: { eq: ${count} } } }) { count } }`);
+}
+
+async function logsLines(count: number): Promise<void> {
+  await run(`for (let i = 0; i < ${count}; i++) console.log('line of ${count}')`);
+  expect(logged(`line of ${count}`), 'left out').toBe(count);
+}
+
+function attempts(count: number, attempt: (nth: number) => { address: string; name: string }): void {
+  const limits = new AccountLimits({
+    figures: newClientFigures(),
+    limits: { signUpsPerHourMax: 0, picturesPerHourMax: 0 },
+  });
+  times(count, (nth) => limits.countAttempt(attempt(nth)));
+}
+
+function addPasskeys(count: number): void {
+  let account: Account = changedAccount(null, { password: 'a hash' });
+  for (const id of times(count, String))
+    account = changedAccount(account, { newPasskey: { id, publicKey: id, site: 'localhost' } });
+}
+
+function configure(env: Readonly<Record<string, string>>, file = ''): void {
+  writeFileSync(join(folder, 'file'), file);
+  readConfig({ flags: {}, env: { INSTAFACE_NODE_ID: 'n1', ...env } });
+}
+const tokens = { INSTAFACE_TOKEN_FILE: join(folder, 'file') };
+const jwt = { INSTAFACE_JWT_SECRET_FILE: join(folder, 'file'), INSTAFACE_JWT_ISSUER: 'a', INSTAFACE_JWT_AUDIENCE: 'b' };
+const withAccounts = {
+  INSTAFACE_ACCOUNTS: '1',
+  INSTAFACE_HOST: '0.0.0.0',
+  INSTAFACE_PUBLIC_URL: 'https://graph.example',
+};
+
+/** The page, the phrase, something that goes up to the figure, and its error beyond it. With -1, the figure is a minimum. */
+const tried: readonly (readonly [string, string, (figure: number) => unknown, string, -1?])[] = [
+  ['types', '`@unique` | # characters', (n) => write([{ createNote: { code: 'x'.repeat(n) } }]), '512'],
+  [
+    'types',
+    'the first # words',
+    (n) => finds(`${times(n - 1, (nth) => `w${nth}`).join(' ')} last`, 'last'),
+    'not found',
+  ],
+  ['queries', 'only the # longest words', missesShortestOf, 'resolved'],
+  ['queries', 'words have at least # letters', (n) => finds(letters(n), letters(n).slice(-3)), 'not found', -1],
+  ['queries', 'and their parts #', (n) => finds(letters(9), letters(9).slice(-n)), 'not found', -1],
+  ['queries', 'words of less than #', (n) => finds(letters(n), `${letters(n - 1)}z`), 'not found', -1],
+  ['queries', 'or more than # letters', (n) => finds(letters(n), `${letters(n - 1)}a`), 'not found'],
+  [
+    'queries',
+    '`totalCount` is null beyond #',
+    (n) => fillGrains(n).then(() => countOf('searchGrains(text: "rye")')),
+    'no count',
+  ],
+  ['queries', 'it checks # entities', checksGrains, 'LIMIT_EXCEEDED'],
+  ['queries', 'orders), at most #,', deletesNotes, 'LIMIT_EXCEEDED'],
+  ['queries', '`first` | …; # if left out', hasPageOf, 'length'],
+  [
+    'queries',
+    'conditions in `where` | #',
+    (n) => countOf(`notes(where: { or: [${times(n - 1, (nth) => `{ batch: { eq: ${nth} } }`).join()}] })`),
+    '100',
+  ],
+  ['queries', 'lines of a document | #', (n) => graph.mutate(withTokens(n)), 'tokens'],
+  ['rules', 'follows the newest #', readsThroughClubs, 'hidden'],
+  ['functions', 'and a result | #', (n) => run(`return Array(${n}).fill(graph.createNote({}))`), 'has failed'],
+  ['functions', '# lines of log', logsLines, 'left out'],
+  [
+    'accounts',
+    'attempts from one address | #',
+    (n) => attempts(n, (nth) => ({ address: 'a', name: `n${nth}` })),
+    'too many',
+  ],
+  [
+    'accounts',
+    'attempts with one account | #',
+    (n) => attempts(n, (nth) => ({ address: `a${nth}`, name: 'n' })),
+    'too many',
+  ],
+  ['accounts', 'passkeys of an account | #', addPasskeys, 'at most'],
+  [
+    'accounts',
+    'fewer than # characters',
+    (n) => configure({ ...withAccounts, INSTAFACE_CLUSTER_SECRET: `0123456789${letters(n - 10)}` }),
+    'SECRET',
+    -1,
+  ],
+  ['configuration', 'name of the node: 1 to #', (n) => configure({ INSTAFACE_NODE_ID: letters(n) }), 'allowed'],
+  [
+    'configuration',
+    'all nodes, at least # characters',
+    (n) => configure({ INSTAFACE_CLUSTER_SECRET: letters(n) }),
+    'SECRET',
+    -1,
+  ],
+  ['configuration', 'a secret of at least # bytes', (n) => configure(jwt, letters(n)), 'SECRET', -1],
+  ['configuration', 'A token has at least #', (n) => configure(tokens, `read ${letters(n)}`), 'too short', -1],
+  ['configuration', 'name has up to #', (n) => configure(tokens, `read ${letters(20)} ${letters(n)}`), 'name'],
+];
+
+test.for(tried)('%s: %s', { timeout: 180_000 }, async ([page, phrase, attempt, error, step = 1]) => {
+  const figure = figureOf(page, phrase);
+  await attempt(figure);
+  const beyond = async (): Promise<unknown> => attempt(figure + step);
+  await expect(
+    beyond().then(
+      () => '',
+      ({ code, message }) => `${code} ${message}`,
+    ),
+  ).resolves.toContain(error);
+});
+
+test.each<[string, string, number]>([
+  ['queries', 'width of a document | #', documents.documentFieldsMax],
+  ['queries', 'width of a document | …, #, 500;', documents.documentAliasesMax],
+  ['queries', '#; 1,000 characters for an alias', documents.documentBreadthMax],
+  ['queries', '# characters for an alias', documents.aliasCharactersMax],
+  ['queries', 'lines of a document | … and #', documents.documentLinesMax],
+  ['queries', 'mutations in a document | #', documents.mutationsPerDocumentMax],
+  ['queries', 'values in the variables | #', inputs.inputValuesMax],
+  ['queries', 'one value | #', inputs.inputTextLengthMax],
+  ['queries', '# members', inputs.objectMembersMax],
+  ['queries', 'nested # deep', inputs.inputDepthMax],
+  ['queries', 'loaded for it | # MiB', answerBytesMax / 2 ** 20],
+  ['queries', 'MiB; # MiB', heldBytesMax / 2 ** 20],
+  ['queries', 'errors of an answer | #', errorsMax],
+  ['queries', '# friends read', pathBounds.friendsMax],
+  ['queries', '# people visited', pathBounds.peopleMax],
+  ['queries', '# friends of one person', pathBounds.friendsPerPersonMax],
+  ['types', 'more than # associations', smallDeletionEdgesMax],
+  ['pictures', 'at most # kB', pictureBytesMax / 1_000],
+])('%s: %s is the constant', (page, phrase, constant) => {
+  expect(figureOf(page, phrase)).toBe(constant);
+});
+
+test('one mutation changes large entities with about so many values', async () => {
+  const entities = figureOf('queries', 'one mutation changes | about #') / 5_000;
+  const ids: string[] = [];
+  const large = { createEntity: { type: 'Note', properties: { values: times(5_000, () => ({})) } } };
+  while (ids.length <= entities) ids.push(...(await write([large])));
+  const changes = ids.map((id) => ({ updateNote: { id, batch: 1 } }));
+  await expect(write(changes)).rejects.toMatchObject({ code: 'TOO_LARGE' });
+  await write(changes.slice(2));
+});
+
+test('a function reads so many entities of a list', async () => {
+  const count = figureOf('functions', 'and a result | #');
+  const [admin] = await write([{ createUser: { handle: 'founder', name: 'Founder' } }]);
+  await write(times(count + 1, () => ({ createClub: { admin } })));
+  // Only beyond the limit: on a busy machine, the function would run out of time before it has read them all.
+  await expect(run(`graph.user('${admin}').led.first(${count + 1})`)).rejects.toThrow(`at most ${count} entities`);
+});
+
+test('a function takes an input of so many bytes', async () => {
+  const padding = (bytes: number) => times(4, () => 'x'.repeat(bytes / 4));
+  const bytes = figureOf('functions', 'mutation or job | # bytes');
+  await run('', padding(bytes - 64));
+  await expect(run('', padding(bytes))).rejects.toMatchObject({ code: 'TOO_LARGE' });
+});
+
+test('so many jobs run at the same time', async () => {
+  const count = figureOf('functions', '# at the same time');
+  await run(`for (let i = 0; i < ${2 * count}; i++) graph.later(hold, {})`);
+  await expect.poll(() => logged('a job has begun')).toBeGreaterThanOrEqual(count);
+  await run('');
+  expect(logged('a job has begun')).toBe(count);
+});
+
+test('a token and a renewal are valid so long', async () => {
+  const { signUp } = await graph.mutate<{ signUp: Record<'token' | 'renewal', string> }>(
+    'mutation { signUp(input: { handle: "ada", name: "Ada" }, password: "correct horse") { token renewal } }',
+  );
+  const minutesOf = (token: string): number => Math.round(((decodeJwt(token).exp ?? 0) - Date.now() / 1_000) / 60);
+  expect(minutesOf(signUp.token)).toBe(figureOf('accounts', 'a token is valid | # minutes'));
+  expect(minutesOf(signUp.renewal)).toBe(figureOf('accounts', 'opening the page | # days') * 24 * 60);
+});

@@ -1,0 +1,126 @@
+// Goal: the commands of docs/operating.md work as written. Method: one machine has the addresses of all three machines and of the database
+// server, and a terminal for each.
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { certificateWarning } from '#server/config/peer-certificates.ts';
+import { readConfig } from '#server/config/read-config.ts';
+import { waitFor } from '#tests/support/wait.ts';
+import { newMachine, stepMsMax, type Machine } from './machine.ts';
+import { startMariadb } from './mariadb.ts';
+import { describePage } from './page.ts';
+
+const handles = 'query @read(consistency: LINEARIZABLE) { users { nodes { handle } } }';
+const people = (...all: readonly string[]) => ({ users: { nodes: all.map((handle) => ({ handle })) } });
+
+async function areReady(machine: Machine, ...addresses: readonly string[]): Promise<void> {
+  for (const address of addresses)
+    await waitFor(`${address} to be ready`, () => machine.run(`curl -sf ${address}/health/ready`), stepMsMax);
+}
+
+describePage('docs/operating.md', (page) => {
+  test('five nodes on three machines survive the loss of a machine, the database, a disk and the majority', async () => {
+    const machine = await newMachine();
+    await machine.run('for last in 1 2 3 9; do ip address add 10.0.0.$last/32 dev lo; done');
+    await startMariadb(machine);
+    await machine.run('mysql', page.take('create user'));
+    const random = page.take('openssl rand -hex 16');
+    const token = (await machine.run(random)).trim();
+    await machine.run(`${random} > cluster-secret && echo operate ${token} > tokens`);
+    machine.env['INSTAFACE_TOKEN'] = token;
+    const [settings = '', ...blocks] = page.takeAll('Plain machines', 'sh');
+    await machine.run(settings);
+    const operate = (command: string) => machine.run(`set -a && . ./cluster.env && set +a && ${command}`);
+    const flags = / node (--id n1 .*) &/.exec(blocks.join(''))?.[1];
+    await operate(`${page.take('-- doctor')} ${flags}`);
+
+    const start = (block = '') => machine.start(`${block}wait`);
+    const third = { url: 'http://10.0.0.3:4000', token };
+    const create = (handle: string) =>
+      waitFor(
+        'a leader',
+        () => machine.create('User', { handle, name: handle, idempotencyKey: handle }, third),
+        stepMsMax,
+      );
+    const stored = () => waitFor('an answer', () => machine.data(handles, {}, third), stepMsMax);
+    let machines = blocks.map(start);
+    const stopAll = () => Promise.all(machines.map((terminal) => terminal.stop('SIGTERM')));
+    await areReady(machine, '10.0.0.1:4000', '10.0.0.2:4000', '10.0.0.3:4000');
+    await create('ada');
+    expect(await operate(page.take('backup backup.db --url'))).toMatch(
+      /^backup\.db: the graph of cluster \S+ up to commit/,
+    );
+    await machines[0]?.stop('SIGKILL');
+    await create('bob');
+
+    await stopAll();
+    await machine.run('mysql', 'drop database instaface');
+    await operate(page.take('restore backup.db --yes'));
+    await machine.run('rm -r data/n3');
+    machines = blocks.map(start);
+    // The backup has the first person, and the log of the nodes the second one.
+    expect(await stored()).toEqual(people('bob', 'ada'));
+    for (const part of ['remove n3', 'add n3']) {
+      const example = page.take(`npm run instaface -- ${part}`);
+      await machine.run(`${example} --url http://10.0.0.1:4000`);
+    }
+    await areReady(machine, '10.0.0.2:4000');
+
+    await stopAll();
+    await machine.run('rm -r data/n[123] && for node in data/*; do mv $node/log $node.log; done');
+    // Without a terminal, it cannot ask for confirmation.
+    await operate(`${page.take('recover --data data')} --yes`);
+    machines = blocks.slice(1).map(start);
+    await create('cy');
+    expect(await stored()).toEqual(people('cy', 'bob', 'ada'));
+  });
+
+  test('makes another cluster of a backup, while the original runs', async () => {
+    const machine = await newMachine();
+    await machine.up();
+    await machine.create('User', { handle: 'ada', name: 'Ada' });
+    await machine.run(`instaface ${page.take('backup - | gzip')}`);
+    await machine.run(
+      `gunzip < backup.db.gz | instaface ${page.take('restore -')} --data piped --database sqlite:piped/graph.db`,
+    );
+    await machine.run(page.take('sqlite3 '));
+    await machine.up(page.take('--data copy'));
+    expect(await machine.data(handles, {}, { url: 'http://127.0.0.1:5000' })).toEqual(people('ada'));
+  });
+
+  test('makes certificates with which two nodes accept each other, and warn 14 days before their end', async () => {
+    const machine = await newMachine();
+    await machine.run('for last in 1 2; do ip address add 10.0.0.$last/32 dev lo; done');
+    const authority = page.take('-out ca.crt');
+    await machine.run(`${authority} mv ca.crt old.crt\n${page.take('n1.csr', { 'CA ca.crt': 'CA old.crt' })}`);
+    // The second node has a certificate of a new authority.
+    await machine.run(`${authority}${page.take('n1.csr', { n1: 'n2', '10.0.0.1': '10.0.0.2' })} mv ca.crt new.crt`);
+    await machine.run(page.take('cat new.crt'));
+    for (const nth of [1, 2]) {
+      const files = `INSTAFACE_TLS_CERT_FILE=n${nth}.crt INSTAFACE_TLS_KEY_FILE=n${nth}.key INSTAFACE_TLS_CA_FILE=ca.crt`;
+      const peers = `--peer-host 10.0.0.${nth} --peers n1=10.0.0.1:4100,n2=10.0.0.2:4100`;
+      machine.start(`${files} instaface node --id n${nth} --port 400${nth} ${peers}`);
+    }
+    await areReady(machine, '127.0.0.1:4001', '127.0.0.1:4002');
+    await machine.create('User', { handle: 'ada', name: 'Ada' }, { url: 'http://127.0.0.1:4001' });
+
+    const files = { CERT: 'n1.crt', KEY: 'n1.key', CA: 'ca.crt' };
+    const env = Object.entries(files).map(([kind, name]) => [`INSTAFACE_TLS_${kind}_FILE`, join(machine.folder, name)]);
+    const { peerTls } = readConfig({ flags: { id: 'n1' }, env: Object.fromEntries(env) });
+    const warningAfter = (days: number) => certificateWarning(peerTls, Date.now() + days * 86_400_000);
+    expect([warningAfter(365 - 14.1), warningAfter(365 - 13.9)]).toEqual([null, expect.stringContaining('13 days')]);
+  });
+
+  test('leaves containers and the proxy to tests with Docker and nginx', () => {
+    for (const block of page.takeAll('Containers', 'sh')) page.runBy('tests/e2e/operating.test.ts', block.trim());
+    page.runBy('tests/support/services/nginx.ts', 'upstream instaface');
+    page.notRun('needs Docker', 'instaface backup - >', 'docker compose down', '--profile observe');
+    const pieces = ['npm run instaface --', 'npx instaface', 'backup -', 'databases status'];
+    page.notRun('the beginning of a command', ...pieces);
+    page.notRun(
+      'the test of README.md installs the package in this way',
+      'npm pack',
+      'npm init -y',
+      'npm install FILE',
+    );
+  });
+});

@@ -1,0 +1,86 @@
+// Goal: no page is without a test, and what cannot be run is right as far as that can be checked. Method: pages without tests of their own
+// must have no examples. The options and scripts that any page names are looked up.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { codeBlocks, codeSpans } from '#tests/support/docs-blocks.ts';
+import { commands, examplesOf, pages, root, scriptOfClone } from './examples.ts';
+import { newMachine } from './machine.ts';
+import { describePage } from './page.ts';
+
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+/** Each line of code in the manual. */
+const lines = pages.flatMap((page) => [
+  ...codeBlocks(join(root, page)).flatMap(({ text }) => text.replaceAll(/ +#.*/g, '').split('\n')),
+  ...codeSpans(join(root, page)),
+]);
+
+test('pages without tests have no examples', () => {
+  const tests = globSync('tests/manual/*.test.ts', { cwd: root }).map(read).join('');
+  const untested = pages.filter((page) => !tests.includes(`\ndescribePage('${page}'`));
+  expect(untested.flatMap((page) => examplesOf(page).map(({ text }) => `${page}: ${text}`))).toEqual([]);
+});
+
+test('the scripts, test files and benchmarks that the manual names exist', () => {
+  const scripts = new Set(['ci', ...Object.keys(JSON.parse(read('package.json')).scripts)]);
+  const tracked = execFileSync('git', ['ls-files', '*.test.ts', '*.test.tsx'], { cwd: root, encoding: 'utf8' });
+  const benchmarks = spawnSync(process.execPath, ['tests/bench/run.ts'], { cwd: root, encoding: 'utf8' }).output.join(
+    ' ',
+  );
+  const named = lines.filter((line) => scriptOfClone.test(line));
+  expect(named.length).toBeGreaterThan(10);
+  const wrong = named.filter((line) => {
+    const [script = '', , ...words] = line.replace(/^.*?npm (run )?/, '').split(' ');
+    if (script === 'bench') return words[0] !== 'NAME' && !benchmarks.split(/[\s,]+/).includes(words[0] ?? '');
+    if (script === 'test' || script === 'test:all') return !words.every((filter) => tracked.includes(filter));
+    return !scripts.has(script);
+  });
+  expect(wrong).toEqual([]);
+});
+
+describePage('docs/configuration.md', (page) => {
+  test('refuses a file with the message that it shows', async () => {
+    const machine = await newMachine();
+    machine.write('documents.json', '{\n  "a": "{ __typename }",\n}\n');
+    const message = page.take('cannot be used').trim();
+    await expect(machine.run('instaface node --id n1 --trusted-documents documents.json')).rejects.toThrow(message);
+  });
+
+  test('changes a setting in Redis', async () => {
+    const machine = await newMachine();
+    await machine.start('redis-server --save ""').prints('Ready to accept connections');
+    machine.env['REDIS_URL'] = 'redis://127.0.0.1';
+    await machine.run(page.take('tickMs=30'));
+    expect(await machine.run('instaface config')).toMatch(/tickMs\W+30\b/);
+  });
+
+  test('names only commands and options that exist, like all other pages', async () => {
+    const machine = await newMachine();
+    const help = (command = '') => machine.run(`node node_modules/instaface/dist/instaface.js ${command} --help`);
+    expect((await help()).match(/(?<=^ {2})[a-z]+/gm)?.toSorted()).toEqual([...commands, 'help'].toSorted());
+    const options = new Map<string, readonly string[]>();
+    for (const command of commands) options.set(command, (await help(command)).match(/--[\w-]+/g) ?? []);
+    // Options of npm, Docker Compose and Node.
+    options.set('', [...[...options.values()].flat(), '--allow-git', '--volumes', '--max-old-space-size']);
+    const call = new RegExp(`(?:^|instaface (?:-- )?|\\| )(${commands.join('|')}) ([^|]*)`);
+    const wrong = lines.filter((line) => {
+      const [, command = '', rest = ''] = call.exec(line) ?? /^()(--[\w-]+)/.exec(line) ?? [];
+      return rest.match(/--[\w-]+/g)?.some((option) => !options.get(command)?.includes(option));
+    });
+    expect(wrong).toEqual([]);
+  });
+});
+
+describePage('docs/development.md', (page) => {
+  test('extends a built-in type', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('extend type User'));
+    expect(await machine.run('instaface schema')).toContain('birthday: DateTime');
+  });
+});
+
+describePage('docs/architecture.md', (page) => {
+  test('has a diagram', () => page.notRun('a diagram', 'forward ─►'));
+});

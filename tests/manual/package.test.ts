@@ -1,0 +1,105 @@
+// Goal: the package runs outside the clone as README.md says: from a file or a git URL, and on the oldest versions of Node that the manual
+// names. Method: npm installs it, and those versions, in empty folders.
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { expect, test } from 'vitest';
+import { environmentOutsideNpm, installPackage, sharedPackage } from '#tests/support/installed-package.ts';
+import { waitFor } from '#tests/support/wait.ts';
+import { root } from './examples.ts';
+import { newMachine, stepMsMax, systemPath, type Machine } from './machine.ts';
+import { describePage } from './page.ts';
+
+/** Installs the version of Node that a page names after these words. Returns the folder of its program. */
+function installNode(machine: Machine, page: string, words: string): string {
+  const text = readFileSync(join(root, page), 'utf8').replaceAll(/\s+/g, ' ');
+  const [, major, minor = 0] =
+    new RegExp(`${words} (\\d+)(?:\\.(\\d+))?`).exec(text) ?? expect.fail(`${page}: no "${words}"`);
+  const [folder, name] = [join(machine.folder, 'old'), `node-linux-${process.arch}`];
+  installPackage(folder, `${name}@${major}.${minor}.0`);
+  return join(folder, 'node_modules', name, 'bin');
+}
+
+async function servesPages(machine: Machine): Promise<void> {
+  expect(existsSync(join(machine.folder, 'node_modules', 'vite')), 'there are no development packages').toBe(false);
+  for (const path of ['', 'playground'])
+    expect(await machine.run(`curl -sf -H 'accept: text/html' http://127.0.0.1:4000/${path}`)).toContain('<html');
+}
+
+describePage('README.md', (page) => {
+  test('installs and starts it with the oldest Node for npm, answers the first query, and stops at Ctrl-C', async () => {
+    const machine = await newMachine({ installed: false });
+    const PATH = `${installNode(machine, 'README.md', 'With Node')}${delimiter}${systemPath}`;
+    machine.env['PATH'] = PATH;
+    page.split('npm install');
+    const install = page.take('npm install', { '/path/to/clone': dirname((await sharedPackage()).file) });
+    const env = { ...environmentOutsideNpm, PATH, npm_config_audit: 'false' };
+    execFileSync('bash', ['-ec', `npm init -y\n${install}`], {
+      cwd: machine.folder,
+      env,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+
+    const up = await machine.up(page.take('npx instaface up'));
+    await servesPages(machine);
+    await expect
+      .poll(() => machine.data(page.take('mostConnected')), { timeout: stepMsMax })
+      .toMatchObject({ mostConnected: [{ friends: { nodes: [{}, {}, {}] } }] });
+    const pids = await machine.run('cat .instaface/n?/node.pid | xargs');
+    expect(pids).toMatch(/^\d+ \d+ \d+\n$/);
+    await up.stop();
+    expect(await machine.run(`for pid in ${pids.trim()}; do [ ! -e /proc/$pid ] || echo $pid; done`)).toBe('');
+    page.split('npm test');
+    page.notRun('scripts of a clone: `npm start` is `up`, and CI runs the others', 'npm start', 'npm test', 'npm pack');
+  });
+
+  test('runs a node and a graph on the oldest Node for the program, beside a node on a newer one', async () => {
+    const machine = await newMachine();
+    const old = join(installNode(machine, 'docs/operating.md', 'It needs Node'), 'node');
+    // In a clone, the build runs first, from its sources.
+    execFileSync(old, [join(root, 'server', 'build', 'build.ts'), 'program'], { stdio: 'pipe' });
+    const flags = '--accounts --peers n1=127.0.0.1:4101,n2=127.0.0.1:4102';
+    machine.env['INSTAFACE_CLUSTER_SECRET'] = 'a secret of this test alone, of some length';
+    const urls = [`INSTAFACE_GATEWAY_THREADS=1 ${old} node_modules/instaface/dist/instaface.js`, 'instaface'].map(
+      (program, index) => {
+        machine.start(`${program} node --id n${index + 1} --port 400${index + 1} --peer-port 410${index + 1} ${flags}`);
+        return `http://127.0.0.1:400${index + 1}`;
+      },
+    );
+    for (const url of urls)
+      await waitFor(`${url} to be ready`, () => machine.run(`curl -sf ${url}/health/ready`), stepMsMax);
+    for (const [index, url] of urls.entries()) {
+      const [name, password] = [`person${index}`, 'password: "correct horse"'];
+      await machine.data(
+        `mutation { signUp(input: { handle: "${name}", name: "A" }, ${password}) { name } }`,
+        {},
+        { url },
+      );
+      const signIn = `mutation { signIn(name: "${name}", ${password}) { name } }`;
+      for (const other of urls) expect(await machine.data(signIn, {}, { url: other })).toEqual({ signIn: { name } });
+    }
+
+    machine.write(
+      'embed.js',
+      `import { GraphClient, start } from 'instaface';
+      const graph = await start({ memory: true, port: 4000 });
+      const client = new GraphClient({ urls: ['http://127.0.0.1:4000'], requestTimeoutMs: 5_000, patienceMs: 10_000 });
+      const query = '{ users { totalCount } }';
+      console.log((await graph.execute(query)).data.users.totalCount, (await client.request(query)).data.users.totalCount);
+      await graph.stop();`,
+    );
+    expect(await machine.run(`${old} embed.js`)).toBe('0 0\n');
+  });
+
+  test('is installed from a git URL too', { timeout: 900_000 }, async () => {
+    const machine = await newMachine({ installed: false });
+    installPackage(machine.folder, `git+${pathToFileURL(root).href}`);
+    machine.write('instaface.graphql', 'type Note @entity { text: String }');
+    machine.write('instaface.functions.ts', 'export const Note = () => {};');
+    // Accounts and functions each add a schema file of the package.
+    await machine.up('npx instaface up --nodes 1 --accounts --no-demo --no-bot');
+    await servesPages(machine);
+    expect(await machine.data('{ notes { totalCount } }')).toEqual({ notes: { totalCount: 0 } });
+  });
+});

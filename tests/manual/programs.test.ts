@@ -1,0 +1,126 @@
+// Goal: the programs of the manual work as written. Method: each one is a file in the folder of an app, which Node runs.
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { waitFor } from '#tests/support/wait.ts';
+import { root } from './examples.ts';
+import { newMachine, stepMsMax, type Machine } from './machine.ts';
+import { describePage } from './page.ts';
+
+/** Compiles the files of the app, strictly, with the compiler of the clone. */
+function compile(machine: Machine): Promise<string> {
+  const packages = join(root, 'node_modules');
+  const options = '--strict --noEmit --target esnext --module nodenext --allowImportingTsExtensions --types node';
+  return machine.run(`node ${packages}/typescript/bin/tsc ${options} --typeRoots ${packages}/@types *.ts`);
+}
+
+describePage('docs/clients.md', (page) => {
+  test('the program writes once and shows every change, though its node is cut off and the next one is killed', async () => {
+    const machine = await newMachine();
+    const origins = page.take('--allowed-origins');
+    await machine.up(`${origins} --no-demo --no-bot --no-restart`);
+    const author = await machine.create('User', { handle: 'ada', name: 'Ada' });
+    const preflight = "curl -si -X OPTIONS 127.0.0.1:4000/graphql -H 'origin: http://localhost:5173'";
+    expect(await machine.run(preflight)).toMatch(/^access-control-allow-origin: http:\/\/localhost:5173/im);
+    expect(await machine.data(page.take('{ cluster {'))).toEqual({
+      cluster: { nodes: [1, 2, 3].map((nth) => ({ id: `n${nth}`, publicUrl: `http://127.0.0.1:${3999 + nth}` })) },
+    });
+
+    machine.write('client.js', page.take("from 'instaface/client'"));
+    const client = machine.start('node client.js');
+    await client.prints('Hello');
+    const post = async (text: string): Promise<void> => {
+      const input = { author, text, idempotencyKey: text };
+      await waitFor('a leader', () => machine.create('Status', input, { url: 'http://127.0.0.1:4002' }), stepMsMax);
+      await client.prints(text);
+    };
+    await machine.run('instaface unplug n1');
+    await post('Cut');
+    await machine.run('instaface plug n1 && kill -9 $(cat .instaface/n2/node.pid)');
+    await post('Killed');
+    expect(client.stdout.trim().split('\n').at(-1)).toBe("[ { text: 'Killed' }, { text: 'Cut' }, { text: 'Hello' } ]");
+    expect(client.stderr).toBe('');
+
+    page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useLive');
+    page.runBy('tests/e2e/client-libraries/documented-clients.ts', 'ApolloLink');
+    const edges = page.take('edges { node', { '…': 'name' });
+    expect(await machine.data(`{ users { ${edges} } }`, {}, { url: 'http://127.0.0.1:4002' })).toEqual({
+      users: { edges: [{ node: { name: 'Ada' } }] },
+    });
+  });
+});
+
+describePage('docs/pictures.md', (page) => {
+  test('sends a picture with the client and with curl', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Place'));
+    await machine.up();
+    machine.write('face.jpg', Buffer.from('ffd8ffe000104a46494600010100000100010000ffd9', 'hex'));
+    const { data } = JSON.parse(await machine.run(page.take('curl ')));
+    await machine.create('Place', { name: 'Paris', cover: data.picture });
+    const id = await machine.create('User', { handle: 'ada', name: 'Ada' });
+    machine.write(
+      'send.js',
+      `const graph = (await import('instaface/client')).connect('http://127.0.0.1:4000');
+      const [id, file] = ['${id}', await (await import('node:fs')).openAsBlob('face.jpg')];
+      ${page.take('sendPicture')}`,
+    );
+    await machine.run('node send.js');
+    expect(await machine.data('{ user(handle: "ada") { picture } }')).toEqual({ user: data });
+    await machine.run(`curl -s http://127.0.0.1:4000/${data.picture} | cmp - face.jpg`);
+  });
+});
+
+describePage('docs/embedding.md', (page) => {
+  test('runs a graph in a program and in a test, and continues with a cluster', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', 'type Note @entity { text: String }');
+    machine.write('program.ts', page.take("data: 'data'"));
+    machine.write('people.test.ts', page.take('node:test'));
+    await compile(machine);
+    await machine.run('node program.ts');
+    expect(await machine.run('node --test --test-reporter tap')).toContain('\n# pass 1\n');
+    await machine.up(page.take('up --nodes 1'));
+    await machine.create('Note', { text: 'kept' });
+    await machine.run(page.take('add n2'));
+    const atSecond = () => machine.data('{ notes { nodes { text } } }', {}, { url: 'http://127.0.0.1:4001' });
+    await expect.poll(atSecond, { timeout: stepMsMax }).toEqual({ notes: { nodes: [{ text: 'kept' }] } });
+  });
+});
+
+describePage('docs/functions.md', (page) => {
+  test('the app compiles, lends a tool once, tells its owner, and forgets old loans', async () => {
+    const machine = await newMachine();
+    await machine.run(`rm package.json && ${page.take('npm init')} -y && ${page.take('npm pkg')}`);
+    machine.write('instaface.graphql', page.take('type Loan'));
+    await machine.run('npx instaface types');
+    // A mail service of the test stands for that of the page, and the night comes every second.
+    const here = { 'https://mail.example': 'http://127.0.0.1:8025', '0 3 * * *': '* * * * * *' };
+    machine.write('instaface.functions.ts', page.take('export const borrow', here));
+    const borrow = 'mutation ($tool: ID!, $days: Int!) { borrow(tool: $tool, days: $days) { borrower { handle } } }';
+    const borrowing = `const ada = graph.as('ada');
+      await ada.mutate('mutation { createUser(input: { handle: "ada", name: "Ada" }) { user { id } } }');
+      const made = await ada.mutate<{ createTool: { tool: { id: string } } }>('mutation { createTool(input: { name: "Saw" }) { tool { id } } }');
+      await ada.mutate('${borrow}', { tool: made.createTool.tool.id, days: 1 });`;
+    machine.write('loans.test.ts', page.take('node:test', { '// … borrow a tool': borrowing }));
+    await compile(machine);
+
+    const service = `http.createServer(({ headers }, response) => response.end(console.log('key', headers['idempotency-key'])))`;
+    const mail = machine.start(`node -e "${service}.listen(8025, () => console.log('open'))"`);
+    await mail.prints('open');
+    expect(await machine.run('node --test --test-reporter tap')).toContain('\n# pass 1\n');
+    expect(mail.stdout).toMatch(/^open\nkey (?!undefined)\S+\n$/);
+
+    await machine.up();
+    const asAda = { token: 'as:ada' };
+    const borrower = await machine.create('User', { handle: 'ada', name: 'Ada' });
+    const tool = await machine.create('Tool', { name: 'Drill' });
+    await machine.create('Loan', { tool, borrower, start: '2001-01-01T00:00:00Z', end: '2001-01-02T00:00:00Z' });
+    await expect(machine.data(borrow, { tool, days: -1 }, asAda)).rejects.toThrow('a loan ends after its start');
+    expect(await machine.data(borrow, { tool, days: 1 }, asAda)).toEqual({ borrow: { borrower: { handle: 'ada' } } });
+    await expect(machine.data(borrow, { tool, days: 1 }, asAda)).rejects.toThrow(/Drill is lent.*REFUSED/);
+    await expect.poll(() => machine.data('{ loans { totalCount } }')).toEqual({ loans: { totalCount: 1 } });
+    await expect
+      .poll(() => machine.data(page.take('{ jobs { nodes { function')))
+      .toMatchObject({ jobs: { nodes: [{ function: 'forgetLoans', error: null }] } });
+  });
+});
