@@ -21,7 +21,7 @@ import type { EntityReference, Operation, PropertyChanges } from '#server/graph/
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import { shownProperties } from '#server/graph/schema-names.ts';
+import { shownProperties, toStoredNames } from '#server/graph/schema-names.ts';
 import { declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
 import { accountResolvers } from './accounts.ts';
 import { functionCalls } from './function-calls.ts';
@@ -112,7 +112,8 @@ function typedOperations(
   const put: TypedOperations = (input: TypedInput, declarations, ids) => {
     const declaration = declaredEntity(declarations, name);
     const properties = givenProperties(declaration, fields, input);
-    if (keySpaces(declaration).every(({ property }) => typeof properties[property] !== 'string'))
+    const stored = toStoredNames(properties, declaration.properties);
+    if (keySpaces(declaration).every(({ property }) => typeof stored[property] !== 'string'))
       throw new GraphError('BAD_INPUT', `a ${name} is only found by a unique property: give one`);
     return [
       { kind: 'put-entity', type: declaration.type, properties },

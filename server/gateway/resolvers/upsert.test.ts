@@ -122,6 +122,15 @@ describe('under rules', () => {
   });
 });
 
+test('finds an entity by a key that `@was` has renamed', async () => {
+  gateway = new TestGateway(
+    schemaWith('type Tool @entity(key: "title") { title: String! @was(name: "name"), price: Int }'),
+  );
+  for (const price of [1, 2])
+    await gateway.data(`mutation { upsertTool(input: { title: "Saw", price: ${price} }) { __typename } }`);
+  expect(await gateway.data('{ tools { nodes { price } } }')).toEqual({ tools: { nodes: [{ price: 2 }] } });
+});
+
 test('types without a unique property have no such mutation', () => {
   const fields = served.schema.getMutationType()?.getFields() ?? {};
   expect([textAt(fields['upsertTool'] as never, 'name'), fields['upsertStatus']]).toEqual(['upsertTool', undefined]);
