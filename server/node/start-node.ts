@@ -30,7 +30,7 @@ import type { GatewayThreads } from './gateway-threads.ts';
 
 interface StartNodeOptions extends Pick<
   BuildNodeOptions,
-  'alone' | 'ended' | 'signal' | 'version' | 'warnings' | 'wrapDisk'
+  'alone' | 'ended' | 'signal' | 'version' | 'warnings' | 'wrapDisk' | 'wrapStore'
 > {
   readonly config: Config;
   /** What `config` was read from. Files of tokens and keys that it names are read again while the node serves. */

@@ -1,17 +1,11 @@
-// Goal: every node enforces the access rules, whichever node leads. A leader that does not know the rules refuses mutations that need them.
-// Method: five people send requests to three real nodes in one process. The answers are compared with a model that contains the rules as
-// code. RULES_SEED repeats a run.
+// Goal: a leader that does not know the rules refuses mutations that need them. Method: one of three real nodes is restarted with rules.
 import { expect, onTestFinished, test } from 'vitest';
-import { drawer } from '#server/gateway/testing/answer-comparison.ts';
-import { runClub } from '#server/gateway/testing/club-run.ts';
 import { clubSchema } from '#server/gateway/testing/club-schema.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { gatewayOf } from '#tests/support/cluster/gateway-of-node.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const seed = Number(process.env['RULES_SEED'] ?? Date.now() % 2 ** 31);
-process.stdout.write(`RULES_SEED=${seed}\n`);
 const boundMs = 180_000;
 const { declarations } = clubSchema;
 
@@ -22,24 +16,6 @@ async function started(declarationsOf: (node: string) => Declarations): Promise<
     expect(cluster.ends).toEqual([]);
   });
   return cluster;
-}
-
-test('every node lets each person read and change exactly what the model allows', { timeout: boundMs }, async () => {
-  const cluster = await started(() => declarations);
-  const nodes = cluster.ids.map((id) => gatewayOf(cluster.node(id), clubSchema));
-  const draw = drawer(seed);
-  const wanted = { DONE: 30, FORBIDDEN: 30 };
-  const outcomes = await runClub({
-    draw,
-    actions: 300,
-    wanted,
-    execute: (...operation) => (nodes[draw(nodes.length)] ?? refuse)(...operation),
-  });
-  for (const [code, least] of Object.entries(wanted)) expect(outcomes.get(code), code).toBeGreaterThanOrEqual(least);
-});
-
-function refuse(): never {
-  throw new Error('there is no node to ask');
 }
 
 test('a leader without the rules refuses mutations that need them', { timeout: boundMs }, async () => {

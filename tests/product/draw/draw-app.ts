@@ -1,0 +1,206 @@
+import { fieldsOf, type App, type EntityType, type Field, type Property, type Rule } from '../model/app.ts';
+import { newNames } from '../site/names.ts';
+import type { Draws } from './draws.ts';
+
+export function drawApp(draws: Draws): App {
+  const [isSocial, hasAccounts] = [draws.chance(0.4), draws.chance(0.5)];
+  const person = isSocial ? 'User' : 'Member';
+  const own = ['Tool', 'Loan', 'Note'].slice(0, draws.between(2, 3));
+  const types = [...(isSocial ? socialTypes(hasAccounts) : [member]), ...own.map((name) => drawType(draws, name))];
+  const fields = [
+    ...(isSocial ? socialFields(hasAccounts) : []),
+    ...own.flatMap((type, nth) => drawFields(draws, { type, person, earlier: own.slice(0, nth) })),
+  ];
+  let app: App = {
+    isSocial,
+    hasAccounts,
+    hasRules: hasAccounts || draws.chance(0.9),
+    person,
+    types,
+    fields,
+    renamed: [],
+  };
+  for (const { name } of types)
+    app = withNewRules(draws, draws.chance(0.7) ? withComputed(draws, app, name) : app, name);
+  for (const name of draws.some(0.5, own))
+    app = withType(app, name, ({ properties }) => ({
+      guard: { counted: properties.find(({ computed }) => computed?.by === 'count')?.computed?.list },
+    }));
+  return app;
+}
+
+/** The ways in which the author of an app changes its schema. */
+export const schemaChanges = {
+  '@was': (draws: Draws, app: App): App => {
+    const names = [...newNames.keys()].filter((name) => !app.renamed.includes(name));
+    return {
+      ...app,
+      renamed: [...app.renamed, ...draws.some(0.4, names).filter((name) => name !== 'handle' || !app.isSocial)],
+    };
+  },
+  'a new default': (draws: Draws, app: App): App =>
+    withType(app, draws.pick(['Tool', 'Loan']), ({ properties }) => ({
+      properties: properties.map((each) => (each.name === 'size' ? { ...each, default: draws.below(5) } : each)),
+    })),
+  'a new rule': (draws: Draws, app: App): App => withNewRules(draws, app, draws.pick(app.types).name),
+  'a new computed property': (draws: Draws, app: App): App => withComputed(draws, app, draws.pick(app.types).name),
+};
+
+const tag: Property = { name: 'tag', kind: 'String', isIndexed: true };
+const secret: Property = { name: 'secret', kind: 'Int', isIndexed: true };
+const text = (name: string, isBuiltIn: boolean): Property => ({ name, kind: 'String', isRequired: true, isBuiltIn });
+const member: EntityType = {
+  name: 'Member',
+  key: 'handle',
+  properties: [text('handle', false), tag, secret],
+  rules: {},
+};
+
+function socialTypes(hasAccounts: boolean): readonly EntityType[] {
+  const onlyBy = (path: string) => (hasAccounts ? { create: [path], update: [path], delete: [path] } : {});
+  const properties = [text('handle', true), text('name', true), tag, secret];
+  return [
+    { name: 'User', isBuiltIn: true, key: 'handle', properties, rules: onlyBy('self') },
+    { name: 'Status', isBuiltIn: true, properties: [text('text', true), tag], rules: onlyBy('author') },
+  ];
+}
+
+function socialFields(hasAccounts: boolean): readonly Field[] {
+  const [self, either] = [
+    { add: ['self'], remove: ['self'] },
+    { add: [], remove: ['self', 'target'] },
+  ];
+  const user = (name: string, association: string, more = {}): End => ({ type: 'User', name, association, ...more });
+  const status = (name: string, association: string, more = {}): End => ({
+    ...user(name, association, more),
+    type: 'Status',
+  });
+  const friends = user('friends', 'friend', hasAccounts ? either : {});
+  const ofAccounts = [
+    ...joined(user('friendRequests', 'askedby', either), user('askedFriends', 'asks')),
+    ...joined(user('blocked', 'blocks', self), user('blockedBy', 'blockedby', { isUndeclared: true })),
+  ];
+  return [
+    ...joined(friends, friends).slice(1),
+    ...joined(status('author', 'postedby', { isSingle: true }), user('statuses', 'posted')),
+    ...joined(user('likes', 'likes', hasAccounts ? self : {}), status('likedBy', 'likedby')),
+    ...joined(status('inReplyTo', 'repliesto', { isSingle: true }), status('replies', 'repliedby')),
+    ...(hasAccounts ? ofAccounts : []),
+  ].map((field) => ({ ...field, isBuiltIn: true }));
+}
+
+type End = Omit<Field, 'to' | 'inverse'>;
+
+function joined(one: End, other: End): readonly Field[] {
+  return [
+    { ...one, to: other.type, inverse: other.name },
+    { ...other, to: one.type, inverse: one.name },
+  ];
+}
+
+function drawType(draws: Draws, name: string): EntityType {
+  const key = draws.maybe(0.7, () => 'code');
+  const [max, fallback] = [draws.maybe(0.5, () => 8), draws.maybe(0.4, () => draws.below(5))];
+  const properties: Property[] = [
+    tag,
+    ...(key === undefined ? [] : [text(key, false)]),
+    { name: 'size', kind: 'Int', isIndexed: true, isRequired: draws.chance(0.3), max, default: fallback },
+    { name: 'shade', kind: 'Shade', isIndexed: true, default: draws.maybe(0.3, () => 'MID') },
+    { name: 'title', kind: 'String', isIndexed: true, isSearched: true },
+    ...draws.some<Property>(0.5, [
+      secret,
+      { name: 'slot', kind: 'String', isUnique: true },
+      { name: 'cover', kind: 'Picture' },
+      { name: 'due', kind: 'DateTime', isIndexed: true },
+    ]),
+  ];
+  return { name, key, properties, rules: {} };
+}
+
+/** Only associations to earlier types are required or cascade, so every entity can be created, and deleted in one commit. */
+function drawFields(
+  draws: Draws,
+  { type, person, earlier }: { type: string; person: string; earlier: string[] },
+): Field[] {
+  const link = (role: string, to: string, own: Partial<End>, isBackSingle = false): readonly Field[] => {
+    const [name, association] = [`${type.toLowerCase()}${role}`, `${role.toLowerCase()}${earlier.length}`];
+    const back = {
+      type: to,
+      name: `${name}Of`,
+      association: `${association}back`,
+      isSingle: isBackSingle,
+      hasRank: own.hasRank ?? false,
+    };
+    return joined({ type, name, association, ...own }, back);
+  };
+  const dependent = (): Partial<End> => {
+    const isRequired = draws.chance(0.4);
+    const onDelete = draws.pick([
+      'CASCADE',
+      'CASCADE',
+      'CASCADE',
+      'RESTRICT',
+      isRequired ? 'CASCADE' : 'DETACH',
+    ] as const);
+    return { isSingle: true, isRequired, onDelete };
+  };
+  return [
+    link('Owner', person, dependent()),
+    ...draws.some(0.6, [link('Fans', person, { hasRank: draws.chance(0.5) })]),
+    ...draws.some(0.3, [link('Peers', draws.pick([type, ...earlier]), {})]),
+    ...(earlier.length === 0 ? [] : [link('Parent', draws.pick(earlier), dependent())]),
+    ...draws.some(0.2, [link('Twin', draws.pick([person, ...earlier]), { isSingle: true }, true)]),
+  ].flat();
+}
+
+function withType(app: App, name: string, change: (type: EntityType) => Partial<EntityType>): App {
+  return { ...app, types: app.types.map((type) => (type.name === name ? { ...type, ...change(type) } : type)) };
+}
+
+function withComputed(draws: Draws, app: App, type: string): App {
+  const lists = fieldsOf(app, type).filter(({ name, isSingle }) => !isSingle && /(Owner|Parent)Of$/.test(name));
+  if (lists.length === 0) return app;
+  const of = (by: 'count' | 'sum' | 'avg') => ({ isIndexed: true, computed: { by, list: draws.pick(lists).name } });
+  const drawn = draws.some<Property>(0.6, [
+    { name: 'tally', kind: 'Int', isRequired: true, ...of('count') },
+    { name: 'amount', kind: 'Int', isRequired: true, ...of('sum') },
+    { name: 'mean', kind: 'Float', ...of('avg') },
+  ]);
+  return withType(app, type, ({ properties }) => ({
+    properties: [...properties, ...drawn.filter(({ name }) => properties.every((each) => each.name !== name))],
+  }));
+}
+
+function withNewRules(draws: Draws, app: App, type: string): App {
+  if (!app.hasRules) return app;
+  const rule = (probability: number, paths = pathsFrom(app, type, draws.pick([2, 2, 3]))): Rule =>
+    draws.maybe(probability, () => {
+      const [shortest = 'self'] = paths;
+      return [...new Set([...draws.some(0.8, [shortest]), ...draws.some(1 / paths.length, paths)])];
+    });
+  const write = rule(0.7);
+  const rules = {
+    read: rule(type === app.person ? 0.2 : 0.7),
+    create: write,
+    update: write,
+    delete: rule(0.3) ?? write,
+  };
+  const fields = app.fields.map((field) => {
+    if (field.type !== type || field.isBuiltIn || field.name.endsWith('Of')) return field;
+    const ofTarget = pathsFrom(app, field.to, 1).map((path) => (path === 'self' ? 'target' : `target.${path}`));
+    const paths = [...pathsFrom(app, type, 1), ...ofTarget];
+    return { ...field, add: rule(0.3, paths), remove: rule(0.3, paths) };
+  });
+  return withType({ ...app, fields }, type, ({ isBuiltIn, properties, rules: present }) => ({
+    rules: isBuiltIn && app.hasAccounts ? present : rules,
+    properties: properties.map((each) => (each.name === 'secret' ? { ...each, read: rule(0.9) } : each)),
+  }));
+}
+
+/** The paths that lead from a type to people, the shortest first. */
+function pathsFrom(app: App, type: string, stepsMax: number): readonly string[] {
+  const further = (stepsMax === 0 ? [] : fieldsOf(app, type)).flatMap(({ name, to }) =>
+    pathsFrom(app, to, stepsMax - 1).map((path) => (path === 'self' ? name : `${name}.${path}`)),
+  );
+  return [...(type === app.person ? ['self'] : []), ...further];
+}

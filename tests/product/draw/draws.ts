@@ -1,0 +1,33 @@
+import { hash } from 'node:crypto';
+import { Dice } from '#tests/simulation/dice.ts';
+
+/** The random choices of one step. They change little when other steps are left out, so that a failure can shrink. */
+export class Draws extends Dice {
+  readonly #name: string;
+  #tags = 0;
+
+  /** `nth` is the place of the step in its whole run. */
+  constructor(seed: number, nth: number) {
+    super(seed * 2 ** 20 + nth);
+    this.#name = `t${nth}`;
+  }
+
+  newTag(): string {
+    return `${this.#name}x${this.#tags++}`;
+  }
+
+  /** Unlike a choice by position, this one stays the same if other candidates are missing. */
+  among<Item extends { readonly tag: string }>(items: readonly Item[]): Item | undefined {
+    const salt = this.random();
+    const ranked = items.map((item) => ({ item, rank: hash('md5', `${salt}${item.tag}`) }));
+    return ranked.toSorted((a, b) => (a.rank < b.rank ? -1 : 1))[0]?.item;
+  }
+
+  maybe<Item>(probability: number, draw: () => Item): Item | undefined {
+    return this.chance(probability) ? draw() : undefined;
+  }
+
+  some<Item>(probability: number, items: readonly Item[]): Item[] {
+    return items.filter(() => this.chance(probability));
+  }
+}

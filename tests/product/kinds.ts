@@ -1,0 +1,38 @@
+/** What the runs of a test must have exercised together, beside every step. */
+export const kinds = {
+  app: [
+    'the social graph',
+    'no social graph',
+    'accounts',
+    'no accounts',
+    'no rules',
+    'a key',
+    'a unique property',
+    'a default',
+    'a constraint',
+    'a required association',
+    'a cascade',
+    'a private property',
+    'a computed property',
+    'a picture',
+    'a property of an association',
+    'a function of a type',
+  ],
+  cluster: ['one node', 'three nodes', 'gateway threads', 'a lagging database', 'a tiny cache'],
+  actor: [
+    'an operator',
+    'a person',
+    'a visitor',
+    'an ended session',
+    'a handle that is taken over',
+    'a blocked person',
+  ],
+  way: ['POST', 'GET', 'WebSocket', 'the client', 'start()', 'a retry'],
+  query: ['by id', 'by key', 'list', 'search', 'aggregate', 'feed', 'a filter', 'an order'],
+  result: ['callForNothing', 'callForOne', 'callForRequired', 'callForList'],
+  outcome: ['done', 'BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'UNAUTHENTICATED', 'REFUSED', 'FUNCTION_FAILED'],
+  event: ['ADDED', 'CHANGED', 'REMOVED'],
+  schema: ['@was', 'a new default', 'a new rule', 'a new computed property'],
+} as const;
+
+export type Kind = (typeof kinds)[keyof typeof kinds][number];

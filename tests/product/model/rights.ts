@@ -1,0 +1,83 @@
+/** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
+import { fieldOf, propertyOf, type Field } from './app.ts';
+import type { Actor, Graph } from './graph.ts';
+import type { Change, Link } from './writes.ts';
+
+interface Commit {
+  readonly before: Graph;
+  readonly after: Graph;
+  readonly actor: Actor;
+}
+
+export function* faultsOfRights(commit: Commit, changes: readonly Change[]): Iterable<string> {
+  const { actor, after, before } = commit;
+  for (const { act, type, tag, values, links } of changes) {
+    const [old, now] = [before.entities.get(tag), after.entities.get(tag)];
+    if ([tag, ...links.map(({ to }) => to)].some((named) => isHidden(commit, named))) yield 'NOT_FOUND';
+    if (act === 'delete' && old && !before.may(actor, 'delete', old)) yield 'FORBIDDEN';
+    if (act === 'create' && now && !after.may(actor, 'create', now)) yield 'FORBIDDEN';
+    if (act === 'create' && now && type === before.app.person && now !== after.personOf(actor)) yield 'FORBIDDEN';
+    if (old && now && old.values['handle'] !== now.values['handle']) yield 'FORBIDDEN';
+    for (const name of Object.keys(values))
+      if (!mayUpdate(commit, tag) || (old && !before.allows(actor, propertyOf(before.app, type, name).read, old)))
+        yield 'FORBIDDEN';
+    if (!links.every((link) => mayLink(commit, tag, link))) yield 'FORBIDDEN';
+  }
+  if (before.app.isSocial && before.app.hasAccounts && repliesToBlocker(commit)) yield 'FORBIDDEN';
+}
+
+function isHidden({ actor, before }: Commit, tag: string | null): boolean {
+  const entity = before.entities.get(tag ?? '');
+  return entity !== undefined && !before.may(actor, 'read', entity);
+}
+
+/** The right is needed before and after the change. New entities need the right to create instead. */
+function mayUpdate({ actor, after, before }: Commit, tag: string): boolean {
+  const [old, now] = [before.entities.get(tag), after.entities.get(tag)];
+  if (old === undefined) return true;
+  return before.may(actor, 'update', old) && (now === undefined || after.may(actor, 'update', now));
+}
+
+function mayLink(commit: Commit, from: string, { how, field: name, to }: Link): boolean {
+  const { app, entities } = commit.before;
+  const field = fieldOf(app, name);
+  const replaced = how === 'set' ? (entities.get(from)?.ends[name] ?? []).filter((other) => other !== to) : [];
+  if (!replaced.every((other) => mayChangeEnds(commit, 'remove', field, [from, other]))) return false;
+  if (to !== null) return mayChangeEnds(commit, how === 'remove' ? how : 'add', field, [from, to]);
+  return replaced.length > 0 || hasRules(field) || hasRules(fieldOf(app, field.inverse)) || mayUpdate(commit, from);
+}
+
+function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends: readonly [string, string]): boolean {
+  const { actor, after, before } = commit;
+  const [from, to] = ends;
+  const inverse = fieldOf(before.app, field.inverse);
+  if (!hasRules(field) && hasRules(inverse)) return mayChangeEnds(commit, act, inverse, [to, from]);
+  const rule = field[act];
+  if (rule !== undefined)
+    return rule.some((path) => {
+      const tag = path.startsWith('target') ? to : from;
+      const graph = before.entities.has(tag) ? before : after;
+      const start = graph.entities.get(tag);
+      return start !== undefined && graph.allows(actor, [path], start);
+    });
+  // An association belongs to its single end, or else to both.
+  const owners = Boolean(field.isSingle) === Boolean(inverse.isSingle) ? ends : [field.isSingle ? from : to];
+  return owners.every((tag) => !isHidden(commit, tag) && mayUpdate(commit, tag));
+}
+
+function hasRules({ add, remove }: Field): boolean {
+  return add !== undefined || remove !== undefined;
+}
+
+/** Whether a status that is new, edited or moved answers somebody who has blocked its author. */
+function repliesToBlocker({ after, before }: Commit): boolean {
+  return after.all('Status').some((status) => {
+    const essence = (graph: Graph): string => {
+      const { values, ends } = graph.entities.get(status.tag) ?? {};
+      return JSON.stringify([values, ends?.['author'] ?? [], ends?.['inReplyTo'] ?? []]);
+    };
+    const answered = after.ends(status, 'inReplyTo').flatMap((question) => after.ends(question, 'author'));
+    const blockers = after.ends(status, 'author').flatMap((author) => after.ends(author, 'blockedBy'));
+    return essence(before) !== essence(after) && answered.some((person) => blockers.includes(person));
+  });
+}

@@ -1,0 +1,107 @@
+/** What a mutation does to the graph, as `docs/types.md` and `docs/functions.md` describe it. */
+import { fieldOf, fieldsOf, lengthMax, refusedSize, typeOf, type Value } from './app.ts';
+import { Graph, type Actor, type Entity } from './graph.ts';
+import { faultsOfRights } from './rights.ts';
+
+export interface Link {
+  readonly how: 'add' | 'remove' | 'set';
+  readonly field: string;
+  readonly to: string | null;
+  readonly rank?: number | undefined;
+}
+
+export interface Change {
+  readonly act: 'create' | 'update' | 'delete';
+  readonly type: string;
+  readonly tag: string;
+  readonly values: Readonly<Record<string, Value>>;
+  readonly links: readonly Link[];
+}
+
+export interface Outcome {
+  /** The graph after the mutation, if there are no faults. */
+  readonly after: Graph;
+  /** The codes of all that is wrong with the mutation. The product may refuse it with any of them. */
+  readonly faults: readonly string[];
+}
+
+export function write(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
+  const after = new Graph(before.app, before.entities);
+  const faults = changes.flatMap((change) => [...apply(after, change)]);
+  for (const entity of after.all()) faults.push(...faultsOfEntity(after, entity, !before.entities.has(entity.tag)));
+  if (actor !== 'operator') faults.push(...faultsOfRights({ before, after, actor }, changes));
+  return { after, faults };
+}
+
+function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterable<string> {
+  const entity: Entity | undefined =
+    act === 'create' ? { tag, type, values: {}, ends: {}, ranks: {} } : graph.entities.get(tag);
+  if (act !== 'delete') yield* faultsOfValues(graph, { act, type, tag, values, links });
+  if (entity === undefined) return yield 'NOT_FOUND';
+  if (act === 'delete') return yield* remove(graph, entity);
+  graph.entities.set(tag, entity);
+  for (const { name, default: fallback = null } of typeOf(graph.app, type).properties)
+    if (act === 'create' || name in values) entity.values[name] = values[name] ?? fallback;
+  for (const link of links) yield* applyLink(graph, entity, link);
+}
+
+function* faultsOfValues(graph: Graph, { act, type, tag, values }: Change): Iterable<string> {
+  const { key, properties } = typeOf(graph.app, type);
+  for (const { name, computed, default: fallback = null, isRequired, isUnique, max = Infinity } of properties) {
+    if (computed !== undefined || (act === 'update' && !(name in values))) continue;
+    const value = values[name] ?? fallback;
+    if ((isRequired && (value === null || values[name] === null)) || (typeof value === 'number' && value > max))
+      yield 'BAD_INPUT';
+    if ((isUnique || name === key) && (graph.find(type, name, value)?.tag ?? tag) !== tag) yield 'CONFLICT';
+  }
+}
+
+function* applyLink(graph: Graph, from: Entity, { how, field, rank, to: tag }: Link): Iterable<string> {
+  const { inverse, isSingle } = fieldOf(graph.app, field);
+  if (how === 'set') for (const other of graph.ends(from, field)) graph.unlink(from, field, other);
+  if (tag === null) return;
+  const to = graph.entities.get(tag);
+  if (to === undefined) return yield 'NOT_FOUND';
+  if (how === 'remove') return graph.unlink(from, field, to);
+  graph.link(from, field, to, rank ?? null);
+  if (isSingle && graph.ends(from, field).length > 1) yield 'CONFLICT';
+  if (fieldOf(graph.app, inverse).isSingle && graph.ends(to, inverse).length > 1) yield 'CONFLICT';
+}
+
+function* remove(graph: Graph, entity: Entity): Iterable<string> {
+  const dependents = ({ tag }: Entity, onDelete: string): Entity[] =>
+    graph.app.fields
+      .filter((field) => field.onDelete === onDelete)
+      .flatMap(({ name, type }) => graph.all(type).filter(({ ends }) => ends[name]?.includes(tag)));
+  const deleted = new Set([entity]);
+  for (const each of deleted) for (const dependent of dependents(each, 'CASCADE')) deleted.add(dependent);
+  for (const each of deleted) if (dependents(each, 'RESTRICT').some((other) => !deleted.has(other))) yield 'CONFLICT';
+  for (const each of deleted) {
+    for (const field of Object.keys(each.ends)) for (const to of graph.ends(each, field)) graph.unlink(each, field, to);
+    graph.entities.delete(each.tag);
+  }
+}
+
+/** What must hold at the end of a commit, and need not in between. */
+function* faultsOfEntity(graph: Graph, entity: Entity, isNew: boolean): Iterable<string> {
+  for (const { name, isRequired } of fieldsOf(graph.app, entity.type))
+    if (isRequired && graph.ends(entity, name).length === 0) yield isNew ? 'BAD_INPUT' : 'CONFLICT';
+  const { guard } = typeOf(graph.app, entity.type);
+  if (guard === undefined) return;
+  if (graph.value(entity, 'size') === refusedSize) yield 'REFUSED';
+  if (guard.counted !== undefined && graph.ends(entity, guard.counted).length > lengthMax) yield 'REFUSED';
+}
+
+/** `befriend`, which with accounts is a request until the other one asks too. */
+export function befriend(graph: Graph, actor: Actor, user: Entity, friend: Entity): Outcome {
+  const link = (how: Link['how'], field: string): Link => ({ how, field, to: friend.tag });
+  const update = (by: Actor, ...links: Link[]): Outcome =>
+    write(graph, by, [{ act: 'update', type: 'User', tag: user.tag, values: {}, links }]);
+  const leadsToFriend = (field: string): boolean => graph.ends(user, field).includes(friend);
+  if (!graph.app.hasAccounts) return update(actor, link('add', 'friends'));
+  if (actor !== 'operator' && graph.personOf(actor) !== user) return { after: graph, faults: ['FORBIDDEN'] };
+  if (leadsToFriend('friends')) return { after: graph, faults: [] };
+  if (actor !== 'operator' && leadsToFriend('blockedBy')) return { after: graph, faults: ['FORBIDDEN'] };
+  if (actor !== 'operator' && !leadsToFriend('friendRequests')) return update('operator', link('add', 'askedFriends'));
+  return update('operator', link('add', 'friends'), link('remove', 'friendRequests'), link('remove', 'askedFriends'));
+}

@@ -1,0 +1,133 @@
+/** Plays the run of a seed, and shrinks it if it fails. */
+import { deepStrictEqual } from 'node:assert/strict';
+import { inspect } from 'node:util';
+import { drawApp } from './draw/draw-app.ts';
+import { handles } from './draw/draw-changes.ts';
+import { Draws } from './draw/draws.ts';
+import { kinds, type Kind } from './kinds.ts';
+import type { App } from './model/app.ts';
+import { Run } from './run.ts';
+import { schemaOf } from './site/app-files.ts';
+import type { Setup } from './site/site.ts';
+import { fileSteps } from './steps/files.ts';
+import { functionSteps } from './steps/functions.ts';
+import { mutationSteps, sendTyped } from './steps/mutations.ts';
+import { operationSteps } from './steps/operations.ts';
+import { join, peopleSteps } from './steps/people.ts';
+import { checkLive, readSteps } from './steps/reads.ts';
+import { NotApplicable, type Step } from './steps/step.ts';
+import { shrink } from './shrink.ts';
+
+const steps = new Map<string, Step>(
+  Object.entries({ ...mutationSteps, ...functionSteps, ...fileSteps, ...readSteps, ...peopleSteps, ...operationSteps }),
+);
+const weights = Object.fromEntries([...steps].map(([name, { weight }]) => [name, weight]));
+export const allKinds: readonly string[] = [...Object.values(kinds).flat(), ...steps.keys()];
+
+const stepsOfRun = 200;
+/** So many steps fill the graph before the others are drawn. */
+const firstSteps = 16;
+const shrinkMs = 1_000 * Number(process.env['PRODUCT_SHRINK_SECONDS'] ?? 60);
+
+export interface Playing {
+  readonly seed: number;
+  /** What is not left to chance. */
+  readonly setup?: Partial<Setup>;
+  /** Counts how often each kind has occurred. */
+  readonly seen: Map<string, number>;
+}
+
+export async function play(playing: Playing): Promise<void> {
+  const chosen = process.env['PRODUCT_STEPS']?.split(',').map(Number);
+  const all = chosen ?? Array.from({ length: stepsOfRun }, (_, nth) => nth + 1);
+  const first = await attempt(playing, all);
+  if (first === null) return;
+  process.stdout.write(`PRODUCT_SEED=${playing.seed} has failed, and is being shrunk\n`);
+  const { played, report } = await shrink(first, (places) => attempt(playing, places), AbortSignal.timeout(shrinkMs));
+  throw new Error(`PRODUCT_SEED=${playing.seed} PRODUCT_STEPS=${played.join()}\n${report}`);
+}
+
+/** Plays the steps at these places of the run. Returns null if nothing is wrong. */
+async function attempt({ seed, seen, setup: given }: Playing, places: readonly number[]) {
+  const saw = (kind: string): void => void seen.set(kind, (seen.get(kind) ?? 0) + 1);
+  const draws = new Draws(seed, 0);
+  const [app, setup] = [drawApp(draws), { ...drawSetup(draws), ...given }];
+  for (const [kind, isSo] of Object.entries(kindsOf(app, setup))) if (isSo) saw(kind);
+  const run = new Run(setup, app, saw);
+  const played: number[] = [];
+  try {
+    await run.site.newCluster();
+    await run.sendPictures();
+    for (const place of places) {
+      played.push(place);
+      await playStep(run, new Draws(seed, place), place, saw);
+    }
+    await checkLive(run);
+    await run.audit();
+    await run.site.close();
+    deepStrictEqual(run.site.errors, []);
+    return null;
+  } catch (error) {
+    const report = [inspect(setup), schemaOf(app), ...run.trace, ...run.site.errors, inspect(error, { depth: 0 })];
+    return { played, report: report.join('\n') };
+  } finally {
+    run.forgetQueries();
+    await run.site.close();
+  }
+}
+
+async function playStep(run: Run, draws: Draws, place: number, saw: (kind: string) => void): Promise<void> {
+  const handle = handles.slice(0, -1)[place - 1];
+  if (handle !== undefined) return join(run, draws, handle);
+  if (place <= firstSteps)
+    return sendTyped(run, draws, run.operator, run.changes(draws, 'operator').one(run.graph, { act: 'create' }));
+  const name = draws.pickByWeight([...steps.keys()], weights) ?? '';
+  run.trace.push(`— ${place}: ${name}`);
+  try {
+    await steps.get(name)?.play(run, draws);
+    saw(name);
+  } catch (error) {
+    if (!(error instanceof NotApplicable)) throw error;
+  }
+  deepStrictEqual(run.site.errors, []);
+}
+
+function drawSetup(draws: Draws): Setup {
+  const [lagMs, isCacheTiny] = [draws.pick([0, 15]), draws.chance(0.3)];
+  if (draws.chance(0.2)) return { host: 'start()', nodes: 1, gatewayThreads: 0, lagMs: 0, isCacheTiny };
+  const nodes = draws.pick([1, 3]);
+  return {
+    host: 'in process',
+    nodes,
+    gatewayThreads: draws.chance(0.25) ? (nodes === 1 ? 2 : 1) : 0,
+    lagMs,
+    isCacheTiny,
+  };
+}
+
+function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster'][number] & Kind, boolean> {
+  const properties = app.types.flatMap((type) => type.properties);
+  return {
+    'the social graph': app.isSocial,
+    'no social graph': !app.isSocial,
+    accounts: app.hasAccounts,
+    'no accounts': !app.hasAccounts,
+    'no rules': !app.hasRules,
+    'a key': app.types.some(({ key }) => key === 'code'),
+    'a unique property': properties.some(({ isUnique }) => isUnique),
+    'a default': properties.some((property) => property.default !== undefined),
+    'a constraint': properties.some(({ max }) => max !== undefined),
+    'a required association': app.fields.some(({ isRequired }) => isRequired),
+    'a cascade': app.fields.some(({ onDelete }) => onDelete === 'CASCADE'),
+    'a private property': properties.some(({ read }) => read !== undefined),
+    'a computed property': properties.some(({ computed }) => computed !== undefined),
+    'a picture': properties.some(({ kind }) => kind === 'Picture'),
+    'a property of an association': app.fields.some(({ hasRank }) => hasRank),
+    'a function of a type': app.types.some(({ guard }) => guard !== undefined),
+    'one node': setup.nodes === 1,
+    'three nodes': setup.nodes === 3,
+    'gateway threads': setup.gatewayThreads > 0,
+    'a lagging database': setup.lagMs > 0,
+    'a tiny cache': setup.isCacheTiny,
+  };
+}

@@ -1,0 +1,93 @@
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fieldOf, fieldsOf, lengthMax, refusedSize, shades } from '../model/app.ts';
+import type { App, EntityType, Field, Property, Rule } from '../model/app.ts';
+import { withNewNames } from './names.ts';
+
+/** Writes the schema and the functions of an app, as its author would. */
+export function writeApp(folder: string, app: App): void {
+  writeFileSync(join(folder, 'instaface.graphql'), schemaOf(app));
+  copyFileSync(join(import.meta.dirname, 'functions.mjs'), join(folder, 'functions.mjs'));
+  const functions = ["export * from './functions.mjs';", ...app.types.flatMap(guardOf)];
+  writeFileSync(join(folder, 'instaface.functions.mjs'), withNewNames(app, functions.join('\n')));
+}
+
+export function schemaOf(app: App): string {
+  const values = shades.map((name) => declared(app, name, name));
+  const standing = app.fields.some(({ hasRank }) => hasRank)
+    ? `type Standing { ${declared(app, 'rank', 'rank: Int')} }`
+    : '';
+  return [
+    ...app.types.map((type) => typeText(app, type)),
+    `enum Shade { ${values.join(' ')} }`,
+    standing,
+    fixedPart,
+  ].join('\n');
+}
+
+/** A `Mark` tells a subscriber that it has got all earlier commits. The mutations are those of `functions.mjs`. */
+const fixedPart = `type Mark @entity { text: String }
+extend type Mutation {
+  callForNothing(calls: JSON!): Boolean
+  callForOne(calls: JSON!): Entity
+  callForRequired(calls: JSON!): Entity!
+  callForList(calls: JSON!): [Entity!]!
+  makeMistake(calls: JSON!, mistake: String!): Boolean
+  describe(query: String!, id: ID!, fields: [String!]!): Boolean
+  orderJobs(jobs: JSON!): Boolean
+}`;
+
+function guardOf({ guard, name }: EntityType): string[] {
+  if (guard === undefined) return [];
+  const isTooLong = guard.counted === undefined ? '' : ` || now?.tally > ${lengthMax}`;
+  return [`export function ${name}(now) { if (now?.size === ${refusedSize}${isTooLong}) throw new Error('refused'); }`];
+}
+
+/** A declaration with today's names, and with `@was` if `name` is no longer one of them. */
+function declared(app: App, name: string, text: string): string {
+  return withNewNames(app, text) + (withNewNames(app, name) === name ? '' : ` @was(name: "${name}")`);
+}
+
+function typeText(app: App, { name, isBuiltIn, key, properties, rules }: EntityType): string {
+  const hasOwnRules = app.hasRules && !(isBuiltIn && app.hasAccounts);
+  const head = [
+    isBuiltIn ? `extend type ${name}` : `type ${name} @entity${key === undefined ? '' : `(key: "${key}")`}`,
+    hasOwnRules && name === app.person ? ' @subject' : '',
+    hasOwnRules ? access(rules) : '',
+  ];
+  const ownFields = fieldsOf(app, name).filter((field) => !field.isBuiltIn);
+  const lines = [
+    ...properties.filter((each) => !each.isBuiltIn).map((each) => declared(app, each.name, propertyText(each))),
+    ...ownFields.map((field) => declared(app, field.association, fieldText(app, field))),
+  ];
+  return `${declared(app, name, head.join(''))} {\n  ${lines.join('\n  ')}\n}`;
+}
+
+function propertyText(property: Property): string {
+  const { name, kind, computed, max, read, default: fallback } = property;
+  const source = computed && `${computed.by}: "${computed.list}${computed.by === 'count' ? '' : '.size'}"`;
+  return [
+    `${name}: ${kind}${property.isRequired ? '!' : ''}`,
+    property.isUnique ? ' @unique' : '',
+    property.isIndexed ? ' @index' : '',
+    property.isSearched ? ' @search' : '',
+    max === undefined ? '' : ` @constraint(max: ${max})`,
+    fallback === undefined ? '' : ` @default(value: ${fallback})`,
+    source === undefined ? '' : ` @computed(${source}, includeHidden: true)`,
+    access({ read }),
+  ].join('');
+}
+
+function fieldText(
+  app: App,
+  { name, to, association, inverse, hasRank, isSingle, isRequired, onDelete, add, remove }: Field,
+): string {
+  const type = isSingle ? `${to}${isRequired ? '!' : ''}` : `[${to}!]!`;
+  const types = `type: "${association}", inverse: "${fieldOf(app, inverse).association}"${hasRank ? ', properties: "Standing"' : ''}`;
+  return `${name}: ${type} @association(${types}${onDelete ? `, onDelete: ${onDelete}` : ''})${access({ add, remove })}`;
+}
+
+function access(rules: Readonly<Record<string, Rule>>): string {
+  const stated = Object.entries(rules).flatMap(([right, rule]) => (rule ? [`${right}: ${JSON.stringify(rule)}`] : []));
+  return stated.length === 0 ? '' : ` @access(${stated.join(', ')})`;
+}

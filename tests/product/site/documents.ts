@@ -1,0 +1,158 @@
+/** Writes the queries and changes of the model as GraphQL. Names are the first ones, and ids are placeholders: `Site` replaces both. */
+import { fieldOf, shades, type App } from '../model/app.ts';
+import { idOf, type Condition, type List, type Query, type Selection } from '../model/reads.ts';
+import type { Change } from '../model/writes.ts';
+import { plural, uncapitalized } from './names.ts';
+
+export interface Request {
+  readonly query: string;
+  readonly variables?: Readonly<Record<string, unknown>>;
+}
+
+/** More than any list has. */
+const whole = 'first: 100';
+
+/** The answer is in the field `it`. Lists whose order the model does not know are called `unordered`. */
+export function queryRequest(app: App, query: Query): Request {
+  const [one, all] = [uncapitalized(query.type), uncapitalized(plural(query.type))];
+  const byId = (tag: string, selected: string): Request => ({
+    query: `query ($id: ID!) { it: ${one}(id: $id) ${selected} }`,
+    variables: { id: idOf(tag) },
+  });
+  switch (query.kind) {
+    case 'by id':
+      return byId(query.tag, selectionText(app, query.select));
+    case 'feed':
+      return byId(query.tag, `{ feed${listText(app, query, false)} }`);
+    case 'by key':
+      return {
+        query: `{ it: ${one}(${query.property}: ${literal(query.value)}) ${selectionText(app, query.select)} }`,
+      };
+    case 'list':
+      return { query: `{ it: ${all}${listText(app, query, query.type !== 'Status')} }` };
+    case 'search':
+      return {
+        query: `{ it: search${plural(query.type)}${listText(app, query).replace('(', `(text: "${query.word}", `)} }`,
+      };
+    case 'aggregate': {
+      const numbers = 'count sum { size } max { size }';
+      const where = query.where === undefined ? '' : `(where: ${literal(filterOf(query.where))})`;
+      return {
+        query: `{ it: ${all}Aggregate${where} { ${numbers} unordered: groups(by: [shade]) { keys { shade } ${numbers} } } }`,
+      };
+    }
+  }
+}
+
+export function selectionText(app: App, { fields, properties }: Selection): string {
+  const nested = fields.map((list) =>
+    fieldOf(app, list.field).isSingle
+      ? `${list.field} ${selectionText(app, list.select)}`
+      : list.field + listText(app, list),
+  );
+  const ranks = fields
+    .filter(({ field }) => fieldOf(app, field).hasRank)
+    .map(({ field }) => `${field}Ranks: ${field}(${whole}) { unordered: edges { node { tag } properties { rank } } }`);
+  return `{ ${['id', 'tag', ...properties, ...nested, ...ranks].join(' ')} }`;
+}
+
+function listText(app: App, { order, select, where }: List, isCounted = true): string {
+  const filter = where === undefined ? '' : `, where: ${literal(filterOf(where))}`;
+  const [count, nodes] = [isCounted ? 'totalCount ' : '', `nodes ${selectionText(app, select)}`];
+  if (order === undefined) return `(${whole}${filter}) { ${count}unordered: ${nodes} }`;
+  const sorted = `orderBy: { ${order.by}: ${order.isDescending ? 'DESC' : 'ASC'} }, thenBy: [{ tag: ASC }]`;
+  return `(first: ${order.first}${filter}, ${sorted}) { ${count}${nodes} pageInfo { hasNextPage } }`;
+}
+
+export function filterOf(condition: Condition): object {
+  switch (condition.kind) {
+    case 'value':
+      return { [condition.property]: { [condition.operator]: condition.value } };
+    case 'id':
+      return { id: { eq: idOf(condition.tag) } };
+    case 'unset':
+      return { [condition.field]: null };
+    case 'leadsTo':
+      return { [condition.field]: filterOf(condition.to) };
+    case 'not':
+      return { not: filterOf(condition.of[0]) };
+    case 'and':
+    case 'or':
+      return { [condition.kind]: condition.of.map(filterOf) };
+    default:
+      return { [condition.field]: { [condition.kind]: filterOf(condition.to) } };
+  }
+}
+
+function literal(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(literal).join(', ')}]`;
+  if (typeof value === 'string' && shades.includes(value)) return value;
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  const members = Object.entries(value).map(([name, each]) => `${name}: ${literal(each)}`);
+  return `{ ${members.join(', ')} }`;
+}
+
+/** A mutation, an operation of a batch, or a call of a function's `graph`. */
+export interface Operation {
+  readonly name: string;
+  readonly input: object;
+  /** The tag of the entity that it creates. */
+  readonly creates?: string | undefined;
+}
+
+export function mutationRequest({ name, input }: Operation, selected = '{ __typename }'): Request {
+  const type = inputTypes[name] ?? `${name.charAt(0).toUpperCase()}${name.slice(1)}Input`;
+  const named = type.replace(/^Upsert/, 'Create').replace(/^Delete\w+(?<!s)Input|^DeleteStatusInput/, 'DeleteInput');
+  return { query: `mutation ($input: ${named}!) { it: ${name}(input: $input) ${selected} }`, variables: { input } };
+}
+
+const inputTypes: Readonly<Record<string, string>> = {
+  addAssociation: 'AssociationInput',
+  befriend: 'FriendshipInput',
+  likeStatus: 'LikeInput',
+  unlikeStatus: 'UnlikeInput',
+};
+
+/** The fields of a typed input. `nameOf` writes the other end of an association. */
+export function inputOf(app: App, { act, links, values }: Change, nameOf: (tag: string) => unknown = idOf): object {
+  const ends = links.map(({ how, field, rank, to }) => {
+    if (to === null || fieldOf(app, field).isSingle) return [field, to === null ? null : nameOf(to)] as const;
+    const list = [how === 'add' && rank !== undefined ? { id: nameOf(to), rank } : nameOf(to)];
+    return [field, act === 'create' ? list : { [how === 'add' ? 'connect' : 'disconnect']: list }] as const;
+  });
+  return { ...values, ...Object.fromEntries(ends) };
+}
+
+export function typedOperation(app: App, change: Change): Operation {
+  const { act, tag, type } = change;
+  if (act === 'create') return { name: `create${type}`, input: inputOf(app, change), creates: tag };
+  return { name: `${act}${type}`, input: { id: idOf(tag), ...inputOf(app, change) } };
+}
+
+/** They cannot replace a single association in one step, so no link of the change may be a `set`. */
+export function genericOperations(app: App, { act, links, tag, type, values }: Change): Operation[] {
+  const id = idOf(tag);
+  const ofEntity = {
+    create: { name: 'createEntity', input: { type, properties: values }, creates: tag },
+    update: { name: 'updateEntity', input: { id, properties: values } },
+    delete: { name: 'deleteEntity', input: { id } },
+  };
+  const ofLinks = links.map(({ how, field, rank, to }) => ({
+    name: `${how}Association`,
+    input: {
+      from: id,
+      type: fieldOf(app, field).association,
+      to: idOf(to ?? ''),
+      ...(how === 'add' && rank !== undefined ? { properties: { rank } } : {}),
+    },
+  }));
+  const isOnlyLinks = act === 'update' && Object.keys(values).length === 0 && links.length > 0;
+  return isOnlyLinks ? ofLinks : [ofEntity[act], ...ofLinks];
+}
+
+/** Entities that the operations create have no ids yet. They are named by the place of their operation, as `#0`. */
+export function withPlaces(operations: readonly Operation[]): Operation[] {
+  const replace = (text: string, { creates = '' }: Operation, place: number) =>
+    text.replaceAll(idOf(creates), `#${place}`);
+  return JSON.parse(operations.reduce(replace, JSON.stringify(operations)));
+}

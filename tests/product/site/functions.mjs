@@ -1,0 +1,51 @@
+// The functions of every random app. Their inputs say what they do.
+import { appendFileSync, readFileSync } from 'node:fs';
+
+/** Calls members of `graph`, such as `createTool`. `#0` in an input stands for the result of the first call. */
+function call(calls, graph) {
+  const results = [];
+  for (const { name, input } of calls) {
+    const revive = (_, value) =>
+      /^#\d+$/.test(JSON.stringify(value).slice(1, -1)) ? results[value.slice(1)].id : value;
+    results.push(graph[name](JSON.parse(JSON.stringify(input), revive)));
+  }
+  return results;
+}
+
+export const callForNothing = ({ calls }, graph) => void call(calls, graph);
+export const callForOne = ({ calls }, graph) => call(calls, graph).at(-1);
+export const callForRequired = callForOne;
+export const callForList = ({ calls }, graph) => call(calls, graph).filter((entity) => entity !== null);
+
+export function makeMistake({ calls, mistake }, graph) {
+  call(calls, graph);
+  if (mistake === 'invalid date') graph.later(job, {}, { at: new Date(Number.NaN) });
+  if (mistake === 'unknown field') graph.createMark({ txet: 'misspelt' });
+  if (mistake === 'no input') graph.createMark(7);
+  if (mistake === 'type error') graph.nothing.here();
+}
+
+/** Mutations have no texts as results, so this one refuses with what it has read. */
+export function describe({ query, id, fields }, graph) {
+  const entity = graph[query](id);
+  const plain = (value) => {
+    if (value === null || typeof value !== 'object' || value instanceof Date) return value;
+    return value.tag ?? { totalCount: value.count, unordered: value.first(100).map(({ tag }) => tag) };
+  };
+  throw new Error(JSON.stringify(fields.map((name) => plain(entity[name]))));
+}
+
+export function orderJobs({ jobs }, graph) {
+  for (const input of jobs) graph.later(job, input);
+}
+
+/** Each attempt adds a line to the file `jobs.log`: the name of the job, and the code with which its mutation was refused. */
+export async function job({ name, request, trouble }, client) {
+  const file = new URL('jobs.log', import.meta.url);
+  const errors = [];
+  if (request) await client.execute(request.query, request.variables).catch((error) => errors.push(error.code));
+  appendFileSync(file, `${JSON.stringify({ name, errors })}\n`);
+  if (readFileSync(file, 'utf8').split(`"${name}"`).length > 2) return;
+  if (trouble === 'throws') throw new Error('the first attempt fails');
+  if (trouble === 'exits') process.exit(1);
+}

@@ -1,0 +1,205 @@
+/** The three ways in which the nodes of a random app run. */
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { readConfig } from '#server/config/read-config.ts';
+import { ownVersion } from '#server/config/program-folder.ts';
+import { start, type Graph } from '#server/embedded/start.ts';
+import type { GraphStore } from '#server/graph/store-port.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
+import { startNode, type StartedNode } from '#server/node/start-node.ts';
+import { createLogger } from '#server/observability/logger.ts';
+import { createMetrics } from '#server/observability/metrics.ts';
+import { waitFor } from '#tests/support/wait.ts';
+
+export interface Place {
+  /** Has the files of the app, and the data in `.instaface`. */
+  readonly folder: string;
+  /** The port of each node for clients. The ports for the other nodes follow the last one. */
+  readonly ports: readonly number[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Takes each line that a node logs as an error, and the error with which a node has ended. */
+  readonly onError: (line: string) => void;
+}
+
+export interface Host {
+  /** The graph of `start()`. */
+  readonly graph?: Graph | undefined;
+  start(): Promise<void>;
+  stop(): Promise<void>;
+  /** Ends a node and starts it again, with the files that the app has now. `isKilled`: it cannot hand anything over. */
+  restart(nth: number, isKilled: boolean): Promise<void>;
+}
+
+const idOf = (nth: number): string => `n${nth + 1}`;
+
+/** Nodes in the process of the test, which is fastest and lets their database lag. */
+export class InProcessHost implements Host {
+  readonly #place: Place;
+  readonly #lagMs: number;
+  readonly #nodes = new Map<number, StartedNode>();
+
+  constructor(place: Place, lagMs: number) {
+    this.#place = place;
+    this.#lagMs = lagMs;
+  }
+
+  async start(): Promise<void> {
+    await Promise.all(this.#place.ports.map((_, nth) => this.#start(nth)));
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([...this.#nodes.values()].map((node) => node.stop()));
+    this.#nodes.clear();
+  }
+
+  async restart(nth: number, isKilled: boolean): Promise<void> {
+    const node = this.#nodes.get(nth);
+    if (isKilled) await node?.service.setPlugged(node.service.nodeId, false);
+    await node?.stop();
+    await this.#start(nth);
+  }
+
+  async #start(nth: number): Promise<void> {
+    const { env, folder, onError, ports } = this.#place;
+    const peerPorts = ports.map((port) => port + ports.length);
+    const flags = {
+      id: idOf(nth),
+      port: String(ports[nth]),
+      peerPort: String(peerPorts[nth]),
+      peers: peerPorts.map((port, place) => `${idOf(place)}=127.0.0.1:${port}`).join(','),
+      data: join(folder, '.instaface', idOf(nth)),
+      schema: join(folder, 'instaface.graphql'),
+    };
+    const config = readConfig({ flags, env });
+    const names = { node: flags.id, cluster: config.clusterName, version: ownVersion() };
+    const node = await startNode({
+      config,
+      input: { flags, env },
+      schema: readNodeSchema(config.schema),
+      log: createLogger({ ...names, level: 'error', destination: { write: onError } }),
+      metrics: createMetrics({ ...names, ofProcess: false }),
+      lock: null,
+      directory: null,
+      version: names.version,
+      isServed: true,
+      signal: AbortSignal.timeout(60_000),
+      ended: (error) => onError(`${flags.id} has ended: ${error.stack}`),
+      wrapStore: (store) => lagging(store, this.#lagMs),
+    });
+    this.#nodes.set(nth, node);
+  }
+}
+
+function lagging(store: GraphStore, lagMs: number): GraphStore {
+  if (lagMs === 0) return store;
+  const materialize = store.materialize.bind(store);
+  const later: typeof materialize = (write) => pause(lagMs).then(() => materialize(write));
+  return Object.assign(store, { materialize: later });
+}
+
+/** One node that a program has started with `start()`. */
+export class EmbeddedHost implements Host {
+  graph: Graph | undefined;
+  readonly #place: Place;
+
+  constructor(place: Place) {
+    this.#place = place;
+  }
+
+  async start(): Promise<void> {
+    const { env, folder, onError, ports } = this.#place;
+    const [schema, data] = [join(folder, 'instaface.graphql'), join(folder, '.instaface')];
+    this.graph = await start({ schema, data, env, port: ports[0], log: onError, logLevel: 'error' });
+    this.graph.closed.catch((error: unknown) => onError(`the graph has ended: ${String(error)}`));
+  }
+
+  async stop(): Promise<void> {
+    await this.graph?.stop();
+  }
+
+  async restart(): Promise<void> {
+    await this.stop();
+    await this.start();
+  }
+}
+
+/** `instaface up`, with a process for each node. */
+export class UpHost implements Host {
+  readonly #place: Place;
+  readonly #program: string;
+  #up: ChildProcess | undefined;
+  /** The process of each node. It changes only if the test ends it. */
+  #pids: readonly number[] = [];
+
+  constructor(place: Place, program: string) {
+    this.#place = place;
+    this.#program = program;
+  }
+
+  async start(): Promise<void> {
+    const { env, folder, ports } = this.#place;
+    const [port = 0] = ports;
+    const places = ['--nodes', ports.length, '--port', port, '--peer-port', port + ports.length].map(String);
+    const schema = [
+      env['INSTAFACE_ACCOUNTS'] === '1' && '--accounts',
+      env['INSTAFACE_SOCIAL'] === '0' && '--no-social',
+    ];
+    const args = [
+      this.#program,
+      'up',
+      '--json',
+      '--no-demo',
+      '--no-bot',
+      '--no-watch',
+      ...places,
+      ...schema.filter((flag) => flag !== false),
+    ];
+    const up = spawn(process.execPath, args, { cwd: folder, env: { ...process.env, ...env } });
+    this.#up = up;
+    let said = '';
+    up.stderr.on('data', (text) => (said += text));
+    await Promise.race([once(up.stdout, 'data'), once(up, 'close')]);
+    if (up.exitCode !== null) throw new Error(`up has ended: ${said}`);
+    this.#pids = ports.map((_, nth) => this.#pidOf(nth));
+  }
+
+  async stop(): Promise<void> {
+    const up = this.#up;
+    if (up === undefined || up.exitCode !== null) return;
+    for (const nth of this.#pids.keys()) this.#checkAlive(nth);
+    up.kill();
+    await once(up, 'close');
+  }
+
+  async restart(nth: number): Promise<void> {
+    const pid = this.#checkAlive(nth);
+    process.kill(pid, 'SIGKILL');
+    const next = await waitFor(
+      'up to start the node again',
+      () => this.#pidOf(nth) !== pid && this.#pidOf(nth),
+      60_000,
+    );
+    this.#pids = this.#pids.with(nth, next);
+  }
+
+  #checkAlive(nth: number): number {
+    const pid = this.#pidOf(nth);
+    if (pid !== this.#pids[nth])
+      this.#place.onError(`${idOf(nth)} has ended: ${this.#read(nth, 'node.log').slice(-4_000)}`);
+    return pid;
+  }
+
+  #pidOf(nth: number): number {
+    const pid = Number(this.#read(nth, 'node.pid'));
+    // The file is empty for a moment, and a signal to 0 would reach the test itself.
+    if (!(pid > 0)) throw new Error(`${idOf(nth)} has no process`);
+    return pid;
+  }
+
+  #read(nth: number, file: string): string {
+    return readFileSync(join(this.#place.folder, '.instaface', idOf(nth), file), 'utf8');
+  }
+}

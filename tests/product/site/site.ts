@@ -1,0 +1,230 @@
+import { execFile } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { v7 as newKey } from 'uuid';
+import { isPassing, type GraphResult } from '#client/client.ts';
+import { reportOf } from '#client/connection.ts';
+import { healthAt } from '#server/command-line/start/node-process.ts';
+import { ownProgram } from '#server/config/program-folder.ts';
+import { operatorToken } from '#server/gateway/accounts/accounts.ts';
+import { freePorts } from '#tests/support/free-ports.ts';
+import { waitFor } from '#tests/support/wait.ts';
+import type { App } from '../model/app.ts';
+import type { Actor } from '../model/graph.ts';
+import { writeApp } from './app-files.ts';
+import type { Request } from './documents.ts';
+import { EmbeddedHost, InProcessHost, UpHost, type Host } from './hosts.ts';
+import { withNewNames } from './names.ts';
+import { clientOf, transports } from './transports.ts';
+
+export interface Setup {
+  /** Otherwise the path of the program of an installed package. */
+  readonly host: 'in process' | 'start()' | { readonly program: string };
+  readonly nodes: number;
+  readonly gatewayThreads: number;
+  readonly lagMs: number;
+  readonly isCacheTiny: boolean;
+  /** Returns the URL of a new database. Default: SQLite. */
+  readonly newDatabase?: (() => string) | undefined;
+}
+
+export interface Sender {
+  readonly actor: Actor;
+  readonly token: string | null;
+}
+
+export type Way = keyof typeof transports | 'start()';
+
+const secret = '6f1d0c9b7a5e43d28b90e7c4a1f35d62';
+/** For whatever must happen. It is long, because the machine may be busy. */
+export const patienceMs = 60_000;
+
+/** On a very busy machine, any function may run out of time. Nothing is changed then. */
+function isOutOfTime(message: string): boolean {
+  return /ran for more than|taken too long twice/.test(message);
+}
+
+/** A random app that runs: its folder, its nodes, and the ids that they have given to the entities. */
+export class Site {
+  readonly setup: Setup;
+  readonly folder = mkdtempSync(join(tmpdir(), 'instaface-product-'));
+  /** The ids by their placeholders, also those of deleted entities. Addresses of pictures are among them. */
+  ids = new Map<string, string>();
+  /** What nodes have logged as errors. */
+  readonly errors: string[] = [];
+  operator: Sender = { actor: 'operator', token: null };
+  urls: readonly string[] = [];
+  /** How many clusters the app has had. */
+  clusters = 0;
+  #app: App;
+  #host: Host | undefined;
+  #database = '';
+  #atLeast = 0;
+
+  constructor(setup: Setup, app: App) {
+    this.setup = setup;
+    this.#app = app;
+    writeApp(this.folder, app);
+  }
+
+  /** The last commit that any answer has named. */
+  get atLeast(): number {
+    return this.#atLeast;
+  }
+
+  /** Replaces the cluster by an empty one. `prepare` runs before its nodes start. */
+  async newCluster(prepare?: () => Promise<unknown>): Promise<void> {
+    const { gatewayThreads, host, isCacheTiny, lagMs, newDatabase, nodes } = this.setup;
+    const { folder } = this;
+    const data = join(folder, '.instaface');
+    await this.#host?.stop();
+    rmSync(data, { recursive: true, force: true });
+    mkdirSync(data);
+    this.clusters += 1;
+    this.#atLeast = 0;
+    this.#database = newDatabase?.() ?? `sqlite:${join(data, 'graph.db')}`;
+    await prepare?.();
+    writeFileSync(join(data, 'secret'), secret);
+    if (this.#app.hasAccounts) this.operator = { actor: 'operator', token: await operatorToken(secret) };
+    const env = {
+      DATABASE_URL: this.#database,
+      INSTAFACE_CLUSTER_SECRET: secret,
+      INSTAFACE_SOCIAL: this.#app.isSocial ? '1' : '0',
+      INSTAFACE_ACCOUNTS: this.#app.hasAccounts ? '1' : '0',
+      INSTAFACE_GATEWAY_THREADS: String(gatewayThreads),
+      INSTAFACE_OPERATIONS_PER_SECOND_MAX: '0',
+      INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
+      ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' } : {}),
+    };
+    const ports = (await freePorts(2 * nodes)).slice(0, nodes);
+    const onError = (line: string): void => {
+      // One function has this mistake on purpose.
+      if (!isOutOfTime(line) && !line.includes("reading 'here'")) this.errors.push(line);
+    };
+    const place = { folder, ports, env, onError };
+    this.urls = ports.map((port) => `http://127.0.0.1:${port}`);
+    if (typeof host === 'object') this.#host = new UpHost(place, host.program);
+    else this.#host = host === 'start()' ? new EmbeddedHost(place) : new InProcessHost(place, lagMs);
+    await this.#host.start();
+    await this.#leader();
+  }
+
+  async close(): Promise<void> {
+    await this.#host?.stop();
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  async whileStopped(act: () => Promise<unknown>): Promise<void> {
+    await this.#host?.stop();
+    await act();
+    await this.#host?.start();
+    await this.#leader();
+  }
+
+  async killLeader(): Promise<void> {
+    await this.#host?.restart(await this.#leader(), true);
+    await this.#leader();
+  }
+
+  /** Restarts one node after the other, with the files of this app. */
+  async deploy(app: App): Promise<void> {
+    this.#app = app;
+    writeApp(this.folder, app);
+    for (const nth of this.urls.keys()) {
+      await this.#host?.restart(nth, false);
+      await this.#leader();
+    }
+  }
+
+  /** Gives a text of the test today's names and the real ids. */
+  translate(text: string): string {
+    return withNewNames(this.#app, text).replace(/«\w+»/g, (placeholder) => this.ids.get(placeholder) ?? placeholder);
+  }
+
+  translated<Value>(value: Value): Value {
+    return JSON.parse(this.translate(JSON.stringify(value)));
+  }
+
+  /** Sends a request until there is a final answer, as a client should. */
+  async ask(
+    sender: Sender,
+    request: Request,
+    { way = 'POST', node = 0, key = newKey() }: Asking = {},
+  ): Promise<GraphResult> {
+    const { urls } = this;
+    const sending = {
+      urls,
+      request: this.translated(request),
+      token: sender.token,
+      atLeast: String(this.#atLeast),
+      key,
+    };
+    const attempt = async (): Promise<GraphResult> => {
+      const url = urls[node++ % urls.length] ?? '';
+      const result =
+        way === 'start()' ? await this.#execute(sender, sending.request) : await transports[way]({ ...sending, url });
+      if (result.errors?.some((error) => isPassing(error) || isOutOfTime(error.message)))
+        throw new Error(JSON.stringify(result.errors));
+      return result;
+    };
+    const result = await waitFor('a final answer', attempt, patienceMs);
+    this.#atLeast = Math.max(this.#atLeast, Number(reportOf(result).index ?? 0));
+    return result;
+  }
+
+  /** Collects the results of a live query or a subscription, until `stop` is called. */
+  watch({ token }: Sender, request: Request): { readonly results: readonly GraphResult[]; stop(): void } {
+    const client = clientOf({ urls: this.urls, token, atLeast: String(this.#atLeast) });
+    const results: GraphResult[] = [];
+    const error = (errors: unknown): void => void results.push({ errors: Array.isArray(errors) ? errors : [errors] });
+    client.watch(this.translated(request), { next: (result) => void results.push(result), error, complete: () => {} });
+    return { results, stop: () => client.close() };
+  }
+
+  /** Runs a command of `instaface` in the folder of the app. Resolves to what it has printed if it fails, and otherwise to null. */
+  async command(...args: readonly string[]): Promise<string | null> {
+    const { host } = this.setup;
+    const isOfUp = typeof host === 'object';
+    // Beside `up`, a command finds the nodes and gets its rights by itself.
+    const places = isOfUp ? ['--data', '.instaface'] : ['--url', this.urls.join(',')];
+    const token = isOfUp ? '' : (this.operator.token ?? '');
+    const env = { ...process.env, DATABASE_URL: this.#database, INSTAFACE_TOKEN: token };
+    const { promise, resolve } = Promise.withResolvers<string | null>();
+    const options = { cwd: this.folder, env, timeout: patienceMs };
+    execFile(process.execPath, [isOfUp ? host.program : ownProgram, ...args, ...places], options, (error) =>
+      resolve(error?.message ?? null),
+    );
+    const failure = await promise;
+    if (['seed', 'import'].includes(args[0] ?? '')) await this.catchUp();
+    return failure;
+  }
+
+  /** Makes later answers include the commits of others, such as jobs and commands. */
+  async catchUp(): Promise<void> {
+    await this.ask(this.operator, { query: 'query @read(consistency: LINEARIZABLE) { nodes(ids: []) { id } }' });
+  }
+
+  #execute({ actor }: Sender, { query, variables }: Request): Promise<GraphResult> {
+    const graph = this.#host?.graph;
+    if (graph === undefined) throw new Error('no graph was started with start()');
+    return graph.execute(query, variables, actor === 'operator' ? {} : { subject: actor.handle });
+  }
+
+  /** The place of the leader, once all nodes are ready. */
+  async #leader(): Promise<number> {
+    const find = async (): Promise<number | null> => {
+      const healths = await Promise.all(this.urls.map((url) => healthAt(url, 1_000)));
+      const nth = healths.findIndex((health) => health?.['role'] === 'LEADER');
+      return nth >= 0 && healths.every((health) => health?.ready) ? nth : null;
+    };
+    return waitFor('all nodes to be ready', find, patienceMs);
+  }
+}
+
+export interface Asking {
+  readonly way?: Way;
+  /** The node that is asked first. Any whole number will do. */
+  readonly node?: number;
+  readonly key?: string;
+}

@@ -1,0 +1,74 @@
+/** The ways in which a request reaches a node. */
+import { createClient } from 'graphql-ws';
+import { WebSocket } from 'ws';
+import { connect, type Client, type GraphResult } from '#client/client.ts';
+import type { Request } from './documents.ts';
+
+export interface Sending {
+  readonly url: string;
+  readonly urls: readonly string[];
+  readonly request: Request;
+  readonly token: string | null;
+  /** The commit that the answer must include. */
+  readonly atLeast: string;
+  readonly key: string;
+}
+
+const timeoutMs = 20_000;
+
+export const transports = {
+  POST: (sending: Sending) => overHttp(sending, '', { method: 'POST', body: JSON.stringify(sending.request) }),
+  GET(sending: Sending) {
+    const { query, variables = {} } = sending.request;
+    return overHttp(sending, `?${new URLSearchParams({ query, variables: JSON.stringify(variables) }).toString()}`, {});
+  },
+  async WebSocket({ atLeast, request, token, url }: Sending): Promise<GraphResult> {
+    const connectionParams = token === null ? {} : { token };
+    const client = createClient({
+      url: `${url.replace('http', 'ws')}/graphql`,
+      webSocketImpl: WebSocket,
+      connectionParams,
+      retryAttempts: 0,
+    });
+    try {
+      const { value } = await client.iterate({ ...request, extensions: { instaface: { atLeast } } }).next();
+      return value;
+    } catch (error) {
+      if (Array.isArray(error)) return { errors: error };
+      const isRefused = typeof error === 'object' && error !== null && 'code' in error && error.code === 4403;
+      if (isRefused) return { errors: [{ message: 'the token is refused', extensions: { code: 'UNAUTHENTICATED' } }] };
+      throw error;
+    } finally {
+      await client.dispose();
+    }
+  },
+  async 'the client'(sending: Sending): Promise<GraphResult> {
+    const client = clientOf(sending);
+    return client.ask(sending.request).finally(() => client.close());
+  },
+};
+
+export function clientOf({ atLeast, token, urls }: Pick<Sending, 'atLeast' | 'token' | 'urls'>): Client {
+  return connect(urls, { token: () => token, atLeast: () => atLeast });
+}
+
+async function overHttp(
+  { atLeast, key, token, url }: Sending,
+  search: string,
+  init: RequestInit,
+): Promise<GraphResult> {
+  const headers = {
+    'content-type': 'application/json',
+    'instaface-at-least': atLeast,
+    'idempotency-key': key,
+    ...authorization(token),
+  };
+  const response = await fetch(`${url}/graphql${search}`, { ...init, headers, signal: AbortSignal.timeout(timeoutMs) });
+  const text = await response.text();
+  if (response.status === 503) throw new Error(text);
+  return JSON.parse(text);
+}
+
+export function authorization(token: string | null): Record<string, string> {
+  return token === null ? {} : { authorization: `Bearer ${token}` };
+}

@@ -1,0 +1,72 @@
+/** Changes through the commands that read files. */
+import { deepStrictEqual, ok } from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Draws } from '../draw/draws.ts';
+import { fieldOf, typeOf, type Value } from '../model/app.ts';
+import { write, type Change, type Link } from '../model/writes.ts';
+import type { Run } from '../run.ts';
+import { inputOf } from '../site/documents.ts';
+import { drawUpsert } from './mutations.ts';
+import { NotApplicable, type Steps } from './step.ts';
+
+export const fileSteps = {
+  seed: {
+    weight: 0.6,
+    async play(run, draws) {
+      const row = drawRow(run, draws, () => true);
+      if (row === null) throw new NotApplicable();
+      const { change, input } = row;
+      const { after, faults } = write(run.graph, 'operator', [change]);
+      const failure = await runWith(run, 'seed.json', JSON.stringify({ [change.type]: [input] }), 'seed');
+      ok((failure === null) === (faults.length === 0), `seed said ${failure}, and the model ${faults.join()}`);
+      if (failure === null) await run.commit(after);
+    },
+  },
+  'an import of a table': {
+    weight: 0.6,
+    async play(run, draws) {
+      const row = drawRow(run, draws, ({ field }) => fieldOf(run.app, field).isSingle === true);
+      const outcome = row && write(run.graph, 'operator', [row.change]);
+      // What comes before a refused value stays, so the outcome would depend on the order.
+      if (row === null || outcome === null || outcome.faults.length > 0) throw new NotApplicable();
+      const table = `${Object.keys(row.input).join()}\n${Object.values(row.input).join()}\n`;
+      deepStrictEqual(
+        await runWith(run, 'table.csv', table, 'import', '--type', run.site.translate(row.change.type)),
+        null,
+      );
+      await run.commit(outcome.after);
+    },
+  },
+} satisfies Steps;
+
+/** An entity as a file has it: it is found by its key, and names others by theirs. */
+function drawRow(
+  run: Run,
+  draws: Draws,
+  isPossible: (link: Link) => boolean,
+): { change: Change; input: object } | null {
+  const upsert = drawUpsert(run, draws, 'operator');
+  if (upsert === null) return null;
+  const keyOf = (tag: string | null): Value => {
+    const entity = run.graph.entities.get(tag ?? '');
+    return entity?.values[typeOf(run.app, entity.type).key ?? ''] ?? null;
+  };
+  const inFile = (change: Change): Change => ({
+    ...change,
+    links: change.links.filter((link) => isPossible(link) && keyOf(link.to) !== null),
+  });
+  return { change: inFile(upsert.change), input: inputOf(run.app, inFile(upsert.given), keyOf) };
+}
+
+function runWith(
+  { site, trace }: Run,
+  file: string,
+  text: string,
+  command: string,
+  ...options: string[]
+): Promise<string | null> {
+  trace.push(`${command} ${options.join(' ')}: ${text}`);
+  writeFileSync(join(site.folder, file), site.translate(text));
+  return site.command(command, file, ...options);
+}

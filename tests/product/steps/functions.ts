@@ -1,0 +1,126 @@
+/** Changes and reads through the functions of `site/functions.mjs`. */
+import { deepStrictEqual, ok } from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { waitFor } from '#tests/support/wait.ts';
+import type { Draws } from '../draw/draws.ts';
+import { kinds } from '../kinds.ts';
+import { fieldsOf, typeOf } from '../model/app.ts';
+import { idOf, type View } from '../model/reads.ts';
+import { write, type Change } from '../model/writes.ts';
+import { sorted, type Run } from '../run.ts';
+import { mutationRequest, typedOperation, withPlaces } from '../site/documents.ts';
+import { uncapitalized } from '../site/names.ts';
+import { patienceMs } from '../site/site.ts';
+import { NotApplicable, type Steps } from './step.ts';
+
+export const functionSteps = {
+  'a function': {
+    weight: 5,
+    async play(run, draws) {
+      const changes = run.changes(draws, 'operator').several(run.graph, draws.between(1, 3));
+      const kept = changes.filter(({ act }) => act !== 'delete');
+      const last = changes.at(-1)?.act === 'delete' ? undefined : kept.at(-1);
+      const name = draws.pick(kinds.result.filter((each) => last !== undefined || each !== 'callForRequired'));
+      const shown = (view: View, change: Change | undefined) =>
+        view.select(run.graph.entities.get(change?.tag ?? ''), { properties: [], fields: [] });
+      const results = {
+        callForNothing: () => true,
+        callForOne: (view: View) => shown(view, last),
+        callForRequired: (view: View) => shown(view, last) ?? (view.codes.add('NOT_FOUND') && null),
+        callForList: (view: View) => kept.flatMap((change) => shown(view, change) ?? []),
+      };
+      const tags = run.app.types.map((type) => `... on ${type.name} { tag }`).join(' ');
+      const query = `mutation ($calls: JSON!) { it: ${name}(calls: $calls) ${name === 'callForNothing' ? '' : `{ id ${tags} }`} }`;
+      const mutation = { request: { query, variables: { calls: callsOf(run, changes) } }, result: results[name] };
+      if (await run.mutate(draws, run.drawClient(draws), write(run.graph, 'operator', changes), mutation))
+        run.saw(name);
+    },
+  },
+  'a function with a mistake': {
+    weight: 1,
+    async play(run, draws) {
+      const changes = run.changes(draws, 'operator').several(run.graph, 1);
+      const mistake = draws.pick(['invalid date', 'unknown field', 'no input', 'type error']);
+      const faults = [
+        ...write(run.graph, 'operator', changes).faults,
+        mistake === 'type error' ? 'FUNCTION_FAILED' : 'BAD_INPUT',
+      ];
+      const query = `mutation ($calls: JSON!) { it: makeMistake(calls: $calls, mistake: "${mistake}") }`;
+      await run.mutate(
+        draws,
+        run.drawClient(draws),
+        { after: run.graph, faults },
+        { request: { query, variables: { calls: callsOf(run, changes) } } },
+      );
+    },
+  },
+  'a function that reads': {
+    weight: 2,
+    async play(run, draws) {
+      const { app, graph } = run;
+      const entity = draws.among(graph.all());
+      if (entity === undefined) throw new NotApplicable();
+      const [{ properties }, fields] = [typeOf(app, entity.type), fieldsOf(app, entity.type)];
+      const names = JSON.stringify([...properties, ...fields].map(({ name }) => name));
+      const query = `mutation { it: describe(query: "${uncapitalized(entity.type)}", id: "${idOf(entity.tag)}", fields: ${names}) }`;
+      const result = await run.ask(run.operator(), { query }, { node: draws.below(3) });
+      run.compareRefusal(result, ['REFUSED']);
+      const ends = fields.map(({ name, isSingle }) => {
+        const unordered = graph.ends(entity, name).map(({ tag }) => tag);
+        return isSingle ? (unordered[0] ?? null) : { totalCount: unordered.length, unordered };
+      });
+      const expected = [...properties.map(({ name }) => graph.value(entity, name)), ...ends];
+      deepStrictEqual(sorted(JSON.parse(result.errors?.[0]?.message ?? '')), sorted(run.site.translated(expected)));
+    },
+  },
+  'a job': {
+    weight: 1.5,
+    play: (run, draws) => runJobs(run, draws, draws.pick(['none', 'none', 'none', 'throws', 'exits'])),
+  },
+  'a job whose leader is killed': { weight: 0.2, play: (run, draws) => runJobs(run, draws, 'killed') },
+} satisfies Steps;
+
+function callsOf(run: Run, changes: readonly Change[]): unknown {
+  return withPlaces(changes.map((change) => typedOperation(run.app, change)));
+}
+
+/** One job makes a change, which must take effect once whatever happens. Others beside it must not be disturbed. */
+async function runJobs(run: Run, draws: Draws, trouble: 'none' | 'throws' | 'exits' | 'killed'): Promise<void> {
+  const { site } = run;
+  const change = run.changes(draws, 'operator').one(run.graph);
+  const { after, faults } = write(run.graph, 'operator', [change]);
+  const name = draws.newTag();
+  const others = Array.from({ length: draws.below(40) }, () => ({ name: draws.newTag() }));
+  const jobs = [{ name, trouble, request: mutationRequest(typedOperation(run.app, change)) }, ...others];
+  const request = { query: 'mutation ($jobs: JSON!) { it: orderJobs(jobs: $jobs) }', variables: { jobs } };
+  const term = await termOf(run);
+  await run.mutate(draws, run.operator, { after: run.graph, faults: [] }, { request });
+  if (trouble === 'killed') await site.killLeader();
+  const isDone = async (): Promise<boolean> => {
+    const { data } = await site.ask(site.operator, { query: '{ jobs { totalCount } }' });
+    return JSON.stringify(data) === '{"jobs":{"totalCount":0}}';
+  };
+  await waitFor('the jobs to be done', isDone, patienceMs);
+  const lines = readFileSync(join(site.folder, 'jobs.log'), 'utf8').trim().split('\n');
+  const attempts = Map.groupBy(
+    lines.map((line): { name: string; errors: string[] } => JSON.parse(line)),
+    (attempt) => attempt.name,
+  );
+  const counts = jobs.map((job) => attempts.get(job.name)?.length ?? 0);
+  ok(!counts.includes(0), 'a job has not run');
+  // A busy machine may cause an election too.
+  if (trouble !== 'killed' && term === (await termOf(run)))
+    deepStrictEqual(counts, [trouble === 'none' ? 1 : 2, ...others.map(() => 1)], 'a job has run twice');
+  const [code] = attempts.get(name)?.at(-1)?.errors ?? [];
+  ok(
+    code === undefined ? faults.length === 0 : faults.includes(code),
+    `the job got ${code}, and the model ${faults.join()}`,
+  );
+  if (code === undefined) await run.commit(after);
+}
+
+async function termOf({ site }: Run): Promise<string> {
+  await site.catchUp();
+  return JSON.stringify((await site.ask(site.operator, { query: '{ cluster { term } }' })).data);
+}

@@ -1,0 +1,150 @@
+/** What happens to a cluster between the requests. The whole graph is compared after each. */
+import { deepStrictEqual } from 'node:assert/strict';
+import { schemaChanges } from '../draw/draw-app.ts';
+import { pictures } from '../draw/draw-changes.ts';
+import type { Draws } from '../draw/draws.ts';
+import { kinds } from '../kinds.ts';
+import { Graph } from '../model/graph.ts';
+import { idOf } from '../model/reads.ts';
+import { write, type Change } from '../model/writes.ts';
+import { pictureFile, type Run } from '../run.ts';
+import { schemaOf } from '../site/app-files.ts';
+import { patienceMs } from '../site/site.ts';
+import { waitFor } from '#tests/support/wait.ts';
+import { changeSomething, sendBatch, sendTyped } from './mutations.ts';
+import { checkSession, signIn } from './people.ts';
+import { NotApplicable, type Steps } from './step.ts';
+
+export const operationSteps = {
+  'the whole graph is read': { weight: 2, play: (run, draws) => run.audit(draws.below(3)) },
+  'the leader is killed': {
+    weight: 0.5,
+    async play(run, draws) {
+      const killed = run.site.killLeader();
+      // `start()` has no other node to which a request could go meanwhile.
+      if (run.site.setup.host === 'start()') await killed;
+      const changing = async (): Promise<void> => {
+        for (let left = 5; left > 0; left--) await changeSomething(run, draws);
+      };
+      await changing().finally(() => killed);
+      await run.audit(draws.below(3));
+    },
+  },
+  'the schema changes': {
+    weight: 0.9,
+    async play(run, draws) {
+      const names = kinds.schema.filter((name) => draws.chance(name === '@was' ? 0.7 : 0.4));
+      const app = names.reduce((changed, name) => schemaChanges[name](draws, changed), run.app);
+      run.trace.push(schemaOf(app));
+      run.forgetQueries();
+      await run.site.deploy(app);
+      run.graph = new Graph(app, run.graph.entities);
+      await run.audit(draws.below(3));
+      for (const name of names) run.saw(name);
+    },
+  },
+  'export and import': {
+    weight: 0.25,
+    async play(run, draws) {
+      const { app, graph, site } = run;
+      await succeed(run, 'export', 'graph.jsonl');
+      run.forgetQueries();
+      await site.newCluster();
+      await succeed(run, 'import', 'graph.jsonl');
+      // Pictures keep their addresses. Entities get new ids, store the defaults of today, and have no accounts.
+      site.ids = new Map([...site.ids].filter(([name]) => pictures.map(idOf).includes(name)));
+      const imported = new Graph(app, graph.entities);
+      for (const entity of imported.all())
+        if ('size' in entity.values) entity.values['size'] = imported.value(entity, 'size');
+      run.passwords.clear();
+      for (const session of run.sessions) session.isEnded = true;
+      await moveInto(run, draws, imported);
+      if (app.hasAccounts) for (const { tag } of imported.all(app.person).slice(0, 3)) await signIn(run, draws, tag);
+      for (const session of run.sessions.slice(-6)) await checkSession(run, draws, session);
+    },
+  },
+  'a backup': {
+    weight: 0.6,
+    async play(run) {
+      await succeed(run, 'backup', 'backup.db', '--overwrite');
+      const {
+        sessions,
+        passwords,
+        site: { ids, clusters },
+      } = run;
+      run.backup = { graph: run.graph, ...structuredClone({ sessions, passwords, ids, clusters }) };
+    },
+  },
+  'a restore into the same cluster': {
+    weight: 0.4,
+    async play(run, draws) {
+      if (run.backup?.clusters !== run.site.clusters) throw new NotApplicable();
+      await run.site.whileStopped(() => succeed(run, 'restore', 'backup.db', '--yes'));
+      await run.audit(draws.below(3));
+    },
+  },
+  'a return to the backup': {
+    weight: 0.4,
+    async play(run, draws) {
+      const { backup, site } = run;
+      if (backup === undefined) throw new NotApplicable();
+      run.forgetQueries();
+      await site.newCluster(async () => {
+        await succeed(run, 'restore', 'backup.db');
+        await succeed(run, 'recover', '--yes', '--members', site.urls.map((_, nth) => `n${nth + 1}`).join());
+      });
+      const ofLaterPeople = run.sessions.filter(({ tag }) => !backup.graph.entities.has(tag));
+      run.sessions = [...ofLaterPeople, ...structuredClone(backup.sessions)];
+      [run.passwords, site.ids] = [new Map(backup.passwords), new Map(backup.ids)];
+      await moveInto(run, draws, new Graph(run.app, backup.graph.entities));
+      for (const session of run.sessions.slice(-3)) await checkSession(run, draws, session);
+    },
+  },
+  'a deletion in several commits': { weight: 0.4, play: deleteCrowd },
+} satisfies Steps;
+
+async function succeed(run: Run, ...args: readonly string[]): Promise<void> {
+  run.trace.push(`instaface ${args.join(' ')}`);
+  deepStrictEqual(await run.site.command(...args), null);
+}
+
+/** Goes on in a new cluster, which must have this graph and its pictures. */
+async function moveInto(run: Run, draws: Draws, graph: Graph): Promise<void> {
+  const { site } = run;
+  await run.commit(graph);
+  run.gone = [];
+  await run.audit(draws.below(3));
+  for (const name of pictures.filter((each) => graph.all().some(({ values }) => values['cover'] === idOf(each)))) {
+    const response = await fetch(`${site.urls[0]}/${site.ids.get(idOf(name))}`);
+    deepStrictEqual(await response.text(), pictureFile(name));
+  }
+  await run.sendPictures();
+}
+
+/** An entity gets more dependents than one commit deletes, and is deleted. The leader may be killed meanwhile. */
+async function deleteCrowd(run: Run, draws: Draws): Promise<void> {
+  if (run.app.fields.some(({ onDelete }) => onDelete === 'RESTRICT')) throw new NotApplicable();
+  const drawn = run.changes(draws, 'operator').one(run.graph, { act: 'create', type: 'Loan' });
+  const links = drawn.links.filter(({ field }) => ['loanOwner', 'loanParent'].includes(field));
+  const parent = run.graph.entities.get(links.find(({ field }) => field === 'loanParent')?.to ?? '');
+  const crowd = Array.from({ length: 210 }, (): Change => {
+    const tag = draws.newTag();
+    return { ...drawn, tag, links, values: { tag, size: 1, ...('code' in drawn.values ? { code: tag } : {}) } };
+  });
+  const { after, faults } = write(run.graph, 'operator', crowd);
+  if (parent === undefined || faults.length > 0) throw new NotApplicable();
+  const deletion: Change = { act: 'delete', type: parent.type, tag: parent.tag, values: {}, links: [] };
+  if (write(after, 'operator', [deletion]).after.entities.size > run.graph.entities.size) throw new NotApplicable();
+  await sendBatch(run, draws, run.operator, crowd);
+  await sendTyped(run, draws, run.operator, deletion);
+  if (draws.chance(0.3)) await run.site.killLeader();
+  await waitFor(
+    'the deletion to end',
+    () =>
+      run.site
+        .catchUp()
+        .then(() => run.audit())
+        .then(() => true),
+    patienceMs,
+  );
+}
