@@ -35,7 +35,7 @@ export const schemaChanges = {
     const names = [...newNames.keys()].filter((name) => !app.renamed.includes(name));
     return {
       ...app,
-      renamed: [...app.renamed, ...draws.some(0.4, names).filter((name) => name !== 'handle' || !app.isSocial)],
+      renamed: [...app.renamed, ...draws.some(0.5, names).filter((name) => name !== 'handle' || !app.isSocial)],
     };
   },
   'a new default': (draws: Draws, app: App): App =>

@@ -47,7 +47,7 @@ export class ChangeDraws {
   /** Most random changes are refused, so this tries a few times to find one that is not. */
   one(graph: Graph, wanted: Wanted = {}): Change {
     for (let tries = this.#draws.pick([1, 8, 8]); ; tries--) {
-      const change = this.#any(graph, wanted);
+      const change = this.any(graph, wanted);
       if (tries === 1 || write(graph, this.#actor, [change]).faults.length === 0) return change;
     }
   }
@@ -73,7 +73,7 @@ export class ChangeDraws {
     };
   }
 
-  #any(graph: Graph, wanted: Wanted): Change {
+  any(graph: Graph, wanted: Wanted = {}): Change {
     const draws = this.#draws;
     const type = wanted.type ?? draws.pick(graph.app.types).name;
     const entity = draws.among((draws.chance(0.05) ? this.#gone : graph.all()).filter((each) => each.type === type));

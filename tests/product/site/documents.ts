@@ -44,6 +44,13 @@ export function queryRequest(app: App, query: Query): Request {
   }
 }
 
+/** The same query after a list of this type. With another `first`, it is the same document, but no cached answer fits: only its cached parts do. */
+export function afterList({ query, variables }: Request, type: string, first: number): Request {
+  const [, declared = '', fields] = /^(?:query \((.*?)\) )?\{(.*)$/.exec(query) ?? [];
+  const list = `${uncapitalized(plural(type))}(first: $first) { nodes { id } }`;
+  return { query: `query ($first: Int ${declared}) { other: ${list}${fields}`, variables: { ...variables, first } };
+}
+
 export function selectionText(app: App, { fields, properties }: Selection): string {
   const nested = fields.map((list) =>
     fieldOf(app, list.field).isSingle

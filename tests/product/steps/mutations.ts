@@ -22,6 +22,22 @@ import { NotApplicable, type Steps } from './step.ts';
 
 export const mutationSteps = {
   'a typed mutation': { weight: 14, play: changeSomething },
+  'a mutation with only one fault': {
+    weight: 4,
+    async play(run, draws) {
+      const client = run.drawClient(draws);
+      const { actor } = client();
+      const wanted = draws.pick(['BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'REFUSED', 'REFUSED']);
+      for (let tries = 0; tries < 100; tries++) {
+        const change = run.changes(draws, actor).any(run.graph);
+        if ([...new Set(write(run.graph, actor, [change]).faults)].join() !== wanted) continue;
+        if (draws.chance(0.6) || change.links.some(({ how }) => how === 'set'))
+          return sendTyped(run, draws, client, change);
+        return sendBatch(run, draws, client, [change], genericOperations);
+      }
+      throw new NotApplicable();
+    },
+  },
   'a generic mutation': {
     weight: 4,
     async play(run, draws) {

@@ -4,12 +4,12 @@ import type { GraphResult } from '#client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
-import { typeOf } from '../model/app.ts';
+import { fieldsOf, typeOf } from '../model/app.ts';
 import type { Entity, Graph } from '../model/graph.ts';
-import { idOf, View } from '../model/reads.ts';
+import { idOf, View, type Query } from '../model/reads.ts';
 import { write, type Change } from '../model/writes.ts';
 import { itOf, type Client, type Run } from '../run.ts';
-import { filterOf, mutationRequest, queryRequest, typedOperation } from '../site/documents.ts';
+import { afterList, filterOf, mutationRequest, queryRequest, typedOperation } from '../site/documents.ts';
 import { plural, uncapitalized } from '../site/names.ts';
 import { patienceMs } from '../site/site.ts';
 import { changeSomething, sendTyped } from './mutations.ts';
@@ -33,43 +33,34 @@ export const readSteps = {
     },
   },
   'earlier queries again': { weight: 8, play: askFavourites },
+  'a query from cached parts': {
+    weight: 3,
+    async play(run, draws) {
+      const [client, query] = [run.drawClient(draws, 0.15), new QueryDraws(draws, run.graph).query()];
+      await readAround(run, client, { query, after: draws.pick(run.app.types).name }, () =>
+        changeSomething(run, draws),
+      );
+    },
+  },
   'a right is withdrawn': {
     weight: 3,
     async play(run, draws) {
       const client = run.drawClient(draws, 0);
-      const seenIn = (graph: Graph): Entity[] =>
-        graph.all().filter((entity) => graph.may(client().actor, 'read', entity));
-      const change = findChange(
-        run,
-        draws,
-        (after) => after.entities.size === run.graph.entities.size && seenIn(after).length < seenIn(run.graph).length,
-      );
-      if (change === undefined) throw new NotApplicable();
-      // Whole lists two steps deep, so that the entity is in several parts of an answer.
-      const leaf = { properties: [], fields: [] };
-      const below = (type: string, select: (to: string) => typeof leaf | ReturnType<QueryDraws['selection']>) => ({
-        properties: [],
-        fields: run.app.fields
-          .filter((each) => each.type === type && !each.isUndeclared && !each.isRequired)
-          .map(({ name, to }) => ({ field: name, select: select(to) })),
-      });
-      const queries = run.app.types.map(
-        ({ name: type }) => ({ kind: 'list', type, select: below(type, () => leaf) }) as const,
-      );
-      const start = draws.among(seenIn(run.graph));
-      const deep = start
-        ? [
-            {
-              kind: 'by id',
-              type: start.type,
-              tag: start.tag,
-              select: below(start.type, (to) => below(to, () => leaf)),
-            } as const,
-          ]
-        : [];
-      for (const query of [...queries, ...deep, ...queries, ...deep]) await run.read(client, query);
-      await sendTyped(run, draws, run.operator, change);
-      for (const query of [...deep, ...queries]) await run.read(client, query);
+      const { actor } = client();
+      const lostIn = (after: Graph): Entity | undefined =>
+        after.all().find((entity) => {
+          const before = run.graph.entities.get(entity.tag);
+          return before !== undefined && run.graph.may(actor, 'read', before) && !after.may(actor, 'read', entity);
+        });
+      const change = findChange(run, draws, (after) => lostIn(after) !== undefined);
+      const lost = change && lostIn(write(run.graph, 'operator', [change]).after);
+      // A list in which the entity stays.
+      const fields = fieldsOf(run.app, lost?.type ?? '').filter(({ name }) => lost?.ends[name]?.length);
+      if (change === undefined || lost === undefined || fields.length === 0) throw new NotApplicable();
+      const { inverse, to } = draws.pick(fields);
+      const select = { properties: [], fields: [{ field: inverse, select: { properties: [], fields: [] } }] };
+      const query = { kind: 'list', type: to, select } as const;
+      await readAround(run, client, { query, after: lost.type }, () => sendTyped(run, draws, run.operator, change));
     },
   },
   pages: {
@@ -145,6 +136,22 @@ export const readSteps = {
 interface Page {
   readonly nodes: readonly { readonly tag: string }[];
   readonly pageInfo: { readonly endCursor: string | null; readonly hasNextPage: boolean };
+}
+
+/** Asks until the parts of the answer are cached, makes a change, and asks again. */
+async function readAround(
+  run: Run,
+  client: Client,
+  { after, query }: { readonly query: Query; readonly after: string },
+  change: () => Promise<void>,
+): Promise<void> {
+  const read = async (first: number): Promise<void> => {
+    const result = await run.ask(client(), afterList(queryRequest(run.app, query), after, first));
+    run.compare(result, client(), (view) => view.answer(query));
+  };
+  for (const first of [50, 51, 52]) await read(first);
+  await change();
+  await read(53);
 }
 
 async function askFavourites(run: Run): Promise<void> {
