@@ -105,6 +105,9 @@ describePage('docs/command-line.md', (page) => {
     await expect
       .poll(() => machine.ask('{ users { nodes { friends { totalCount } } } }'), { timeout: stepMsMax })
       .toMatchObject({ errors: [{ extensions: { code: 'LIMIT_EXCEEDED' } }] });
+  });
+
+  test('the tests above have run every command', () => {
     expect([...used].toSorted()).toEqual(commands.toSorted());
   });
 

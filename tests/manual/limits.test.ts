@@ -145,12 +145,15 @@ async function logsLines(count: number): Promise<void> {
   expect(logged(`line of ${count}`), 'left out').toBe(count);
 }
 
-function attempts(count: number, attempt: (nth: number) => { address: string; name: string }): void {
-  const limits = new AccountLimits({
-    figures: newClientFigures(),
-    limits: { signUpsPerHourMax: 0, picturesPerHourMax: 0 },
-  });
-  times(count, (nth) => limits.countAttempt(attempt(nth)));
+function attemptsOf(address: 'same' | 'any', name: 'same' | 'any'): (count: number) => void {
+  return (count) => {
+    const limits = new AccountLimits({
+      figures: newClientFigures(),
+      limits: { signUpsPerHourMax: 0, picturesPerHourMax: 0 },
+    });
+    for (const any of times(count, String))
+      limits.countAttempt({ address: { same: '', any }[address], name: { same: '', any }[name] });
+  };
 }
 
 function addPasskeys(count: number): void {
@@ -204,18 +207,9 @@ const tried: readonly (readonly [string, string, (figure: number) => unknown, st
   ['rules', 'follows the newest #', readsThroughClubs, 'hidden'],
   ['functions', 'and a result | #', (n) => run(`return Array(${n}).fill(graph.createNote({}))`), 'has failed'],
   ['functions', '# lines of log', logsLines, 'left out'],
-  [
-    'accounts',
-    'attempts from one address | #',
-    (n) => attempts(n, (nth) => ({ address: 'a', name: `n${nth}` })),
-    'too many',
-  ],
-  [
-    'accounts',
-    'attempts with one account | #',
-    (n) => attempts(n, (nth) => ({ address: `a${nth}`, name: 'n' })),
-    'too many',
-  ],
+  ['accounts', 'account from one address | # at once, then one every 30 s', attemptsOf('same', 'same'), 'in 30 s'],
+  ['accounts', 'attempts from one address | # at once, then one every 5 s', attemptsOf('same', 'any'), 'in 5 s'],
+  ['accounts', 'with one account | # at once, then one every 3 s', attemptsOf('any', 'same'), 'in 3 s'],
   ['accounts', 'passkeys of an account | #', addPasskeys, 'at most'],
   [
     'accounts',
