@@ -92,7 +92,7 @@ describePage('README.md', (page) => {
     expect(await machine.run(`${old} embed.js`)).toBe('0 0\n');
   });
 
-  test('is installed from a git URL too', { timeout: 900_000 }, async () => {
+  test('is installed from a git URL too', async () => {
     const machine = await newMachine({ installed: false });
     installPackage(machine.folder, `git+${pathToFileURL(root).href}`);
     machine.write('instaface.graphql', 'type Note @entity { text: String }');

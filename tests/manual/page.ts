@@ -7,7 +7,7 @@ import { describeWithService } from '#tests/support/services/services.ts';
 import { type Example, examplesOf, root } from './examples.ts';
 
 /** The first test of a run also waits for the package. */
-const testMsMax = 600_000;
+const testMsMax = 900_000;
 
 export class Page {
   readonly #path: string;
