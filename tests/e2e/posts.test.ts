@@ -149,7 +149,7 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await page.getByRole('link', { name: /Radia Perlman/ }).waitFor();
     await page.getByLabel('Search friends').fill('lamp');
     await page.getByRole('link', { name: /Radia Perlman/ }).waitFor({ state: 'detached' });
-    expect(await page.locator('.person-name').allTextContents()).toEqual(['Leslie Lamport']);
+    await expect.poll(() => page.locator('.person-name').allTextContents()).toEqual(['Leslie Lamport']);
     // She is no friend of hers.
     await page.getByLabel('Search friends').fill('ada');
     await page.getByText('No friend of that name.').waitFor();

@@ -104,7 +104,7 @@ test('random operations are answered as by the executor of graphql', async () =>
       const { errors } = await expectSame(text, { id: ids['ada'], first: draw(2) * 5_000 + 1, yes: draw(2) === 0 });
       if (errors.length > 0) failed += 1;
     }),
-    { numRuns: 500 },
+    { numRuns: 1_000 },
   );
   expect(failed).toBeGreaterThan(10);
 });

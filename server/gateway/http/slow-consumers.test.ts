@@ -62,7 +62,7 @@ test('what a client takes is counted before a large write is complete', async ()
   sender.write(Buffer.alloc(bytes));
   const before = takenBytes(sender);
   reader.on('data', () => takenBytes(sender) > before && reader.pause());
-  await vi.waitFor(() => expect(reader.isPaused()).toBe(true));
+  await expect.poll(() => reader.isPaused()).toBe(true);
   expect([sender.writableLength, takenBytes(sender) < bytes]).toEqual([bytes, true]);
 });
 
