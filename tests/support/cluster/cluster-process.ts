@@ -33,8 +33,6 @@ export interface NodePlace {
 export type PlacedNode = Pick<NodeProcessOptions, 'host' | 'under' | 'env'>;
 export type NodeExit = Parameters<NonNullable<NodeProcessOptions['onExit']>>[0];
 
-/** The nodes behave the same on a machine with many cores. */
-const oneThread = { INSTAFACE_GATEWAY_THREADS: process.env['INSTAFACE_GATEWAY_THREADS'] ?? '0' };
 const readyBoundMs = 60_000;
 const stopPatienceMs = 10_000;
 
@@ -117,6 +115,14 @@ export class TestCluster {
   }
 }
 
+/**
+ * The number of gateway threads does not depend on the cores of the machine. In tests, the first node has the two threads of a machine with
+ * four cores, and the others have none, so that every suite meets both kinds of node. In benchmarks no node has any.
+ */
+function gatewayThreadsOf(id: string): string {
+  return process.env['INSTAFACE_GATEWAY_THREADS'] ?? (id === 'n1' && process.env['VITEST'] ? '2' : '0');
+}
+
 /** Starts a cluster and waits until every node is ready. */
 export async function startCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
   const count = options.nodes ?? 3;
@@ -144,7 +150,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<T
         redisUrl: options.redisUrl ?? null,
         secret: 'a secret of this test alone, of some length',
         ...(options.program === undefined ? {} : { program: options.program }),
-        env: { ...oneThread, ...options.env, ...placed.get(place.id)?.env },
+        env: { INSTAFACE_GATEWAY_THREADS: gatewayThreadsOf(place.id), ...options.env, ...placed.get(place.id)?.env },
         onExit: (exit) => options.onExit?.(place.id, exit),
       }),
   );
