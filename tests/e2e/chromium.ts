@@ -2,7 +2,14 @@ import { existsSync } from 'node:fs';
 import { AxeBuilder } from '@axe-core/playwright';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 
-const programs = [process.env['CHROMIUM'], '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
+/** The headless shell draws pages like the whole browser, and takes less time to start and to open one. */
+const programs = [
+  process.env['CHROMIUM'],
+  '/usr/bin/chromium-headless-shell',
+  '/usr/bin/chromium',
+  '/usr/bin/chromium-browser',
+  '/usr/bin/google-chrome',
+];
 
 export interface ChromiumService {
   readonly kind: 'chromium';
@@ -66,12 +73,12 @@ export async function openPage(browser: Browser, options: BrowserContextOptions 
 
 /**
  * Each accessibility rule that the page breaks, with the first place. Our pages have no frames, and rules that pass are of no interest:
- * without both, axe takes half the time.
+ * without both, axe takes half the time. With `tags`, only the rules that have one of them are checked.
  */
-export async function axeViolations(page: Page): Promise<readonly string[]> {
+export async function axeViolations(page: Page, tags?: string[]): Promise<readonly string[]> {
   const { violations } = await new AxeBuilder({ page })
     .setLegacyMode()
-    .options({ resultTypes: ['violations'] })
+    .options({ resultTypes: ['violations'], ...(tags && { runOnly: tags }) })
     .analyze();
   return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ''}`);
 }

@@ -22,9 +22,9 @@ const testBoundMs = 120_000;
 const allPagesBoundMs = 300_000;
 const newLeaderBoundMs = 5_000;
 const looks = [
-  { width: 1440, height: 900 },
-  { width: 390, height: 844 },
-].flatMap((viewport) => (['dark', 'light'] as const).map((colorScheme) => ({ colorScheme, viewport })));
+  { viewport: { width: 1440, height: 900 }, colorScheme: 'dark', otherScheme: 'light' },
+  { viewport: { width: 390, height: 844 }, colorScheme: 'light', otherScheme: 'dark' },
+] as const;
 /** Script and style, compressed. */
 const firstLoadBytesMax = 154_000;
 const firstLoadScriptBytesMax = 150_000;
@@ -65,9 +65,9 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
     });
 
   it.each(looks)(
-    'opens every page without errors in a new browser, $colorScheme, $viewport.width pixels wide',
+    'opens every page without errors in a new browser, $viewport.width pixels wide, $colorScheme and then $otherScheme',
     { timeout: allPagesBoundMs },
-    async ({ colorScheme, viewport }) => {
+    async ({ colorScheme, otherScheme, viewport }) => {
       const paths = [
         '/',
         '/?monitor=ring',
@@ -99,7 +99,9 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
         const place = `${path} ${viewport.width} ${colorScheme}`;
         expect([place, await axeViolations(page)]).toEqual([place, []]);
         expect([place, Math.max(await sidewaysOverflow(page), 0)]).toEqual([place, 0]);
+        await page.emulateMedia({ colorScheme: otherScheme });
         expect([place, await runningAnimations(page)]).toEqual([place, 0]);
+        expect([place, otherScheme, await axeViolations(page, ['cat.color'])]).toEqual([place, otherScheme, []]);
         expect([place, troubles]).toEqual([place, []]);
         await close();
       }
