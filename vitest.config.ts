@@ -1,10 +1,13 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { isFullRun, passedFiles } from './tests/support/passed-files.ts';
+import { SlowFilesFirst } from './tests/support/slow-files-first.ts';
 
 // `npm test` has the quick suites. Those that take long, or need a service, a browser or Docker, join in `npm run test:all`.
 const slow = isFullRun ? [] : ['tests/{clusters,databases,e2e,faults,manual,processes}/**'];
-const compose = 'tests/e2e/compose*.test.ts';
+const compose = 'tests/e2e/compose.test.ts';
+// Searches the whole heap, which takes many seconds in a process that has run other files.
+const heapSearch = 'server/gateway/http/left-clients.test.ts';
 const passed = passedFiles();
 const exclude = ['**/node_modules/**', '.cache/**', ...slow, ...passed];
 
@@ -19,16 +22,23 @@ export default defineConfig({
         test: {
           name: 'server',
           include: ['{schema,consensus,server,bot}/**/*.test.ts'],
+          exclude: [heapSearch],
           // Loading the modules again for each file would take twice as long as the tests. So these tests leave nothing global behind.
           isolate: false,
         },
       },
       {
         extends: true,
-        test: { name: 'web', include: ['web/**/*.test.{ts,tsx}'], setupFiles: ['web/testing/browser-globals.ts'] },
+        test: {
+          name: 'web',
+          include: ['web/**/*.test.{ts,tsx}'],
+          setupFiles: ['web/testing/browser-globals.ts'],
+          // Node cannot run JSX.
+          experimental: { viteModuleRunner: true },
+        },
       },
       { extends: true, test: { name: 'tidy', include: ['tests/tidy/*.test.ts'] } },
-      // Its containers must be ready within a minute, so no other suite runs beside one of these.
+      // Its containers must be ready within a minute, so no other suite runs beside it.
       { extends: true, test: { name: 'compose', include: [compose], fileParallelism: false } },
       // Left out by `npm test`, and part of `npm run check`.
       { extends: true, test: { name: 'simulation', include: ['tests/simulation/**/*.test.ts'] } },
@@ -36,7 +46,7 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'system',
-          include: ['tests/**/*.test.ts'],
+          include: ['tests/**/*.test.ts', heapSearch],
           exclude: ['tests/{simulation,tidy}/**', compose],
         },
       },
@@ -45,9 +55,14 @@ export default defineConfig({
     environment: 'node',
     globalSetup: fileURLToPath(new URL('tests/support/build-program.ts', import.meta.url)),
     pool: 'forks',
-    // Two at a time: the real clusters of the integration suites want a core each.
-    maxWorkers: 2,
-    testTimeout: 60_000,
+    // Node runs the sources itself. Through Vite, every use of an import is a call, and the tests take up to twice as long.
+    experimental: { viteModuleRunner: false },
+    setupFiles: [fileURLToPath(new URL('tests/support/compile-cache.ts', import.meta.url))],
+    // A quick suite keeps a core busy. A slow one waits half of the time for elections, processes and containers.
+    maxWorkers: isFullRun ? 4 : 2,
+    sequence: { sequencer: SlowFilesFirst },
+    // With twice the workers, a test may take twice as long.
+    testTimeout: isFullRun ? 120_000 : 60_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 10_000 } },
     reporters: ['default', './tests/support/summary-reporter.ts'],

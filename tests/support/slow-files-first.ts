@@ -1,0 +1,19 @@
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** Parts of the paths of the files that take minutes, the slowest first. `.ci/run` prints the times. */
+const slowFiles = ['e2e/operating', 'tests/product/', 'e2e/web.', 'e2e/accounts', 'tests/manual/', 'tests/faults/'];
+
+/**
+ * Starts the slow files first, so that no worker still runs one when the others have finished. In a new clone Vitest knows no times, and
+ * orders the files by their size.
+ */
+export class SlowFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    return (await super.sort(files)).toSorted((a, b) => placeOf(a) - placeOf(b));
+  }
+}
+
+function placeOf({ moduleId }: TestSpecification): number {
+  const place = slowFiles.findIndex((part) => moduleId.includes(part));
+  return place === -1 ? slowFiles.length : place;
+}
