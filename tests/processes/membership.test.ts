@@ -87,7 +87,7 @@ test('nothing is lost while members are added, removed and given a new disk unde
   });
   expect(waiting.ready).toBe(false);
   await addNode({ urls: [n2.url], json: false }, memberOf(fourth));
-  await waitFor('n4 to be ready', async () => (await fourth.health(500))?.ready === true);
+  await waitFor('n4 to be ready', async () => (await fourth.health(500))?.ready === true, processStartMsMax);
   await more();
 
   // The leader is removed, whichever node it is.
