@@ -105,6 +105,7 @@ export async function openRemoteReplica(
   listen(remote.callsOf(replica));
   await member.follow(start.mark.index);
   await replica.progress.whenApplied(health.appliedIndex, Infinity);
+  await replica.schema.askNow();
   return { replica, cache, service: remote.serviceOf(replica) };
 }
 

@@ -179,6 +179,15 @@ export class SchemaWatch {
     if (effect.kind === 'entity-put' && id === schemaEntityId) this.#set(effect.entity);
   }
 
+  /**
+   * For a replica that begins when there is a leader already, so that no change of the leader makes it ask for the record. Resolves when the
+   * record is known, or cannot be read now.
+   */
+  async askNow(): Promise<void> {
+    this.#ask();
+    while (this.#stored === null && this.#isAsking && !this.#hasFailed) await this.changed();
+  }
+
   /** The log has jumped: the next entries do not follow those that were applied. */
   onRestart(): void {
     this.#stored = null;
