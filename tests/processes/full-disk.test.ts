@@ -69,10 +69,12 @@ test.runIf(mayMount)(
     };
 
     fill(folder);
-    // Changes a cached entity, since the database is on the full disk too. Some writes still fit into blocks that are partly used.
+    // Changes a cached entity, since the database is on the full disk too. Hundreds of writes still fit into the space that the log
+    // has reserved.
     const write = (): Promise<unknown> =>
       ask(node.url, rename, { id: user.id, name: `Name ${performance.now()}` }).catch(() => null);
-    await waitFor('the node to end', async () => !node.running || (await write(), false), processStartMsMax);
+    const writeMany = (): Promise<unknown> => Promise.all(Array.from({ length: 50 }, write));
+    await waitFor('the node to end', async () => !node.running || (await writeMany(), false), processStartMsMax);
     await endsOfDisk(0);
     const bytes = readFileSync(output, 'utf8').length;
     node.start();

@@ -1,6 +1,6 @@
 // Goal: nodes read the files of trusted documents that tools write, and answer clients that send the ids from these tools. Method: the
 // compiler of Relay, and graphql-codegen with its client preset.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { generate } from '@graphql-codegen/cli';
@@ -59,7 +59,7 @@ test('nodes answer the ids of graphql-codegen, sent as `extensions.persistedQuer
     true,
   );
   const file = join(out, 'persisted-documents.json');
-  const [hash] = Object.keys(((await import(file)) as { readonly default: object }).default);
+  const [hash] = Object.keys(JSON.parse(readFileSync(file, 'utf8')) as object);
   const extensions = { persistedQuery: { version: 1, sha256Hash: hash } };
   const answer = await post(await serveWith(file), { extensions, variables: { id: 'VXNlcjoxNg' } });
   expect(answer.json()).toMatchObject({ data: { user: null } });
