@@ -319,9 +319,9 @@ function removeAssociation(
 ): OperationOf<'remove-association'> {
   return {
     kind: 'remove-association',
-    from: createdReference(from) ?? presentEnd(from, 'from'),
+    from: presentEnd(from, 'from'),
     type: declaredAssociation(declarations, type).type,
-    to: createdReference(to) ?? presentEnd(to, 'to'),
+    to: presentEnd(to, 'to'),
   };
 }
 
@@ -329,8 +329,8 @@ function removeAssociation(
  * An end of an association that a client removes. It may be of a type that has left the association since. Only the leader knows the former
  * types, so only it refuses others.
  */
-export function presentEnd(id: string, name: string): EntityId {
-  return decodeGlobalId(id, name).id;
+export function presentEnd(id: string, name: string): EntityReference {
+  return createdReference(id) ?? decodeGlobalId(id, name).id;
 }
 
 /** Converts one operation of a batch. The batch has one idempotency key for all, so a key in a single one is rejected as a mistake. */

@@ -409,3 +409,16 @@ test('the properties of a single association are read beside it, at both ends of
     people: { nodes: [{ loans: { edges: [{ properties: { from: 3 } }] } }] },
   });
 });
+
+test('a batch can disconnect an entity that it has created', async () => {
+  const disconnect = { id: ada, pictures: { disconnect: ['#0'] } };
+  const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+  await gateway.data(batch, {
+    operations: [{ createPicture: { url: 'new', owner: ada } }, { updateUser: disconnect }],
+  });
+  expect(await gateway.data('{ picture(url: "new") { owner { id } } }')).toEqual({ picture: { owner: null } });
+  const alone = 'mutation ($input: UpdateUserInput!) { updateUser(input: $input) { __typename } }';
+  expect((await gateway.execute(alone, { input: disconnect })).errors).toMatchObject([
+    { extensions: { code: 'BAD_INPUT' } },
+  ]);
+});
