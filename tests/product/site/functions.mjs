@@ -45,6 +45,8 @@ export async function job({ name, request, trouble }, client) {
   const errors = [];
   if (request) await client.execute(request.query, request.variables).catch((error) => errors.push(error.code));
   appendFileSync(file, `${JSON.stringify({ name, errors })}\n`);
+  // The others are still running when the one with a mutation fails.
+  if (!request) for (let left = 4; left > 0; left--) await client.execute('{ marks { totalCount } }');
   if (readFileSync(file, 'utf8').split(`"${name}"`).length > 2) return;
   if (trouble === 'throws') throw new Error('the first attempt fails');
   if (trouble === 'exits') process.exit(1);
