@@ -284,7 +284,7 @@ class QueryBranches {
   }
 
   #wantIndexedPage(query: IndexedQuery): () => StoreResult {
-    const { pages, isCut } = this.#parts.split.get(query) ?? { pages: [query], isCut: false };
+    const pages = this.#parts.split.get(query)?.pages ?? [query];
     const found = pages
       .flatMap((page) => pageBranches(this.#parts, page, this.#countsOf(page)))
       .map((branch) => {
@@ -296,7 +296,7 @@ class QueryBranches {
       const end = found.findIndex(({ ids, isBeyond }) => isBeyond() && ids.length < query.length);
       const known = end < 0 ? found : found.slice(0, end + 1);
       const ids = [...new Set(known.flatMap((each) => each.ids))].slice(0, query.length);
-      const isPartial = ids.length < query.length && (end >= 0 || isCut);
+      const isPartial = ids.length < query.length && end >= 0;
       if (end >= 0 && ids.length < query.length && this.#parts.isShort === true) return needsLongRead;
       if (end >= 0 && ids.length === 0) return { kind: 'too-many', checked: checkedMax };
       return { kind: 'ids', ids, ...(isPartial ? { isPartial } : {}) };

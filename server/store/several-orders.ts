@@ -3,9 +3,10 @@
  * state. So the page is made of pages that the indexes give: the entities before the last value of the page, which are few, and then those
  * with this value, sorted by the next property.
  */
+import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { ordersOf, type IndexCondition, type IndexedQuery, type IndexOrder } from '#server/graph/indexed-query.ts';
 
-/** A page, as pages that follow each other. `isCut`: more entities may follow them. */
+/** A page, as pages that follow each other. `isCut`: they are not the whole rest of the list, but had enough entities when it was split. */
 export interface SplitPage {
   readonly pages: readonly IndexedQuery[];
   readonly isCut: boolean;
@@ -20,19 +21,28 @@ export async function splitPage(
   if (first === undefined || others.length === 0) return { pages: [query], isCut: false };
   const { after, where } = query;
   const [value, ...values] = after === null ? [] : [after.value ?? []].flat();
-  const withValue = async (same: string, from: IndexedQuery['after']): Promise<readonly IndexedQuery[]> => {
+  const withValue = (same: string, from: IndexedQuery['after']): Promise<SplitPage> => {
     const rest = { ...query, where: [...where, conditionOn(first, '=', same)], order: orderOf(others), after: from };
-    return (await splitPage(rest, lastValue)).pages;
+    return splitPage(rest, lastValue);
   };
   const same =
-    after === null || value === undefined ? [] : await withValue(value, { value: positionOf(values), id: after.id });
+    after === null || value === undefined
+      ? { pages: [], isCut: false }
+      : await withValue(value, { value: positionOf(values), id: after.id });
+  if (same.isCut) return same;
   const [before, beyond] = first.isDescending ? (['>', '<'] as const) : (['<', '>'] as const);
   const later = value === undefined ? where : [...where, conditionOn(first, beyond, value)];
   const next = { ...query, where: later, after: null };
   const last = await lastValue({ ...next, order: first });
-  if (last === null) return { pages: [...same, next], isCut: false };
+  if (last === null) return { pages: [...same.pages, next], isCut: false };
   const few = { ...next, where: [...later, conditionOn(first, before, last)] };
-  return { pages: [...same, few, ...(await withValue(last, null))], isCut: true };
+  return { pages: [...same.pages, few, ...(await withValue(last, null)).pages], isCut: true };
+}
+
+/** A page is split before the snapshot that reads it. If entities have left it since, its parts lack those that follow. */
+export function isOutdated(query: StoreQuery, split: SplitPage | undefined, result: StoreResult | undefined): boolean {
+  const isWhole = result?.kind === 'ids' && result.isPartial !== true;
+  return split?.isCut === true && query.kind === 'indexed' && isWhole && result.ids.length < query.length;
 }
 
 function conditionOn(

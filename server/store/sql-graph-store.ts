@@ -19,7 +19,7 @@ import type { Migrations } from './migrations.ts';
 import { ReadPlan, type ReadParts, type RowCounts } from './read-plan.ts';
 import { deleteExpired, compareAndSetOf, rowChangesOf, RowWrites } from './write-rows.ts';
 import { searchOf, wordCounts } from './find-branches.ts';
-import { splitPage, type SplitPage } from './several-orders.ts';
+import { isOutdated, splitPage, type SplitPage } from './several-orders.ts';
 
 type Materialization = Parameters<GraphStore['materialize']>[0];
 
@@ -27,6 +27,8 @@ type Materialization = Parameters<GraphStore['materialize']>[0];
 const lockWaitsMax = 4;
 /** How often entries are written at most, if their COMMIT is not answered. */
 const attemptsMax = 3;
+/** How often a page with several orders is split while writes outdate that. After that the database sorts it whole, which is slower. */
+const splitsMax = 3;
 /** The most rows of forgotten mutations that one transaction deletes. */
 const expiredRowsMax = 2_000;
 
@@ -164,8 +166,17 @@ export class SqlGraphStore implements GraphStore {
   }
 
   async read(request: StoreRead): Promise<StoreAnswer> {
+    const { queries } = request;
+    for (let attempt = 0; attempt < splitsMax; attempt++) {
+      const split = await this.#splitPages(queries);
+      const answer = await this.#read(request, split);
+      if (!queries.some((query, place) => isOutdated(query, split.get(query), answer.results[place]))) return answer;
+    }
+    return this.#read(request, new Map());
+  }
+
+  async #read(request: StoreRead, split: ReadonlyMap<StoreQuery, SplitPage>): Promise<StoreAnswer> {
     const { queries, isShort = false } = request;
-    const split = await this.#splitPages(queries);
     const pages = [...split.values()].flatMap((each) => each.pages);
     const counts = await this.#countRows([...queries.filter((query) => !split.has(query)), ...pages]);
     const plan = new ReadPlan({ ...this.#parts(), counts, split, isShort }, request);

@@ -1,7 +1,7 @@
 // Goal: conditions within others, on associated entities and on times, several orders, groups and searches with conditions give the same results as a
 // scan of all entities. Method: random graphs and queries on every database. STORE_SEED repeats a run.
 import * as fc from 'fast-check';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { AssociationDeclaration, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
@@ -20,7 +20,8 @@ import type { GraphStore } from '#server/graph/store-port.ts';
 import { foundAnswer } from '#server/graph/answers/found-answer.ts';
 import { indexedAnswer } from '#server/graph/answers/indexed-answer.ts';
 import { searchedTypes, type FindQuery } from '#server/graph/word-search.ts';
-import { openStore } from '#server/store/open-store.ts';
+import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
+import { MemoryEngine } from '#server/store/sqlite/sqlite-engine.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
 
@@ -298,6 +299,56 @@ await describeEveryStore('a store', (place) => {
     );
   });
 });
+
+it.each([1, 2, 3, 4])(
+  'a page with several orders is of one moment if entities leave it before statement %i',
+  async (nth) => {
+    const made = [0, 2, 2, 2, 1_000, 1_000, 1_000].map((price) => ({
+      name: 'Säge',
+      state: undefined,
+      price,
+      owner: null,
+      updatedAt: 1,
+    }));
+    const { entities, entry } = play(made, []);
+    const order = [state, price, name].map((each) => ({ property: sortForm(each).key, isDescending: false }));
+    const first = entities.find(({ type }) => type === 'Tool');
+    const after = first === undefined ? null : placeOf(first, order);
+    const query = { kind: 'indexed', type: 'Tool', within: null, where: [], order, after, length: 3 } as const;
+    const leaving = entities.filter(({ properties }) => properties['price'] === 2);
+    const removal = entryWith(
+      2,
+      leaving.map(({ id, type }): Effect => ({ kind: 'entity-removed', id, type })),
+    );
+    await withStore(
+      memoryDatabaseUrl,
+      async (store) => {
+        await store.claim(claimOf(1));
+        await store.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: [entry] });
+        let reads = 0;
+        const readOfMemory = Reflect.get(MemoryEngine.prototype, 'read');
+        const spy = vi.spyOn(MemoryEngine.prototype, 'read').mockImplementation(async function (
+          this: MemoryEngine,
+          ...asked
+        ) {
+          if (++reads === nth) await store.materialize({ ...claimOf(1), after: 1 as LogIndex, entries: [removal] });
+          return readOfMemory.apply(this, asked);
+        });
+        onTestFinished(() => spy.mockRestore());
+        const answer = await ask(store, query);
+        expect(reads).toBeGreaterThanOrEqual(nth);
+        expect(answer).toEqual(
+          indexedAnswer(
+            entities.filter((each) => !leaving.includes(each)),
+            query,
+            declarations,
+          ),
+        );
+      },
+      { indexes, searched },
+    );
+  },
+);
 
 function placeOf(entity: Entity, sorted: readonly IndexOrder[]): IndexedQuery['after'] {
   const [first = null, ...others] = sorted.map(
