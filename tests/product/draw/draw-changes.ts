@@ -1,7 +1,8 @@
 import { fieldsOf, shades, typeOf, type Field, type Property, type Value } from '../model/app.ts';
 import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
-import { write, type Change, type Link } from '../model/writes.ts';
+import type { Change, Link } from '../model/changes.ts';
+import { write } from '../model/writes.ts';
 import type { Draws } from './draws.ts';
 
 export const handles = ['ada', 'bob', 'cyd', 'dan', 'eve'];

@@ -1,7 +1,7 @@
 /** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
 import { fieldOf, propertyOf, type Field } from './app.ts';
 import type { Actor, Graph } from './graph.ts';
-import type { Change, Link } from './writes.ts';
+import type { Change, Link } from './changes.ts';
 
 interface Commit {
   readonly before: Graph;
@@ -77,7 +77,7 @@ function repliesToBlocker({ after, before }: Commit): boolean {
       return JSON.stringify([values, ends?.['author'] ?? [], ends?.['inReplyTo'] ?? []]);
     };
     const answered = after.ends(status, 'inReplyTo').flatMap((question) => after.ends(question, 'author'));
-    const blockers = after.ends(status, 'author').flatMap((author) => after.ends(author, 'blockedBy'));
-    return essence(before) !== essence(after) && answered.some((person) => blockers.includes(person));
+    const blockers = new Set(after.ends(status, 'author').flatMap((author) => after.ends(author, 'blockedBy')));
+    return essence(before) !== essence(after) && answered.some((person) => blockers.has(person));
   });
 }

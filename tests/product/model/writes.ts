@@ -1,22 +1,8 @@
 /** What a mutation does to the graph, as `docs/types.md` and `docs/functions.md` describe it. */
-import { fieldOf, fieldsOf, lengthMax, refusedSize, typeOf, type Value } from './app.ts';
+import { fieldOf, fieldsOf, lengthMax, refusedSize, typeOf } from './app.ts';
+import type { Change, Link } from './changes.ts';
 import { Graph, type Actor, type Entity } from './graph.ts';
 import { faultsOfRights } from './rights.ts';
-
-export interface Link {
-  readonly how: 'add' | 'remove' | 'set';
-  readonly field: string;
-  readonly to: string | null;
-  readonly rank?: number | undefined;
-}
-
-export interface Change {
-  readonly act: 'create' | 'update' | 'delete';
-  readonly type: string;
-  readonly tag: string;
-  readonly values: Readonly<Record<string, Value>>;
-  readonly links: readonly Link[];
-}
 
 export interface Outcome {
   /** The graph after the mutation, if there are no faults. */

@@ -1,7 +1,7 @@
 /** Writes the queries and changes of the model as GraphQL. Names are the first ones, and ids are placeholders: `Site` replaces both. */
 import { fieldOf, shades, type App } from '../model/app.ts';
 import { idOf, type Condition, type List, type Query, type Selection } from '../model/reads.ts';
-import type { Change } from '../model/writes.ts';
+import type { Change } from '../model/changes.ts';
 import { plural, uncapitalized } from './names.ts';
 
 export interface Request {

@@ -174,7 +174,7 @@ export class Site {
   }
 
   /** Collects the results of a live query or a subscription, until `stop` is called. */
-  watch({ token }: Sender, request: Request): { readonly results: readonly GraphResult[]; stop(): void } {
+  watch({ token }: Sender, request: Request): { readonly results: readonly GraphResult[]; readonly stop: () => void } {
     const client = clientOf({ urls: this.urls, token, atLeast: String(this.#atLeast) });
     const results: GraphResult[] = [];
     const error = (errors: unknown): void => void results.push({ errors: Array.isArray(errors) ? errors : [errors] });

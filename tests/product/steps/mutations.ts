@@ -5,7 +5,8 @@ import type { Draws } from '../draw/draws.ts';
 import { fieldOf, typeOf } from '../model/app.ts';
 import type { Actor } from '../model/graph.ts';
 import { idOf, View, type Condition } from '../model/reads.ts';
-import { befriend, write, type Change, type Link } from '../model/writes.ts';
+import type { Change, Link } from '../model/changes.ts';
+import { befriend, write } from '../model/writes.ts';
 import type { Client, Run } from '../run.ts';
 import {
   filterOf,

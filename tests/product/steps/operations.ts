@@ -6,7 +6,8 @@ import type { Draws } from '../draw/draws.ts';
 import { kinds } from '../kinds.ts';
 import { Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
-import { write, type Change } from '../model/writes.ts';
+import type { Change } from '../model/changes.ts';
+import { write } from '../model/writes.ts';
 import { pictureFile, type Run } from '../run.ts';
 import { schemaOf } from '../site/app-files.ts';
 import { patienceMs } from '../site/site.ts';
@@ -26,7 +27,10 @@ export const operationSteps = {
       const changing = async (): Promise<void> => {
         for (let left = 5; left > 0; left--) await changeSomething(run, draws);
       };
-      await changing().finally(() => killed);
+      // Both end before the step does, also if one fails.
+      const changed = changing();
+      await Promise.allSettled([changed, killed]);
+      await Promise.all([changed, killed]);
       await run.audit(draws.below(3));
     },
   },
