@@ -1,13 +1,13 @@
-// Goal: `docker compose up` starts a working cluster, and the documented steps for operators lose nothing. Method: build the image, and
-// start the whole file with a separate project name, ports and secrets. From the first test to the last, a client writes and records every
-// answer.
+// Goal: `docker compose up` starts a working cluster, also with the schema of an app as docs/types.md mounts it. Method: build the image, and
+// start the whole file and the override of that page, with a separate project name, ports and secrets.
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { importEdges } from '#tests/support/graphs/import-graph.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
-import { buildImage, type ComposeNode, composeNodes, ComposeStack } from '#tests/support/services/compose-stack.ts';
+import { codeBlocks } from '#tests/support/docs-blocks.ts';
+import { buildImage, composeNodes, ComposeStack, root } from '#tests/support/services/compose-stack.ts';
 import { dockerMissing } from '#tests/support/services/docker-engine.ts';
-import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { writeSocialGraph } from '#tests/support/graphs/social-graph-file.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -17,78 +17,35 @@ const buildBoundMs = 600_000;
 const readyBoundMs = 60_000;
 const stepBoundMs = 60_000;
 const testBoundMs = 240_000;
+const schema = `
+type Club @entity(key: "name") {
+  name: String!
+  members: [Player!]! @association(type: "member", inverse: "plays_for")
+}
+
+type Player @entity {
+  name: String!
+  clubs: [Club!]! @association(type: "plays_for", inverse: "member")
+}
+`;
 
 const reason = await dockerMissing();
 const engine = reason === null ? { kind: 'docker', name: 'Docker' } : ({ kind: 'none', reason } as const);
 
-interface Database {
-  readonly kind: string;
-  readonly available: boolean;
-  readonly materializedIndex: string;
-}
-
 describeWithService('docker compose', engine, () => {
   let stack: ComposeStack;
-  let client: RecordingClient;
-  let author = '';
-  let journal = '';
 
   beforeAll(async () => {
     stack = await ComposeStack.make();
     await buildImage();
+    writeFileSync(join(stack.folder, 'instaface.graphql'), schema);
+    const [override] = codeBlocks(join(root, 'docs', 'types.md'), { chapter: 'Start', language: 'yaml' });
+    const file = join(stack.folder, 'docker-compose.override.yml');
+    writeFileSync(file, (override?.text ?? '').replaceAll('./', `${stack.folder}/`));
+    stack.set('COMPOSE_FILE', `docker-compose.yml:${file}`);
   }, buildBoundMs);
 
-  afterAll(async () => {
-    await client?.stop();
-    await stack?.down();
-  }, stepBoundMs);
-
-  /** Waits for this many further acknowledgements, which show that the last step did not stop the writes. */
-  function progress(count = 20): Promise<boolean> {
-    const before = client.acknowledgedAtMs.length;
-    return waitFor('more acknowledgements', () => client.acknowledgedAtMs.length >= before + count, stepBoundMs);
-  }
-
-  async function database(node: ComposeNode): Promise<Database> {
-    const query = '{ cluster { database { kind available materializedIndex } } }';
-    return (await askForData<{ cluster: { database: Database } }>(stack.url(node), query)).cluster.database;
-  }
-
-  /** Waits until the database holds everything that is committed now. */
-  async function untilMaterialized(): Promise<void> {
-    const { cluster } = await askForData<{ cluster: { commitIndex: string } }>(
-      stack.url('node1'),
-      '{ cluster { commitIndex } }',
-    );
-    const isThere = async (): Promise<boolean> => {
-      const { available, materializedIndex } = await database('node1');
-      return available && Number(materializedIndex) >= Number(cluster.commitIndex);
-    };
-    await waitFor('the database to have all of it', isThere, stepBoundMs);
-  }
-
-  function write(): void {
-    client = new RecordingClient({
-      urls: stack.urls,
-      author,
-      journal,
-      inFlight: 4,
-      pauseMs: 25,
-      requestTimeoutMs: 2_500,
-    });
-    client.start();
-  }
-
-  /** Compares every node with the journal while no client writes. Then the client continues with the same journal. */
-  async function judgeAll(): Promise<void> {
-    await client.stop();
-    for (const url of stack.urls) {
-      const { acknowledged, lost, doubled } = await judge(url, author, readJournal(journal));
-      expect({ lost, doubled }).toEqual({ lost: [], doubled: [] });
-      expect(acknowledged).toBeGreaterThan(0);
-    }
-    write();
-  }
+  afterAll(() => stack?.down(), stepBoundMs);
 
   test(
     'every node is ready within a minute, with MySQL and the list of members in Redis',
@@ -99,19 +56,14 @@ describeWithService('docker compose', engine, () => {
       await stack.waitUntilReady(composeNodes, readyBoundMs);
       const tookMs = performance.now() - startedAtMs;
       expect(tookMs).toBeLessThan(readyBoundMs);
-      const { cluster } = await askForData<{ cluster: { nodes: readonly { id: string; voter: boolean }[] } }>(
-        stack.url('node1'),
-        '{ cluster { nodes { id voter } } }',
-      );
+      const { cluster } = await askForData<{
+        cluster: { nodes: readonly { id: string; voter: boolean }[]; database: { kind: string } };
+      }>(stack.url('node1'), '{ cluster { nodes { id voter } database { kind } } }');
       expect(cluster.nodes.map(({ id, voter }) => `${id} ${voter}`)).toEqual(
         ['n1', 'n2', 'n3', 'n4', 'n5'].map((id) => `${id} true`),
       );
-      expect(['mysql', 'mariadb']).toContain((await database('node1')).kind);
+      expect(['mysql', 'mariadb']).toContain(cluster.database.kind);
       expect(await stack.databases('status')).toMatch(/mysql1: .*takes writes\nmysql2: .*read-only, follows mysql1/);
-      author = await createAuthor(stack.url('node1'));
-      journal = join(stack.folder, 'journal.jsonl');
-      write();
-      await progress();
     },
   );
 
@@ -167,78 +119,26 @@ describeWithService('docker compose', engine, () => {
     expect(await stack.compose('exec', '-T', 'node1', 'sh', '-c', pipe)).toContain('2 associations');
   });
 
-  test('every node is restarted, one after the other, and nothing is lost', { timeout: testBoundMs }, async () => {
-    for (const node of composeNodes) {
-      await stack.compose('restart', node);
-      await stack.waitUntilReady([node], stepBoundMs);
-      await progress();
-    }
-    await judgeAll();
-  });
-
-  test(
-    'writes continue while one node is killed and another suspended, and both come back',
-    { timeout: testBoundMs },
-    async () => {
-      await stack.compose('kill', 'node3');
-      await stack.compose('pause', 'node5');
-      await progress();
-      await stack.compose('unpause', 'node5');
-      await stack.compose('start', 'node3');
-      await stack.waitUntilReady(composeNodes, stepBoundMs);
-      await judgeAll();
-    },
-  );
-
-  test('a node that lost its volume is removed and added again', { timeout: testBoundMs }, async () => {
-    await stack.compose('rm', '--stop', '--force', 'node4');
-    await stack.docker('volume', 'rm', `${stack.project}_node4`);
-    await stack.compose('up', '--detach', '--no-build', '--no-deps', 'node4');
-    await progress();
-    await stack.instaface('node1', 'remove', 'n4');
-    await stack.instaface('node1', 'add', 'n4', '--peer-url', 'node4:4100', '--public-url', stack.url('node4'));
-    await stack.waitUntilReady(['node4'], stepBoundMs);
-    await judgeAll();
-  });
-
-  test('the primary is killed, a lagging replica promoted, and nothing is lost', { timeout: testBoundMs }, async () => {
-    // The replica never receives the last writes of the primary. The nodes write them again from their log. (If the replica were only
-    // paused, the kernel would keep some of them for it.)
-    const password = '$(cat /run/secrets/mysql-root-password)';
-    const stopReceiving = `MYSQL_PWD="${password}" mysql --user=root --execute='stop replica io_thread'`;
-    await stack.compose('exec', '-T', 'mysql2', 'sh', '-c', stopReceiving);
-    await progress(100);
-    await untilMaterialized();
-    const { materializedIndex } = await database('node1');
-    await stack.compose('kill', 'mysql1');
-    await progress();
-    expect(await stack.databases('promote', 'mysql2')).toContain('mysql2 takes writes');
-    stack.set('DATABASE_HOST', 'mysql2');
-    stack.set('MYSQL1_READ_ONLY', '1');
-    stack.set('MYSQL2_READ_ONLY', '0');
-    await stack.compose('up', '--detach', '--no-deps', '--wait', 'mysql2');
-    await stack.compose('restart', 'mysql2');
-    for (const node of composeNodes) {
-      await stack.compose('up', '--detach', '--no-build', '--no-deps', '--wait', node);
-      await progress();
-    }
-    await untilMaterialized();
-    expect(Number((await database('node1')).materializedIndex)).toBeGreaterThan(Number(materializedIndex));
-    await judgeAll();
-  });
-
-  test('the old primary becomes a replica with an empty volume', { timeout: testBoundMs }, async () => {
-    await stack.compose('up', '--detach', '--no-build', '--no-deps', '--wait', 'mysql1');
-    await expect(stack.databases('follow', 'mysql1', 'mysql2')).rejects.toThrow('writes of its own');
-    await stack.compose('rm', '--stop', '--force', 'mysql1');
-    await stack.docker('volume', 'rm', `${stack.project}_mysql1`);
-    await stack.compose('up', '--detach', '--no-build', '--no-deps', '--wait', 'mysql1');
-    expect(await stack.databases('follow', 'mysql1', 'mysql2')).toContain('mysql1 follows mysql2');
-    // Starting the whole file again keeps these changes.
-    await stack.compose('up', '--detach', '--no-build');
-    expect(await stack.databases('status')).toMatch(/mysql1: .*read-only, follows mysql2.*\nmysql2: .*takes writes/);
-    await stack.waitUntilReady(composeNodes, stepBoundMs);
-    await progress();
-    await judgeAll();
+  test('every node serves the types of the app, also when one is killed', { timeout: testBoundMs }, async () => {
+    const create = `mutation ($player: ID!) {
+      createClub(input: { name: "Rovers", members: [$player] }) { club { id } }
+    }`;
+    const made = await askForData<{ createPlayer: { player: { id: string } } }>(
+      stack.url('node1'),
+      'mutation { createPlayer(input: { name: "Ada" }) { player { id } } }',
+    );
+    await askForData(stack.url('node2'), create, { player: made.createPlayer.player.id });
+    const query = '{ club(name: "Rovers") { members(first: 5) { totalCount nodes { name } } } }';
+    const club = { club: { members: { totalCount: 1, nodes: [{ name: 'Ada' }] } } };
+    for (const node of composeNodes)
+      await waitFor(`${node} to have the club`, async () => {
+        expect(await askForData(stack.url(node), query)).toEqual(club);
+        return true;
+      });
+    expect(await stack.instaface('node3', 'schema')).toContain('type Club implements ');
+    await stack.compose('kill', 'node1');
+    const rename = 'mutation { createPlayer(input: { name: "Bob" }) { player { id } } }';
+    await waitFor('a mutation to go through', () => askForData(stack.url('node2'), rename), stepBoundMs);
+    expect(await askForData(stack.url('node3'), query)).toEqual(club);
   });
 });

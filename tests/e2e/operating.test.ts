@@ -1,6 +1,6 @@
-// Goal: the commands that docs/operating.md gives for containers work as written. Method: the shell blocks of that chapter, one after the
-// other, in a copy of the project that contains nothing else. After each block the cluster must still hold everything that was written
-// before, and accept more.
+// Goal: the commands that docs/operating.md gives for containers work as written, and lose nothing. Method: the shell blocks of that chapter,
+// one after the other, in a copy of the project that contains nothing else. A client writes and records every answer, also during the blocks
+// that must not interrupt it. After each block, every node must hold everything that was acknowledged.
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,24 +11,31 @@ import { buildImage, composeNodes, root } from '#tests/support/services/compose-
 import { dockerMissing } from '#tests/support/services/docker-engine.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
-import { createUser } from '#tests/support/load/recording-client.ts';
+import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { askUntilAnswered } from '#tests/support/cluster/cluster-process.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
+import { waitFor } from '#tests/support/wait.ts';
 
 const execute = promisify(execFile);
 const buildBoundMs = 600_000;
-const blockBoundMs = 240_000;
+const blockBoundMs = 300_000;
+const stepBoundMs = 60_000;
 const outputBytesMax = 64 * 2 ** 20;
-const blocks = codeBlocks(join(root, 'docs/operating.md'), { chapter: 'Containers', language: 'sh' });
+const blocks = [...codeBlocks(join(root, 'docs/operating.md'), { chapter: 'Containers', language: 'sh' })];
 
 const reason = await dockerMissing();
 const engine = reason === null ? { kind: 'docker', name: 'Docker' } : ({ kind: 'none', reason } as const);
+
+interface Indexes {
+  readonly commitIndex: string;
+  readonly database: { readonly available: boolean; readonly materializedIndex: string };
+}
 
 describeWithService('the containers chapter of docs/operating.md', engine, () => {
   let folder = '';
   let env: NodeJS.ProcessEnv = {};
   let urls: readonly string[] = [];
-  const people: string[] = [];
+  let author = '';
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'instaface-operating-'));
@@ -56,32 +63,120 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
     return stdout;
   }
 
-  /** Prints the logs of the containers if a block fails, since they are removed with the containers. */
-  async function block(text: string): Promise<void> {
+  /** Prints the logs of the containers if a command fails, since they are removed with the containers. */
+  async function run(text: string): Promise<string> {
     try {
-      await shell(text);
+      return await shell(text);
     } catch (error) {
       console.error(await shell('docker compose ps --all && docker compose logs --tail 30'));
       throw error;
     }
   }
 
-  test('there are blocks to run', () => {
-    expect(blocks.length).toBeGreaterThanOrEqual(8);
+  /** Takes the next block of the chapter, which must have this title. */
+  function nextBlock(title: string): string {
+    const block = blocks.shift();
+    expect(block?.title).toContain(title);
+    return block?.text ?? '';
+  }
+
+  /**
+   * Runs the commands line by line while a client writes, and waits for further acknowledgements after each line. Then compares every node
+   * with the journal of the client.
+   */
+  async function whileWriting(commands: string): Promise<void> {
+    // The image leaves out `*.log`, so the journal does not make Docker build it again.
+    const journal = join(folder, 'journal.log');
+    const client = new RecordingClient({ urls, author, journal, inFlight: 4, pauseMs: 100, requestTimeoutMs: 2_500 });
+    client.start();
+    try {
+      for (const line of commands.trim().split('\n')) {
+        await run(line);
+        const wanted = client.acknowledgedAtMs.length + 20;
+        await waitFor(`writes after «${line}»`, () => client.acknowledgedAtMs.length >= wanted, stepBoundMs);
+      }
+    } finally {
+      await client.stop();
+    }
+    for (const url of urls)
+      expect(await judge(url, author, readJournal(journal))).toMatchObject({ lost: [], doubled: [] });
+  }
+
+  const expectWritableAndNothingLost = (): Promise<void> => whileWriting('true');
+
+  async function indexes(): Promise<Indexes> {
+    const query = '{ cluster { commitIndex database { available materializedIndex } } }';
+    return (await askUntilAnswered<{ cluster: Indexes }>(urls[0] ?? '', query)).cluster;
+  }
+
+  /** Waits until the database holds everything that is committed now. */
+  async function untilMaterialized(): Promise<void> {
+    const { commitIndex } = await indexes();
+    const isThere = async (): Promise<boolean> => {
+      const { available, materializedIndex } = (await indexes()).database;
+      return available && Number(materializedIndex) >= Number(commitIndex);
+    };
+    await waitFor('the database to have all of it', isThere, stepBoundMs);
+  }
+
+  const slow = { timeout: blockBoundMs };
+  const databases = 'docker compose run --rm --no-deps -T databases';
+
+  test('the cluster starts', slow, async () => {
+    await run(nextBlock('Start'));
+    // The bot edits statuses and deletes people, which the judge would take for lost writes.
+    await run('docker compose stop bot');
+    author = await createAuthor(urls[0] ?? '');
+    await expectWritableAndNothingLost();
   });
 
-  test.each(blocks)('$title', { timeout: blockBoundMs }, async ({ text }) => {
-    await block(text);
-    for (const handle of people) {
-      const { user } = await askUntilAnswered<{ user: { name: string } | null }>(
-        urls[people.length % urls.length] ?? '',
-        'query ($handle: String!) @read(consistency: LINEARIZABLE) { user(handle: $handle) { name } }',
-        { handle },
-      );
-      expect(user?.name).toBe('Somebody');
-    }
-    const handle = `after.block.${people.length}`;
-    await createUser(urls, { handle, name: 'Somebody' });
-    people.push(handle);
+  test('every node is replaced, one after the other', slow, () => whileWriting(nextBlock('Upgrade')));
+
+  test('one node is killed, another suspended and a third restarted, and all come back', slow, () =>
+    whileWriting(`
+      docker compose kill node3 && docker compose pause node5
+      docker compose unpause node5 && docker compose start node3
+      docker compose restart node1`),
+  );
+
+  test('the secrets are changed', slow, async () => {
+    await run(nextBlock('Change secrets'));
+    await expectWritableAndNothingLost();
+  });
+
+  test('a node that lost its volume is removed and added again', slow, () => whileWriting(nextBlock('Replace a node')));
+
+  test('a backup is restored, and the nodes write what is newer', slow, async () => {
+    await whileWriting(nextBlock('Back up'));
+    await run(nextBlock('Restore'));
+    await expectWritableAndNothingLost();
+  });
+
+  test('the primary is killed, and a lagging replica promoted', slow, async () => {
+    // The replica never receives the last writes of the primary. The nodes write them again from their log. (If the replica were only
+    // paused, the kernel would keep some of them for it.)
+    const stopReceiving = `MYSQL_PWD=$(cat /run/secrets/mysql-root-password) mysql --user=root --execute="stop replica io_thread"`;
+    await whileWriting(`docker compose exec -T mysql2 sh -c '${stopReceiving}'`);
+    await untilMaterialized();
+    await whileWriting(`${nextBlock('Replace a failed primary')}docker compose restart mysql2`);
+    await untilMaterialized();
+  });
+
+  test('the old primary becomes a replica, but only with an empty volume', slow, async () => {
+    await run('docker compose up --detach --no-deps --wait mysql1');
+    await expect(shell(`${databases} follow mysql1 mysql2`)).rejects.toThrow('writes of its own');
+    // Starting the whole file again keeps these changes.
+    await whileWriting(`${nextBlock('Make the old primary')}docker compose up --detach --no-build --scale bot=0`);
+    expect(await run(`${databases} status`)).toMatch(/mysql1: .*read-only, follows mysql2.*\nmysql2: .*takes writes/);
+  });
+
+  test('a new cluster is founded from the database', slow, async () => {
+    await untilMaterialized();
+    await run(nextBlock('Recover'));
+    await expectWritableAndNothingLost();
+  });
+
+  test('no block of the chapter is left out', () => {
+    expect(blocks).toEqual([]);
   });
 });
