@@ -23,7 +23,7 @@ import { searchedTypes, type FindQuery } from '#server/graph/word-search.ts';
 import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
 import { MemoryEngine } from '#server/store/sqlite/sqlite-engine.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryPrivateStore, withStore } from '#tests/support/services/store-places.ts';
 
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`STORE_SEED=${seed}`);
@@ -170,7 +170,7 @@ async function ask(store: GraphStore, query: StoreQuery): Promise<StoreResult | 
   return (await store.read({ keys: [], queries: [query], mutations: [] })).results[0];
 }
 
-await describeEveryStore('a store', (place) => {
+await describeEveryPrivateStore('a store', (place) => {
   it('answers questions like a scan of all entities', { timeout: 240_000 }, async () => {
     await fc.assert(
       fc.asyncProperty(toolsMade, citiesMade, questions, async (made, citiesOfPeople, asked) => {

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryPrivateStore, withStore } from '#tests/support/services/store-places.ts';
 
 /** More people than earlier versions searched through. */
 const people = 12_000;
@@ -34,7 +34,7 @@ async function search(store: GraphStore, text: string, length: number) {
   return result;
 }
 
-await describeEveryStore('a search among many', (place) => {
+await describeEveryPrivateStore('a search among many', (place) => {
   it('finds people by all words of their names in any order, and lists exact matches first', async () => {
     await withStore(
       place.freshUrl(),

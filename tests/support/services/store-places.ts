@@ -5,7 +5,7 @@ import { afterAll, describe } from 'vitest';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import type { NodeId, Term } from '#server/graph/identifiers.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
-import { describeWithService, sharedDatabase } from './services.ts';
+import { describeWithService, privateDatabase, sharedDatabase } from './services.ts';
 
 export interface StorePlace {
   /** The URL of a database that does not exist yet. */
@@ -18,13 +18,22 @@ const text = { kind: 'String', list: false, required: true, defaultValue: undefi
 const searched = [{ type: 'User', properties: ['handle', 'name'].map((name) => ({ ...text, name })) }];
 
 /** Runs the same suite with every supported database. */
-export async function describeEveryStore(name: string, suite: (place: StorePlace) => void): Promise<void> {
+export async function describeEveryStore(
+  name: string,
+  suite: (place: StorePlace) => void,
+  findDatabase = sharedDatabase,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'instaface-store-'));
-  const database = await sharedDatabase();
+  const database = await findDatabase();
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
   let files = 0;
   describe(`${name}, SQLite`, () => suite({ freshUrl: () => `sqlite:${join(folder, `graph-${++files}.db`)}` }));
   describeWithService(name, database, suite);
+}
+
+/** For a suite that queries thousands of rows right after it wrote them. On the shared server, such a query can reach its time limit. */
+export function describeEveryPrivateStore(name: string, suite: (place: StorePlace) => void): Promise<void> {
+  return describeEveryStore(name, suite, privateDatabase);
 }
 
 export async function withStore(
