@@ -73,12 +73,12 @@ export async function openPage(browser: Browser, options: BrowserContextOptions 
 
 /**
  * Each accessibility rule that the page breaks, with the first place. Our pages have no frames, and rules that pass are of no interest:
- * without both, axe takes half the time. With `tags`, only the rules that have one of them are checked.
+ * without both, axe takes half the time. With `rules`, only these are checked.
  */
-export async function axeViolations(page: Page, tags?: string[]): Promise<readonly string[]> {
+export async function axeViolations(page: Page, rules?: string[]): Promise<readonly string[]> {
   const { violations } = await new AxeBuilder({ page })
     .setLegacyMode()
-    .options({ resultTypes: ['violations'], ...(tags && { runOnly: tags }) })
+    .options({ resultTypes: ['violations'], ...(rules && { runOnly: rules }) })
     .analyze();
   return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ''}`);
 }

@@ -25,6 +25,8 @@ const looks = [
   { viewport: { width: 1440, height: 900 }, colorScheme: 'dark', otherScheme: 'light' },
   { viewport: { width: 390, height: 844 }, colorScheme: 'light', otherScheme: 'dark' },
 ] as const;
+/** The rules of axe that depend on the colour scheme. */
+const colourRules = ['color-contrast', 'link-in-text-block'];
 /** Script and style, compressed. */
 const firstLoadBytesMax = 154_000;
 const firstLoadScriptBytesMax = 150_000;
@@ -101,7 +103,7 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
         expect([place, Math.max(await sidewaysOverflow(page), 0)]).toEqual([place, 0]);
         await page.emulateMedia({ colorScheme: otherScheme });
         expect([place, await runningAnimations(page)]).toEqual([place, 0]);
-        expect([place, otherScheme, await axeViolations(page, ['cat.color'])]).toEqual([place, otherScheme, []]);
+        expect([place, otherScheme, await axeViolations(page, colourRules)]).toEqual([place, otherScheme, []]);
         expect([place, troubles]).toEqual([place, []]);
         await close();
       }

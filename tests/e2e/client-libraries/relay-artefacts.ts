@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { GraphQLTaggedNode } from 'relay-runtime';
@@ -85,6 +85,9 @@ export function compileForRelay(folder: string, persisted?: string): (name: stri
   const persistConfig = persisted === undefined ? {} : { persistConfig: { file: persisted, algorithm: 'SHA256' } };
   writeFileSync(join(folder, config), JSON.stringify({ ...settings, ...persistConfig }));
   execFileSync('npx', ['--yes', `relay-compiler@${version}`, config], { cwd: folder, stdio: 'pipe' });
+  // The artefacts import each other as for a bundler, without the `.js` that Node needs.
+  for (const file of globSync(join(folder, artifactDirectory, '*.js')))
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/(from '[^']+\.graphql)'/g, "$1.js'"));
   return async (name) => {
     const file = pathToFileURL(join(folder, artifactDirectory, `${name}.graphql.js`)).href;
     return ((await import(file)) as { readonly default: GraphQLTaggedNode }).default;
