@@ -76,7 +76,7 @@ export class Run {
     }
     const wantsEnded = draws.chance(0.08);
     const sessions = this.sessions.filter((each) => this.hasEnded(each) === wantsEnded);
-    const session = draws.chance(0.1) ? undefined : draws.among(sessions);
+    const session = draws.chance(0.15) ? undefined : draws.among(sessions);
     return session ? this.clientOf(session) : () => ({ actor: { handle: null }, token: null, refusal: 'FORBIDDEN' });
   }
 

@@ -96,7 +96,7 @@ export class ChangeDraws {
     const tag = draws.newTag();
     const values = this.#values(graph, type, ({ isRequired }) => draws.chance(isRequired ? 0.97 : 0.7));
     const likelihood = ({ name, isRequired, isSingle }: Field): number =>
-      isRequired ? 0.95 : name.endsWith('Of') ? 0.05 : isSingle ? 0.75 : 0.4;
+      isRequired ? 0.8 : name.endsWith('Of') ? 0.05 : isSingle ? 0.75 : 0.4;
     const links = fieldsOf(graph.app, type)
       .filter((field) => draws.chance(likelihood(field)))
       .map((field): Link => ({

@@ -60,7 +60,7 @@ export class QueryDraws {
         { kind: 'and', of: [one, other] },
       ]);
     }
-    if (stepsLeft > 0 && draws.chance(0.4)) {
+    if (stepsLeft > 0 && draws.chance(0.45)) {
       const { name: field, isSingle, to } = draws.pick(fields);
       if (isSingle && draws.chance(0.3)) return { kind: 'unset', field };
       const kind = isSingle ? 'leadsTo' : draws.pick(['some', 'some', 'none', 'every'] as const);

@@ -39,7 +39,7 @@ export const functionSteps = {
     },
   },
   'a function with a mistake': {
-    weight: 1,
+    weight: 1.5,
     async play(run, draws) {
       const changes = run.changes(draws, 'operator').several(run.graph, 1);
       const mistake = draws.pick(['invalid date', 'unknown field', 'no input', 'type error']);

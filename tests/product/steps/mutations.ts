@@ -32,7 +32,7 @@ export const mutationSteps = {
       for (let tries = 0; tries < 100; tries++) {
         const change = run.changes(draws, actor).any(run.graph);
         if ([...new Set(write(run.graph, actor, [change]).faults)].join() !== wanted) continue;
-        if (draws.chance(0.6) || change.links.some(({ how }) => how === 'set'))
+        if (draws.chance(0.5) || change.links.some(({ how }) => how === 'set'))
           return sendTyped(run, draws, client, change);
         return sendBatch(run, draws, client, [change], genericOperations);
       }
@@ -190,7 +190,7 @@ export async function sendBatch(
   const { actor } = client();
   const operations = withPlaces(changes.flatMap((change) => operationsOf(run.app, change)));
   // It has no effect for a person.
-  const allowIncomplete = actor !== 'operator' && draws.chance(0.5);
+  const allowIncomplete = actor !== 'operator' && draws.chance(0.8);
   const input = { operations: operations.map(({ name, input: own }) => ({ [name]: own })), allowIncomplete };
   const request = mutationRequest({ name: 'batch', input }, '{ ids }');
   await run.mutate(draws, client, write(run.graph, actor, changes), {

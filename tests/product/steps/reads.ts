@@ -197,14 +197,23 @@ async function resume(run: Run, draws: Draws): Promise<void> {
   await site.catchUp();
   const from = site.atLeast + 1;
   const graphs = [run.graph];
-  for (let left = draws.between(1, 3); left > 0; left--) {
-    const deletion = draws.maybe(0.4, () =>
-      run.changes(draws, 'operator').one(run.graph, { act: 'delete', type: 'Loan' }),
-    );
-    await (deletion ? sendTyped(run, draws, run.operator, deletion) : changeSomething(run, draws));
+  const client = run.drawClient(draws, 0.15);
+  const seen = draws.among(
+    run.graph.all().filter((entity) => entity.type !== run.app.person && run.graph.may(client().actor, 'read', entity)),
+  );
+  const self = run.graph.personOf(client().actor);
+  const changes = [
+    seen &&
+      (() =>
+        sendTyped(run, draws, run.operator, { act: 'delete', type: seen.type, tag: seen.tag, values: {}, links: [] })),
+    self && (() => sendTyped(run, draws, run.operator, run.changes(draws, 'operator').update(run.graph, self))),
+    () => changeSomething(run, draws),
+    () => changeSomething(run, draws),
+  ];
+  for (const change of draws.shuffled(draws.some(0.6, changes))) {
+    await change?.();
     graphs.push(run.graph);
   }
-  const client: Client = run.drawClient(draws, 0.15);
   const { actor, isRefused } = client();
   if (isRefused || graphs.some((graph) => graph.personOf(actor)?.tag !== run.graph.personOf(actor)?.tag))
     throw new NotApplicable();
