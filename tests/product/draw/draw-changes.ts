@@ -41,7 +41,12 @@ export class ChangeDraws {
   /** Changes for one commit. Later ones may refer to what earlier ones create. */
   several(graph: Graph, count: number): Change[] {
     const changes: Change[] = [];
-    while (changes.length < count) changes.push(this.one(write(graph, 'operator', changes).after));
+    while (changes.length < count) {
+      const { after, faults } = write(graph, 'operator', changes);
+      // A later change could add what an earlier one lacks. A function may do that, but the input of a mutation may not.
+      if (faults.includes('BAD_INPUT')) break;
+      changes.push(this.one(after));
+    }
     return changes;
   }
 

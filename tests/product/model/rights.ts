@@ -23,7 +23,7 @@ export function* faultsOfRights(commit: Commit, changes: readonly Change[]): Ite
         yield 'FORBIDDEN';
     if (!links.every((link) => mayLink(commit, tag, link))) yield 'FORBIDDEN';
   }
-  if (before.app.isSocial && before.app.hasAccounts && repliesToBlocker(commit)) yield 'FORBIDDEN';
+  if (repliesToBlocker(commit)) yield 'FORBIDDEN';
 }
 
 function isHidden({ actor, before }: Commit, tag: string | null): boolean {
@@ -70,7 +70,7 @@ function hasRules({ add, remove }: Field): boolean {
 }
 
 /** Whether a status that is new, edited or moved answers somebody who has blocked its author. */
-function repliesToBlocker({ after, before }: Commit): boolean {
+export function repliesToBlocker({ after, before }: Commit): boolean {
   return after.all('Status').some((status) => {
     const essence = (graph: Graph): string => {
       const { values, ends } = graph.entities.get(status.tag) ?? {};

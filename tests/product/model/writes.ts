@@ -2,7 +2,7 @@
 import { fieldOf, fieldsOf, lengthMax, refusedSize, typeOf } from './app.ts';
 import type { Change, Link } from './changes.ts';
 import { Graph, type Actor, type Entity } from './graph.ts';
-import { faultsOfRights } from './rights.ts';
+import { faultsOfRights, repliesToBlocker } from './rights.ts';
 
 export interface Outcome {
   /** The graph after the mutation, if there are no faults. */
@@ -17,6 +17,13 @@ export function write(before: Graph, actor: Actor, changes: readonly Change[]): 
   for (const entity of after.all()) faults.push(...faultsOfEntity(after, entity, !before.entities.has(entity.tag)));
   if (actor !== 'operator') faults.push(...faultsOfRights({ before, after, actor }, changes));
   return { after, faults };
+}
+
+/** A function has all rights, but cannot take its caller around a block. */
+export function writeInFunction(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
+  const { after, faults } = write(before, 'operator', changes);
+  const isBlocked = actor !== 'operator' && repliesToBlocker({ before, after, actor });
+  return { after, faults: isBlocked ? [...faults, 'FORBIDDEN'] : faults };
 }
 
 function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterable<string> {

@@ -8,7 +8,7 @@ import { kinds } from '../kinds.ts';
 import { fieldsOf, typeOf } from '../model/app.ts';
 import { idOf, type View } from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
-import { write } from '../model/writes.ts';
+import { write, writeInFunction } from '../model/writes.ts';
 import { sorted, type Run } from '../run.ts';
 import { mutationRequest, typedOperation, withPlaces } from '../site/documents.ts';
 import { uncapitalized } from '../site/names.ts';
@@ -34,8 +34,8 @@ export const functionSteps = {
       const tags = run.app.types.map((type) => `... on ${type.name} { tag }`).join(' ');
       const query = `mutation ($calls: JSON!) { it: ${name}(calls: $calls) ${name === 'callForNothing' ? '' : `{ id ${tags} }`} }`;
       const mutation = { request: { query, variables: { calls: callsOf(run, changes) } }, result: results[name] };
-      if (await run.mutate(draws, run.drawClient(draws), write(run.graph, 'operator', changes), mutation))
-        run.saw(name);
+      const client = run.drawClient(draws);
+      if (await run.mutate(draws, client, writeInFunction(run.graph, client().actor, changes), mutation)) run.saw(name);
     },
   },
   'a function with a mistake': {
