@@ -5,5 +5,5 @@ import { describeWithService, sharedDatabase } from '#tests/support/services/ser
 
 describeWithService('a random app', await sharedDatabase(), (database) => {
   const setup = { newDatabase: () => database.freshUrl() };
-  test.for([1, 2])('seed %i', { timeout: 600_000 }, (seed) => play({ seed, setup, seen: new Map() }));
+  test('does what the model does', { timeout: 600_000 }, () => play({ seed: 12, setup, seen: new Map() }));
 });

@@ -162,13 +162,14 @@ export class UpHost implements Host {
     let said = '';
     up.stderr.on('data', (text) => (said += text));
     await Promise.race([once(up.stdout, 'data'), once(up, 'close')]);
-    if (up.exitCode !== null) throw new Error(`up has ended: ${said}`);
+    if ((up.exitCode ?? up.signalCode) !== null) throw new Error(`up has ended: ${said}`);
     this.#pids = ports.map((_, nth) => this.#pidOf(nth));
   }
 
   async stop(): Promise<void> {
     const up = this.#up;
-    if (up === undefined || up.exitCode !== null) return;
+    this.#up = undefined;
+    if (up === undefined || (up.exitCode ?? up.signalCode) !== null) return;
     for (const nth of this.#pids.keys()) this.#checkAlive(nth);
     up.kill();
     await once(up, 'close');
