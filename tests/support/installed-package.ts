@@ -58,7 +58,8 @@ export function installPackage(folder: string, source: string): void {
 function npm(cwd: string, ...args: readonly string[]): string {
   return execFileSync('npm', args, {
     cwd,
-    env: environmentOutsideNpm,
+    // As on a machine without a compiler. Otherwise an install from git spends minutes on optional addons of testcontainers.
+    env: { ...environmentOutsideNpm, CC: 'false', CXX: 'false' },
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],
   });

@@ -1,7 +1,15 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Parts of the paths of the files that take minutes, the slowest first. `.ci/run` prints the times. */
-const slowFiles = ['e2e/operating', 'tests/product/', 'e2e/web.', 'e2e/accounts', 'tests/manual/', 'tests/faults/'];
+const slowFiles = [
+  'e2e/operating',
+  'tests/product/',
+  'e2e/web.',
+  'largest-queries',
+  'e2e/accounts',
+  'tests/manual/',
+  'tests/faults/',
+];
 
 /**
  * Starts the slow files first, so that no worker still runs one when the others have finished. In a new clone Vitest knows no times, and
