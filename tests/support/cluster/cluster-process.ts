@@ -116,11 +116,11 @@ export class TestCluster {
 }
 
 /**
- * The number of gateway threads does not depend on the cores of the machine. In tests, the first node has the two threads of a machine with
- * four cores, and the others have none, so that every suite meets both kinds of node. In benchmarks no node has any.
+ * The number of gateway threads does not depend on the cores of the machine. In tests, the first node has one and the others none, so that every
+ * suite meets both kinds of node. With several, a test could not know whose cache it has filled. In benchmarks no node has any.
  */
 function gatewayThreadsOf(id: string): string {
-  return process.env['INSTAFACE_GATEWAY_THREADS'] ?? (id === 'n1' && process.env['VITEST'] ? '2' : '0');
+  return process.env['INSTAFACE_GATEWAY_THREADS'] ?? (id === 'n1' && process.env['VITEST'] ? '1' : '0');
 }
 
 /** Starts a cluster and waits until every node is ready. */
