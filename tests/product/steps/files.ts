@@ -3,7 +3,7 @@ import { deepStrictEqual, ok } from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, typeOf, type Value } from '../model/app.ts';
+import { fieldOf, typeOf, type App, type Value } from '../model/app.ts';
 import type { Change, Link } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import type { Run } from '../run.ts';
@@ -18,7 +18,7 @@ export const fileSteps = {
       const row = drawRow(run, draws, () => true);
       if (row === null) throw new NotApplicable();
       const { change, input } = row;
-      const { after, faults } = write(run.graph, 'operator', [change]);
+      const { after, faults } = write(run.graph, 'operator', withMoves(run.app, change));
       const failure = await runWith(run, 'seed.json', JSON.stringify({ [change.type]: [input] }), 'seed');
       ok((failure === null) === (faults.length === 0), `seed said ${failure}, and the model ${faults.join()}`);
       if (failure === null) await run.commit(after);
@@ -40,6 +40,19 @@ export const fileSteps = {
     },
   },
 } satisfies Steps;
+
+/** In a seed, a list takes over an entity that can be in only one such list. */
+function withMoves(app: App, change: Change): Change[] {
+  const moves = change.links.flatMap(({ field, to: tag }): Change[] => {
+    const { inverse, isSingle, to: type } = fieldOf(app, field);
+    if (tag === null || isSingle || !fieldOf(app, inverse).isSingle) return [];
+    return [{ act: 'update', type, tag, values: {}, links: [{ how: 'set', field: inverse, to: change.tag }] }];
+  });
+  const links = change.links.filter(
+    ({ field }) => !moves.some((move) => move.links[0]?.field === fieldOf(app, field).inverse),
+  );
+  return [{ ...change, links }, ...moves];
+}
 
 /** An entity as a file has it: it is found by its key, and names others by theirs. */
 function drawRow(
