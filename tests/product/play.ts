@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { drawApp } from './draw/draw-app.ts';
 import { handles } from './draw/draw-changes.ts';
 import { Draws } from './draw/draws.ts';
-import { kinds, type Kind } from './kinds.ts';
+import { kinds } from './kinds.ts';
 import type { App } from './model/app.ts';
 import { Run } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
@@ -105,7 +105,7 @@ function drawSetup(draws: Draws): Setup {
   };
 }
 
-function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster'][number] & Kind, boolean> {
+function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster'][number], boolean> {
   const properties = app.types.flatMap((type) => type.properties);
   return {
     'the social graph': app.isSocial,

@@ -61,14 +61,10 @@ async function overHttp(
     'content-type': 'application/json',
     'instaface-at-least': atLeast,
     'idempotency-key': key,
-    ...authorization(token),
+    ...(token === null ? {} : { authorization: `Bearer ${token}` }),
   };
   const response = await fetch(`${url}/graphql${search}`, { ...init, headers, signal: AbortSignal.timeout(timeoutMs) });
   const text = await response.text();
   if (response.status === 503) throw new Error(text);
   return JSON.parse(text);
-}
-
-export function authorization(token: string | null): Record<string, string> {
-  return token === null ? {} : { authorization: `Bearer ${token}` };
 }
