@@ -40,7 +40,7 @@ test('a value that fails in a later time slice makes the same values null', asyn
       expect(paths).toEqual(expect.arrayContaining(right.errors?.map(({ path }) => path?.join()) ?? []));
       if (right.errors !== undefined) seen[right.data === null ? 'wholly' : 'partly'] += 1;
     }),
-    { numRuns: 400 },
+    { numRuns: 2_000 },
   );
   expect(Math.min(...Object.values(seen))).toBeGreaterThan(5);
 });
