@@ -9,8 +9,8 @@ RUN node --disable-warning=ExperimentalWarning server/build/build.ts program cli
 
 FROM node:24-slim
 WORKDIR /app
-# As server/command-line/start/node-process.ts has them, which says why: memory stays near what the caches hold.
-ENV INSTAFACE_DATA=/data NODE_ENV=production MALLOC_ARENA_MAX=2 NODE_COMPILE_CACHE=/app/.cache/compiled NODE_OPTIONS="--max-semi-space-size=16 --max-old-space-size=448 --v8-pool-size=1"
+# As server/command-line/start/node-process.ts has them, which says why: memory stays near what the caches hold. They follow the limit of the container.
+ENV INSTAFACE_DATA=/data NODE_ENV=production MALLOC_ARENA_MAX=2 NODE_COMPILE_CACHE=/app/.cache/compiled NODE_OPTIONS="--max-semi-space-size=16 --max-old-space-size-percentage=85 --v8-pool-size=1"
 COPY package.json LICENSE ./
 COPY schema ./schema
 COPY server/operations ./server/operations

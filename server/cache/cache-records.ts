@@ -3,6 +3,7 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { textBytes } from '#server/graph/json.ts';
+import { isPreloaded } from '#server/graph/table-page.ts';
 import { EdgeLists, PackedEntities, ValuePool } from './packed-values.ts';
 import { codeOf, kindOf, marks, recordBytes, recordKinds, RecordTable, typeNumberOf } from './record-table.ts';
 import { S3Fifo } from './s3-fifo.ts';
@@ -13,6 +14,14 @@ const placeBytes = 8;
 const presentBytes = 24;
 /** The place of an absent entity or an empty list, which have no value in a pool. */
 const nowhere = -1;
+
+interface CacheRecordsOptions {
+  readonly bytesMax: number;
+  /** Called when a value was evicted or dropped. Its record's number may be used for another value afterwards. */
+  readonly onForgotten: (record: number) => void;
+  /** Called before the first value is evicted that is preloaded. */
+  readonly onFull: () => void;
+}
 
 /**
  * The values that a node caches, for every kind of key, bounded in bytes. This class does not know whether they are still true. Each value
@@ -33,8 +42,7 @@ export class CacheRecords {
 
   readonly #onForgotten: (record: number) => void;
 
-  /** `onForgotten`: called when a value was evicted or dropped. Its record's number may be used for another value afterwards. */
-  constructor(options: { readonly bytesMax: number; readonly onForgotten: (record: number) => void }) {
+  constructor(options: CacheRecordsOptions) {
     this.#onForgotten = options.onForgotten;
     this.eviction = new S3Fifo({
       table: this.table,
@@ -42,6 +50,7 @@ export class CacheRecords {
       owner: {
         bytesOf: (record) => this.bytesOf(record),
         evict: (record) => this.#forget(record),
+        onFull: options.onFull,
       },
     });
   }
@@ -134,7 +143,7 @@ export class CacheRecords {
     assert(key.kind === value.kind, `a value of the kind ${value.kind} under a key of the kind ${key.kind}`);
     if (value.kind === 'list' && value.stretch.edges.length === 0 && !value.stretch.complete) return -1;
     const known = this.recordOf(key);
-    const record = known < 0 ? this.#add(key) : known;
+    const record = known < 0 ? this.#add(key, value) : known;
     const before = this.bytesOf(record);
     this.#release(record);
     this.#hold(record, value);
@@ -165,6 +174,7 @@ export class CacheRecords {
     this.table.hide(record);
     this.#forget(record);
     this.mark(record, marks.dead, true);
+    this.eviction.died();
     this.#resized(record, before);
   }
 
@@ -231,14 +241,14 @@ export class CacheRecords {
     }
   }
 
-  #add(key: CacheKey): number {
+  #add(key: CacheKey, value: CacheValue): number {
     const first = key.kind === 'entity' ? key.id : key.kind === 'unique' ? 0 : key.from;
     const second = key.kind === 'unique' ? this.#texts.add(key.key) : key.kind === 'association' ? key.to : nowhere;
     const type = key.kind === 'entity' ? null : key.type;
     if (type !== null && !this.#typeNumbers.has(type)) this.#typeNumbers.set(type, this.#types.push(type) - 1);
     const code = type === null ? recordKinds.entity : this.#codeOf(recordKinds[key.kind], type);
     const record = this.table.add(code, first, second);
-    this.eviction.added(record);
+    this.eviction.added(record, value.kind === 'entity' && value.entity !== null && !isPreloaded(value.entity.type));
     return record;
   }
 

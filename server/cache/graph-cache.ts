@@ -1,4 +1,4 @@
-import type { CacheKey, CacheValue, ListStretch } from '#server/graph/cache-key.ts';
+import { absentValue, isAbsent, type CacheKey, type CacheValue, type ListStretch } from '#server/graph/cache-key.ts';
 import { changedKey, type Effect, type ScannedEffect, type ScannedPayload } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
@@ -6,7 +6,9 @@ import { createdIn } from '#server/graph/identifiers.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-draft.ts';
 import type { LoggedEntry } from '#server/graph/payload/payload-codec.ts';
+import { isPreloaded } from '#server/graph/table-page.ts';
 import { CacheRecords } from './cache-records.ts';
+import { Coverage } from './coverage.ts';
 import { marks } from './record-table.ts';
 import { PastValues, rollForward, valueInTail, valueOf } from './values-in-tail.ts';
 import { Tail } from './tail.ts';
@@ -23,6 +25,8 @@ export interface CacheStats {
   readonly misses: number;
 }
 
+const noEdges: ListStretch = { edges: [], complete: true };
+
 /**
  * The part of the graph that a node caches, kept true by the log. Invariant: every cached value equals replay(log up to max(label, P)) of
  * its key, where P is the applied index and the label is the index at which a loaded value was true. Each entry that is applied updates the
@@ -33,6 +37,8 @@ export interface CacheStats {
  */
 export class GraphCache implements GraphView {
   readonly tail: Tail;
+  readonly coverage: Coverage;
+  readonly bytesMax: number;
   readonly #records: CacheRecords;
   readonly #past: PastValues;
   /** The labels of records marked as ahead. Invariant: each is greater than P. */
@@ -48,7 +54,16 @@ export class GraphCache implements GraphView {
     this.tail = new Tail(horizon);
     this.#past = new PastValues(this.tail);
     this.#appliedIndex = horizon;
-    this.#records = new CacheRecords({ bytesMax, onForgotten: (record) => this.#labels.delete(record) });
+    this.bytesMax = bytesMax;
+    this.#records = new CacheRecords({
+      bytesMax,
+      onForgotten: (record) => {
+        this.#labels.delete(record);
+        this.coverage.onForgotten(record);
+      },
+      onFull: () => this.coverage.end(),
+    });
+    this.coverage = new Coverage(this.#records);
   }
 
   /** P, the index of the last applied entry. */
@@ -63,7 +78,7 @@ export class GraphCache implements GraphView {
 
   /** Whether no cached value can change with this entry: nothing is cached, or only values from ahead that include it. */
   includes(index: LogIndex): boolean {
-    if (this.#labels.size < this.#records.table.size) return false;
+    if (this.coverage.isTracking || this.#labels.size < this.#records.table.size) return false;
     for (const label of this.#labels.values()) if (label < index) return false;
     return true;
   }
@@ -104,8 +119,8 @@ export class GraphCache implements GraphView {
   }
 
   /**
-   * Applies the next committed entry: updates the cached values that it changes, then sets P to its index. Most new values are cached only
-   * when they are first read. Until then they are only in the tail. Returns what a scan of the entry's bytes finds.
+   * Applies the next committed entry: updates the cached values that it changes, then sets P to its index. Unless the cache tracks the log, most
+   * new values are cached only when they are first read. Until then they are only in the tail. Returns what a scan of the entry's bytes finds.
    */
   apply(entry: LoggedEntry): ScannedPayload | null {
     const { index } = entry;
@@ -144,12 +159,18 @@ export class GraphCache implements GraphView {
     const rolled = this.rollForward({ key, value, from: label });
     if (rolled === undefined) return false;
     const found = this.#records.recordOf(key);
+    if (found < 0 && this.coverage.covers(key)) return true;
     const isNews = found < 0 || this.#records.has(found, marks.ahead) || this.#saysMore(rolled, found);
     const record = isNews ? this.#records.put(key, rolled) : found;
     if (record < 0) return false;
     if (isNews) this.#setLabel(record, label);
     this.#records.eviction.makeRoom();
     return true;
+  }
+
+  /** Whether the value is cached, perhaps from ahead or as a shorter stretch, or is known to be absent. This is no use of it. */
+  holds(key: CacheKey): boolean {
+    return this.#records.recordOf(key) >= 0 || this.coverage.covers(key);
   }
 
   /** A value that was true at `from`, as it is at `to` or P. One from ahead of that stays. Undefined: the tail does not reach back to `from`. */
@@ -197,6 +218,7 @@ export class GraphCache implements GraphView {
   /** Forgets everything and continues after `horizon`, after a snapshot or a gap in the log. */
   clear(horizon: LogIndex): void {
     this.#records.clear();
+    this.coverage.end();
     this.#labels.clear();
     this.tail.clear(horizon);
     this.#past.clear();
@@ -259,11 +281,13 @@ export class GraphCache implements GraphView {
 
   #entity(id: EntityId): Entity | null | undefined {
     const record = this.#records.entityRecord(id);
+    if (record < 0 && this.coverage.coversEntity(id)) return null;
     return this.#reached(record) ? this.#records.entityAt(record) : undefined;
   }
 
   #unique(type: EntityType, key: string): EntityId | null | undefined {
     const record = this.#records.uniqueRecord(type, key);
+    if (record < 0 && this.coverage.isWhole) return null;
     return this.#reached(record) ? this.#records.uniqueAt(record) : undefined;
   }
 
@@ -272,13 +296,15 @@ export class GraphCache implements GraphView {
     const record = this.#records.associationRecord(from, type, to);
     if (this.#reached(record)) return this.#records.associationAt(record);
     const list = this.#records.listRecord(from, type);
-    if (!this.#reached(list)) return undefined;
-    return this.#records.edgeAt(list, to) ?? (this.#records.isComplete(list) ? null : undefined);
+    if (this.#reached(list) && this.#records.isComplete(list)) return this.#records.edgeAt(list, to);
+    if (record < 0 && this.coverage.coversEdges(from, type)) return null;
+    return list < 0 || this.#records.has(list, marks.ahead) ? undefined : (this.#records.edgeAt(list, to) ?? undefined);
   }
 
   #count(from: EntityId, type: AssociationType): number | undefined {
     const record = this.#records.countRecord(from, type);
     if (this.#reached(record)) return this.#records.countAt(record);
+    if (record < 0 && this.coverage.coversCounts(from)) return 0;
     const list = this.#records.listRecord(from, type);
     return list >= 0 && this.#records.isComplete(list) && this.#reached(list)
       ? this.#records.lengthAt(list)
@@ -287,7 +313,8 @@ export class GraphCache implements GraphView {
 
   #list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
     const record = this.#records.listRecord(from, type);
-    if (record < 0 || !this.#reaches(record, length) || !this.#reached(record)) return undefined;
+    if (record < 0) return this.coverage.isEmpty(from, type) ? noEdges : undefined;
+    if (!this.#reaches(record, length) || !this.#reached(record)) return undefined;
     return this.#records.stretchAt(record, length);
   }
 
@@ -324,13 +351,38 @@ export class GraphCache implements GraphView {
   #roll({ head, place }: ScannedEffect, index: LogIndex): void {
     const decode = (): Effect => this.tail.effectAt(index, place);
     const key = changedKey(head);
-    if (key.kind === 'association') this.#rollEdge(key, decode);
+    const { isTracking } = this.coverage;
+    if (key.kind === 'association') this.#rollEdge(key, decode, head.kind === 'association-put');
+    else if (key.kind === 'count' && isTracking) this.#trackCount(key, decode);
     else if (key.kind === 'count') this.#rollCount(key, index, decode);
-    else this.#rollValue(key, decode);
+    else this.#rollValue(key, decode, isTracking && !this.#trackPicture(head));
   }
 
-  #rollValue(key: CacheKey, decode: () => Effect): void {
-    if (this.#isRolled(this.#records.recordOf(key))) this.#records.put(key, valueOf(decode()));
+  /** `isAdded`: the value is cached even if it was not before. */
+  #rollValue(key: CacheKey, decode: () => Effect, isAdded: boolean): void {
+    const record = this.#records.recordOf(key);
+    if (record < 0 ? !isAdded : !this.#isRolled(record)) return;
+    const value = valueOf(decode());
+    if (!isAbsent(value) || !this.coverage.covers(key)) this.#records.put(key, value);
+    else if (record >= 0) this.#records.drop(record);
+  }
+
+  /** Returns whether the effect is about a picture. */
+  #trackPicture(head: ScannedEffect['head']): boolean {
+    if (head.kind !== 'entity-put' && head.kind !== 'entity-removed') return false;
+    const { id, type } = head.kind === 'entity-put' ? head.entity : head;
+    if (isPreloaded(type)) return false;
+    this.coverage.setPicture(id, head.kind === 'entity-put');
+    return true;
+  }
+
+  /** A count is the last one of its command, and may come before or after the edges that it counts. */
+  #trackCount(key: Extract<CacheKey, { kind: 'count' }>, decode: () => Effect): void {
+    const { from, type } = key;
+    const list = this.#listToChange(from, type);
+    this.#rollValue(key, decode, true);
+    if (!this.coverage.isEmpty(from, type)) this.coverage.noteList(from, type);
+    else if (list >= 0) this.#records.drop(list);
   }
 
   /** A record that is still marked as ahead has a label of at least the entry's index, so its value includes the effect already. */
@@ -364,14 +416,23 @@ export class GraphCache implements GraphView {
   #rollEdge(
     { from, type, to }: { readonly from: EntityId; readonly type: AssociationType; readonly to: EntityId },
     decode: () => Effect,
+    isPut: boolean,
   ): void {
     const records = this.#records;
-    this.#rollValue({ kind: 'association', from, type, to }, decode);
-    const list = records.listRecord(from, type);
+    this.#rollValue({ kind: 'association', from, type, to }, decode, this.coverage.tracksEdges(from, type));
+    const list = isPut ? this.#listToChange(from, type) : records.listRecord(from, type);
     if (!this.#isRolled(list)) return;
     const effect = decode();
     if (effect.kind === 'association-put') records.putEdge(list, effect.association, effect.created ?? false);
     else records.removeEdge(list, to);
+  }
+
+  /** The record of a list, or -1. A list that is known to be empty gets one. */
+  #listToChange(from: EntityId, type: AssociationType): number {
+    const list = this.#records.listRecord(from, type);
+    if (list >= 0 || !this.coverage.isEmpty(from, type)) return list;
+    const key = { kind: 'list', from, type, length: 0 } as const;
+    return this.#records.put(key, absentValue(key));
   }
 
   /** Whether a value has more edges than the cached one, or is complete. Both are true at P, so only lists can differ. */

@@ -10,18 +10,23 @@ const marksMask = 255;
 /** The marks of a record, as bits. The lowest three bits count its uses, for eviction. */
 export const usesMask = 7;
 export const marks = {
-  /** For a list: it is complete. */
+  /** For a list: it is complete. For a count: each edge of its list has a record of its own. */
   yes: 8,
   /** True at a label that this node has not reached yet. */
   ahead: 16,
   /** Cannot be found any more. Its number is freed when eviction reaches it. */
   dead: 32,
   main: 64,
+  /** For a count: each edge of its list that an entry changes gets a record of its own. */
+  tracked: 128,
 } as const;
 
 const recordsAtFirst = 64;
 /** This table is there to save memory, so it grows by a fifth instead of doubling. */
 const growth = 1.2;
+/** The index has parts that grow one by one. Building all of it again would stop a node with millions of records for half a second. */
+const indexParts = 64;
+const slotsAtFirst = 8;
 const indexLoadMax = 0.75;
 const indexLoadAfterGrowth = 0.58;
 /** An entry of the index: the record in the high bits, a tag of its hash in the low bits. The tag is odd, so an entry is never 0. */
@@ -53,7 +58,9 @@ export class RecordTable {
   #states = new Uint32Array(recordsAtFirst);
   readonly #textOf: (place: number) => string;
   /** Each slot has a record and a tag, or 0. Linear probing, in the order of the hashes. The tag rules out most other records unread. */
-  #index = new Uint32Array(128);
+  readonly #parts = Array.from({ length: indexParts }, () => new Uint32Array(slotsAtFirst));
+  /** The records in each part of the index. */
+  readonly #partSizes = new Uint32Array(indexParts);
   #found = 0;
   /** How many record numbers have been given out. Higher ones were never used. */
   #used = 0;
@@ -100,8 +107,8 @@ export class RecordTable {
 
   /** Finds an entity, a count or a list; with `second`, an association. -1: none. */
   find(code: number, first: number, second = 0): number {
-    const index = this.#index;
     const hash = hashOf(code, first, second);
+    const index = this.#indexOf(hash);
     const tag = hash & tagMask;
     let slot = homeOf(hash, index.length);
     for (;;) {
@@ -118,8 +125,8 @@ export class RecordTable {
 
   /** Finds a unique key; -1: none. */
   findText(code: number, text: string): number {
-    const index = this.#index;
     const hash = hashOfText(code, text);
+    const index = this.#indexOf(hash);
     let slot = homeOf(hash, index.length);
     for (;;) {
       const entry = index[slot] ?? 0;
@@ -133,26 +140,28 @@ export class RecordTable {
 
   /** Adds a record, which can be found from now on. There must not be one with the same key. */
   add(code: number, first: number, second: number): number {
-    if (this.#found + 1 > this.#index.length * indexLoadMax) this.#rebuildIndex();
     const record = this.#take();
     this.#states[record] = code << marksBits;
     this.#keys[2 * record] = first;
     this.#keys[2 * record + 1] = second;
-    this.#place(record);
-    this.#found += 1;
+    const hash = this.hash(record);
+    const size = this.#count(hash, 1);
+    if (size > this.#indexOf(hash).length * indexLoadMax) this.#rebuildIndex(hash, size);
+    this.#place(record, hash);
     return record;
   }
 
   /** Removes a record from the index. Its number stays taken until it is freed. */
   hide(record: number): void {
-    const index = this.#index;
-    let slot = homeOf(this.hash(record), index.length);
+    const hash = this.hash(record);
+    const index = this.#indexOf(hash);
+    let slot = homeOf(hash, index.length);
     while ((index[slot] ?? 0) >>> tagBits !== record) {
       assert(index[slot] !== 0, `record ${record} is not in the index`);
       slot = slot + 1 === index.length ? 0 : slot + 1;
     }
-    this.#closeGap(slot);
-    this.#found -= 1;
+    this.#closeGap(index, slot);
+    this.#count(hash, -1);
   }
 
   free(record: number): void {
@@ -176,14 +185,15 @@ export class RecordTable {
   }
 
   *records(): Generator<number> {
-    for (const entry of this.#index) if (entry > 0) yield entry >>> tagBits;
+    for (const index of this.#parts) for (const entry of index) if (entry > 0) yield entry >>> tagBits;
   }
 
   clear(): void {
     this.#used = 0;
     this.#free = -1;
     this.#found = 0;
-    this.#index.fill(0);
+    this.#partSizes.fill(0);
+    for (const index of this.#parts) index.fill(0);
   }
 
   #take(): number {
@@ -208,23 +218,35 @@ export class RecordTable {
     this.#keys = keys;
   }
 
-  #rebuildIndex(): void {
-    const before = this.#index;
-    this.#index = new Uint32Array(Math.ceil((this.#found + 1) / indexLoadAfterGrowth) + 1);
-    for (const entry of before) if (entry > 0) this.#place(entry >>> tagBits);
+  /** The part of the index for this hash. */
+  #indexOf(hash: number): Uint32Array {
+    const index = this.#parts[partOf(hash)];
+    assert(index !== undefined, 'every hash has a part of the index');
+    return index;
   }
 
-  #place(record: number): void {
-    const index = this.#index;
-    const hash = this.hash(record);
+  /** Returns the new size of the part. */
+  #count(hash: number, change: 1 | -1): number {
+    const part = partOf(hash);
+    this.#found += change;
+    return (this.#partSizes[part] = (this.#partSizes[part] ?? 0) + change);
+  }
+
+  #rebuildIndex(hash: number, size: number): void {
+    const before = this.#indexOf(hash);
+    this.#parts[partOf(hash)] = new Uint32Array(Math.ceil(size / indexLoadAfterGrowth) + 1);
+    for (const entry of before) if (entry > 0) this.#place(entry >>> tagBits, this.hash(entry >>> tagBits));
+  }
+
+  #place(record: number, hash: number): void {
+    const index = this.#indexOf(hash);
     let slot = homeOf(hash, index.length);
     while (index[slot] !== 0) slot = slot + 1 === index.length ? 0 : slot + 1;
     index[slot] = ((record << tagBits) | (hash & tagMask)) >>> 0;
   }
 
   /** Moves later entries of the run into the gap. So no search ends too early, and no tombstones accumulate. */
-  #closeGap(start: number): void {
-    const index = this.#index;
+  #closeGap(index: Uint32Array, start: number): void {
     let gap = start;
     let slot = start;
     for (;;) {
@@ -252,6 +274,11 @@ export function kindOf(code: number): number {
 
 export function typeNumberOf(code: number): number {
   return code >>> 3;
+}
+
+/** By the bits between those of the tag and those that choose the slot. */
+function partOf(hash: number): number {
+  return (hash >>> tagBits) & (indexParts - 1);
 }
 
 function homeOf(hash: number, length: number): number {

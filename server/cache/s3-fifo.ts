@@ -8,6 +8,11 @@ const usesToStay = 2;
 /** Some numbers are left for dead records, which are still queued. */
 const recordsMax = recordNumbers * 0.9;
 
+/** Until the cache is full for the first time, expendable records make room for all others, down to this share of all bytes. */
+const expendableShare = 1 / 16;
+/** For each record that dies, so many are looked at. So at most one in this many is dead while nothing is evicted. */
+const sweptPerDeath = 8;
+
 const lengthAtFirst = 64;
 const queueGrowth = 1.1;
 const ghostGrowth = 1.25;
@@ -18,6 +23,8 @@ export interface Evicted {
   bytesOf(record: number): number;
   /** The record leaves the cache, so its value must be released. It can no longer be found. */
   evict(record: number): void;
+  /** Called once, before the first record is evicted that is not expendable. */
+  onFull?(): void;
 }
 
 /**
@@ -26,7 +33,8 @@ export interface Evicted {
  * that comes back soon after its eviction goes to the main queue at once. A use changes one number at most; reads relink no list.
  *
  * Differences from the paper: uses are counted to 7 instead of 3 (0.936 instead of 0.930 of the hits of a cache that knows every frequency,
- * with Zipf 0.8 and memory for a tenth of the items), queues are measured in bytes, and dead records are skipped.
+ * with Zipf 0.8 and memory for a tenth of the items), queues are measured in bytes, and dead records are skipped. Until the cache is full for the
+ * first time, the main queue has only the expendable records.
  */
 export class S3Fifo {
   readonly #table: RecordTable;
@@ -37,6 +45,9 @@ export class S3Fifo {
   readonly #ghosts = new GhostList();
   #smallBytes = 0;
   #mainBytes = 0;
+  #hasBeenFull = false;
+  /** How many records the next sweep looks at. */
+  #toSweep = 0;
 
   constructor(options: { readonly table: RecordTable; readonly owner: Evicted; readonly bytesMax: number }) {
     this.#table = options.table;
@@ -48,15 +59,19 @@ export class S3Fifo {
     return this.#smallBytes + this.#mainBytes + this.#ghosts.bytes;
   }
 
+  get hasBeenFull(): boolean {
+    return this.#hasBeenFull;
+  }
+
   used(record: number): void {
     const mark = this.#table.marksOf(record);
     if ((mark & usesMask) < usesMask) this.#table.setMarks(record, mark + 1);
   }
 
   /** Queues a new record of the table. Evicts nothing: call `makeRoom` when the record is complete. */
-  added(record: number): void {
+  added(record: number, isExpendable = false): void {
     const bytes = this.#owner.bytesOf(record);
-    if (this.#ghosts.take(this.#table.hash(record))) {
+    if (this.#hasBeenFull ? this.#ghosts.take(this.#table.hash(record)) : isExpendable) {
       this.#table.setMarks(record, this.#table.marksOf(record) | marks.main);
       this.#mainBytes += bytes;
       this.#main.push(record);
@@ -72,11 +87,19 @@ export class S3Fifo {
     else this.#mainBytes += bytes;
   }
 
+  /** A record was marked as dead. */
+  died(): void {
+    if (!this.#hasBeenFull) this.#toSweep += sweptPerDeath;
+  }
+
   makeRoom(): void {
+    if (this.#toSweep > 0) this.#sweep();
     // Each pass over a used record of the main queue takes away one of its uses, so this loop ends.
     while (this.bytes > this.#bytesMax || this.#table.size > recordsMax) {
       const { size } = this.#main;
-      if (this.#small.size > 0 && (size === 0 || this.#smallBytes > this.#bytesMax * smallShare)) this.#passSmall();
+      if (!this.#hasBeenFull) this.#passExpendable();
+      else if (this.#small.size > 0 && (size === 0 || this.#smallBytes > this.#bytesMax * smallShare))
+        this.#passSmall();
       else if (size > 0) this.#passMain();
       else return;
     }
@@ -106,6 +129,27 @@ export class S3Fifo {
     this.#ghosts.clear();
     this.#smallBytes = 0;
     this.#mainBytes = 0;
+    this.#hasBeenFull = false;
+    this.#toSweep = 0;
+  }
+
+  /** Frees dead records. Without this, they would fill a cache that has room for all live ones. */
+  #sweep(): void {
+    for (let left = Math.min(this.#toSweep, this.#small.size); left > 0; left--) {
+      const record = this.#small.shift();
+      if ((this.#table.marksOf(record) & marks.dead) === 0) this.#small.push(record);
+      else {
+        this.#smallBytes -= this.#owner.bytesOf(record);
+        this.#table.free(record);
+      }
+    }
+    this.#toSweep = 0;
+  }
+
+  #passExpendable(): void {
+    if (this.#mainBytes > this.#bytesMax * expendableShare) return this.#passMain();
+    this.#hasBeenFull = true;
+    this.#owner.onFull?.();
   }
 
   #passSmall(): void {

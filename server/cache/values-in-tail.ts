@@ -105,8 +105,10 @@ export class PastValues {
       this.#replaced.set(name, { value, bytes });
       this.#bytes += bytes;
     }
+    if (this.#bytes <= pastBytesMax) return;
+    // Many are dropped at once, because each walk through a Map first passes the places of those that were deleted before.
     for (const [name, { bytes }] of this.#replaced) {
-      if (this.#bytes <= pastBytesMax) break;
+      if (this.#bytes <= pastBytesMax * 0.75) break;
       this.#replaced.delete(name);
       this.#bytes -= bytes;
     }

@@ -69,6 +69,7 @@ export class InstafaceNode implements NodeService {
   readonly onLeadership = (listener: () => void): void => this.#parts.replica.raftStatus.onChange(listener);
   /** This node's report about itself. */
   readonly report = (): NodeReport => this.#parts.report.build();
+  readonly cacheFigures = () => this.#parts.replica.cacheFigures;
   readonly databaseReport = (): DatabaseReport => this.#parts.database();
   readonly hasQuorum = (): boolean => this.#parts.replica.raftStatus.now.hasQuorum;
 
@@ -107,6 +108,7 @@ export class InstafaceNode implements NodeService {
     this.#raft.start();
     this.#parts.ownEvents.start();
     this.#parts.monitor.start();
+    this.#parts.replica.preload();
   }
 
   /** Hands leadership over if it can, then stops the parts, each before those that it needs. The owner of the links closes them. */

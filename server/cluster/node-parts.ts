@@ -91,6 +91,7 @@ function buildReplica(
       status: (key, client, waitMs) => status.answer(key, client, waitMs),
       storeReads,
     },
+    recentKeys: keys.recent,
     onApplied,
     onNoted,
     onRestart,

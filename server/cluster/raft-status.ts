@@ -73,8 +73,8 @@ export class RaftStatusWatch {
   }
 
   /** Resolves at the next change of role, term or leader, at the latest after `delayMs`. */
-  changedWithin(delayMs: number): Promise<void> {
-    return this.#changed.wait({ withinMs: delayMs });
+  changedWithin(delayMs: number, signal?: AbortSignal): Promise<void> {
+    return this.#changed.wait({ withinMs: delayMs, signal });
   }
 }
 

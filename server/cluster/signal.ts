@@ -11,7 +11,7 @@ interface Wait<Topic> {
   /** Only these wake the caller. Null: anything does. */
   readonly topics?: Iterable<Topic> | null;
   readonly withinMs?: number;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 interface Waiter<News> {

@@ -1,4 +1,3 @@
-import type { MachineShare } from '#server/observability/machine.ts';
 /** Where a member of the cluster listens for its peers. */
 export interface PeerAddress {
   readonly host: string;
@@ -121,29 +120,6 @@ export class ConfigError extends Error {
   }
 }
 
-/** The memory of a gateway thread besides its cache. */
-const threadBytes = 100 * 1_024 * 1_024;
-
-/**
- * How many gateway threads a node should have. One core is left to its consensus and one to the database and garbage collection. With fewer
- * than four, threads would only take time from each other. They may use half of the memory.
- */
-export function gatewayThreadsFor(
-  machine: MachineShare,
-  { cacheBytesMax, gatewayThreads }: Pick<Config['limits'], 'cacheBytesMax' | 'gatewayThreads'>,
-): number {
-  const inMemory = Math.floor(machine.memoryBytes / 2 / (cacheBytesMax + threadBytes));
-  return machine.cores < 4 ? 0 : Math.min(gatewayThreads, Math.floor(machine.cores) - 2, inMemory);
-}
-
-/** How a node divides `cacheBytesMax`. The values of the graph get the rest. */
-export const cacheShares = {
-  /** Answers and their parts, which the gateway keeps. */
-  answers: 1 / 4,
-  /** The table of the last log entry that touched each part of the graph. It shows whether a kept answer is outdated. */
-  touched: 1 / 64,
-} as const;
-
 /** A setting that is a whole number, with its default and its range. The unit is in its name. */
 interface NumberSetting {
   readonly fallback: number;
@@ -191,7 +167,24 @@ export const timingSettings = {
 } as const satisfies Record<string, NumberSetting>;
 
 export const limitSettings = {
-  cacheBytesMax: { fallback: 128 * mebibyte, min: mebibyte, max: 64 * gibibyte, about: 'memory of the cache' },
+  memoryBytes: {
+    fallback: 0,
+    min: 0,
+    max: 65_536 * gibibyte,
+    about: 'memory by which the defaults of caches and threads are chosen; 0: that of the machine or container',
+  },
+  cacheBytesMax: {
+    fallback: 128 * mebibyte,
+    min: mebibyte,
+    max: 64 * gibibyte,
+    about: 'memory of each cache, by default more where the node has more than 1 GiB',
+  },
+  preloadPercent: {
+    fallback: 75,
+    min: 0,
+    max: 100,
+    about: 'share of the time in which a starting node loads the graph into its cache; 0: only misses fill it',
+  },
   behindEntriesMax: {
     fallback: 32_768,
     min: 16,

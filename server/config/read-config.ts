@@ -13,20 +13,13 @@ import {
   writeAddress,
 } from './address.ts';
 import { machineShare } from '#server/observability/machine.ts';
-import {
-  gatewayThreadsFor,
-  logLevels,
-  ConfigError,
-  limitSettings,
-  numberSettings,
-  readNumber,
-  timingSettings,
-} from './config.ts';
+import { logLevels, ConfigError, limitSettings, numberSettings, readNumber, timingSettings } from './config.ts';
 import type { Config, PeerAddress, SettingName } from './config.ts';
 import { ConfigSource, type ConfigInput, type TextSetting } from './config-source.ts';
 import { readJsonWebTokens, readClusterSecret, signingSecretLengthMin, weaknessOf, readTokens } from './credentials.ts';
 import { checkDates, readPeerTls } from './peer-certificates.ts';
 import { readDatabaseUrl, readRedisUrl, sqliteUrlOf, withoutPassword } from './service-url.ts';
+import { cacheBytesFor, gatewayThreadsFor } from './memory.ts';
 import { readOwnSchema } from './own-schema.ts';
 import { readTraces } from './traces.ts';
 import { readTrustedDocuments } from './read-trusted-documents.ts';
@@ -184,12 +177,15 @@ function dialable(host: string): string {
   return isWildcard(host) ? hostname() : host;
 }
 
-/** `isOpen`: untrusted clients can reach the node. Only then is there a rate limit by default. The threads depend on the machine. */
+/** `isOpen`: untrusted clients can reach the node. Only then is there a rate limit by default. Threads and caches depend on the machine. */
 function readLimits(source: ConfigSource, { isOpen }: { readonly isOpen: boolean }): Config['limits'] {
   const limits = readNumbers(source, limitSettings);
+  const { cores, memoryBytes } = machineShare();
+  limits.memoryBytes ||= memoryBytes;
+  if (source.number('gatewayThreads') === null) limits.gatewayThreads = gatewayThreadsFor({ ...limits, cores }, limits);
+  if (source.number('cacheBytesMax') === null) limits.cacheBytesMax = cacheBytesFor(limits);
   return {
     ...limits,
-    ...(source.number('gatewayThreads') === null ? { gatewayThreads: gatewayThreadsFor(machineShare(), limits) } : {}),
     ...(isOpen || source.number('operationsPerSecondMax') !== null ? {} : { operationsPerSecondMax: 0 }),
   };
 }

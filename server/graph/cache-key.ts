@@ -2,6 +2,7 @@ import { comparePositions } from './opaque-text.ts';
 import type { Association, Entity, ListPosition } from './entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from './identifiers.ts';
 import type { AnyIndexedQuery, Group } from './indexed-query.ts';
+import type { TablePageQuery, TableRow } from './table-page.ts';
 import type { FindCountQuery, FindPlace, FindQuery } from './word-search.ts';
 
 /** The key of a cached value. `list` asks for the newest `length` edges, or for all if there are fewer. */
@@ -10,7 +11,14 @@ export type CacheKey =
   | { readonly kind: 'unique'; readonly type: EntityType; readonly key: string }
   | { readonly kind: 'association'; readonly from: EntityId; readonly type: AssociationType; readonly to: EntityId }
   | { readonly kind: 'count'; readonly from: EntityId; readonly type: AssociationType }
-  | { readonly kind: 'list'; readonly from: EntityId; readonly type: AssociationType; readonly length: number };
+  | {
+      readonly kind: 'list';
+      readonly from: EntityId;
+      readonly type: AssociationType;
+      readonly length: number;
+      /** The list had no more edges a moment ago. This only helps the database to choose how it reads. */
+      readonly isShort?: boolean;
+    };
 
 /** The newest edges of a list. Invariant: newest first, without duplicates. `complete`: the list has no older edges. */
 export interface ListStretch {
@@ -57,6 +65,21 @@ export function absentValue({ kind }: CacheKey): CacheValue {
   }
 }
 
+export function isAbsent(value: CacheValue): boolean {
+  switch (value.kind) {
+    case 'entity':
+      return value.entity === null;
+    case 'unique':
+      return value.id === null;
+    case 'association':
+      return value.association === null;
+    case 'count':
+      return value.count === 0;
+    case 'list':
+      return value.stretch.complete && value.stretch.edges.length === 0;
+  }
+}
+
 /** Queries that only the database can answer. Lists of entities are newest first, by id descending. */
 export type StoreQuery =
   /** Edges after a position (exclusive), `since` <= time < `until`. `length` edges at most. */
@@ -88,6 +111,7 @@ export type StoreQuery =
   | AnyIndexedQuery
   | FindQuery
   | FindCountQuery
+  | TablePageQuery
   /** Entities whose large deletion is not finished. */
   | { readonly kind: 'deleting'; readonly length: number };
 
@@ -100,6 +124,7 @@ export type StoreResult =
   | { readonly kind: 'ids'; readonly ids: readonly EntityId[]; readonly isPartial?: boolean }
   | { readonly kind: 'found'; readonly places: readonly FindPlace[]; readonly isPartial: boolean }
   | { readonly kind: 'number'; readonly value: number }
+  | { readonly kind: 'rows'; readonly rows: readonly TableRow[] }
   | { readonly kind: 'groups'; readonly groups: readonly Group[] }
   /** None was found among so many entities, and there are more: no index narrows them down. */
   | { readonly kind: 'too-many'; readonly checked: number }

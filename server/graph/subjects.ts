@@ -72,6 +72,7 @@ export function subjectsOfQuery(query: StoreQuery): readonly Subject[] | null {
       return [ofType(query.type, seeds.edges), removals];
     case 'random':
     case 'deleting':
+    case 'table-page':
       return null;
   }
 }

@@ -16,7 +16,8 @@ import { refusals } from '#server/cluster/telemetry/health.ts';
 import { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { InstafaceNodeOptions, RaftMember } from '#server/cluster/node-core.ts';
 import { writeAddress } from '#server/config/address.ts';
-import { cacheShares, type Config } from '#server/config/config.ts';
+import type { Config } from '#server/config/config.ts';
+import { cacheParts } from '#server/config/memory.ts';
 import { certificateEndMs, certificateWarning } from '#server/config/peer-certificates.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
@@ -192,7 +193,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   const wrapped = wrapStore?.(opened) ?? opened;
   const store = metrics === null ? wrapped : meteredStore(wrapped, metrics.database);
   const cache = new GraphCache({
-    bytesMax: config.limits.cacheBytesMax * (1 - cacheShares.answers - cacheShares.touched),
+    bytesMax: cacheParts(config.limits.cacheBytesMax).values,
     horizon: founded.mark.index,
   });
   const service = new InstafaceNode({
@@ -217,7 +218,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     ended,
   });
   metrics?.expose({
-    cache: () => service.report().cache,
+    cache: service.cacheFigures,
     log: () => {
       const { role, ...report } = service.report();
       return { ...report, leading: role === 'LEADER', hasQuorum: service.hasQuorum() };

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock } from '#server/cluster/clock.ts';
 import { openRemoteReplica } from '#server/cluster/replica/remote-member.ts';
-import { cacheShares } from '#server/config/config.ts';
+import { cacheParts } from '#server/config/memory.ts';
 import type { Credentials } from '#server/config/credentials.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { BotControl } from '#server/gateway/context/bot-control.ts';
@@ -45,12 +45,12 @@ const schema = readNodeSchema(config.schema);
 const webFiles = readWebClient(join(programFolder, 'web', 'dist'));
 const tracing = await tracingOf({ config, log, version });
 
-const { replica, cache, service } = await openRemoteReplica({
+const { replica, service } = await openRemoteReplica({
   config,
   clusterId,
   member: host,
   self: `${config.nodeId}/${place + 1}` as NodeId,
-  cacheBytesMax: config.limits.cacheBytesMax * (1 - cacheShares.answers - cacheShares.touched),
+  cacheBytesMax: cacheParts(config.limits.cacheBytesMax).values,
   declarations: schema.declarations,
   log,
   clock: systemClock,
@@ -59,7 +59,7 @@ const { replica, cache, service } = await openRemoteReplica({
   listen: (calls) => Object.assign(own, calls),
   ended,
 });
-metrics.exposeCache(() => ({ ...cache.stats(), ...replica.fills.totals }));
+metrics.exposeCache(() => replica.cacheFigures);
 
 await host.mayListen();
 const port = await openPublicPort({

@@ -15,7 +15,6 @@ import type { Bots } from '#server/gateway/context/bot-control.ts';
 import { newClientFigures, type ClientFigures } from '#server/gateway/http/client-limits.ts';
 import type { PublicPort } from '#server/gateway/http/public-port.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { machineShare } from '#server/observability/machine.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { mergedMetrics, totalsOf, type Metrics, type SentMetrics } from '#server/observability/metrics.ts';
 import { callsBetween, replicaEvents } from './thread-calls.ts';
@@ -166,14 +165,14 @@ export class GatewayThreads {
 
   /** Runs one thread until it ends. Rejects if that was not asked for. */
   #run(place: number, onServing: () => void): Promise<void> {
-    const { count, clusterId, log, service, version } = this.#options;
+    const { clusterId, log, service, version } = this.#options;
     const config = { ...this.#options.config, ...this.#credentials };
     const workerData: ThreadStart = { place, config, clusterId, version, shared: this.#shared };
     const worker = new Worker(threadFile, {
       workerData,
       name: `gateway ${place}`,
       execArgv: [],
-      resourceLimits: { maxOldGenerationSizeMb: heapMbOfEach(count), maxYoungGenerationSizeMb: 48 },
+      resourceLimits: { maxOldGenerationSizeMb: heapMbOfEach(config.limits), maxYoungGenerationSizeMb: 48 },
     });
     const own: Partial<HostCalls> = {
       mayListen: () => this.#freePort(),
@@ -245,7 +244,7 @@ export class GatewayThreads {
 }
 
 /** All threads together may use half of the memory, so that none takes what the consensus needs. */
-function heapMbOfEach(count: number): number {
-  const share = Math.max(heapBytesMin, machineShare().memoryBytes / 2 / count);
+function heapMbOfEach({ memoryBytes, gatewayThreads }: Config['limits']): number {
+  const share = Math.max(heapBytesMin, memoryBytes / 2 / gatewayThreads);
   return Math.floor(Math.min(getHeapStatistics().heap_size_limit, share) / 2 ** 20);
 }

@@ -19,7 +19,16 @@ async function valueOf(metrics: Metrics, name: string, ...labels: string[]): Pro
 }
 
 const quiet: MetricSources = {
-  cache: () => ({ entries: 1, bytes: 2, hits: 3, misses: 4, leaderFetches: 5, databaseFetches: 6 }),
+  cache: () => ({
+    entries: 1,
+    bytes: 2,
+    loading: 0,
+    whole: 1,
+    hits: 3,
+    misses: 4,
+    leaderFetches: 5,
+    databaseFetches: 6,
+  }),
   log: () => ({
     term: 7,
     leading: true,

@@ -246,10 +246,15 @@ type FiguresOf<Of, Value = number> = Readonly<Record<keyof Of, Value>>;
 const ofCache = {
   entries: ['instaface_cache_entries', 'Values in the cache'],
   bytes: ['instaface_cache_bytes', 'Memory of the cache'],
+  loading: [
+    'instaface_cache_loading',
+    'Caches that are being preloaded; a node has one, and one for each gateway thread',
+  ],
+  whole: ['instaface_cache_whole', 'Caches that hold the whole graph'],
   hits: ['instaface_cache_hits_total', 'Look-ups that the cache answered'],
   misses: ['instaface_cache_misses_total', 'Look-ups that the cache did not answer'],
   leaderFetches: ['instaface_leader_fetches_total', 'Requests to the leader for missing values'],
-  databaseFetches: ['instaface_database_fetches_total', 'SQL statements sent for missing values'],
+  databaseFetches: ['instaface_database_fetches_total', 'SQL statements that this node has sent to read'],
 } as const satisfies MetricTable;
 
 /** The answers that the gateway keeps. */

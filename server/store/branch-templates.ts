@@ -58,17 +58,19 @@ function compileKeys(db: Kysely<Tables>) {
 }
 
 function compileLists(db: Kysely<Tables>, flavour: Flavour) {
-  const edges = db
+  const all = db
     .selectFrom('association')
-    .where('from_id', '=', 0)
-    .where('type', '=', '')
     .select(columns({ n1: 'from_id', n2: 'to_id', n3: 'time', n4: 'version', t1: 'type', t2: 'properties' }));
+  const ofType = all.where('type', '=', '');
+  const edges = all.where('from_id', '=', 0).where('type', '=', '');
   const newest = edges.orderBy('time', 'desc').orderBy('to_id', 'desc').limit(1);
   const window = newest.where('time', '>=', 0).where('time', '<', 0);
   const ties = edges.where('time', '=', 0).where('to_id', '<', 0).orderBy('to_id', 'desc').limit(1);
   return {
     /** from, type, …to */
     edges: whole(edges.where('to_id', 'in', [0]), [null, 0, '', 0]),
+    /** type, …from */
+    wholeLists: whole(ofType.where('from_id', 'in', [0]), [null, '', 0]),
     /** from, type, length */
     list: checked(limited(db, flavour, newest), [null, 0, '', 1]),
     /** from, type, since, until, length */
@@ -143,7 +145,7 @@ export function columns(
 }
 
 /** Keys are binary in MySQL, which would return them as bytes. */
-function asText(column: string): RawBuilder<string> {
+export function asText(column: string): RawBuilder<string> {
   return sql<string>`cast(${sql.ref(column)} as char)`;
 }
 

@@ -25,6 +25,7 @@ import { checkedMax, countBranch, groupsBranch, isShortCount, pageBranches } fro
 import type { BoundedBranch, ReadTarget } from './index-branches.ts';
 import type { SplitPage } from './several-orders.ts';
 import { countBranches, findBranches, isBounded, searchOf, type Search } from './find-branches.ts';
+import { wantTablePage } from './table-pages.ts';
 import { shuffleRange } from './tables.ts';
 
 /** From some hundred branches on, MySQL takes longer to plan a statement than to read its rows. */
@@ -47,7 +48,7 @@ export class ReadPlan {
     const { templates } = parts;
     this.#templates = templates;
     const add: AddBranch = (branch, take) => this.#branches.push({ ...branch, take });
-    const keys = new KeyBranches(templates, add);
+    const keys = new KeyBranches(parts, add);
     this.#values = request.keys.map((key) => keys.want(key));
     this.#mutations = request.mutations.map((key) => keys.wantMutation(key));
     keys.finish();
@@ -93,7 +94,7 @@ export class ReadPlan {
   }
 }
 
-type ListKey = Extract<CacheKey, { kind: 'list' }>;
+export type ListKey = Extract<CacheKey, { kind: 'list' }>;
 
 /** Values that one branch reads, each found by one of its columns. */
 interface Shared {
@@ -104,14 +105,18 @@ interface Shared {
   readonly found: Map<string, unknown>;
 }
 
-/** The branches for the keys of the cache, and for mutations. Keys of one kind and type share a branch; each list has its own. */
+/** The branches for the keys of the cache, and for mutations. Keys of one kind and type share a branch, except for lists that may be long. */
 class KeyBranches {
   readonly #templates: BranchTemplates;
   readonly #add: AddBranch;
   readonly #shared = new Map<string, Shared>();
+  readonly #shortLists: ReadonlySet<ListKey>;
+  /** The edges of the lists that are read whole, by type and by the entity at which they begin. */
+  readonly #wholeLists = new Map<string, Map<EntityId, Association[]>>();
 
-  constructor(templates: BranchTemplates, add: AddBranch) {
+  constructor({ templates, shortLists }: ReadParts, add: AddBranch) {
     this.#templates = templates;
+    this.#shortLists = shortLists;
     this.#add = add;
   }
 
@@ -149,6 +154,10 @@ class KeyBranches {
   finish(): void {
     for (const { template, before, wanted, take } of this.#shared.values())
       addInBranches(template, before, [...wanted], this.#add, take);
+    for (const [type, lists] of this.#wholeLists)
+      addInBranches(this.#templates.wholeLists, [type], [...lists.keys()], this.#add, (row) =>
+        lists.get(idAt(row, at.n1))?.push(associationOf(row)),
+      );
   }
 
   /** `place`: the column in which a row has the value that is wanted. */
@@ -173,15 +182,28 @@ class KeyBranches {
     return () => (found.get(String(value)) as Read | undefined) ?? null;
   }
 
-  /** Reads one edge more than wanted, to know whether the list goes on. */
   #wantList(key: ListKey): () => CacheValue {
-    const edges: Association[] = [];
-    const branch = { sql: this.#templates.list, parameters: [key.from, key.type, key.length + 1] };
-    this.#add(branch, (row) => edges.push(associationOf(row)));
+    const edges = this.#shortLists.has(key) ? this.#allEdges(key) : this.#newestEdges(key);
     return () => ({
       kind: 'list',
       stretch: { edges: newestFirst(edges).slice(0, key.length), complete: edges.length <= key.length },
     });
+  }
+
+  #allEdges({ from, type }: ListKey): Association[] {
+    const lists = this.#wholeLists.get(type) ?? new Map<EntityId, Association[]>();
+    const edges = lists.get(from) ?? [];
+    this.#wholeLists.set(type, lists.set(from, edges));
+    return edges;
+  }
+
+  /** Reads one edge more than wanted, to know whether the list goes on. */
+  #newestEdges({ from, type, length }: ListKey): Association[] {
+    const edges: Association[] = [];
+    this.#add({ sql: this.#templates.list, parameters: [from, type, length + 1] }, (row) =>
+      edges.push(associationOf(row)),
+    );
+    return edges;
   }
 }
 
@@ -198,6 +220,8 @@ export interface ReadParts extends ReadTarget {
   readonly search: Pick<EntitySearch, 'isComplete' | 'hasParts'>;
   /** For the queries whose words or conditions were counted. */
   readonly counts: ReadonlyMap<StoreQuery, RowCounts>;
+  /** The lists that are read whole, in a branch that they share. */
+  readonly shortLists: ReadonlySet<ListKey>;
   /** The pages of queries with several orders. */
   readonly split: ReadonlyMap<StoreQuery, SplitPage>;
 }
@@ -252,6 +276,8 @@ class QueryBranches {
       case 'count-indexed':
       case 'groups':
         return this.#wantIndexed(query);
+      case 'table-page':
+        return wantTablePage(this.#parts, query, this.#add);
       case 'deleting':
         return this.#wantIds(query.length, [{ sql: templates.deleting, parameters: [query.length] }]);
     }

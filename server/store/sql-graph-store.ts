@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Kysely } from 'kysely';
 import { retry } from '#consensus/collections/waiting.ts';
 import { assert } from '#server/graph/errors.ts';
-import type { StoreQuery } from '#server/graph/cache-key.ts';
+import type { CacheKey, CacheValue, StoreQuery } from '#server/graph/cache-key.ts';
 import type { TimeMs, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import { ordersOf, type IndexedQuery } from '#server/graph/indexed-query.ts';
 import type { IndexedProperty } from '#server/graph/property-indexes.ts';
@@ -16,7 +16,7 @@ import { CommitUnanswered, LockWait, type Engine, type Guard, type Statement } f
 import { EntityIndexes, usesIndex, EntitySearch } from './schema-indexes.ts';
 import { conditionCounts, pageBranches } from './index-branches.ts';
 import type { Migrations } from './migrations.ts';
-import { ReadPlan, type ReadParts, type RowCounts } from './read-plan.ts';
+import { ReadPlan, type ListKey, type ReadParts, type RowCounts } from './read-plan.ts';
 import { deleteExpired, compareAndSetOf, rowChangesOf, RowWrites } from './write-rows.ts';
 import { searchOf, wordCounts } from './find-branches.ts';
 import { isOutdated, splitPage, type SplitPage } from './several-orders.ts';
@@ -31,6 +31,11 @@ const attemptsMax = 3;
 const splitsMax = 3;
 /** The most rows of forgotten mutations that one transaction deletes. */
 const expiredRowsMax = 2_000;
+
+/** For fewer lists, a statement for their counts costs more than it saves. */
+const sharedListsMin = 8;
+/** Reading so many edges in vain takes about as long as planning a branch. */
+const spareEdgesMax = 12;
 
 /** Before a failed step of a migration is repeated. */
 const stepPauses = { firstMs: 100, maxMs: 10_000 };
@@ -179,7 +184,8 @@ export class SqlGraphStore implements GraphStore {
     const { queries, isShort = false } = request;
     const pages = [...split.values()].flatMap((each) => each.pages);
     const counts = await this.#countRows([...queries.filter((query) => !split.has(query)), ...pages]);
-    const plan = new ReadPlan({ ...this.#parts(), counts, split, isShort }, request);
+    const shortLists = await this.#shortLists(request.keys);
+    const plan = new ReadPlan({ ...this.#parts(), counts, split, shortLists, isShort }, request);
     const reads = plan.reads();
     this.statements += reads.length;
     return plan.answer(await this.#engine.read(reads, { isLong: !isShort && queries.some(usesIndex) }));
@@ -190,7 +196,7 @@ export class SqlGraphStore implements GraphStore {
     return this.#engine.close();
   }
 
-  #parts(): Omit<ReadParts, 'counts' | 'split'> {
+  #parts(): Omit<ReadParts, 'counts' | 'split' | 'shortLists'> {
     const { db, flavour, kind } = this.#engine;
     return { db, flavour, kind, templates: this.#branches, indexes: this.#indexes, search: this.#search };
   }
@@ -208,6 +214,21 @@ export class SqlGraphStore implements GraphStore {
     this.statements += wanted.length;
     const counted = await this.#engine.read(wanted.map(({ statement }) => [statement]));
     return new Map(wanted.map(({ query }, place) => [query, (counted[place]?.[0] ?? []).map(Number)]));
+  }
+
+  /**
+   * The lists that have hardly more edges than are asked for. Reading these whole, in one branch, takes a fraction of the time in which a
+   * server plans a branch for each. The counts only choose the branches, so they need not come from the snapshot that is read.
+   */
+  async #shortLists(keys: readonly CacheKey[]): Promise<ReadonlySet<ListKey>> {
+    const all = keys.filter((key) => key.kind === 'list');
+    const [known, lists] = [all.filter(({ isShort }) => isShort), all.filter(({ isShort }) => !isShort)];
+    if (lists.length < sharedListsMin) return new Set(known);
+    const counts = lists.map(({ from, type }): CacheKey => ({ kind: 'count', from, type }));
+    const { values } = await this.#read({ keys: counts, queries: [], mutations: [] }, new Map());
+    const isShort = ({ length }: ListKey, value: CacheValue | undefined): boolean =>
+      value?.kind === 'count' && value.count <= length + spareEdgesMax;
+    return new Set([...known, ...lists.filter((key, place) => isShort(key, values[place]))]);
   }
 
   /** Only queries with several orders are split. */

@@ -8,6 +8,8 @@ import type { CacheKey, StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
+import { pagedTables, type PagedTable, type TableRow } from '#server/graph/table-page.ts';
+import { tablePage } from '#server/graph/testing/table-rows.ts';
 import type { NaiveGraph } from '#tests/support/graphs/naive-graph.ts';
 import { entriesOf, graphChange, handleOf } from '#tests/support/graphs/random-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
@@ -57,6 +59,17 @@ async function judge(store: GraphStore, graph: NaiveGraph, last: number): Promis
   expect(answer.values).toEqual(keys.map((key) => graph.value(key)));
   expect(answer.results).toEqual(queries.map((query) => graph.result(query)));
   expect(answer.mutations).toEqual(mutations.map((key) => graph.mutation(key)));
+  // Many lists share a branch, and a single one has its own.
+  for (const key of keys.filter(({ kind }) => kind === 'list').slice(0, 6))
+    expect((await store.read({ keys: [key], queries: [], mutations: [] })).values).toEqual([graph.value(key)]);
+  for (const table of pagedTables) await judgePages(store, table, graph.rowsOf(table));
+}
+
+/** The page at the start, and that after every row. */
+async function judgePages(store: GraphStore, table: PagedTable, rows: readonly TableRow[]): Promise<void> {
+  const queries = [null, ...rows].map((after) => ({ kind: 'table-page', table, after, length: 3 }) as const);
+  const { results } = await store.read({ keys: [], queries, mutations: [] });
+  expect(results).toEqual(queries.map((query) => tablePage(rows, query)));
 }
 
 const noId = 7 as EntityId;

@@ -18,7 +18,7 @@ export const kinds = {
     'a property of an association',
     'a function of a type',
   ],
-  cluster: ['one node', 'three nodes', 'gateway threads', 'a lagging database', 'a tiny cache'],
+  cluster: ['one node', 'three nodes', 'gateway threads', 'a lagging database', 'a tiny cache', 'a preloaded cache'],
   actor: [
     'an operator',
     'a person',

@@ -129,5 +129,6 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'gateway threads': setup.gatewayThreads > 0,
     'a lagging database': setup.lagMs > 0,
     'a tiny cache': setup.isCacheTiny,
+    'a preloaded cache': !setup.isCacheTiny,
   };
 }

@@ -27,9 +27,9 @@ import type {
   LogPayload,
   UnseenTime,
 } from '#server/graph/payload/log-payload.ts';
-import { hashOfText, mix } from '#server/graph/mix.ts';
 import { encodePayload } from '#server/graph/payload/payload-codec.ts';
 import type { Clock } from '../clock.ts';
+import { RecentKeys } from './recent-keys.ts';
 
 /** A UUIDv7 can be judged by its stamp, without the table, if the clocks of the client and the leader differ by at most this. */
 export const clockSkewMsMax = 60_000;
@@ -97,7 +97,7 @@ const dateDifferenceMsMax = 1_000;
 export class KeyMemory {
   readonly #cache: GraphCache;
   readonly #keyMs: number;
-  readonly #recent: RecentKeys;
+  readonly recent: RecentKeys;
   readonly #futureKeys: FutureKeys;
   readonly #clock: LogClock;
   /** From the last expiry in the log: keys recorded before this time are forgotten, although the tail may still hold them. */
@@ -118,7 +118,7 @@ export class KeyMemory {
     // A node that sees every entry from the first one also sees every expiry.
     const seesAll = options.cache.appliedIndex === 0;
     this.#forgottenUntil = seesAll ? 0 : null;
-    this.#recent = new RecentKeys(options.recentKeysMax, { seesAll });
+    this.recent = new RecentKeys(options.recentKeysMax, { seesAll });
     this.#futureKeys = new FutureKeys({ seesAll });
   }
 
@@ -150,7 +150,7 @@ export class KeyMemory {
 
   /** The log has jumped: the next entries do not follow those that were applied. */
   onRestart(): void {
-    this.#recent.clear();
+    this.recent.clear();
     this.#futureKeys.clear();
   }
 
@@ -167,10 +167,10 @@ export class KeyMemory {
 
   /** Nearly every key is new, and the filters of the recent keys find that out faster than the tail. */
   #mayBeInTail(key: string): boolean {
-    const { isWhole, oldestTime } = this.#recent;
+    const { isWhole, oldestTime } = this.recent;
     const tailTime = this.#cache.tail.oldestTime;
     const isCovered = isWhole || (oldestTime !== null && tailTime !== null && oldestTime < tailTime);
-    return !isCovered || this.#recent.mayHold(key);
+    return !isCovered || this.recent.mayHold(key);
   }
 
   isForgotten(recorded: RecordedMutation): boolean {
@@ -194,7 +194,7 @@ export class KeyMemory {
     return judgeUnknownKey(key, {
       horizon: this.#cache.tail.horizon,
       oldestTime: this.#cache.tail.oldestTime,
-      recentKeys: this.#recent,
+      recentKeys: this.recent,
       futureKeys: this.#futureKeys,
       now: this.#clock.next().time,
     });
@@ -221,111 +221,11 @@ export class KeyMemory {
 
   #onKeys(records: readonly Pick<CommandRecord, 'key'>[], time: TimeMs): void {
     for (const { key } of records) {
-      this.#recent.add(key, time);
+      this.recent.add(key, time);
       const stamped = futureStamp(key, time);
       if (stamped !== null) this.#futureKeys.add(key, stamped);
     }
   }
-}
-
-/** With four of its 16 bits set for each key, 0.24 % of the keys that a full generation does not hold look as if it did. */
-const bitsPerKey = 16;
-const bitsSetPerKey = 4;
-
-interface Generation {
-  readonly bits: Uint32Array;
-  keys: number;
-  /** Log time of the entry that it began with: every key of an entry dated later is in it, or in a later generation. */
-  readonly beganAt: TimeMs;
-}
-
-/**
- * The idempotency keys that the log recorded lately, in two Bloom filters that take turns. The tail in memory also knows the outcome of
- * each key, but it is short when mutations come fast. These filters only tell that a key was not used, for many more mutations in less
- * memory. A key that was never used may look as if it had been; the opposite never happens.
- */
-export class RecentKeys {
-  readonly #generationKeysMax: number;
-  #generation: Generation | null = null;
-  #previous: Generation | null = null;
-  #isWhole: boolean;
-
-  /**
-   * Remembers at most `keysMax` keys. Once it has seen that many, it remembers at least half of them. Each key takes two bytes. `seesAll`: every
-   * key is added, from the first entry of the log on.
-   */
-  constructor(keysMax: number, { seesAll }: { readonly seesAll: boolean }) {
-    this.#generationKeysMax = Math.ceil(keysMax / 2);
-    this.#isWhole = seesAll;
-  }
-
-  /** Every key that the log ever recorded was added here, and none is forgotten yet. */
-  get isWhole(): boolean {
-    return this.#isWhole;
-  }
-
-  /** Every key recorded by an entry dated after this was added here; null: nothing was added yet. */
-  get oldestTime(): TimeMs | null {
-    return (this.#previous ?? this.#generation)?.beganAt ?? null;
-  }
-
-  /** Keys come in the order of the log; `time` is the time of their entry. */
-  add(key: string, time: TimeMs): void {
-    if (this.#generation === null || this.#generation.keys === this.#generationKeysMax) {
-      if (this.#previous !== null) this.#isWhole = false;
-      const bits =
-        this.#previous?.bits.fill(0) ?? new Uint32Array(Math.ceil((this.#generationKeysMax * bitsPerKey) / 32));
-      this.#previous = this.#generation;
-      this.#generation = { bits, keys: 0, beganAt: time };
-    }
-    const { bits } = this.#generation;
-    const hashes = hashesOf(key);
-    for (let nth = 0; nth < bitsSetPerKey; nth++) {
-      const place = placeOf(hashes, nth, bits.length);
-      bits[place >>> 5] = (bits[place >>> 5] ?? 0) | (1 << (place & 31));
-    }
-    this.#generation.keys += 1;
-  }
-
-  /** False: the key was not added, as far back as `oldestTime`. */
-  mayHold(key: string): boolean {
-    const hashes = hashesOf(key);
-    return [this.#generation, this.#previous].some((generation) => {
-      if (generation === null) return false;
-      const { bits } = generation;
-      for (let nth = 0; nth < bitsSetPerKey; nth++) {
-        const place = placeOf(hashes, nth, bits.length);
-        if ((((bits[place >>> 5] ?? 0) >>> (place & 31)) & 1) === 0) return false;
-      }
-      return true;
-    });
-  }
-
-  /** The log has jumped: the next keys do not follow the last ones. */
-  clear(): void {
-    this.#isWhole = false;
-    this.#generation = null;
-    this.#previous = null;
-  }
-}
-
-interface Hashes {
-  readonly first: number;
-  readonly second: number;
-}
-
-/** Keys with the same hash of 32 bits look alike. There are far fewer of them than keys that look used because their bits are set. */
-function hashesOf(key: string): Hashes {
-  const first = hashOfText(key);
-  return { first, second: mix(first ^ 0x9747_b28c) | 1 };
-}
-
-/**
- * The nth bit that a key sets in an array of `words` words. All of them are computed from two hashes (Kirsch and Mitzenmacher, "Less
- * Hashing, Same Performance", 2006).
- */
-function placeOf({ first, second }: Hashes, nth: number, words: number): number {
-  return ((first + Math.imul(nth, second)) >>> 0) % (words * 32);
 }
 
 /** About 100 bytes each. */

@@ -1,6 +1,6 @@
 import { array, assert as assertProperty, integer, property, record, string } from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { RecentKeys } from './key-memory.ts';
+import { RecentKeys } from './recent-keys.ts';
 
 const keysMax = 100;
 /** Each entry has several keys and may be dated as the one before it. */

@@ -23,6 +23,9 @@ const lookupsWaitingMax = 100_000;
 /** If a claim or a look-up by key takes longer, the database counts as hanging. */
 const answerMsMax = 1_000;
 
+/** The queries that read one short range of an index. */
+const quickKinds: ReadonlySet<StoreQuery['kind']> = new Set(['page', 'deleting', 'table-page']);
+
 /** Keys, queries and idempotency keys to look up in the database. */
 export interface Lookups {
   readonly keys: readonly CacheKey[];
@@ -88,6 +91,11 @@ export class StoreReads {
     return this.#reads;
   }
 
+  /** The SQL statements of all reads so far. */
+  get statements(): number {
+    return this.#options.store.statements;
+  }
+
   /**
    * Whether the database does not answer. It is false during the first moments of a claim, which may still find that the database holds
    * another graph than the log. It is also false after a claim has found that: the database is then refused.
@@ -150,7 +158,7 @@ export class StoreReads {
       case 'foreign':
         throw databaseUnavailable();
       case 'ready':
-        return lookups.queries.some((query) => query.kind !== 'page' && query.kind !== 'deleting')
+        return lookups.queries.some(({ kind }) => !quickKinds.has(kind))
           ? this.#readAtAnyLength(lookups)
           : this.#enqueue(this.#queues.quick, lookups);
     }
@@ -299,6 +307,7 @@ class ReadQueue {
     for (const { lookups } of this.#waiting) {
       weight += lookups.queries.length + lookups.mutations.length;
       for (const key of lookups.keys) weight += weightOf(key);
+      for (const query of lookups.queries) if (query.kind === 'table-page') weight += query.length;
       if (count > 0 && weight > fillWeightMax) break;
       count += 1;
     }

@@ -6,6 +6,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
 import { indexOperators, type Condition, type Conditions, type Group } from '#server/graph/indexed-query.ts';
 import { unparsedProperties, withoutProperties, withProperties } from '#server/graph/payload/large-properties.ts';
+import { pagedTables } from '#server/graph/table-page.ts';
 import { findStages } from '#server/graph/word-search.ts';
 
 const isIndex = is.branded<LogIndex>(is.count);
@@ -18,7 +19,7 @@ const isCacheKey: is.Check<CacheKey> = is.variants('kind', {
   unique: { type: is.string, key: is.string },
   association: { from: isEntity, type: is.string, to: isEntity },
   count: { from: isEntity, type: is.string },
-  list: { from: isEntity, type: is.string, length: is.count },
+  list: { from: isEntity, type: is.string, length: is.count, isShort: is.optional(is.flag) },
 });
 
 const isCacheValue: is.Check<CacheValue> = is.variants('kind', {
@@ -58,6 +59,8 @@ const isFind = {
   ofPosts: is.optional(is.flag),
 };
 
+const isTableRow = is.fields({ id: isEntity, type: is.string, key: is.string, count: is.count });
+
 const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
   page: {
     from: isEntity,
@@ -73,6 +76,7 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
   'most-connected': { type: is.string, length: is.count },
   'count-of-type': { type: is.string },
   deleting: { length: is.count },
+  'table-page': { table: is.oneOf(pagedTables), after: is.orNull(isTableRow), length: is.count },
   indexed: {
     type: is.string,
     within: isWithin,
@@ -101,6 +105,7 @@ const isStoreResult: is.Check<StoreResult> = is.variants('kind', {
   ids: { ids: is.listOf(isEntity), isPartial: is.optional(is.flag) },
   found: { places: is.listOf(isFindPlace), isPartial: is.flag },
   number: { value: is.number },
+  rows: { rows: is.listOf(isTableRow) },
   groups: { groups: is.listOf(is.recordOf<Group>()) },
   'too-many': { checked: is.count },
   'index-missing': { property: is.string },

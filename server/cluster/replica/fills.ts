@@ -42,7 +42,7 @@ export type LinksToLeader = Pick<Links, 'self' | 'request' | 'isPlugged' | 'stat
 
 interface FillsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'raftStatus' | 'progress'> {
   readonly links: LinksToLeader;
-  readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isAway' | 'materialized'>;
+  readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isAway' | 'materialized' | 'statements'>;
   /** The longest that an election takes, if there is a majority. */
   readonly electionMsMax: number;
 }
@@ -82,7 +82,6 @@ export class Fills {
   /** When a fill first missed the leader; null once a leader has answered or another one is known. */
   #missedSinceMs: number | null = null;
   #leaderFetches = 0;
-  #databaseFetches = 0;
 
   constructor(options: FillsOptions) {
     this.#options = options;
@@ -96,9 +95,9 @@ export class Fills {
     });
   }
 
-  /** The cost of all fills of this node so far. */
+  /** What this replica has sent so far. A statement counts once, at the node that sent it, however many operations it served. */
   get totals(): Readonly<FetchCost> {
-    return { leaderFetches: this.#leaderFetches, databaseFetches: this.#databaseFetches };
+    return { leaderFetches: this.#leaderFetches, databaseFetches: this.#options.storeReads.statements };
   }
 
   /** Fetches the keys into `held` and the cache. Resolves to the latest label: the values can be used here once P has reached it. */
@@ -283,7 +282,6 @@ export class Fills {
 
   #pay(cost: FetchCost | null, amount: Readonly<FetchCost>): void {
     this.#leaderFetches += amount.leaderFetches;
-    this.#databaseFetches += amount.databaseFetches;
     if (cost === null) return;
     cost.leaderFetches += amount.leaderFetches;
     cost.databaseFetches += amount.databaseFetches;

@@ -66,7 +66,7 @@ const neverLeads = (): never => impossible('a replica whose member is in another
 const noLeaderBeside: LeaderBeside = {
   submit: neverLeads,
   status: neverLeads,
-  storeReads: { isAway: false, materialized: 0 as LogIndex, read: neverLeads, reached: neverLeads },
+  storeReads: { isAway: false, materialized: 0 as LogIndex, statements: 0, read: neverLeads, reached: neverLeads },
 };
 
 interface RemoteReplicaOptions extends Pick<
@@ -96,6 +96,7 @@ export async function openRemoteReplica(
     raft: remote.raft,
     links: remote.links,
     leaderBeside: noLeaderBeside,
+    recentKeys: null,
     cache,
     onApplied: () => undefined,
     onNoted: () => undefined,
@@ -106,6 +107,7 @@ export async function openRemoteReplica(
   await member.follow(start.mark.index);
   await replica.progress.whenApplied(health.appliedIndex, Infinity);
   await replica.schema.askNow();
+  replica.preload();
   return { replica, cache, service: remote.serviceOf(replica) };
 }
 

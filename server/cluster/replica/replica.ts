@@ -2,7 +2,8 @@ import { isMember } from '#consensus/core/state/configuration.ts';
 import type { Entry, RaftStatus, SnapshotMark } from '#consensus/core/types.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import { LastTouched } from '#server/cache/last-touched.ts';
-import { cacheShares, type Config } from '#server/config/config.ts';
+import type { Config } from '#server/config/config.ts';
+import { cacheParts } from '#server/config/memory.ts';
 import { historyGaps } from '#server/graph/cluster-identity.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { InstafaceNodeOptions } from '../node-core.ts';
@@ -13,12 +14,13 @@ import { Applier, isHeardByParts, type AppliedProgress, type OnEntry } from './a
 import { ChangeFeed, TouchWatch } from './change-feed.ts';
 import { Fills, type LinksToLeader } from './fills.ts';
 import { MutationForwarder, TracedCommands, type MutationForwarderOptions } from './mutation-forwarder.ts';
+import { Preloader, type PreloaderOptions } from './preloader.ts';
 import { ReadGate, type AnsweredCommits } from './read-session.ts';
 import { SchemaWatch } from './schema-watch.ts';
 
 /** What a replica asks the member beside it while that member leads. Any other leader is asked over the links. */
 export interface LeaderBeside extends Pick<MutationForwarderOptions, 'submit' | 'status'> {
-  readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isAway' | 'materialized'>;
+  readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isAway' | 'materialized' | 'statements'>;
 }
 
 export interface ReplicaOptions extends Pick<
@@ -31,6 +33,7 @@ export interface ReplicaOptions extends Pick<
   readonly raft: Pick<RaftNode, 'status' | 'readIndex'>;
   readonly links: LinksToLeader;
   readonly leaderBeside: LeaderBeside;
+  readonly recentKeys: PreloaderOptions['recentKeys'];
   /** The latest commit that each replica of the node has answered with. This one notes its own at `place`. Default: there is only one. */
   readonly answered?: AnsweredCommits;
   /** For the parts of the member, in the macrotask of the entry: after the cache has applied it, before the operations that wait for it run. */
@@ -44,6 +47,7 @@ export interface ReplicaOptions extends Pick<
 
 /** How much the tail keeps beyond the entries that are not in the database yet: for idempotency keys, fills and subscriptions. */
 const tailBytesShare = 1 / 8;
+const tailBytesMax = 64 * 1024 * 1024;
 const tailEntriesMax = 65_536;
 
 type ClientCalls =
@@ -65,6 +69,8 @@ export class Replica implements Pick<NodeService, ClientCalls> {
   readonly #applier: Applier;
   readonly #feed: ChangeFeed;
   readonly #touchWatch: TouchWatch;
+  /** Null: preloading is turned off, or has not begun. */
+  #preloader: Preloader | null = null;
 
   readonly openRead: NodeService['openRead'] = (options) => this.reads.open(options);
   readonly mutate: NodeService['mutate'] = (request) => this.forwarder.mutate(request);
@@ -82,7 +88,7 @@ export class Replica implements Pick<NodeService, ClientCalls> {
     const { self } = links;
     const { storeReads, submit, status } = leaderBeside;
     this.#options = options;
-    const touched = new LastTouched(limits.cacheBytesMax * cacheShares.touched);
+    const touched = new LastTouched(cacheParts(limits.cacheBytesMax).touched);
     this.#touchWatch = new TouchWatch(touched, clock);
     const raftStatus = (this.raftStatus = new RaftStatusWatch(clock, raft.status()));
     this.#applier = new Applier({
@@ -129,6 +135,28 @@ export class Replica implements Pick<NodeService, ClientCalls> {
     });
   }
 
+  /** The state of the cache, for metrics. */
+  get cacheFigures() {
+    const { cache } = this.#options;
+    const isLoading = this.#preloader?.isLoading ?? false;
+    return {
+      ...cache.stats(),
+      ...this.fills.totals,
+      loading: Number(isLoading),
+      whole: Number(cache.coverage.isWhole),
+    };
+  }
+
+  /** Begins to load the graph into the cache. */
+  preload(): void {
+    const { config, raft } = this.#options;
+    const { fills, progress, raftStatus } = this;
+    const percent = config.limits.preloadPercent;
+    const readIndex = (): Promise<LogIndex> => raft.readIndex({ timeoutMs: config.timings.readDeadlineMs });
+    if (percent > 0)
+      this.#preloader = new Preloader({ ...this.#options, fills, progress, raftStatus, readIndex, percent });
+  }
+
   onCommitted(entries: readonly Entry[]): void {
     this.#applier.onCommitted(entries);
   }
@@ -145,12 +173,14 @@ export class Replica implements Pick<NodeService, ClientCalls> {
   /** Drops old entries from memory. Those after `keepAfter` are still needed. */
   trimTail(keepAfter: LogIndex): void {
     const { cache, config } = this.#options;
-    const bytesMax = config.limits.cacheBytesMax * tailBytesShare;
+    const bytesMax = Math.min(config.limits.cacheBytesMax * tailBytesShare, tailBytesMax);
     cache.tail.trim({ keepAfter, bytesMax, entriesMax: tailEntriesMax });
   }
 
-  /** Ends subscriptions. Operations go on until `stop`. */
+  /** Ends subscriptions and preloading. Operations go on until `stop`. */
   stopChanges(): void {
+    this.#preloader?.stop();
+    this.#preloader = null;
     this.schema.stop();
     this.#feed.stop();
   }
@@ -165,6 +195,7 @@ export class Replica implements Pick<NodeService, ClientCalls> {
     this.schema.onApplied(applied, { isHeard: isHeardByParts(scanned) });
     forMember(...entry);
     this.#feed.onApplied();
+    this.#preloader?.onApplied();
   }
 
   #onRestart(mark: LogIndex): void {
@@ -172,5 +203,8 @@ export class Replica implements Pick<NodeService, ClientCalls> {
     this.schema.onRestart();
     this.#options.onRestart(mark);
     this.#feed.onRestart();
+    if (this.#preloader === null) return;
+    this.#preloader.stop();
+    this.preload();
   }
 }

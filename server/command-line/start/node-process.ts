@@ -3,6 +3,9 @@ import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readExitReport, type ExitReport } from '#server/node/process-end.ts';
 import { compiledFolder, ownProgram } from '#server/config/program-folder.ts';
+import { readNumber, variableOf, type SettingName } from '#server/config/config.ts';
+import { cacheBytesFor, heapMbFor } from '#server/config/memory.ts';
+import { machineShare } from '#server/observability/machine.ts';
 import { kebab } from '#server/config/config-source.ts';
 
 /**
@@ -12,7 +15,12 @@ import { kebab } from '#server/config/config-source.ts';
  * thread compiles and collects garbage: the usual four per node would take processor time from the other nodes on the machine. NODE_OPTIONS
  * come last and override these options.
  */
-const engineOptions = '--max-semi-space-size=16 --max-old-space-size=448 --v8-pool-size=1';
+function engineOptions(env: NodeJS.ProcessEnv): string {
+  const given = (name: SettingName): number | null => readNumber(name, env[variableOf(name)] ?? '');
+  const memoryBytes = given('memoryBytes') || machineShare().memoryBytes;
+  const cacheBytes = Math.max(given('cacheBytesMax') ?? 0, cacheBytesFor({ memoryBytes, gatewayThreads: 0 }, Infinity));
+  return `--max-semi-space-size=16 --max-old-space-size=${heapMbFor(cacheBytes)} --v8-pool-size=1`;
+}
 
 export interface NodeProcessOptions {
   readonly id: string;
@@ -101,7 +109,7 @@ export class NodeProcess {
         // `instaface.ts` turns it on too, but only after its own imports.
         NODE_COMPILE_CACHE: compiledFolder,
         ...process.env,
-        NODE_OPTIONS: `${engineOptions} ${process.env['NODE_OPTIONS'] ?? ''}`,
+        NODE_OPTIONS: `${engineOptions({ ...process.env, ...env })} ${process.env['NODE_OPTIONS'] ?? ''}`,
         DATABASE_URL: databaseUrl,
         ...(redisUrl ? { REDIS_URL: redisUrl } : {}),
         INSTAFACE_CLUSTER_SECRET: secret,

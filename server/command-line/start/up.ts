@@ -15,7 +15,8 @@ import {
 import type { FolderLock } from '#server/node/data-folder.ts';
 import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/process-end.ts';
 import { ownProgram, programFolder } from '#server/config/program-folder.ts';
-import { gatewayThreadsFor, limitSettings, type Config } from '#server/config/config.ts';
+import { limitSettings, type Config } from '#server/config/config.ts';
+import { gatewayThreadsFor } from '#server/config/memory.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import {
   describeNotPlanned,
@@ -67,12 +68,7 @@ export async function up(command: UpCommand): Promise<void> {
     say(
       `The types of ${relative(workingFolder, path)} ${social ? 'are added' : 'take the place of users and statuses'}.`,
     );
-  // The nodes share this machine. What is set for all nodes counts.
-  const gatewayThreads = String(gatewayThreadsOfEach(plan.length));
-  const kept = planStart(plan).map((node) => ({
-    ...node,
-    env: { INSTAFACE_GATEWAY_THREADS: process.env['INSTAFACE_GATEWAY_THREADS'] ?? gatewayThreads, ...node.env },
-  }));
+  const kept = planStart(plan).map((node) => ({ ...node, env: { ...shareOfEach(plan.length), ...node.env } }));
   const leftOut = leftOutOf(ownSchema);
   if (leftOut !== null) say(leftOut);
   const onRemoved = (id: string): void => noteRemoved(command.dataFolder, id);
@@ -119,12 +115,18 @@ function isWatchUsual({ databaseUrl }: UpCommand): boolean {
   return databaseUrl === null && ['', '0', 'false'].includes(process.env['CI'] ?? '');
 }
 
-function gatewayThreadsOfEach(nodes: number): number {
+/** The nodes share this machine. What is set for all nodes counts. */
+function shareOfEach(nodes: number): Readonly<Record<string, string>> {
+  const share = machineShare(nodes);
   const { cacheBytesMax, gatewayThreads } = limitSettings;
-  return gatewayThreadsFor(machineShare(nodes), {
+  const threads = gatewayThreadsFor(share, {
     cacheBytesMax: cacheBytesMax.fallback,
     gatewayThreads: gatewayThreads.fallback,
   });
+  return {
+    INSTAFACE_GATEWAY_THREADS: process.env['INSTAFACE_GATEWAY_THREADS'] ?? String(threads),
+    INSTAFACE_MEMORY_BYTES: process.env['INSTAFACE_MEMORY_BYTES'] ?? String(Math.floor(share.memoryBytes)),
+  };
 }
 
 async function seed(urls: readonly string[], token: string | null): Promise<boolean> {

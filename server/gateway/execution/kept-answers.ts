@@ -81,8 +81,6 @@ interface KeptAnswer extends KeptText {
   readonly isBound: boolean;
 }
 
-/** The answers are in the heap, whose size is limited, and which the collector traverses. */
-const bytesMost = 64 * 1024 * 1024;
 /** The memory of an answer without its texts and subjects. */
 const bytesOfEach = 300;
 /** The largest answer, as a share of all. A larger one would displace too many others. */
@@ -101,13 +99,12 @@ export class KeptAnswers {
   #crowdedOut = 0;
 
   constructor(bytesMax: number) {
-    const maxSize = Math.floor(Math.min(bytesMax, bytesMost));
+    const maxSize = Math.floor(bytesMax);
     this.#answers =
       maxSize < bytesOfEach
         ? null
         : new LRUCache({
             maxSize,
-            max: Math.ceil(maxSize / bytesOfEach),
             maxEntrySize: Math.ceil(maxSize * largestShare),
             sizeCalculation: ({ data, subjects }, key) => bytesOfEach + key.length + data.length + 8 * subjects.length,
             disposeAfter: (_answer, _key, reason) => void (this.#crowdedOut += Number(reason === 'evict')),

@@ -1,5 +1,5 @@
 import { OperationTypeNode, type ExecutionResult } from 'graphql';
-import { cacheShares } from '#server/config/config.ts';
+import { cacheParts } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
@@ -75,7 +75,7 @@ export class OperationEngine {
       kind: 'subscriptions',
       row: thread?.place ?? 0,
     });
-    this.#answers = new KeptAnswers(limits.cacheBytesMax * cacheShares.answers);
+    this.#answers = new KeptAnswers(cacheParts(limits.cacheBytesMax).answers);
     counters.exposeAnswers(() => this.#answers.figures());
     this.#executor = new OperationExecutor({
       service,

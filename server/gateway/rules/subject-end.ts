@@ -22,7 +22,7 @@ const associationsMax = 10_000;
 /** A query for so many entities or associations. */
 export type LongQuery = Exclude<
   Extract<StoreQuery, { readonly length: number }>,
-  { readonly kind: 'deleting' | 'groups' }
+  { readonly kind: 'deleting' | 'table-page' | 'groups' }
 >;
 
 /** The association types from a subject back to the entities at which a path begins. */

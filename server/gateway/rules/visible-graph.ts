@@ -181,6 +181,7 @@ class VisibleGraph implements GraphReader {
         return this.#countOf(query, { ...query, kind: 'find-where', after: null, length: judgedMax + 1 });
       // Not for clients.
       case 'deleting':
+      case 'table-page':
         return noIds;
     }
   }

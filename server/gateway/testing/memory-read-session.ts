@@ -208,6 +208,7 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
     case 'count-of-type':
       return { kind: 'number', value: ofType(query.type).length };
     case 'deleting':
+    case 'table-page':
       return { kind: 'ids', ids: [] };
     case 'find':
     case 'find-where':

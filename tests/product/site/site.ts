@@ -24,6 +24,7 @@ export interface Setup {
   readonly nodes: number;
   readonly gatewayThreads: number;
   readonly lagMs: number;
+  /** Such a cache is not preloaded either, so its nodes have misses. */
   readonly isCacheTiny: boolean;
   /** Returns the URL of a new database. Default: SQLite. */
   readonly newDatabase?: (() => string) | undefined;
@@ -95,7 +96,7 @@ export class Site {
       INSTAFACE_GATEWAY_THREADS: String(gatewayThreads),
       INSTAFACE_OPERATIONS_PER_SECOND_MAX: '0',
       INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
-      ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' } : {}),
+      ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB', INSTAFACE_PRELOAD_PERCENT: '0' } : {}),
     };
     const ports = (await freePorts(2 * nodes)).slice(0, nodes);
     const onError = (line: string): void => {

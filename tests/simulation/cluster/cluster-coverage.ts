@@ -23,6 +23,8 @@ const mustOccur = [
   'new disks',
   'changes told',
   'threads left behind',
+  'graphs preloaded',
+  'graphs larger than the cache',
 ] as const;
 
 /** Expected events that did not occur. Empty if all did. */

@@ -195,6 +195,7 @@ function startProcess(
     },
     cached: (key) => cache.valueAt(key),
     cachedValues: () => cache.cachedValues(),
+    holdsWholeGraph: () => cache.coverage.isWhole,
   };
   return { service, driver, links, view };
 }
@@ -252,7 +253,9 @@ export function timingsOf(weather: ClusterWeather): InstafaceNodeOptions['config
 export function limitsOf(weather: ClusterWeather): InstafaceNodeOptions['config']['limits'] {
   const { batchCommandsMax, behindEntriesMax, cacheBytesMax, recentKeysMax, retainedEntries } = weather;
   return {
+    memoryBytes: 0,
     cacheBytesMax,
+    preloadPercent: weather.preloadPercent,
     behindEntriesMax,
     behindBytesMax: 1_000_000,
     retainedEntries,

@@ -116,6 +116,7 @@ export class ClusterThread {
         },
         cached: (key) => cache.valueAt(key),
         cachedValues: () => cache.cachedValues(),
+        holdsWholeGraph: () => cache.coverage.isWhole,
       };
       if (this.life === life) this.#opened = { service, view };
     }, onAssertion);

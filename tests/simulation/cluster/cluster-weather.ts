@@ -77,6 +77,7 @@ export interface ClusterWeather {
   readonly databaseTimeoutMs: number;
   readonly lostAnswerProbability: number;
   readonly cacheBytesMax: number;
+  readonly preloadPercent: number;
   readonly retainedEntries: number;
   readonly behindEntriesMax: number;
   readonly batchCommandsMax: number;

@@ -486,7 +486,12 @@ export class ClusterWorld {
       if ('errorId' in fields && 'err' in fields)
         this.#ended ??= new Violation('assertion', `${id} says ${message}: ${String(fields.err)}`);
     };
-    return { debug: () => undefined, info: say, warn: say, error };
+    const info = (fields: object, message: string): void => {
+      say(fields, message);
+      if ('isWhole' in fields)
+        this.count(fields.isWhole === true ? 'graphs preloaded' : 'graphs larger than the cache');
+    };
+    return { debug: () => undefined, info, warn: say, error };
   }
 }
 

@@ -18,6 +18,9 @@ const beyondSeeds = 139 * 2 ** 41;
 /** The same for threads. */
 const beyondKinds = 150 * 2 ** 41;
 const threadsShare = 0.3;
+/** The same for preloading. */
+const beyondThreads = 161 * 2 ** 41;
+const preloadingShare = 0.4;
 
 /**
  * Four in ten seeds use the weather `any`. The others use kinds that create rare situations. `dice` belong to the run,
@@ -25,7 +28,15 @@ const threadsShare = 0.3;
  * kinds exist.
  */
 export function drawClusterWeather(seed: number, dice: Dice): ClusterWeather {
-  return withThreads(new Dice(seed + beyondKinds), drawWithoutThreads(seed, dice));
+  const weather = withThreads(new Dice(seed + beyondKinds), drawWithoutThreads(seed, dice));
+  return withPreloading(new Dice(seed + beyondThreads), weather);
+}
+
+/** So does preloading. It may take many seconds, and the cache may fill up during it or afterwards. */
+function withPreloading(dice: Dice, weather: ClusterWeather): ClusterWeather {
+  if (!dice.chance(preloadingShare)) return weather;
+  const cacheBytesMax = dice.pick([weather.cacheBytesMax, 15_000, 40_000, 100_000, 300_000]);
+  return { ...weather, cacheBytesMax, preloadPercent: dice.pick([5, 30, 100]) };
 }
 
 /** Threads join in any kind of weather. */

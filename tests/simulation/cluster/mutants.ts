@@ -1,6 +1,7 @@
 import type { Mutant } from '#tests/simulation/mutant.ts';
 import { copiesAndAnswersMutants } from './mutants/copies-and-answers.ts';
 import { databaseMutants } from './mutants/database.ts';
+import { preloadingMutants } from './mutants/preloading.ts';
 import { readPathMutants } from './mutants/read-path.ts';
 import { readsBetweenPartsMutants } from './mutants/reads-between-parts.ts';
 import { takeoverMutants } from './mutants/takeovers.ts';
@@ -16,4 +17,5 @@ export const clusterMutants: readonly Mutant[] = [
   ...takeoverMutants,
   ...readsBetweenPartsMutants,
   ...threadMutants,
+  ...preloadingMutants,
 ];

@@ -5,6 +5,8 @@ import type { AppliedEntry, RecordedMutation } from '#server/graph/payload/log-p
 import { indexedAnswer } from '#server/graph/answers/indexed-answer.ts';
 import { pageOfList } from '#server/graph/page-of-list.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
+import type { PagedTable, TableRow } from '#server/graph/table-page.ts';
+import { rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
 import { CommittedGraph } from './judges/committed-graph.ts';
 import type { DatabaseView, DatabaseWrite, Fill } from './judges/cluster-hearing.ts';
 
@@ -189,6 +191,11 @@ export class SimulatedDatabase implements DatabaseView {
       this.#mutations.set(key, { key, hash, index, term, leader, time, outcome });
   }
 
+  #rowsOf(table: PagedTable): readonly TableRow[] {
+    const values = [...this.#graph.keys()].map((key) => ({ key, value: this.#graph.valueAt(key, this.#graph.index) }));
+    return rowsOfTable(table, values, this.#mutations.keys());
+  }
+
   #query(query: StoreQuery): StoreResult {
     if (query.kind === 'indexed')
       return indexedAnswer(this.#graph.entitiesAt(this.#graph.index), query, this.#declarations);
@@ -197,6 +204,7 @@ export class SimulatedDatabase implements DatabaseView {
       return this.#query({ ...query, kind: 'indexed', within: null, where: [], order: null, after });
     }
     if (query.kind === 'page') return pageOfList(this.#graph.edgesAt(query.from, query.type, this.#graph.index), query);
+    if (query.kind === 'table-page') return tablePage(this.#rowsOf(query.table), query);
     if (query.kind !== 'deleting') throw new Error(`nobody in this simulation asks for ${query.kind}`);
     const ids = [...this.#graph.keys()].flatMap((key) => {
       const entity = key.kind === 'entity' ? this.#graph.entityAt(key.id, this.#graph.index) : null;

@@ -1,7 +1,20 @@
-import type { CacheKey, CacheValue, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
-import type { Effect, AppliedEntry, RecordedMutation } from '#server/graph/payload/log-payload.ts';
+import {
+  cacheKeyText,
+  type CacheKey,
+  type CacheValue,
+  type StoreQuery,
+  type StoreResult,
+} from '#server/graph/cache-key.ts';
+import {
+  changedKey,
+  type Effect,
+  type AppliedEntry,
+  type RecordedMutation,
+} from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import type { PagedTable, TableRow } from '#server/graph/table-page.ts';
+import { rowsOfTable } from '#server/graph/testing/table-rows.ts';
 
 /** A naive graph: plain maps, changed by one effect after the other. Each query searches everything. */
 export class NaiveGraph {
@@ -10,6 +23,7 @@ export class NaiveGraph {
   readonly associations = new Map<string, Association>();
   readonly #counts = new Map<string, { from: EntityId; type: string; count: number }>();
   readonly #mutations = new Map<string, RecordedMutation>();
+  readonly #changed = new Map<string, CacheKey>();
 
   apply({ index, term, payload }: AppliedEntry): void {
     if (payload === null) return;
@@ -25,6 +39,7 @@ export class NaiveGraph {
   }
 
   #effect(effect: Effect): void {
+    this.#changed.set(cacheKeyText(changedKey(effect)), changedKey(effect));
     switch (effect.kind) {
       case 'entity-put':
         this.entities.set(effect.entity.id, effect.entity);
@@ -106,6 +121,15 @@ export class NaiveGraph {
         return { kind: 'ids', ids: ids.sort((a, b) => a - b).slice(0, query.length) };
       }
     }
+  }
+
+  rowsOf(table: PagedTable): readonly TableRow[] {
+    const keys = [...this.#changed.values()];
+    return rowsOfTable(
+      table,
+      keys.map((key) => ({ key, value: this.value(key) })),
+      this.#mutations.keys(),
+    );
   }
 
   /** Newest first. */

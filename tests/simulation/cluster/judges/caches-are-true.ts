@@ -8,7 +8,7 @@ import { contradiction } from './same-value.ts';
 /**
  * Every cached value equals the value that a replay of the log up to max(label, applied index) gives for its key.
  * Checks the keys changed by newly applied entries, and newly filled values. Checks everything in a sweep, after a
- * restart, and after a snapshot.
+ * restart, and after a snapshot. A cache that holds the whole graph is then asked for every key that ever existed.
  */
 export class CachesAreTrue implements ClusterJudge {
   readonly property = 'caches are true';
@@ -30,6 +30,7 @@ export class CachesAreTrue implements ClusterJudge {
 
   #sweep(hearing: ClusterHearing, node: NodeView): void {
     for (const { key, value, label } of node.cachedValues()) this.#check(hearing, node, { key, value, label });
+    if (node.holdsWholeGraph()) this.#lookUp(hearing, node, hearing.graph.keys());
   }
 
   #lookAtNews(hearing: ClusterHearing, node: NodeView, from: number): void {
@@ -39,6 +40,10 @@ export class CachesAreTrue implements ClusterJudge {
       if (payload?.kind !== 'mutations') continue;
       for (const { effects } of payload.records) keys.push(...effects.flatMap(keysTouched));
     }
+    this.#lookUp(hearing, node, keys);
+  }
+
+  #lookUp(hearing: ClusterHearing, node: NodeView, keys: Iterable<CacheKey>): void {
     for (const key of keys) {
       const cached = node.cached(key);
       if (cached !== undefined) this.#check(hearing, node, { key, ...cached });

@@ -22,6 +22,8 @@ export interface NodeView {
   cached(key: CacheKey): LabelledValue | undefined;
   /** Everything in its cache. */
   cachedValues(): Iterable<LabelledValue & { readonly key: CacheKey }>;
+  /** Whether its cache also answers for keys of which it has no value. */
+  holdsWholeGraph(): boolean;
 }
 
 /**

@@ -74,6 +74,7 @@ export function node(options: {
     appliedIndex: at(options.applied),
     cached: (key) => values.find((each) => JSON.stringify(each.key) === JSON.stringify(key)),
     cachedValues: () => values,
+    holdsWholeGraph: () => false,
   };
 }
 

@@ -152,8 +152,8 @@ export const readPathMutants: readonly Mutant[] = [
     judge: 'caches are true',
     source: 'Raft paper 7 (a snapshot replaces the state)',
     file: cache,
-    find: 'this.#records.clear();\n    this.#labels.clear();',
-    replace: 'this.#labels.clear();',
+    find: 'this.#records.clear();',
+    replace: '',
   }),
   {
     name: 'joiner served with a too old flight',

@@ -46,9 +46,9 @@ export const writePathMutants: readonly Mutant[] = [
     judge: 'exactly once',
     source:
       'Almeida, Baquero, Preguiça, Hutchison: Scalable Bloom Filters, 2007 (elements of a filter that is dropped are dropped)',
-    file: 'server/cluster/leader/key-memory.ts',
-    find: 'keys: 0, beganAt: time };',
-    replace: 'keys: 0, beganAt: this.oldestTime ?? time };',
+    file: 'server/cluster/leader/recent-keys.ts',
+    find: 'this.#newGeneration(time);',
+    replace: 'this.#newGeneration(this.oldestTime ?? time);',
   }),
   {
     name: 'retry with a new key',

@@ -45,6 +45,7 @@ export function drawAnyClusterWeather(dice: Dice): ClusterWeather {
     databaseTimeoutMs: dice.pick([300, 1_500]),
     lostAnswerProbability: dice.chance(0.5) ? 0.03 : 0,
     cacheBytesMax: dice.pick([6_000, 20_000, 1_000_000]),
+    preloadPercent: 0,
     retainedEntries: dice.pick([4, 32, 400]),
     behindEntriesMax: dice.pick([16, 100, 2_000]),
     batchCommandsMax: dice.pick([1, 4, 64]),

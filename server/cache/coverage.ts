@@ -1,0 +1,147 @@
+import type { CacheKey } from '#server/graph/cache-key.ts';
+import { idsPerEntryMax } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import type { CacheRecords } from './cache-records.ts';
+import { marks } from './record-table.ts';
+
+/** A list that has edges, and is not cached as a whole. */
+export interface UnloadedList {
+  readonly from: EntityId;
+  readonly type: AssociationType;
+  readonly count: number;
+}
+
+/**
+ * Knows for which keys the lack of a record means that the value is absent. The cache first _tracks_ the log: it records every entity, unique
+ * key and count that an entry changes. What existed before is preloaded meanwhile. After that the cache is _whole_. Both end when the cache is
+ * full, before it evicts a value of the graph.
+ *
+ * Invariant of a whole cache: every entity, unique key and count that is not absent at P has a record, except for pictures, whose ids are
+ * known. The count tells whether a list is empty. So a list may still be loaded later, like any other miss.
+ */
+export class Coverage {
+  readonly #records: CacheRecords;
+  /** The invariant holds for the entities from this id on, and for their counts. 0: the cache is whole. Infinity: it does not track the log. */
+  #firstId = Infinity;
+  readonly #pictures = new Set<EntityId>();
+  /** The records of the counts whose lists are still to be loaded. */
+  readonly #unloaded = new Set<number>();
+
+  constructor(records: CacheRecords) {
+    this.#records = records;
+  }
+
+  get isTracking(): boolean {
+    return this.#firstId < Infinity;
+  }
+
+  get isWhole(): boolean {
+    return this.#firstId === 0;
+  }
+
+  get hasUnloaded(): boolean {
+    return this.#unloaded.size > 0;
+  }
+
+  /** Tracks the entries after P, unless the cache has been full. */
+  track(applied: LogIndex): void {
+    if (!this.#records.eviction.hasBeenFull) this.#firstId = (applied + 1) * idsPerEntryMax;
+  }
+
+  /** Call it when everything is cached that the database held, at indexes between the beginning of the tracking and P. */
+  setWhole(): void {
+    if (this.isTracking) this.#firstId = 0;
+  }
+
+  end(): void {
+    this.#firstId = Infinity;
+    this.#pictures.clear();
+    this.#unloaded.clear();
+  }
+
+  /** Whether the value of this key is absent if it has no record. */
+  covers(key: CacheKey): boolean {
+    switch (key.kind) {
+      case 'entity':
+        return this.coversEntity(key.id);
+      case 'unique':
+        return this.isWhole;
+      case 'count':
+        return this.coversCounts(key.from);
+      case 'list':
+        return this.isEmpty(key.from, key.type);
+      case 'association':
+        return this.coversEdges(key.from, key.type);
+    }
+  }
+
+  coversEntity(id: EntityId): boolean {
+    return id >= this.#firstId && !this.#pictures.has(id);
+  }
+
+  coversCounts(from: EntityId): boolean {
+    return from >= this.#firstId;
+  }
+
+  coversEdges(from: EntityId, type: AssociationType): boolean {
+    return this.#hasMark(from, type, marks.yes) || this.isEmpty(from, type);
+  }
+
+  isEmpty(from: EntityId, type: AssociationType): boolean {
+    if (!this.coversCounts(from)) return false;
+    const count = this.#records.countRecord(from, type);
+    return count < 0 || (this.#records.countAt(count) === 0 && !this.#records.has(count, marks.ahead));
+  }
+
+  setPicture(id: EntityId, exists: boolean): void {
+    if (exists) this.#pictures.add(id);
+    else this.#pictures.delete(id);
+  }
+
+  /** Notes the list of a cached count, if that list is still to be loaded. */
+  noteList(from: EntityId, type: AssociationType): void {
+    if (!this.#isLoaded(from, type)) this.#unloaded.add(this.#records.countRecord(from, type));
+  }
+
+  /** The lists that were noted first. Each is forgotten when it is yielded. */
+  *takeUnloaded(): Generator<UnloadedList> {
+    for (const record of this.#unloaded) {
+      this.#unloaded.delete(record);
+      const key = this.#records.keyOf(record);
+      if (key.kind === 'count' && !this.#isLoaded(key.from, key.type))
+        yield { from: key.from, type: key.type, count: this.#records.countAt(record) };
+    }
+  }
+
+  onForgotten(record: number): void {
+    this.#unloaded.delete(record);
+  }
+
+  /** For a list that is longer than a stretch may be: from now on, each edge that an entry changes gets a record of its own. */
+  trackEdges(from: EntityId, type: AssociationType): void {
+    const count = this.#records.countRecord(from, type);
+    if (count >= 0) this.#records.mark(count, marks.tracked, true);
+  }
+
+  tracksEdges(from: EntityId, type: AssociationType): boolean {
+    return this.#hasMark(from, type, marks.tracked);
+  }
+
+  /** As `setWhole`, for the edges of such a list. */
+  setEdgesWhole(from: EntityId, type: AssociationType): void {
+    if (this.tracksEdges(from, type)) this.#records.mark(this.#records.countRecord(from, type), marks.yes, true);
+  }
+
+  #hasMark(from: EntityId, type: AssociationType, mark: number): boolean {
+    const count = this.isTracking ? this.#records.countRecord(from, type) : -1;
+    return count >= 0 && this.#records.has(count, mark);
+  }
+
+  #isLoaded(from: EntityId, type: AssociationType): boolean {
+    const records = this.#records;
+    const list = records.listRecord(from, type);
+    if (list >= 0 && records.isComplete(list)) return true;
+    const count = records.countRecord(from, type);
+    return count < 0 || records.countAt(count) === 0 || records.has(count, marks.tracked);
+  }
+}

@@ -1,0 +1,221 @@
+// Goal: a preloaded cache answers for every key without the database, and never wrongly. Method: a database that lags behind a log which grows
+// with every read. The simulator of whole nodes adds failures; this adds what is too large for it: long lists, pictures, many deletions.
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, onTestFinished, test } from 'vitest';
+import { GraphCache } from '#server/cache/graph-cache.ts';
+import { edgesHeldMax } from '#server/cache/packed-values.ts';
+import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
+import { pageOfList } from '#server/graph/page-of-list.ts';
+import { changedKey, type Effect } from '#server/graph/payload/log-payload.ts';
+import { pictureType } from '#server/graph/pictures.ts';
+import { logged } from '#server/graph/testing/logged.ts';
+import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
+import { rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
+import { systemClock } from '../clock.ts';
+import { RecentKeys } from '../leader/recent-keys.ts';
+import { RaftStatusWatch } from '../raft-status.ts';
+import { RaftDouble } from '../testing/raft-double.ts';
+import { AppliedProgress } from './applier.ts';
+import { Preloader } from './preloader.ts';
+
+const quiet = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
+const type = 'fan';
+
+class Bench {
+  readonly graph = new ReplayedGraph();
+  readonly recentKeys = new RecentKeys(1_000, { seesAll: false });
+  readonly keys = new Map<string, CacheKey>();
+  /** Called after the database has read something, and before its answer arrives. */
+  meanwhile: () => void = () => undefined;
+  #node: { readonly cache: GraphCache; readonly preloader: Preloader } | null = null;
+  #index = 0 as LogIndex;
+  #made = 0;
+
+  /** Starts a node whose log begins after everything that was written so far. */
+  async start(bytesMax: number): Promise<GraphCache> {
+    const [clock, cache] = [systemClock, new GraphCache({ bytesMax, horizon: this.#index })];
+    const late = async <Answer>(answer: Answer): Promise<Answer> => {
+      this.meanwhile();
+      await nextTurn();
+      return answer;
+    };
+    const preloader = new Preloader({
+      cache,
+      clock,
+      log: quiet,
+      raftStatus: new RaftStatusWatch(clock, new RaftDouble().status()),
+      progress: new AppliedProgress(clock, Infinity as LogIndex),
+      ended: (reason) => expect.unreachable(reason.message),
+      readIndex: async () => this.#index,
+      percent: 100,
+      recentKeys: this.recentKeys,
+      fills: {
+        query: (queries) => late({ label: this.#index, results: queries.map((query) => this.#result(query)) }),
+        load: async (_, keys) => {
+          const [label, values] = await late([
+            this.#index,
+            keys.map((key) => [key, this.graph.value(key)] as const),
+          ] as const);
+          for (const [key, value] of values) cache.fill(key, value, label);
+          return label;
+        },
+      },
+    });
+    this.#node = { cache, preloader };
+    onTestFinished(() => preloader.stop());
+    await expect.poll(() => preloader.isLoading, { timeout: 50_000 }).toBe(false);
+    return cache;
+  }
+
+  write(effects: readonly Effect[]): void {
+    const index = (this.#index = (this.#index + 1) as LogIndex);
+    this.#made = 0;
+    this.graph.apply(effects);
+    for (const effect of effects) this.keys.set(cacheKeyText(changedKey(effect)), changedKey(effect));
+    const record = { key: `key ${index}`, hash: '', outcome: { kind: 'done', results: [] }, effects } as const;
+    const payload = { kind: 'mutations', time: 1, leader: 'n1' as NodeId, records: [record] } as const;
+    this.#node?.cache.apply(logged({ index, term: 1 as Term, payload }));
+    this.#node?.preloader.onApplied();
+  }
+
+  /** Writes an entity. */
+  create(entityType = 'User', text = ''): EntityId {
+    const version = (this.#index + 1) as LogIndex;
+    const id = (version * idsPerEntryMax + this.#made++) as EntityId;
+    const entity = {
+      id,
+      type: entityType,
+      properties: { text },
+      createdAt: 1,
+      updatedAt: 1,
+      version,
+      deletingKey: null,
+    };
+    this.write([
+      { kind: 'entity-put', entity, created: true },
+      { kind: 'key-put', type: entityType, key: `${id}`, id },
+    ]);
+    return id;
+  }
+
+  /** Adds the edges that are missing, and removes those that exist. */
+  toggle(from: EntityId, ends: readonly number[]): void {
+    const version = (this.#index + 1) as LogIndex;
+    let count = this.graph.count(from, type);
+    const edges = (ends as readonly EntityId[]).map((to): Effect => {
+      const exists = this.graph.association(from, type, to) !== null;
+      count += exists ? -1 : 1;
+      const association = { from, type, to, time: (to * 7_919) % 1_000, properties: {}, version };
+      return exists
+        ? { kind: 'association-removed', from, type, to }
+        : { kind: 'association-put', association, created: true };
+    });
+    // As in an evaluation, the last count stands where the first one was put.
+    this.write(edges.toSpliced(1, 0, { kind: 'count-put', from, type, count }));
+  }
+
+  /** Checks every key that ever existed, and returns those that the cache cannot answer. */
+  misses(cache: GraphCache): readonly CacheKey[] {
+    const keys = [...this.keys.values()];
+    const lists = keys.flatMap((key): CacheKey[] =>
+      key.kind === 'count' ? [{ ...key, kind: 'list', length: 20 }] : [],
+    );
+    return [...keys, ...lists].filter((key) => {
+      const cached = cache.valueAt(key);
+      if (cached !== undefined) expect(cached.value).toEqual(this.graph.value(key));
+      return cached === undefined;
+    });
+  }
+
+  #result(query: StoreQuery): StoreResult {
+    if (query.kind === 'page') return pageOfList(this.graph.list(query.from, type, Infinity).edges, query);
+    if (query.kind !== 'table-page') throw new Error(`the preloader asks for ${query.kind}`);
+    const values = [...this.keys.values()].map((key) => ({ key, value: this.graph.value(key) }));
+    return tablePage(rowsOfTable(query.table, values, ['order-1', 'order-2']), query);
+  }
+}
+
+const range = (length: number, first = 1): number[] => Array.from({ length }, (_, nth) => first + nth);
+
+test('a graph that changes while it is loaded is cached as a whole', async () => {
+  const bench = new Bench();
+  const people = range(150).map(() => bench.create());
+  people.forEach((id, nth) => nth % 3 > 0 && bench.toggle(id, range(nth % 3)));
+  let turn = 0;
+  bench.meanwhile = () => {
+    if (++turn > 100) return;
+    for (const id of [bench.create(), ...people.filter((_, nth) => nth % 37 === turn % 37)]) bench.toggle(id, [1]);
+  };
+  const cache = await bench.start(160_000);
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(bench.misses(cache)).toEqual([]);
+  const nobody = 5 as EntityId;
+  const absent = [cache.entity(nobody), cache.unique('User', 'x'), cache.association(nobody, type, nobody)];
+  expect([...absent, cache.count(nobody, type)]).toEqual([null, null, null, 0]);
+  expect([bench.recentKeys.isWhole, ...['order-2', 'order-3'].map((key) => bench.recentKeys.mayHold(key))]).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});
+
+test('every edge of a list is known that is longer than a stretch, or outgrows one', async () => {
+  const bench = new Bench();
+  const [long, growing] = [bench.create(), bench.create()];
+  bench.toggle(long, range(edgesHeldMax + 500));
+  bench.toggle(growing, range(edgesHeldMax - 1));
+  let turn = 0;
+  bench.meanwhile = () => bench.toggle(long, [++turn * 100, 10_000 + turn]);
+  const cache = await bench.start(8_000_000);
+  bench.meanwhile = () => undefined;
+  for (const to of range(3, 20_000)) bench.toggle(growing, [to]);
+  const stranger = 99_999 as EntityId;
+  await expect.poll(() => [long, growing].map((id) => cache.association(id, type, stranger))).toEqual([null, null]);
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(bench.misses(cache)).toEqual([]);
+});
+
+test('pictures are cached only when they are read, and never displace the graph', async () => {
+  const bench = new Bench();
+  const pictures = (): EntityId[] => range(10).map(() => bench.create(pictureType, 'x'.repeat(20_000)));
+  const older = pictures();
+  const cache = await bench.start(100_000);
+  const all = [...older, ...pictures()].map((id): CacheKey => ({ kind: 'entity', id }));
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(bench.misses(cache)).toEqual(all);
+  for (const key of all) cache.fill(key, bench.graph.value(key), cache.appliedIndex);
+  expect(bench.misses(cache)).toEqual(all.slice(0, 16));
+  expect(cache.coverage.isWhole).toBe(true);
+});
+
+test('what is deleted makes room, and a cache stops being whole only when the graph outgrows it', async () => {
+  const bench = new Bench();
+  const cache = await bench.start(20_000);
+  for (const _ of range(1_000)) {
+    const id = bench.create();
+    bench.toggle(id, [1, 2]);
+    bench.toggle(id, [1, 2]);
+    bench.write([
+      { kind: 'key-removed', type: 'User', key: `${id}` },
+      { kind: 'entity-removed', id, type: 'User' },
+    ]);
+  }
+  cache.assertInvariants();
+  expect([cache.coverage.isWhole, cache.stats().entries]).toEqual([true, 0]);
+  for (const _ of range(200)) bench.create();
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(cache.coverage.isWhole).toBe(false);
+  expect(bench.misses(cache).length).toBeGreaterThan(100);
+});
+
+test('of a graph that is larger than the cache, the newest entities are loaded with their lists', async () => {
+  const bench = new Bench();
+  const people = range(500).map(() => bench.create());
+  for (const id of people) bench.toggle(id, range(3));
+  const cache = await bench.start(40_000);
+  const isCached = (id: EntityId): boolean => cache.entity(id) !== undefined && cache.list(id, type, 3) !== undefined;
+  expect(cache.coverage.isTracking).toBe(false);
+  expect(people.slice(-70).every(isCached)).toBe(true);
+  expect(people.slice(0, 350).some(isCached)).toBe(false);
+});

@@ -1,0 +1,288 @@
+import { delay, retry } from '#consensus/collections/waiting.ts';
+import type { UnloadedList } from '#server/cache/coverage.ts';
+import { edgesHeldMax } from '#server/cache/packed-values.ts';
+import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
+import type { ListPosition } from '#server/graph/entity.ts';
+import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
+import { listLengthMax } from '#server/graph/limits.ts';
+import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/table-page.ts';
+import type { RecentKeys } from '../leader/recent-keys.ts';
+import type { NodeCore } from '../node-core.ts';
+import { Signal } from '../signal.ts';
+import { behind, type Fills } from './fills.ts';
+import { HeldValues } from './held-values.ts';
+
+export interface PreloaderOptions extends Pick<
+  NodeCore,
+  'cache' | 'clock' | 'log' | 'raftStatus' | 'progress' | 'ended'
+> {
+  readonly fills: Pick<Fills, 'load' | 'query'>;
+  readonly readIndex: () => Promise<LogIndex>;
+  /** The share of the time in which a step may be under way. */
+  readonly percent: number;
+  /** Gets the idempotency keys that the database has. Null: this replica never judges keys. */
+  readonly recentKeys: Pick<RecentKeys, 'isWhole' | 'addOlder' | 'setOlderWhole'> | null;
+}
+
+/** The share of the cache that is preloaded at most. The rest is left for what is written and read meanwhile. */
+const filledShare = 0.9;
+/** A page has a row for so many bytes of the cache, so that it does not fill a small one. */
+const cacheBytesPerRow = 4_096;
+const pageLength = { min: 2, max: 500 };
+/** The memory of an edge with a record of its own. */
+const singleEdgeBytes = 140;
+/** A list may grow while it is loaded. */
+const spareEdges = 1;
+const stepMsMax = 10_000;
+const retryPauses = { firstMs: 100, maxMs: 10_000 };
+/** Shorter rests add up, since a timer cannot keep them. */
+const restMsMin = 4;
+
+/**
+ * Loads the graph into the cache in the background, the newest entities first, until the cache is whole or nearly full. The database names
+ * the keys that exist, page by page, and ordinary fills bring their values. `server/cache/coverage.ts` has the invariant.
+ *
+ * Every page is read at an index between the beginning of the tracking and P. So whatever exists at P is either in a page or was changed by
+ * a tracked entry.
+ */
+export class Preloader {
+  readonly #options: PreloaderOptions;
+  readonly #over = new AbortController();
+  /** Woken when a list is to be loaded. */
+  readonly #unloaded: Signal;
+  readonly #length: number;
+  /** The applied index at which the tracking began. */
+  #since = 0 as LogIndex;
+  #restMs = 0;
+  #isLoading = true;
+
+  constructor(options: PreloaderOptions) {
+    const { cache, clock, ended } = options;
+    this.#options = options;
+    this.#unloaded = new Signal(clock);
+    this.#length = Math.min(pageLength.max, Math.max(pageLength.min, Math.floor(cache.bytesMax / cacheBytesPerRow)));
+    this.#run().catch((error: unknown) => {
+      if (!this.#over.signal.aborted) ended(error instanceof Error ? error : new Error(String(error)));
+    });
+  }
+
+  /** False once the cache is whole, or as full as it gets. */
+  get isLoading(): boolean {
+    return this.#isLoading;
+  }
+
+  onApplied(): void {
+    if (this.#options.cache.coverage.hasUnloaded) this.#unloaded.wakeAll();
+  }
+
+  /** Also call it when the cache is cleared. */
+  stop(): void {
+    this.#over.abort();
+  }
+
+  async #run(): Promise<void> {
+    const { cache, clock, log, progress, raftStatus, readIndex } = this.#options;
+    const { signal } = this.#over;
+    // Old entries are only noted after a start, which is faster than tracking them.
+    await this.#step(async (deadline) => {
+      if (raftStatus.now.leader === null) throw new GraphError('NO_LEADER', 'this node knows no leader yet');
+      await progress.whenApplied(await readIndex(), deadline);
+    });
+    const beganMs = clock.monotonicMs();
+    this.#since = cache.appliedIndex;
+    cache.coverage.track(this.#since);
+    await this.#loadGraph();
+    const { isWhole } = cache.coverage;
+    log.info(
+      { isWhole, ms: Math.round(clock.monotonicMs() - beganMs), bytes: cache.stats().bytes },
+      isWhole ? 'the cache holds the whole graph' : 'the graph is larger than the cache, which holds its newest part',
+    );
+    await this.#loadIdempotencyKeys();
+    this.#isLoading = false;
+    // Lists that outgrow a stretch.
+    while (cache.coverage.isWhole && this.#hasRoom()) {
+      await this.#loadLists();
+      await this.#unloaded.wait({ signal });
+      signal.throwIfAborted();
+    }
+  }
+
+  async #loadGraph(): Promise<void> {
+    const { coverage } = this.#options.cache;
+    const entities = this.#pages('entities', (rows, _, deadline) => this.#loadEntities(rows, deadline));
+    const counts = this.#pages('counts', (rows, label) => this.#fillCounts(rows, label));
+    const keys = this.#pages('keys', (rows, label) => {
+      for (const { type, key, id } of rows) this.#fill({ kind: 'unique', type, key }, { kind: 'unique', id }, label);
+    });
+    while (!keys.isDone && this.#hasRoom()) {
+      // Entities and their lists keep pace, in case only the newest fit.
+      if (!entities.isDone && (counts.isDone || entities.lastId >= counts.lastId)) await entities.next();
+      else if (!counts.isDone) await counts.next();
+      else await keys.next();
+      await this.#loadLists();
+    }
+    if (keys.isDone) coverage.setWhole();
+    else coverage.end();
+  }
+
+  async #loadIdempotencyKeys(): Promise<void> {
+    const { recentKeys } = this.#options;
+    if (recentKeys === null || recentKeys.isWhole) return;
+    let hasRoom = true;
+    const mutations = this.#pages('mutations', (rows) => {
+      hasRoom = rows.every(({ key }) => recentKeys.addOlder(key));
+    });
+    while (!mutations.isDone && hasRoom) await mutations.next();
+    if (hasRoom) recentKeys.setOlderWhole();
+  }
+
+  /** A cursor over a table. `take` is called again with the same page, or a newer one, if it fails. */
+  #pages(
+    table: PagedTable,
+    take: (rows: readonly TableRow[], label: LogIndex, deadline: number) => Promise<void> | void,
+  ) {
+    const length = this.#length;
+    let after: TableRow | null = null;
+    const pages = {
+      isDone: false,
+      lastId: Infinity,
+      next: () =>
+        this.#step(async (deadline) => {
+          const { label, result } = await this.#query(
+            { kind: 'table-page', table, after, length },
+            this.#since,
+            deadline,
+          );
+          assert(result?.kind === 'rows', 'a page of a table has rows');
+          await take(result.rows, label, deadline);
+          after = result.rows.at(-1) ?? after;
+          pages.lastId = after?.id ?? 0;
+          pages.isDone = result.rows.length < length;
+        }),
+    };
+    return pages;
+  }
+
+  #loadEntities(rows: readonly TableRow[], deadline: number): Promise<void> {
+    const { cache } = this.#options;
+    const keys: CacheKey[] = [];
+    for (const { id, type } of rows)
+      if (isPreloaded(type)) keys.push({ kind: 'entity', id });
+      else if (cache.coverage.isTracking) cache.coverage.setPicture(id, true);
+    return this.#load(
+      keys.filter((key) => !cache.holds(key)),
+      deadline,
+    );
+  }
+
+  #fillCounts(rows: readonly TableRow[], label: LogIndex): void {
+    const { coverage } = this.#options.cache;
+    for (const { id: from, type, count } of rows) {
+      this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, label);
+      if (coverage.isTracking) coverage.noteList(from, type);
+    }
+  }
+
+  async #loadLists(): Promise<void> {
+    const { coverage } = this.#options.cache;
+    let keys: CacheKey[] = [];
+    let weight = 0;
+    const load = async (): Promise<void> => {
+      if (keys.length > 0) await this.#step((deadline) => this.#load(keys, deadline));
+      [keys, weight] = [[], 0];
+    };
+    for (const list of coverage.takeUnloaded()) {
+      const { from, type, count } = list;
+      const isLong = count > edgesHeldMax;
+      const length = isLong ? listLengthMax + 1 : count + spareEdges;
+      const key = { kind: 'list', from, type, length, isShort: !isLong } as const;
+      if (weight + count > fillWeightMax) await load();
+      if (!this.#hasRoom()) return;
+      if (isLong) await this.#loadSingleEdges(list);
+      if (isLong && this.#options.cache.holds(key)) continue;
+      keys.push(key);
+      weight += key.length;
+    }
+    await load();
+  }
+
+  /** A stretch of a long list cannot tell that an edge is missing. So each edge gets a record, if they take at most half of the room left. */
+  async #loadSingleEdges({ from, type, count }: UnloadedList): Promise<void> {
+    const { cache } = this.#options;
+    if (2 * count * singleEdgeBytes > this.#room()) return;
+    const since = cache.appliedIndex;
+    cache.coverage.trackEdges(from, type);
+    const list = { kind: 'page', from, type, since: null, until: null, length: this.#length } as const;
+    let after: ListPosition | null = null;
+    for (let isDone = false; !isDone;) {
+      if (!this.#hasRoom()) return;
+      isDone = await this.#step(async (deadline) => {
+        const { label, result } = await this.#query({ ...list, after }, since, deadline);
+        assert(result?.kind === 'page', 'a page of a list has edges');
+        for (const association of result.edges) {
+          const { time, to } = association;
+          this.#fill({ kind: 'association', from, type, to }, { kind: 'association', association }, label);
+          after = { time, to };
+        }
+        return result.complete;
+      });
+    }
+    cache.coverage.setEdgesWhole(from, type);
+  }
+
+  /** The result is true at an index between `since` and P. */
+  async #query(query: StoreQuery, since: LogIndex, deadline: number) {
+    const { cache, fills, progress } = this.#options;
+    const min = Math.max(since, cache.horizon) as LogIndex;
+    const { label, results } = await fills.query([query], { min, deadline });
+    await progress.whenApplied(label, deadline);
+    this.#over.signal.throwIfAborted();
+    // The database may have gone back.
+    if (label < since) throw behind();
+    return { label, result: results[0] };
+  }
+
+  async #load(keys: readonly CacheKey[], deadline: number): Promise<void> {
+    const { cache, fills } = this.#options;
+    await fills.load(new HeldValues(cache), keys, { min: cache.horizon, deadline });
+    // The cache refuses values that have become older than its tail on their way.
+    if (cache.coverage.isTracking && keys.some((key) => key.kind === 'entity' && !cache.holds(key))) throw behind();
+  }
+
+  #fill(key: CacheKey, value: CacheValue, label: LogIndex): void {
+    if (!this.#options.cache.fill(key, value, label)) throw behind();
+  }
+
+  #room(): number {
+    const { cache } = this.#options;
+    return cache.bytesMax * filledShare - cache.stats().bytes;
+  }
+
+  #hasRoom(): boolean {
+    return this.#options.cache.coverage.isTracking && this.#room() > 0;
+  }
+
+  /**
+   * Repeats a step until it succeeds, and then rests. It fails while the leader or the database is away, and while a node of an earlier
+   * version leads. The time of a step includes its waits, so the rests grow when this node, the leader or the database is busy.
+   */
+  async #step<Result>(step: (deadline: number) => Promise<Result>): Promise<Result> {
+    const { clock, percent, raftStatus } = this.#options;
+    const { signal } = this.#over;
+    let beganMs = 0;
+    const result = await retry(() => step((beganMs = clock.monotonicMs()) + stepMsMax), {
+      ...retryPauses,
+      clock,
+      until: (failure) => signal.aborted || failure instanceof AssertionFailed,
+      pause: (pauseMs) => raftStatus.changedWithin(pauseMs, signal),
+    });
+    this.#restMs += (clock.monotonicMs() - beganMs) * (100 / percent - 1);
+    if (this.#restMs >= restMsMin) {
+      await delay(clock, this.#restMs, signal);
+      this.#restMs = 0;
+    }
+    signal.throwIfAborted();
+    return result;
+  }
+}

@@ -1,0 +1,53 @@
+/** How a node divides its memory. `docs/scaling.md` has the same in a table. */
+import { getHeapStatistics } from 'node:v8';
+import type { MachineShare } from '#server/observability/machine.ts';
+import { limitSettings, type Config } from './config.ts';
+
+const mebibyte = 2 ** 20;
+/** The share of its memory that a node gives to all its caches together by default. Their heaps may take twice as much. */
+const cachesShare = 1 / 8;
+/** A larger cache makes the pauses of the garbage collector longer, so only an operator chooses it. */
+const usualCacheBytes = { min: limitSettings.cacheBytesMax.fallback, max: 1_024 * mebibyte };
+/** The heap has room for requests and the log, and for the garbage that a full cache leaves. */
+const heap = { baseBytes: 192 * mebibyte, perCacheByte: 2, youngBytes: 48 * mebibyte };
+/** The memory of a gateway thread besides its cache. */
+const threadBytes = 100 * mebibyte;
+
+/**
+ * How many gateway threads a node should have. One core is left to its consensus and one to the database and garbage collection. With fewer
+ * than four, threads would only take time from each other. They may use half of the memory.
+ */
+export function gatewayThreadsFor(
+  machine: MachineShare,
+  { cacheBytesMax, gatewayThreads }: Pick<Config['limits'], 'cacheBytesMax' | 'gatewayThreads'>,
+): number {
+  const inMemory = Math.floor(machine.memoryBytes / 2 / (cacheBytesMax + threadBytes));
+  return machine.cores < 4 ? 0 : Math.min(gatewayThreads, Math.floor(machine.cores) - 2, inMemory);
+}
+
+/** The default size of a cache. A node has one, and one for each gateway thread. `heapBytes`: the limit of the heap, if it is set already. */
+export function cacheBytesFor(
+  { memoryBytes, gatewayThreads }: Pick<Config['limits'], 'memoryBytes' | 'gatewayThreads'>,
+  heapBytes = getHeapStatistics().heap_size_limit,
+): number {
+  const inMemory = (memoryBytes * cachesShare) / (1 + gatewayThreads);
+  const inHeap = (heapBytes - heap.youngBytes - heap.baseBytes) / heap.perCacheByte;
+  return Math.floor(Math.max(usualCacheBytes.min, Math.min(inMemory, inHeap, usualCacheBytes.max)));
+}
+
+/** The size of the old generation, in MiB, for a process with a cache of this size. */
+export function heapMbFor(cacheBytes: number): number {
+  return Math.ceil((heap.baseBytes + heap.perCacheByte * Math.max(cacheBytes, usualCacheBytes.min)) / mebibyte);
+}
+
+/**
+ * The bytes of the parts of a cache.
+ * - `answers`: answers and their parts, which the gateway keeps. They are all in the heap, which may be small beside a cache that was set.
+ * - `touched`: the table of the last entry that touched each part of the graph. It shows whether a kept answer is outdated.
+ * - `values`: the graph.
+ */
+export function cacheParts(cacheBytes: number) {
+  const answers = Math.min(cacheBytes / 4, getHeapStatistics().heap_size_limit / 7);
+  const touched = Math.min(cacheBytes / 64, 8 * mebibyte);
+  return { answers, touched, values: cacheBytes - answers - touched };
+}

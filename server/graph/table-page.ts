@@ -1,0 +1,34 @@
+/** Reading the keys of a whole table, page by page. Nodes preload their caches by it. */
+import type { EntityId, EntityType } from './identifiers.ts';
+import { pictureType } from './pictures.ts';
+
+/** Entities, the counts of lists that are not empty, unique keys, and idempotency keys. */
+export const pagedTables = ['entities', 'counts', 'keys', 'mutations'] as const;
+export type PagedTable = (typeof pagedTables)[number];
+
+/**
+ * The fields that a table does not have are 0 or empty.
+ * - entities: `id`, `type`
+ * - counts: `id` and `type` of the list, `count`
+ * - keys: `type`, `key`, `id`
+ * - mutations: `key`
+ */
+export interface TableRow {
+  readonly id: EntityId;
+  readonly type: string;
+  readonly key: string;
+  readonly count: number;
+}
+
+/** The rows after one, in descending order of the primary key. So entities and counts begin with the newest entities. */
+export interface TablePageQuery {
+  readonly kind: 'table-page';
+  readonly table: PagedTable;
+  readonly after: TableRow | null;
+  readonly length: number;
+}
+
+/** Pictures are large and seldom needed. So they are cached only when they are read, and evicted first. */
+export function isPreloaded(type: EntityType): boolean {
+  return type !== pictureType;
+}

@@ -1,0 +1,41 @@
+import { type Mutant, mutant } from '#tests/simulation/mutant.ts';
+
+const preloader = 'server/cluster/replica/preloader.ts';
+const source = 'server/cache/README.md, A whole cache';
+const judge = 'caches are true';
+
+/** Bugs that make a cache take for absent what it only lacks. */
+export const preloadingMutants: readonly Mutant[] = [
+  mutant({
+    name: 'cache stays whole when it evicts',
+    judge,
+    source,
+    file: 'server/cache/graph-cache.ts',
+    find: 'onFull: () => this.coverage.end(),',
+    replace: 'onFull: () => undefined,',
+  }),
+  mutant({
+    name: 'cache stays whole after a snapshot',
+    judge,
+    source,
+    file: 'server/cache/graph-cache.ts',
+    find: 'this.#records.clear();\n    this.coverage.end();',
+    replace: 'this.#records.clear();',
+  }),
+  mutant({
+    name: 'page is older than the tracking',
+    judge,
+    source,
+    file: preloader,
+    find: 'this.#since = cache.appliedIndex;\n    cache.coverage.track(this.#since);',
+    replace: 'cache.coverage.track(cache.appliedIndex);',
+  }),
+  mutant({
+    name: 'older idempotency keys are not loaded',
+    judge: 'exactly once',
+    source,
+    file: preloader,
+    find: 'recentKeys.addOlder(key)',
+    replace: 'key !== null',
+  }),
+];
