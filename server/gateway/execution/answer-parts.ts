@@ -48,7 +48,7 @@ interface AnswerPartsOptions {
 export class AnswerParts implements KeptParts {
   readonly #options: AnswerPartsOptions;
   readonly #texts: string[] = [];
-  /** A part within a part belongs to its text. */
+  /** A part within a part belongs to its text, and is not kept by itself. */
   #isWithin = false;
 
   constructor(options: AnswerPartsOptions) {
@@ -56,16 +56,16 @@ export class AnswerParts implements KeptParts {
   }
 
   complete(selection: number, { id }: Entity, run: ProgramRun, complete: () => unknown): unknown {
-    if (this.#isWithin) return complete();
     const { answers, audience, context, reader, session } = this.#options;
     const key = `${selection}${audience} ${id}`;
+    // Also within another part: the search for missing values skips every kept part, so the answer must not need what is in one.
     const kept = answers.findPart(key, session);
     const isAnswer = run instanceof AnswerRun;
     if (kept !== null) {
       reader.noteRead(kept.subjects);
       return isAnswer ? this.#mark(kept.data, run) : null;
     }
-    if (!isAnswer || !answers.isAskedAgain(key)) return complete();
+    if (!isAnswer || this.#isWithin || !answers.isAskedAgain(key)) return complete();
     const placed = run.placed.length;
     let isJudged = true;
     this.#isWithin = true;
@@ -80,7 +80,7 @@ export class AnswerParts implements KeptParts {
       const isWhole = run.placed.length === placed && context.partial.length === 0;
       if (subjects === null || value === null || !isWhole || !isJudged) return value;
       // V8 keeps a text in the pieces that it was made of, which would have to be joined for each answer.
-      const data = Buffer.from(JSON.stringify(value)).toString();
+      const data = Buffer.from(this.textOf(value)).toString();
       const own = subjectOfKey({ kind: 'entity', id });
       answers.keepPart(key, { data, subjects: [own, ...subjects], trueSince: session.index() });
       return this.#mark(data, run);
@@ -95,7 +95,7 @@ export class AnswerParts implements KeptParts {
   }
 
   /** The data as JSON, with the parts in their places. */
-  textOf(data: object): string {
+  textOf(data: unknown): string {
     const text = JSON.stringify(data);
     if (this.#texts.length === 0) return text;
     const [head = '', ...pieces] = text.split(quotedMark);

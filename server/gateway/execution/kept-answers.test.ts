@@ -1,7 +1,8 @@
 // Goal: a kept answer is never given once it is no longer true. Method: while mutations change a small graph at random, queries for every
 // field of the schema are answered twice, with and without the kept answers. The comparison must also detect a node that forgets some
 // subjects. KEPT_ANSWERS_SEED repeats a run.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Subject } from '#server/graph/subjects.ts';
 import { AnswerComparison, compareWhileChanging, drawer } from '../testing/answer-comparison.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
@@ -74,4 +75,25 @@ test('a kept page of a sorted list changes when something beyond the page moves 
   expect(gateway.answers.figures().hits).toBe(2);
   await gateway.data(`mutation { updatePhoto(input: { id: "${photos[2]}", size: 0 }) { commit { index } } }`);
   expect(await smallest()).toEqual(sizes(0));
+});
+
+test('a part is made around a kept part whose values are no longer in memory', async () => {
+  const gateway = new TestGateway();
+  gateway.asText = true;
+  const [ada, bob, cyd] = [await gateway.user('ada'), await gateway.user('bob'), await gateway.user('cyd')];
+  await gateway.befriend(ada, bob);
+  await gateway.befriend(bob, cyd);
+  await gateway.status(cyd, 'Hello');
+  const query = '{ user(handle: "ada") { friends { nodes { friends { nodes { statuses { nodes { text } } } } } } } }';
+  // Parts belong to a compiled document, which is kept when its text comes again.
+  await gateway.data(query);
+  // At first only the inner part is kept. Then that of Bob is, which holds it.
+  const askedAgain = vi.spyOn(gateway.answers, 'isAskedAgain');
+  askedAgain.mockImplementation((key) => key.endsWith(` ${decodeGlobalId(cyd).id}`));
+  const first = await gateway.data(query);
+  askedAgain.mockImplementation((key) => key.endsWith(` ${decodeGlobalId(bob).id}`));
+  gateway.node.forget();
+  await gateway.data('{ user(handle: "bob") { friends { nodes { name } } } }');
+  expect([await gateway.data(query), await gateway.data(query)]).toEqual([first, first]);
+  expect(gateway.answers.figures().answers).toBe(2);
 });
