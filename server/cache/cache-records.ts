@@ -33,7 +33,7 @@ export class CacheRecords {
   readonly #types: string[] = [];
   readonly #typeNumbers = new Map<string, number>();
   readonly #texts = new ValuePool<string>();
-  readonly #entities = new PackedEntities();
+  readonly #entities: PackedEntities;
   readonly #lists = new EdgeLists();
   /** The single edges that exist, each as a list with one edge. Most edges that are asked for do not exist. */
   readonly #present = new Map<number, number>();
@@ -44,6 +44,7 @@ export class CacheRecords {
 
   constructor(options: CacheRecordsOptions) {
     this.#onForgotten = options.onForgotten;
+    this.#entities = new PackedEntities(options.bytesMax);
     this.eviction = new S3Fifo({
       table: this.table,
       bytesMax: options.bytesMax,

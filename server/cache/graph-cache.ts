@@ -281,7 +281,8 @@ export class GraphCache implements GraphView {
 
   #entity(id: EntityId): Entity | null | undefined {
     const record = this.#records.entityRecord(id);
-    if (record < 0 && this.coverage.coversEntity(id)) return null;
+    // An id from a later entry was handed out by a node that is further. The miss makes this one catch up.
+    if (record < 0 && this.coverage.coversEntity(id) && createdIn(id) <= this.#appliedIndex) return null;
     return this.#reached(record) ? this.#records.entityAt(record) : undefined;
   }
 

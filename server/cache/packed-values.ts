@@ -11,9 +11,9 @@ import {
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { assert } from '#server/graph/errors.ts';
 
-/** How many entities are held as objects as well. A power of two. */
-const objectsMax = 16_384;
-/** Longer texts are parsed at each read, so that the objects have a bound in bytes: 30 MB, though 4 MB are usual. */
+/** How many entities are held as objects as well: a power of two, one for about so many bytes of the cache. */
+const objects = { min: 16_384, max: 65_536, cacheBytesEach: 8_192 };
+/** Longer texts are parsed at each read, so that the objects have a bound in bytes: 2 KB each, though 250 bytes are usual. */
 const objectTextMax = 1_024;
 
 /**
@@ -24,8 +24,17 @@ const objectTextMax = 1_024;
 export class PackedEntities {
   readonly #texts = new ValuePool<string>();
   /** Entities by the low bits of their places, and these places. */
-  readonly #objects: (Entity | null)[] = Array.from({ length: objectsMax }, () => null);
-  readonly #places = new Int32Array(objectsMax).fill(-1);
+  readonly #objects: (Entity | null)[];
+  readonly #places: Int32Array;
+  readonly #mask: number;
+
+  constructor(cacheBytes = 0) {
+    const wanted = Math.min(objects.max, Math.max(objects.min, cacheBytes / objects.cacheBytesEach));
+    const length = 2 ** Math.floor(Math.log2(wanted));
+    this.#objects = Array.from({ length }, () => null);
+    this.#places = new Int32Array(length).fill(-1);
+    this.#mask = length - 1;
+  }
 
   add(entity: Entity): number {
     const text = textOf(entity);
@@ -35,7 +44,7 @@ export class PackedEntities {
   }
 
   get(place: number): Entity {
-    const slot = place & (objectsMax - 1);
+    const slot = place & this.#mask;
     const known = this.#places[slot] === place ? this.#objects[slot] : null;
     if (known) return known;
     const text = this.#texts.get(place);
@@ -46,7 +55,7 @@ export class PackedEntities {
 
   remove(place: number): void {
     this.#texts.remove(place);
-    const slot = place & (objectsMax - 1);
+    const slot = place & this.#mask;
     if (this.#places[slot] !== place) return;
     this.#objects[slot] = null;
     this.#places[slot] = -1;
@@ -64,7 +73,7 @@ export class PackedEntities {
 
   #hold(place: number, text: string, entity: Entity): void {
     if (text.length > objectTextMax) return;
-    const slot = place & (objectsMax - 1);
+    const slot = place & this.#mask;
     this.#objects[slot] = entity;
     this.#places[slot] = place;
   }

@@ -223,7 +223,8 @@ export class SqlGraphStore implements GraphStore {
   async #shortLists(keys: readonly CacheKey[]): Promise<ReadonlySet<ListKey>> {
     const all = keys.filter((key) => key.kind === 'list');
     const [known, lists] = [all.filter(({ isShort }) => isShort), all.filter(({ isShort }) => !isShort)];
-    if (lists.length < sharedListsMin) return new Set(known);
+    // SQLite plans each branch only once.
+    if (lists.length < sharedListsMin || this.#engine.flavour === 'sqlite') return new Set(known);
     const counts = lists.map(({ from, type }): CacheKey => ({ kind: 'count', from, type }));
     const { values } = await this.#read({ keys: counts, queries: [], mutations: [] }, new Map());
     const isShort = ({ length }: ListKey, value: CacheValue | undefined): boolean =>

@@ -39,7 +39,7 @@ export async function run(): Promise<readonly BenchRow[]> {
       ...sqlite,
       fault: 'kill',
       rounds,
-      medianTarget: atMost({ goal: 150, bound: 150 }),
+      medianTarget: atMost({ goal: 80, bound: 150 }),
       p99Target: atMost({ goal: 400, bound: 400 }),
     })),
     ...(await measure({
@@ -59,7 +59,7 @@ export async function run(): Promise<readonly BenchRow[]> {
       databaseUrl,
       fault: 'kill',
       rounds: beside,
-      medianTarget: atMost({ goal: 1_000, bound: 150 }),
+      medianTarget: atMost({ goal: 80, bound: 150 }),
       p99Target: atMost({ goal: 400, bound: 400 }),
     } as const;
     return [...rows, ...(await measure(mariadb))];

@@ -1,7 +1,8 @@
 // What one core can do for an app: a node with its database server, compared with mercurius and the same server on the same core, alternating.
-// The client has the other core. Both hold the same 10,000 people, who are read and write by Zipf's law.
-import { newKey } from '#server/cluster/replica/mutation-forwarder.ts';
+// The client has the other core. Both hold the same 10,000 people, who are read and write by Zipf's law. The node is restarted
+// before it is measured, as after an upgrade.
 import { startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { untilPreloaded } from '#tests/support/cluster/preloading.ts';
 import { pin, pinningMissing } from '#tests/support/load/cores.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { costOf, measureLoad, type LoadFigures } from '#tests/support/load/measured-load.ts';
@@ -10,49 +11,24 @@ import type { DatabaseService } from '#tests/support/services/service.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
+import { linkBench, ofPerson, writes, type Request } from './support/link-bench.ts';
 import { reads, requestTimeoutMs } from './support/neighbourhood.ts';
 import { leftOut } from './support/on-each-database.ts';
 import { roundsOf, secondsOf } from './support/parameters.ts';
-import { drawer, writeToNode, writeToTables, type Draw, type PeopleGraph } from './support/people-graph.ts';
+import { drawer, writeToNode, writeToTables, type PeopleGraph } from './support/people-graph.ts';
 import { atLeast, type BenchRow, type Target } from './support/row.ts';
 
-const clients = 64;
-const warmUpMs = 1_000;
+const clients = 32;
+const warmUpMs = 3_000;
 const materializedBoundMs = 60_000;
 const core = '0';
 const clientCore = '1';
-const writeShare = 0.31;
-
-type Request = (graph: PeopleGraph, drawn: ReturnType<Draw>, dice: () => number) => string;
-
-const befriend = 'mutation ($input: FriendshipInput!) { befriend(input: $input) { changed } }';
-const post = 'mutation ($input: PostStatusInput!) { postStatus(input: $input) { status { id } } }';
-const like = 'mutation ($input: LikeInput!) { likeStatus(input: $input) { changed } }';
-
-const readOf =
-  (query: string): Request =>
-  ({ people }, { person }) =>
-    JSON.stringify({ query, variables: { id: people[person] } });
-
-const write: Request = ({ people, statuses }, { person, other, status }, dice) => {
-  const [kind, idempotencyKey] = [dice(), newKey()];
-  const bodyOf = (query: string, input: object): string =>
-    JSON.stringify({ query, variables: { input: { ...input, idempotencyKey } } });
-  if (kind < 0.5) return bodyOf(post, { author: people[person], text: `Said under ${idempotencyKey}` });
-  if (kind < 0.85) return bodyOf(like, { user: people[person], status: statuses[status] });
-  return bodyOf(befriend, { user: people[person], friend: people[other] });
-};
-
-const mix: Request = (graph, drawn, dice) => {
-  if (dice() < writeShare) return write(graph, drawn, dice);
-  return readOf(reads[Math.floor(dice() * reads.length)]?.query ?? '')(graph, drawn, dice);
-};
 
 /** How many times the requests of mercurius a node answers. */
 const kinds: readonly { readonly name: string; readonly request: Request; readonly target: Target }[] = [
-  ...reads.map(({ name, query, againstMercurius }) => ({ name, request: readOf(query), target: againstMercurius })),
-  { name: `a mix with ${100 * writeShare} % writes`, request: mix, target: atLeast({ goal: 3, bound: 3 }) },
-  { name: 'writes', request: write, target: atLeast({ goal: 1.5, bound: 0.8 }) },
+  ...reads.map(({ name, query, againstMercurius }) => ({ name, request: ofPerson(query), target: againstMercurius })),
+  { name: 'the mix of LinkBench', request: linkBench, target: atLeast({ goal: 3, bound: 1.2 }) },
+  { name: 'writes', request: writes, target: atLeast({ goal: 1.5, bound: 0.8 }) },
 ];
 
 export async function run(): Promise<readonly BenchRow[]> {
@@ -95,12 +71,13 @@ async function measure(database: DatabaseService): Promise<readonly BenchRow[]> 
       const health = await node.health(1_000);
       return health !== null && health['materializedIndex'] === health['commitIndex'];
     };
-    const ours: Server = {
-      url: node.url,
-      pids: pidsOf('node', node.pid ?? 0),
-      graph: await writeToNode(node.url),
-      rest: () => waitFor('the database to have every commit', isMaterialized, materializedBoundMs),
-    };
+    const rest = () => waitFor('the database to have every commit', isMaterialized, materializedBoundMs);
+    const graph = await writeToNode(node.url);
+    await rest();
+    await node.stop(materializedBoundMs);
+    node.start();
+    await cluster.waitUntilReady();
+    const ours: Server = { url: node.url, pids: pidsOf('node', node.pid ?? 0), graph, rest };
     const theirs: Server = {
       url: mercurius.url,
       pids: pidsOf('mercurius', mercurius.pid),
@@ -108,7 +85,7 @@ async function measure(database: DatabaseService): Promise<readonly BenchRow[]> 
       rest: () => Promise.resolve(),
     };
     for (const pid of new Set([...ours.pids.values(), ...theirs.pids.values()])) pin(pid, core);
-    await ours.rest();
+    await untilPreloaded(node.url);
     const rows: BenchRow[] = [];
     for (const kind of kinds) {
       const turns: (readonly [LoadFigures, LoadFigures])[] = [];

@@ -10,46 +10,36 @@ const kills = 20;
 const calmMs = 4_000;
 const pollMs = 3;
 
-/**
- * The time from `kill -9` of the leader to the first answers that need its database: a search, and a new user, whose handle must be free.
- * `failover` measures mutations that the memory of the nodes is enough for.
- */
+/** The time from `kill -9` of the leader to the first answer that needs its database: a search. `failover` and `etcd` measure mutations. */
 export async function run(): Promise<readonly BenchRow[]> {
   const cluster = await startCluster();
-  const [searches, users]: [number[], number[]] = [[], []];
+  const searches: number[] = [];
   try {
     for (let round = 0; round < roundsOf(kills); round += 1) {
       await pause(calmMs);
-      const [searched, created] = await killLeader(cluster, round);
-      searches.push(searched);
-      users.push(created);
+      searches.push(await killLeader(cluster, round));
     }
   } finally {
     await cluster.stop();
   }
-  return [rowOf('a search', searches), rowOf('a new user', users)];
+  return [rowOf('a search', searches)];
 }
 
-async function killLeader(cluster: TestCluster, round: number): Promise<readonly [number, number]> {
+async function killLeader(cluster: TestCluster, round: number): Promise<number> {
   const leader = await cluster.leader();
   const url = cluster.nodes.find((node) => node !== leader)?.url ?? '';
   leader.signal('SIGKILL');
   const killedMs = performance.now();
-  const untilAnswered = async (query: (attempt: string) => string): Promise<number> => {
-    for (let attempt = 0; ; attempt += 1) {
-      const answer = await ask(url, query(`r${round}a${attempt}`)).catch(() => null);
-      if (answer !== null && answer.errors === undefined) return performance.now() - killedMs;
-      await pause(pollMs);
-    }
-  };
-  const times = await Promise.all([
-    untilAnswered((text) => `{ search(text: "${text}") { __typename } }`),
-    untilAnswered((text) => `mutation { createUser(input: { handle: "${text}", name: "New" }) { user { id } } }`),
-  ]);
+  for (let attempt = 0; ; attempt += 1) {
+    const answer = await ask(url, `{ search(text: "r${round}a${attempt}") { __typename } }`).catch(() => null);
+    if (answer !== null && answer.errors === undefined) break;
+    await pause(pollMs);
+  }
+  const ms = performance.now() - killedMs;
   await waitFor('the killed process to be gone', () => !leader.running);
   leader.start();
   await cluster.waitUntilReady();
-  return times;
+  return ms;
 }
 
 function rowOf(what: string, times: readonly number[]): BenchRow {

@@ -101,6 +101,7 @@ function keysOf(graph: NaiveGraph, id: EntityId, users: readonly EntityId[]): re
     { kind: 'list', from: id, type: 'friend', length: 1 },
     { kind: 'list', from: id, type: 'friend', length: 3 },
     { kind: 'list', from: id, type: 'friend', length: 100 },
+    { kind: 'list', from: id, type: 'friend', length: 2, isShort: true },
     { kind: 'unique', type: 'User', key: user === undefined ? '' : handleOf(user) },
     ...users.map((to) => ({ kind: 'association', from: id, type: 'friend', to }) as const),
   ];

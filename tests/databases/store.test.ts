@@ -105,15 +105,17 @@ await describeEveryStore('a store', (place) => {
         ...nothing,
         keys: Array.from({ length: count }, (_, from) => ({ kind: 'list', from: id(from), type: 'friend', length: 5 })),
       });
-      for (const [count, statements] of [
-        [0, 1],
-        [20, 1],
-        [250, 1],
-        [700, 3],
+      // A server first counts many lists, and then reads the short ones in one branch.
+      for (const [count, inSqlite, onServer] of [
+        [0, 1, 1],
+        [7, 1, 1],
+        [20, 1, 2],
+        [250, 1, 2],
+        [700, 3, 2],
       ] as const) {
         const before = store.statements;
         expect((await store.read(lists(count))).values).toHaveLength(count);
-        expect(store.statements - before).toBe(statements);
+        expect(store.statements - before).toBe(store.kind === 'sqlite' ? inSqlite : onServer);
       }
     });
   });

@@ -212,7 +212,7 @@ describe('a healthy cluster', () => {
 describe('a follower with an empty cache', () => {
   test('needs one fetch and one statement for each level of a nested query', async () => {
     // Almost none of the log is retained, so that a restarted node has nothing of the graph in memory.
-    const cluster = await InProcessCluster.start({ limits: { retainedEntries: 1 } });
+    const cluster = await InProcessCluster.start({ limits: { retainedEntries: 1, preloadPercent: 0 } });
     onTestFinished(() => cluster.close());
     const node = await firstFollower(cluster);
     const center = idOf(await createUser(node, 'center'));

@@ -16,8 +16,11 @@ const eachNodeAndWay = ids.flatMap((id) => Object.entries(ways).map(([way, path]
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  // A restarted node reads the retained log into its memory. So none is retained here.
-  cluster = await startCluster({ nodes: ids.length, env: { INSTAFACE_RETAINED_ENTRIES: '0' } });
+  // A restarted node reads the retained log into its memory. So none is retained here, and nothing is preloaded.
+  cluster = await startCluster({
+    nodes: ids.length,
+    env: { INSTAFACE_RETAINED_ENTRIES: '0', INSTAFACE_PRELOAD_PERCENT: '0' },
+  });
 });
 afterAll(() => cluster?.stop());
 

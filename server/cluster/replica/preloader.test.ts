@@ -153,6 +153,7 @@ test('a graph that changes while it is loaded is cached as a whole', async () =>
   const nobody = 5 as EntityId;
   const absent = [cache.entity(nobody), cache.unique('User', 'x'), cache.association(nobody, type, nobody)];
   expect([...absent, cache.count(nobody, type)]).toEqual([null, null, null, 0]);
+  expect(cache.entity(((cache.appliedIndex + 1) * idsPerEntryMax) as EntityId), 'not applied yet').toBeUndefined();
   expect([bench.recentKeys.isWhole, ...['order-2', 'order-3'].map((key) => bench.recentKeys.mayHold(key))]).toEqual([
     true,
     true,

@@ -1,4 +1,6 @@
+import { LogPauses } from '#consensus/collections/log-pauses.ts';
 import { delay, retry } from '#consensus/collections/waiting.ts';
+import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import type { UnloadedList } from '#server/cache/coverage.ts';
 import { edgesHeldMax } from '#server/cache/packed-values.ts';
 import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
@@ -52,6 +54,7 @@ export class Preloader {
   /** Woken when a list is to be loaded. */
   readonly #unloaded: Signal;
   readonly #length: number;
+  readonly #failures = new LogPauses();
   /** The applied index at which the tracking began. */
   #since = 0 as LogIndex;
   #restMs = 0;
@@ -129,12 +132,12 @@ export class Preloader {
   async #loadIdempotencyKeys(): Promise<void> {
     const { recentKeys } = this.#options;
     if (recentKeys === null || recentKeys.isWhole) return;
-    let hasRoom = true;
+    const filter = { hasRoom: true };
     const mutations = this.#pages('mutations', (rows) => {
-      hasRoom = rows.every(({ key }) => recentKeys.addOlder(key));
+      filter.hasRoom = rows.every(({ key }) => recentKeys.addOlder(key));
     });
-    while (!mutations.isDone && hasRoom) await mutations.next();
-    if (hasRoom) recentKeys.setOlderWhole();
+    while (!mutations.isDone && filter.hasRoom) await mutations.next();
+    if (filter.hasRoom) recentKeys.setOlderWhole();
   }
 
   /** A cursor over a table. `take` is called again with the same page, or a newer one, if it fails. */
@@ -268,13 +271,18 @@ export class Preloader {
    * version leads. The time of a step includes its waits, so the rests grow when this node, the leader or the database is busy.
    */
   async #step<Result>(step: (deadline: number) => Promise<Result>): Promise<Result> {
-    const { clock, percent, raftStatus } = this.#options;
+    const { clock, log, percent, raftStatus } = this.#options;
     const { signal } = this.#over;
     let beganMs = 0;
     const result = await retry(() => step((beganMs = clock.monotonicMs()) + stepMsMax), {
       ...retryPauses,
       clock,
-      until: (failure) => signal.aborted || failure instanceof AssertionFailed,
+      until: (failure) => {
+        const isExpected = signal.aborted || failure instanceof GraphError || failure instanceof ReadIndexFailed;
+        if (!isExpected && this.#failures.isDue(String(failure), clock.monotonicMs()))
+          log.warn({ err: failure }, 'preloading the cache has failed, and is tried again');
+        return signal.aborted || failure instanceof AssertionFailed;
+      },
       pause: (pauseMs) => raftStatus.changedWithin(pauseMs, signal),
     });
     this.#restMs += (clock.monotonicMs() - beganMs) * (100 / percent - 1);

@@ -121,6 +121,11 @@ export class KeptAnswers {
     return this.#seen.ask(hashOfText(question)) || this.#answers?.has(question) === true;
   }
 
+  /** Whether more than half of the memory is taken. */
+  get isCrowded(): boolean {
+    return this.#answers === null || 2 * this.#answers.calculatedSize > this.#answers.maxSize;
+  }
+
   keep(question: Question, answer: Omit<KeptAnswer, 'subjects'> & { readonly subjects: ReadonlySet<Subject> }): void {
     const { data: text } = answer;
     const data = Buffer.byteLength(text) === text.length ? text : Buffer.from(text).toString('latin1');

@@ -398,9 +398,10 @@ export class OperationExecutor {
   #keep({ request, question, plan, session, reader, context, parts }: Execution, data: string): void {
     const { subjects } = reader;
     if (question === null || subjects === null || context.partial.length > 0) return;
-    // An answer of kept parts is made quickly, and takes the room of many of them. So it must have been asked for more often.
-    if (parts?.isUsed === true && !this.#options.answers.isAskedAgain(`${question} of parts`)) return;
-    this.#options.answers.keep(question, {
+    // An answer of kept parts is made quickly, and takes the room of many of them. So it must be asked for more often once room is scarce.
+    const { answers } = this.#options;
+    if (parts?.isUsed === true && answers.isCrowded && !answers.isAskedAgain(`${question} of parts`)) return;
+    answers.keep(question, {
       readsGraph: request.operation.readsGraph,
       consistency: plan.consistency,
       cost: plan.cost,

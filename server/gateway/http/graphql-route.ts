@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse, OutgoingHttpHeaders } from 'node:http';
 import { createHash } from 'node:crypto';
+import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { OperationTypeNode, type ExecutionResult } from 'graphql';
 import { createYoga, type Plugin } from 'graphql-yoga';
@@ -98,25 +99,23 @@ export class GraphqlRoute {
   }
 
   #prepare(
-    { request, response }: Exchange,
+    { request }: Exchange,
     { address, body, client, requestId }: GraphqlRequest,
     from: Pick<OperationRequest, 'role' | 'actor' | 'question' | 'atLeast' | 'asText'>,
   ): ReturnType<OperationEngine['prepare']> {
-    const leaving = new AbortController();
-    // Aborts only if the answer is not complete yet: each abort creates an exception with its stack.
-    response.once('close', () => response.writableFinished || leaving.abort());
+    const { headers, socket } = request;
     return this.#options.engine.prepare(sentOperation(request, body), {
-      ...from,
       client: client.name,
       address: clientAt(address),
-      origin: request.headers.origin,
+      origin: headers.origin,
       subject: client.subject,
       session: client.session,
       owner: client.owner,
-      idempotencyKey: request.headers['idempotency-key']?.toString() ?? null,
+      idempotencyKey: headers['idempotency-key']?.toString() ?? null,
       requestId,
-      traceparent: traceparentOf(request.headers),
-      signal: leaving.signal,
+      traceparent: traceparentOf(headers),
+      signal: closingOf(socket),
+      ...from,
     });
   }
 
@@ -168,6 +167,19 @@ export class GraphqlRoute {
     });
     return { subscriptions, beforeResult: client.session && (() => access.check(held)) };
   }
+}
+
+const closings = new WeakMap<Socket, AbortSignal>();
+
+/** Aborts when the client has left. The requests of a connection share it, because a signal takes microseconds to make. */
+function closingOf(socket: Socket): AbortSignal {
+  const known = closings.get(socket);
+  if (known !== undefined) return known;
+  const closing = new AbortController();
+  if (socket.destroyed) closing.abort();
+  else socket.once('close', () => closing.abort());
+  closings.set(socket, closing.signal);
+  return closing.signal;
 }
 
 /** What the client can receive. A query is answered once if the client also takes that. */

@@ -10,8 +10,17 @@ import { createConnection, createPool, type ResultSetHeader, type RowDataPacket 
 const connections = 32;
 
 const schema = `
-  type Query { user(id: ID, handle: String): User }
-  type Mutation { createUser(input: CreateUserInput!): UserPayload! postStatus(input: PostStatusInput!): StatusPayload! befriend(input: FriendshipInput!): ChangePayload! likeStatus(input: LikeInput!): ChangePayload! }
+  type Query { user(id: ID, handle: String): User status(id: ID!): Status }
+  type Mutation {
+    createUser(input: CreateUserInput!): UserPayload!
+    postStatus(input: PostStatusInput!): StatusPayload!
+    updateStatus(input: UpdateStatusInput!): StatusPayload!
+    befriend(input: FriendshipInput!): ChangePayload!
+    unfriend(input: FriendshipInput!): ChangePayload!
+    likeStatus(input: LikeInput!): ChangePayload!
+    unlikeStatus(input: LikeInput!): ChangePayload!
+  }
+  input UpdateStatusInput { id: ID! text: String! }
   input CreateUserInput { handle: String! name: String! bio: String idempotencyKey: String }
   input PostStatusInput { author: ID! text: String! idempotencyKey: String }
   input FriendshipInput { user: ID! friend: ID! idempotencyKey: String }
@@ -51,6 +60,10 @@ interface StatusRow {
   readonly text: string;
 }
 
+interface Pair<Other extends string> {
+  readonly input: Readonly<Record<'user' | Other, string>>;
+}
+
 /** A list before its members are loaded. */
 interface ListOf {
   readonly kind: 'friends' | 'likes' | 'statuses';
@@ -77,6 +90,8 @@ const resolvers: IResolvers = {
       ]);
       return user ?? null;
     },
+    status: async (_: unknown, { id }: { id: string }) =>
+      (await rowsOf<StatusRow>('select id, author, text from status where id = ?', [id]))[0] ?? null,
   },
   Mutation: {
     createUser: async (_: unknown, { input }: { input: { handle: string; name: string; bio?: string } }) => {
@@ -92,16 +107,26 @@ const resolvers: IResolvers = {
       const id = await inserted(sql, [author, text, idempotencyKey ?? null]);
       return { status: { id, author: Number(author), text } };
     },
-    befriend: async (_: unknown, { input: { user, friend } }: { input: { user: string; friend: string } }) => {
-      const sql = 'insert ignore into friendship (user, friend) values (?, ?), (?, ?)';
-      const [{ affectedRows }] = await pool.execute<ResultSetHeader>(sql, [user, friend, friend, user]);
-      return { changed: affectedRows > 0 };
+    updateStatus: async (_: unknown, { input: { id, text } }: { input: { id: string; text: string } }) => {
+      await changed('update status set text = ? where id = ?', [text, id]);
+      return { status: { id, text } };
     },
-    likeStatus: async (_: unknown, { input: { user, status } }: { input: { user: string; status: string } }) => {
-      const sql = 'insert ignore into likes (status, user) values (?, ?)';
-      const [{ affectedRows }] = await pool.execute<ResultSetHeader>(sql, [status, user]);
-      return { changed: affectedRows > 0 };
+    // Rows in the order of their keys, so that two statements cannot wait for each other.
+    befriend: (_: unknown, { input: { user, friend } }: Pair<'friend'>) => {
+      const [low = '', high = ''] = [user, friend].sort((a, b) => Number(a) - Number(b));
+      return changed('insert ignore into friendship (user, friend) values (?, ?), (?, ?)', [low, high, high, low]);
     },
+    unfriend: (_: unknown, { input: { user, friend } }: Pair<'friend'>) =>
+      changed('delete from friendship where (user = ? and friend = ?) or (user = ? and friend = ?)', [
+        user,
+        friend,
+        friend,
+        user,
+      ]),
+    likeStatus: (_: unknown, { input: { user, status } }: Pair<'status'>) =>
+      changed('insert ignore into likes (status, user) values (?, ?)', [status, user]),
+    unlikeStatus: (_: unknown, { input: { user, status } }: Pair<'status'>) =>
+      changed('delete from likes where status = ? and user = ?', [status, user]),
   },
   User: {
     friends: ({ id }: UserRow, { first = 20 }: { first?: number }) => ({ kind: 'friends', owner: id, first }),
@@ -111,6 +136,11 @@ const resolvers: IResolvers = {
     likedBy: ({ id }: StatusRow, { first = 20 }: { first?: number }) => ({ kind: 'likes', owner: id, first }),
   },
 };
+
+async function changed(sql: string, values: string[]): Promise<{ readonly changed: boolean }> {
+  const [{ affectedRows }] = await pool.execute<ResultSetHeader>(sql, values);
+  return { changed: affectedRows > 0 };
+}
 
 async function inserted(sql: string, values: (string | null)[]): Promise<number> {
   const [{ insertId }] = await pool.execute<ResultSetHeader>(sql, values);

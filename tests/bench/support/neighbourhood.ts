@@ -30,7 +30,7 @@ export const reads: readonly Read[] = [
   {
     name: `${friends} friends`,
     executed: atMost({ goal: 3.2, bound: 5.1 }),
-    againstMercurius: atLeast({ goal: 12, bound: 10 }),
+    againstMercurius: atLeast({ goal: 15, bound: 8 }),
     query: `query ($id: ID!) { user(id: $id) { name friends(first: ${friends}) { nodes { id handle name } } } }`,
   },
   {

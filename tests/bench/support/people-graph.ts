@@ -5,12 +5,12 @@ import { writeBatch } from '#tests/support/load/write-batch.ts';
 import { ZipfRanks } from './zipf-ranks.ts';
 
 const people = 10_000;
-/** Each friendship counts for both, so the average is twice as high. */
-const friendsEach = 12;
+/** On average. Each friendship counts for both. */
+const friendsEach = 40;
 const statusesEach = 5;
-const likesEach = 5;
-/** As in YCSB, the usual benchmark for such stores. */
-const exponent = 0.99;
+const likesEach = 20;
+/** Of Zipf's law: for who is read and written, as in LinkBench; and for who has friends and which status has likes. */
+const exponents = { requests: 0.8, edges: 0.5 };
 const operationsPerBatch = 500;
 const batchesAtOnce = 4;
 const rowsPerStatement = 1_000;
@@ -29,40 +29,56 @@ interface Plan {
   readonly likes: readonly (readonly [number, number])[];
 }
 
-export type Draw = () => { readonly person: number; readonly other: number; readonly status: number };
+/** Places in the graph for one request. `friendship` and `like` existed at the beginning. */
+export interface Drawn {
+  readonly person: number;
+  readonly other: number;
+  readonly status: number;
+  readonly friendship: readonly [number, number];
+  readonly like: readonly [number, number];
+}
 
-/** Draws people by Zipf's law. The places of the popular ones are spread over the whole graph. */
-export function drawer(seed: number): { readonly dice: () => number; readonly draw: Draw } {
+/** Draws places by Zipf's law. The popular ones are spread over the whole graph, differently for each `stride`, a prime. */
+function zipfOf(count: number, exponent: number, stride: number): (dice: () => number) => number {
+  const ranks = new ZipfRanks(count, exponent);
+  return (dice) => (ranks.draw(dice) * stride) % count;
+}
+
+export function drawer(seed: number): { readonly dice: () => number; readonly draw: () => Drawn } {
   const dice = diceOf(seed);
-  const ranks = new ZipfRanks(people, exponent);
-  const drawPerson = (): number => (ranks.draw(dice) * 7_919) % people;
-  const draw = (): ReturnType<Draw> => {
-    const person = drawPerson();
-    const other = drawPerson();
-    const status = drawPerson() * statusesEach + Math.floor(dice() * statusesEach);
-    return { person, other: other === person ? (other + 1) % people : other, status };
+  const { friendships, authors, likes } = plan;
+  const [drawPerson, drawStatus] = [
+    zipfOf(people, exponents.requests, 7_919),
+    zipfOf(authors.length, exponents.requests, 7_919),
+  ];
+  const oneOf = (edges: Plan['likes']) => edges[Math.floor(dice() * edges.length)] ?? ([0, 1] as const);
+  const draw = (): Drawn => {
+    const person = drawPerson(dice);
+    const other = (person + 1 + Math.floor(dice() * (people - 1))) % people;
+    return { person, other, status: drawStatus(dice), friendship: oneOf(friendships), like: oneOf(likes) };
   };
   return { dice, draw };
 }
 
-/** Friends and likes are spread evenly: a loader that reads long lists as a whole would otherwise be measured by its worst case. */
-function plan(): Plan {
+const plan = drawPlan();
+
+function drawPlan(): Plan {
   const dice = diceOf(1);
-  const drawOf = (count: number): number => Math.floor(dice() * count);
-  const each = Array.from({ length: people }, (_, person) => person);
-  const authors = each.flatMap((person) => Array.from({ length: statusesEach }, () => person));
+  const anybody = (): number => Math.floor(dice() * people);
+  const authors = Array.from({ length: people * statusesEach }, anybody);
+  const [sociable, liked] = [
+    zipfOf(people, exponents.edges, 104_729),
+    zipfOf(authors.length, exponents.edges, 104_729),
+  ];
   const friendships = new Map<number, readonly [number, number]>();
   const likes = new Map<number, readonly [number, number]>();
-  for (const person of each) {
-    for (let nth = 0; nth < friendsEach; nth += 1) {
-      const other = drawOf(people);
-      const [low, high] = [Math.min(person, other), Math.max(person, other)];
-      if (low !== high) friendships.set(low * people + high, [low, high]);
-    }
-    for (let nth = 0; nth < likesEach; nth += 1) {
-      const status = drawOf(authors.length);
-      likes.set(status * people + person, [person, status]);
-    }
+  while (friendships.size < (people * friendsEach) / 2) {
+    const [one, other] = [sociable(dice), sociable(dice)];
+    if (one !== other) friendships.set(Math.min(one, other) * people + Math.max(one, other), [one, other]);
+  }
+  while (likes.size < people * likesEach) {
+    const [person, status] = [anybody(), liked(dice)];
+    likes.set(status * people + person, [person, status]);
   }
   return { friendships: [...friendships.values()], authors, likes: [...likes.values()] };
 }
@@ -71,11 +87,11 @@ const nameOf = (person: number): { handle: string; name: string } => ({
   handle: `person.${person}`,
   name: `Person number ${person}`,
 });
-const textOf = (status: number): string => `What there was to say on day ${status}`;
+const textOf = (status: number): string => `What there was to say on day ${status}`.padEnd(128, ' and so on');
 
 /** Writes the graph through the API of a node. */
 export async function writeToNode(url: string): Promise<PeopleGraph> {
-  const { friendships, authors, likes } = plan();
+  const { friendships, authors, likes } = plan;
   const write = async (operations: readonly object[], perBatch = operationsPerBatch): Promise<readonly string[]> => {
     const batches = Array.from({ length: Math.ceil(operations.length / perBatch) }, (_, nth) =>
       operations.slice(nth * perBatch, (nth + 1) * perBatch),
@@ -108,7 +124,7 @@ export async function writeToNode(url: string): Promise<PeopleGraph> {
 
 /** Writes the same graph into the tables of `../mercurius/server.ts`, which exist already. */
 export async function writeToTables(databaseUrl: string): Promise<PeopleGraph> {
-  const { friendships, authors, likes } = plan();
+  const { friendships, authors, likes } = plan;
   const pool = createPool(databaseUrl);
   const insert = async (into: string, rows: readonly (readonly (number | string)[])[]): Promise<void> => {
     for (let at = 0; at < rows.length; at += rowsPerStatement)

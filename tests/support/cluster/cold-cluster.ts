@@ -4,9 +4,14 @@ import { waitFor } from '../wait.ts';
 const compactedMsMax = 30_000;
 const stopPatienceMs = 10_000;
 
-/** A cluster that keeps no log entries once they are in the database, so that a restart leaves the caches empty. */
+/** A cluster that preloads nothing and keeps no log entries once they are in the database, so that a restart leaves the caches empty. */
 export function startForgetfulCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
-  const env = { INSTAFACE_RETAINED_ENTRIES: '0', INSTAFACE_RETAINED_BYTES: '0', ...options.env };
+  const env = {
+    INSTAFACE_RETAINED_ENTRIES: '0',
+    INSTAFACE_RETAINED_BYTES: '0',
+    INSTAFACE_PRELOAD_PERCENT: '0',
+    ...options.env,
+  };
   return startCluster({ ...options, env });
 }
 
