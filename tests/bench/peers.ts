@@ -20,7 +20,7 @@ import { atLeast, type BenchRow, type Target } from './support/row.ts';
 
 const clients = 32;
 const warmUpMs = 3_000;
-const materializedBoundMs = 60_000;
+const materializedBoundMs = 300_000;
 const core = '0';
 const clientCore = '1';
 

@@ -16,10 +16,12 @@ const schema = `
     postStatus(input: PostStatusInput!): StatusPayload!
     updateStatus(input: UpdateStatusInput!): StatusPayload!
     befriend(input: FriendshipInput!): ChangePayload!
-    unfriend(input: FriendshipInput!): ChangePayload!
+    unfriend(input: UnfriendInput!): ChangePayload!
     likeStatus(input: LikeInput!): ChangePayload!
-    unlikeStatus(input: LikeInput!): ChangePayload!
+    unlikeStatus(input: UnlikeInput!): ChangePayload!
   }
+  input UnfriendInput { user: ID! friend: ID! }
+  input UnlikeInput { user: ID! status: ID! }
   input UpdateStatusInput { id: ID! text: String! }
   input CreateUserInput { handle: String! name: String! bio: String idempotencyKey: String }
   input PostStatusInput { author: ID! text: String! idempotencyKey: String }

@@ -32,14 +32,14 @@ function mutation(
 
 type Ends = (drawn: Drawn) => readonly [number, number];
 
-const friendship = (name: string, ends: Ends): Request =>
-  mutation(name, 'FriendshipInput', 'changed', ({ people }, drawn) => {
+const friendship = (name: string, ends: Ends, type = 'FriendshipInput'): Request =>
+  mutation(name, type, 'changed', ({ people }, drawn) => {
     const [user, friend] = ends(drawn);
     return { user: people[user], friend: people[friend] };
   });
 
-const like = (name: string, ends: Ends): Request =>
-  mutation(name, 'LikeInput', 'changed', ({ people, statuses }, drawn) => {
+const like = (name: string, ends: Ends, type = 'LikeInput'): Request =>
+  mutation(name, type, 'changed', ({ people, statuses }, drawn) => {
     const [user, liked] = ends(drawn);
     return { user: people[user], status: statuses[liked] };
   });
@@ -73,7 +73,13 @@ export const linkBench = mixOf([
   [4.9, [person('friends { totalCount }'), status('likedBy { totalCount }')]],
   [9, newEdges],
   [8, [friendship('befriend', (drawn) => drawn.friendship), like('likeStatus', (drawn) => drawn.like)]],
-  [3, [friendship('unfriend', (drawn) => drawn.friendship), like('unlikeStatus', (drawn) => drawn.like)]],
+  [
+    3,
+    [
+      friendship('unfriend', (drawn) => drawn.friendship, 'UnfriendInput'),
+      like('unlikeStatus', (drawn) => drawn.like, 'UnlikeInput'),
+    ],
+  ],
   [
     7.4,
     [
