@@ -59,7 +59,7 @@ export class Coverage {
     this.#unloaded.clear();
   }
 
-  /** Whether the value of this key is absent if it has no record. */
+  /** Whether a missing record means that the value of this key is absent. */
   covers(key: CacheKey): boolean {
     switch (key.kind) {
       case 'entity':

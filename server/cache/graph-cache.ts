@@ -168,7 +168,7 @@ export class GraphCache implements GraphView {
     return true;
   }
 
-  /** Whether the value is cached, perhaps from ahead or as a shorter stretch, or is known to be absent. This is no use of it. */
+  /** Whether the value is cached, perhaps from ahead or as a shorter stretch, or is known to be absent. Eviction does not count this as a use. */
   holds(key: CacheKey): boolean {
     return this.#records.recordOf(key) >= 0 || this.coverage.covers(key);
   }
