@@ -9,7 +9,7 @@ interface Step {
 const steps: readonly Step[] = [
   { name: 'generated files are up to date', command: ['npm', 'run', '--silent', 'generate:check'] },
   { name: 'clients keep what they were promised', command: ['npm', 'run', '--silent', 'schema:check'] },
-  { name: 'formatting', command: ['prettier', '--check', '--log-level', 'warn', '.'] },
+  { name: 'formatting', command: ['oxfmt', '--check'] },
   { name: 'lint', command: ['oxlint', '--type-aware', '--deny-warnings'] },
   { name: 'types', command: ['tsc', '-b'] },
   { name: 'unused code', command: ['knip'] },

@@ -238,7 +238,11 @@ export interface Proposal {
 
 /** Why a proposal was refused. Nothing was appended. */
 export type ProposalRefusal =
-  'not-leader' | 'transferring' | 'tail-full' | 'configuration-pending' | 'configuration-invalid';
+  | 'not-leader'
+  | 'transferring'
+  | 'tail-full'
+  | 'configuration-pending'
+  | 'configuration-invalid';
 
 /**
  * The pure state machine. It never waits. Time is passed in as ticks, and randomness as an option of the constructor.

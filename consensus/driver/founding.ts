@@ -36,7 +36,8 @@ import { isIndex, isName, isNode } from './check-message.ts';
  * again.
  */
 export type FoundingState =
-  { readonly kind: 'empty' } | { readonly kind: 'prepared' | 'founded'; readonly clusterId: string };
+  | { readonly kind: 'empty' }
+  | { readonly kind: 'prepared' | 'founded'; readonly clusterId: string };
 
 /** A member's answer when it is asked for its state. */
 export interface FoundingAnswer {

@@ -14,7 +14,8 @@ import type { PlacedRecord, SegmentHeader } from './log-format.ts';
 
 /** Valid records in order. A gap stands for any number of unreadable ones. */
 export type ScannedPart =
-  { readonly kind: 'record'; readonly file: string; readonly placed: PlacedRecord } | { readonly kind: 'gap' };
+  | { readonly kind: 'record'; readonly file: string; readonly placed: PlacedRecord }
+  | { readonly kind: 'gap' };
 
 export interface ScannedLog {
   /** The files of the log, oldest first. */

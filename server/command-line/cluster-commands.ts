@@ -102,7 +102,15 @@ function ask(
 }
 
 type PlainFields =
-  'id' | 'publicUrl' | 'voter' | 'term' | 'plugged' | 'repairing' | 'reachable' | 'uptimeSeconds' | 'version';
+  | 'id'
+  | 'publicUrl'
+  | 'voter'
+  | 'term'
+  | 'plugged'
+  | 'repairing'
+  | 'reachable'
+  | 'uptimeSeconds'
+  | 'version';
 
 /** As JSON has it: with indexes and times as texts. */
 interface NodeStatus extends Pick<ClusterNode, PlainFields> {

@@ -12,7 +12,8 @@ export interface JobRunnerOptions extends LeaderCalls {
 
 /** `interrupted`: the runner was stopped, and the job is still due. */
 export type JobOutcome =
-  { readonly kind: 'done' | 'interrupted' } | { readonly kind: 'failed'; readonly error: JobError };
+  | { readonly kind: 'done' | 'interrupted' }
+  | { readonly kind: 'failed'; readonly error: JobError };
 
 /** How the error of a job begins that has ended or blocked its process. */
 const endedProcess = 'its process has ended';

@@ -47,7 +47,8 @@ export interface HostCalls extends MemberCalls {
 }
 
 export type BotNews =
-  { readonly report: Parameters<Bots['report']>[0] } | { readonly change: Parameters<Bots['change']>[0] };
+  | { readonly report: Parameters<Bots['report']>[0] }
+  | { readonly change: Parameters<Bots['change']>[0] };
 
 export interface ThreadCalls extends ReplicaCalls {
   onBot(news: BotNews): void;

@@ -34,7 +34,8 @@ export interface SeedFailure {
 }
 
 export type SeedReport<World extends WorldName = WorldName> = (
-  { readonly kind: 'passed'; readonly result: ResultsByWorld[World] } | SeedFailure
+  | { readonly kind: 'passed'; readonly result: ResultsByWorld[World] }
+  | SeedFailure
 ) & {
   /** Processor time of this thread, without loading, compilation and garbage collection in other threads. */
   readonly cpuMs: number;

@@ -108,7 +108,8 @@ export interface Answer<Data> {
 
 export interface NewSession {
   readonly session:
-    (Tokens & { readonly name: string; readonly person: { readonly id: string; readonly name?: string } }) | null;
+    | (Tokens & { readonly name: string; readonly person: { readonly id: string; readonly name?: string } })
+    | null;
 }
 
 /** Asks without a token, at whichever node answers. */

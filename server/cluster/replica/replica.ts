@@ -51,7 +51,14 @@ const tailBytesMax = 64 * 1024 * 1024;
 const tailEntriesMax = 65_536;
 
 type ClientCalls =
-  'openRead' | 'mutate' | 'mutationStatus' | 'changes' | 'untilTouched' | 'storedTypes' | 'isPaired' | 'isComputed';
+  | 'openRead'
+  | 'mutate'
+  | 'mutationStatus'
+  | 'changes'
+  | 'untilTouched'
+  | 'storedTypes'
+  | 'isPaired'
+  | 'isComputed';
 
 /**
  * The part of a node that answers clients. It applies the committed log to a cache, reads from there, and asks the leader for what it lacks

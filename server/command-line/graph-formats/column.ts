@@ -385,7 +385,11 @@ class TimesSeen {
 
 /** Only lines of JSON and dictionaries of Python have objects as values. */
 export type PropertyValue =
-  string | number | boolean | readonly PropertyValue[] | { readonly [name: string]: PropertyValue };
+  | string
+  | number
+  | boolean
+  | readonly PropertyValue[]
+  | { readonly [name: string]: PropertyValue };
 
 const spreadsheetError =
   /^#(?:N\/A|REF!|VALUE!|DIV\/0!|NAME\?|NULL!|NUM!|SPILL!|CALC!|FIELD!|BLOCKED!|CONNECT!|BUSY!|UNKNOWN!|GETTING_DATA)/;

@@ -18,7 +18,8 @@ import type { MaybePromise } from './maybe-promise.ts';
 
 /** An outcome that must be the same in every run. */
 export type Settled =
-  { readonly kind: 'done'; readonly value: unknown } | { readonly kind: 'failed'; readonly error: unknown };
+  | { readonly kind: 'done'; readonly value: unknown }
+  | { readonly kind: 'failed'; readonly error: unknown };
 
 /** What resolvers may need to know of a request. */
 export interface RequestDetails {

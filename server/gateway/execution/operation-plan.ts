@@ -68,7 +68,8 @@ export function planOperation(request: OperationRequest, costMax: number): Opera
 function readDirective(request: OperationRequest): { readonly consistency: Consistency; readonly atLeast: number } {
   // The schema has checked the values: @read takes a Consistency and a LogIndex.
   const values = directiveValues(request, 'read') as
-    { readonly consistency: Consistency; readonly atLeast?: number | null } | undefined;
+    | { readonly consistency: Consistency; readonly atLeast?: number | null }
+    | undefined;
   return { consistency: values?.consistency ?? 'SESSION', atLeast: values?.atLeast ?? 0 };
 }
 

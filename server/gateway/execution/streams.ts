@@ -182,7 +182,8 @@ export function liveOptionsOf(request: OperationRequest): LiveOptions | null {
   // The schema has checked the types of the values.
   const values = (directiveValues(request, 'live') ??
     (request.isLive === true ? defaultsOf(document.schema) : undefined)) as
-    { readonly if: boolean; readonly throttle: number } | undefined;
+    | { readonly if: boolean; readonly throttle: number }
+    | undefined;
   if (values?.if !== true) return null;
   const { throttle } = values;
   if (throttle < throttleMs.min || throttle > throttleMs.max)

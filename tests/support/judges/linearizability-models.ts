@@ -7,7 +7,9 @@ export type RegisterInput =
   /** Only if the value is still `expected`. */
   | { readonly kind: 'change'; readonly expected: string; readonly value: string };
 export type RegisterOutput =
-  { readonly kind: 'written' } | { readonly kind: 'value'; readonly value: string } | { readonly kind: 'conflict' };
+  | { readonly kind: 'written' }
+  | { readonly kind: 'value'; readonly value: string }
+  | { readonly kind: 'conflict' };
 
 /**
  * One property. A conditional change names the value that it must replace. As values are written only once, this works
@@ -116,7 +118,9 @@ export type UniqueInput =
   /** Takes effect only if the entity has the key. */
   | { readonly kind: 'release'; readonly id: string };
 export type UniqueOutput =
-  { readonly kind: 'owner'; readonly id: string | null } | { readonly kind: 'done' } | { readonly kind: 'refused' };
+  | { readonly kind: 'owner'; readonly id: string | null }
+  | { readonly kind: 'done' }
+  | { readonly kind: 'refused' };
 
 /** A unique key that belongs to one entity or to none. */
 export function uniqueModel(initial: string | null): Model<string | null, UniqueInput, UniqueOutput> {
