@@ -250,8 +250,13 @@ async function resume(run: Run, draws: Draws): Promise<void> {
     for (const { tag } of [...removed, ...put]) run.saw(kindOf(tag));
     return [...removed, ...put].map(({ tag }) => site.translate(`${kindOf(tag)} ${idOf(tag)}`));
   });
-  // Computed properties cause further changes.
-  const possible = visible.map((tag) => site.translate(`CHANGED ${idOf(tag)}`));
+  // Computed properties cause further changes. Who hears of a removal may also hear what happened to the entity before it.
+  const possible = [
+    ...visible.map((tag) => site.translate(`CHANGED ${idOf(tag)}`)),
+    ...expected
+      .filter((event) => event.startsWith('REMOVED '))
+      .flatMap((event) => ['ADDED', 'CHANGED'].map((kind) => event.replace('REMOVED', kind))),
+  ];
   const isRight =
     expected.every((event) => heard.includes(event)) &&
     heard.every((event) => [...expected, ...possible].includes(event));
