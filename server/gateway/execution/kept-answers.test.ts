@@ -77,6 +77,26 @@ test('a kept page of a sorted list changes when something beyond the page moves 
   expect(await smallest()).toEqual(sizes(0));
 });
 
+test('the node of an edge is a part, and is made again when its list changes', async () => {
+  const gateway = new TestGateway();
+  gateway.asText = true;
+  const ada = await gateway.user('ada');
+  const query = 'query ($id: ID!) { user(id: $id) { friends { edges { node { statuses { totalCount } } } } } }';
+  const counted = (totalCount: number) => ({ user: { friends: { edges: [{ node: { statuses: { totalCount } } }] } } });
+  const askAsNewFriend = async (handle: string): Promise<unknown> => {
+    const id = await gateway.user(handle);
+    await gateway.befriend(id, ada);
+    return gateway.data(query, { id });
+  };
+  // The second query keeps the document, and the third one the part.
+  for (const handle of ['bob', 'cyd', 'dan']) await askAsNewFriend(handle);
+  const findPart = vi.spyOn(gateway.answers, 'findPart');
+  expect(await askAsNewFriend('eve')).toEqual(counted(0));
+  expect(findPart).toHaveLastReturnedWith(expect.objectContaining({ data: '{"statuses":{"totalCount":0}}' }));
+  await gateway.status(ada, 'Hello');
+  expect(await askAsNewFriend('fay')).toEqual(counted(1));
+});
+
 test('a part is made around a kept part whose values are no longer in memory', async () => {
   const gateway = new TestGateway();
   gateway.asText = true;

@@ -363,11 +363,14 @@ class Compiler {
     if (node === undefined || field === undefined) return null;
     const selectionSets = nodes.flatMap(({ selectionSet }) => selectionSet ?? []);
     const place = { type, name, nodes };
+    const complete = this.#complete(field.type, selectionSets, place);
+    // Of an edge, only its node is the same in other lists.
+    const isOfEdge = name === 'node' && type !== this.#schema.getQueryType();
     return {
       responseName,
       nodes,
       read: this.#read(field, node, responseName),
-      complete: this.#complete(field.type, selectionSets, place),
+      complete: isOfEdge ? this.#item(field.type, selectionSets, complete) : complete,
       isRequired: isNonNullType(field.type),
       // Conditions, and the counts and lists that follow from them, may take milliseconds.
       weight:

@@ -24,6 +24,11 @@ export interface List {
   readonly order?: { readonly by: string; readonly isDescending: boolean; readonly first: number } | undefined;
 }
 
+/** Whether a list is read as `edges { node }`, and not as `nodes`. About half of them are. */
+export function isReadByEdges({ select }: Pick<List, 'select'>): boolean {
+  return select.properties.length % 2 === 0;
+}
+
 export type Query = { readonly type: string } & (
   | { readonly kind: 'by id' | 'feed'; readonly tag: string; readonly select: Selection }
   | { readonly kind: 'by key'; readonly property: string; readonly value: Value; readonly select: Selection }
@@ -121,11 +126,16 @@ export class View {
   #list(entities: readonly Entity[], { order, select }: List, isCounted: boolean): object {
     const listed = order === undefined ? entities : entities.filter((entity) => this.#reads(entity, order.by));
     const counted = isCounted ? { totalCount: listed.length } : {};
-    if (order === undefined) return { ...counted, unordered: listed.map((entity) => this.select(entity, select)) };
+    const itemOf = (entity: Entity): object =>
+      isReadByEdges({ select }) ? { node: this.select(entity, select) } : this.select(entity, select);
+    if (order === undefined) return { ...counted, unordered: listed.map(itemOf) };
     const place = (entity: Entity): number => placeOf(this.#value(entity, order.by)) * (order.isDescending ? -1 : 1);
     const sorted = listed.toSorted((a, b) => place(a) - place(b) || (a.tag < b.tag ? -1 : 1));
-    const nodes = sorted.slice(0, order.first).map((entity) => this.select(entity, select));
-    return { ...counted, nodes, pageInfo: { hasNextPage: sorted.length > order.first } };
+    return {
+      ...counted,
+      items: sorted.slice(0, order.first).map(itemOf),
+      pageInfo: { hasNextPage: sorted.length > order.first },
+    };
   }
 
   #numbers(entities: readonly Entity[]): object {

@@ -1,6 +1,6 @@
 /** Writes the queries and changes of the model as GraphQL. Names are the first ones, and ids are placeholders: `Site` replaces both. */
 import { fieldOf, shades, type App } from '../model/app.ts';
-import { idOf, type Condition, type List, type Query, type Selection } from '../model/reads.ts';
+import { idOf, isReadByEdges, type Condition, type List, type Query, type Selection } from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
 import { plural, uncapitalized } from './names.ts';
 
@@ -65,10 +65,11 @@ export function selectionText(app: App, { fields, properties }: Selection): stri
 
 function listText(app: App, { order, select, where }: List, isCounted = true): string {
   const filter = where === undefined ? '' : `, where: ${literal(filterOf(where))}`;
-  const [count, nodes] = [isCounted ? 'totalCount ' : '', `nodes ${selectionText(app, select)}`];
-  if (order === undefined) return `(${whole}${filter}) { ${count}unordered: ${nodes} }`;
+  const [count, selected] = [isCounted ? 'totalCount ' : '', selectionText(app, select)];
+  const items = isReadByEdges({ select }) ? `edges { node ${selected} }` : `nodes ${selected}`;
+  if (order === undefined) return `(${whole}${filter}) { ${count}unordered: ${items} }`;
   const sorted = `orderBy: { ${order.by}: ${order.isDescending ? 'DESC' : 'ASC'} }, thenBy: [{ tag: ASC }]`;
-  return `(first: ${order.first}${filter}, ${sorted}) { ${count}${nodes} pageInfo { hasNextPage } }`;
+  return `(first: ${order.first}${filter}, ${sorted}) { ${count}items: ${items} pageInfo { hasNextPage } }`;
 }
 
 export function filterOf(condition: Condition): object {
