@@ -12,6 +12,7 @@ import { unhandledRejection } from '#server/gateway/execution/client-errors.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { createThreadMetrics } from '#server/observability/metrics.ts';
+import { keepTicksFast } from './fast-ticks.ts';
 import type { HostCalls, ThreadCalls, ThreadStart } from './gateway-threads.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
@@ -20,6 +21,7 @@ import { callsBetween } from './thread-calls.ts';
 
 const { clusterId, config, place, shared, version } = workerData as ThreadStart;
 if (parentPort === null) throw new Error('this file runs as a thread of a node');
+keepTicksFast();
 const log = createLogger({ level: config.logLevel, node: config.nodeId, cluster: config.clusterName });
 /** The thread of the consensus starts another one. */
 const ended = (error: Error): never => {

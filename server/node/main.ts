@@ -10,6 +10,7 @@ import { createMetrics } from '#server/observability/metrics.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import type { BuildNodeOptions } from './build-node.ts';
 import { lockNodeFolder, type FolderLock } from './data-folder.ts';
+import { keepTicksFast } from './fast-ticks.ts';
 import { letThreadsSetHeapLimits } from './heap-growth.ts';
 import { sendExitReport, handleStopSignals, type StopSignal } from './process-end.ts';
 import { readNodeSchema } from './node-schema.ts';
@@ -31,6 +32,7 @@ type Log = ReturnType<typeof createLogger>;
  */
 export async function runNode(flags: Flags): Promise<void> {
   letThreadsSetHeapLimits();
+  keepTicksFast();
   try {
     await startAndServe(flags);
   } catch (error) {
