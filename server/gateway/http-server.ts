@@ -36,6 +36,7 @@ import {
 import type { Exchange } from './http/reply.ts';
 import { PictureRoute } from './http/picture-route.ts';
 import { RequestIds, wholeBody } from './http/read-request.ts';
+import { untilAllRead } from './http/request-stages.ts';
 import { StaticFiles } from './http/static-files.ts';
 import { WebSocketEndpoint } from './http/web-socket-endpoint.ts';
 
@@ -161,8 +162,8 @@ class Gateway {
     clearTimeout(cutOff);
   }
 
-  #onRequest(plain: Exchange): void {
-    const exchange: Exchange = { ...plain, onRefused: (code) => this.#options.counters.error(code) };
+  #onRequest({ request, response }: Exchange): void {
+    const exchange: Exchange = { request, response, isRead: false, onRefused: this.#options.counters.error };
     try {
       this.#route(exchange)?.catch((error: unknown) => this.#fail(exchange, error));
     } catch (error) {
@@ -214,6 +215,7 @@ class Gateway {
   async #onGraphql(exchange: Exchange, root: string): Promise<void> {
     const { request } = exchange;
     const { headers, method } = request;
+    await untilAllRead();
     if (this.#isOfPage(exchange)) return;
     if (isPageVisit(request)) return reply(exchange, { status: 302, headers: { location: `${root}playground` } });
     if (isForgeable(request)) {
@@ -238,10 +240,11 @@ class Gateway {
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
     if (early.role === null) return refuseStranger(exchange, early.problem);
     const requestId = this.#requestIds.of(request);
-    const body = method === 'POST' ? await wholeBody(exchange, requestBodyBytesMax) : null;
+    const arriving = method === 'POST' ? wholeBody(exchange, requestBodyBytesMax) : null;
+    const body = await arriving;
     if (method === 'POST' && body === null) return;
     // The token may have been revoked, or its role lowered, while the body was on its way.
-    const present = body === null ? early : this.#access.clientOf(token, address);
+    const present = isPromise(arriving) ? this.#access.clientOf(token, address) : early;
     const client = isPromise(present) ? await present : present;
     if (client.role === null) return refuseStranger(exchange, client.problem);
     await this.#graphql.serve(exchange, { body, client, token, address, requestId });

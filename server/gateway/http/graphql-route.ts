@@ -17,6 +17,7 @@ import type { Access, Held } from './access.ts';
 import type { KnownClient } from './client.ts';
 import { clientAt } from './client-limits.ts';
 import { atLeastOf, traceparentOf, sentOperation } from './read-request.ts';
+import { nextStage } from './request-stages.ts';
 import { commonHeaders, refuseStranger, type Exchange } from './reply.ts';
 
 const isJson = memoized((type = '') => /^application\/json *(;|$)/i.test(type));
@@ -64,15 +65,20 @@ export class GraphqlRoute {
       const audience = { role: client.role, actor: engine.actorOf(client) };
       const question = questionIn(request, body, audience);
       const kept = type === null || !question ? null : engine.answerAgain(question, atLeast);
+      await nextStage;
       if (type !== null && kept !== null)
-        return this.#writeWhole(exchange, asked, { ...kept, type, encoding: 'latin1' });
-      const preparing = inSlice(() =>
-        this.#prepare(exchange, asked, { ...audience, question, atLeast, asText: type !== null }),
+        return this.#writeWhole(exchange, asked, {
+          data: kept.data,
+          extensions: kept.extensions,
+          type,
+          encoding: 'latin1',
+        });
+      const prepared = await inSlice(() =>
+        this.#prepare(exchange, asked, { actor: audience.actor, question, atLeast, asText: type !== null }),
       );
-      const prepared = isPromise(preparing) ? await preparing : preparing;
       if (response.destroyed) return;
       const answer = 'errors' in prepared ? prepared : this.#answer(exchange, asked, prepared);
-      result = isPromise(answer) ? await answer : answer;
+      result = await answer;
       // While a query waits, this node may learn that the session had ended before it.
       const hasWaited =
         isPromise(answer) && 'operation' in prepared && prepared.operation.type === OperationTypeNode.QUERY;
@@ -86,6 +92,7 @@ export class GraphqlRoute {
     }
     if (type !== null && !(Symbol.asyncIterator in result) && result.errors === undefined) {
       const [data, extensions] = [textOf(result.data ?? null), JSON.stringify(result.extensions)];
+      await nextStage;
       return this.#writeWhole(exchange, asked, { data, extensions, type, encoding: 'utf8' });
     }
     if (response.destroyed) return;
@@ -101,7 +108,7 @@ export class GraphqlRoute {
   #prepare(
     { request }: Exchange,
     { address, body, client, requestId }: GraphqlRequest,
-    from: Pick<OperationRequest, 'role' | 'actor' | 'question' | 'atLeast' | 'asText'>,
+    { actor, asText, atLeast, question }: Required<Pick<OperationRequest, 'actor' | 'question' | 'atLeast' | 'asText'>>,
   ): ReturnType<OperationEngine['prepare']> {
     const { headers, socket } = request;
     return this.#options.engine.prepare(sentOperation(request, body), {
@@ -115,17 +122,21 @@ export class GraphqlRoute {
       requestId,
       traceparent: traceparentOf(headers),
       signal: closingOf(socket),
-      ...from,
+      role: client.role,
+      actor,
+      question,
+      atLeast,
+      asText,
     });
   }
 
   #writeWhole(
     exchange: Exchange,
     { requestId, body }: GraphqlRequest,
-    answer: Omit<WholeAnswer, 'requestId' | 'isQueryInUrl'>,
+    { type, encoding, data, extensions }: Omit<WholeAnswer, 'requestId' | 'isQueryInUrl'>,
   ): void {
     const { response } = exchange;
-    writeWhole(exchange, { ...answer, requestId, isQueryInUrl: body === null });
+    writeWhole(exchange, { type, encoding, data, extensions, requestId, isQueryInUrl: body === null });
     if (!response.destroyed && response.writableLength > 0) this.#options.watchPace(response);
   }
 

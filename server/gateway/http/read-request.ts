@@ -3,6 +3,7 @@ import type { IncomingMessage, IncomingHttpHeaders } from 'node:http';
 import type { GraphQLError } from 'graphql';
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { MaybePromise } from '../context/maybe-promise.ts';
 import { jsonTextError } from '../documents/input-limits.ts';
 import { badRequest } from '../execution/client-errors.ts';
 import type { SentOperation } from '../execution/operation-engine.ts';
@@ -132,10 +133,9 @@ export function traceparentOf({ traceparent }: IncomingHttpHeaders): string | nu
 }
 
 /** Reads the body of a request. Null: the client has disconnected, or the body has more than `bytesMax`, and the request was refused. */
-export async function wholeBody(exchange: Exchange, bytesMax: number): Promise<Buffer | null> {
+export function wholeBody(exchange: Exchange, bytesMax: number): MaybePromise<Buffer | null> {
   const { request } = exchange;
-  // A body that came in one packet with its headers is readable after this. That is much cheaper than listening for its parts.
-  await Promise.resolve();
+  // Most bodies have come with their headers. Taking them is much cheaper than listening for their parts.
   const isThere = request.readableLength > 0 && request.readableLength === Number(request.headers['content-length']);
   const body = isThere ? (request.read() as Buffer | null) : null;
   if (body === null) return bodyInParts(exchange, bytesMax);
