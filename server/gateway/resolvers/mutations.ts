@@ -258,10 +258,18 @@ function likeOf({ user, status }: { readonly user: string; readonly status: stri
 
 /** An association that exists already is not changed. */
 function addition(
-  edge: Pick<OperationOf<'add-association'>, 'from' | 'type' | 'to'>,
-  properties?: Json,
+  { from, type, to }: Pick<OperationOf<'add-association'>, 'from' | 'type' | 'to'>,
+  given?: Json,
 ): OperationOf<'add-association'> {
-  return { kind: 'add-association', ...edge, time: null, properties: propertiesOf({}, properties), ifPresent: 'keep' };
+  return {
+    kind: 'add-association',
+    from,
+    type,
+    to,
+    time: null,
+    properties: propertiesOf({}, given),
+    ifPresent: 'keep',
+  };
 }
 
 /** Merges the properties that an input has as separate `fields` with the `others`, in `properties`. None may be given twice. */

@@ -126,7 +126,7 @@ export class View {
   #list(entities: readonly Entity[], { order, select }: List, isCounted: boolean): object {
     const listed = order === undefined ? entities : entities.filter((entity) => this.#reads(entity, order.by));
     const counted = isCounted ? { totalCount: listed.length } : {};
-    const itemOf = (entity: Entity): object =>
+    const itemOf = (entity: Entity): object | null =>
       isReadByEdges({ select }) ? { node: this.select(entity, select) } : this.select(entity, select);
     if (order === undefined) return { ...counted, unordered: listed.map(itemOf) };
     const place = (entity: Entity): number => placeOf(this.#value(entity, order.by)) * (order.isDescending ? -1 : 1);
