@@ -1,4 +1,5 @@
-const pollMs = 20;
+/** The pause between two looks grows with the wait, because looking takes time from the processes that are waited for. */
+const pause = { minMs: 20, maxMs: 200, shareOfWait: 1 / 20 };
 
 /**
  * Calls `look` until it returns something other than null or false. Fails after the time limit and names what it waited
@@ -9,7 +10,7 @@ export async function waitFor<Value>(
   look: () => Promise<Value | null | false> | Value | null | false,
   boundMs = 10_000,
 ): Promise<Value> {
-  const end = performance.now() + boundMs;
+  const beganMs = performance.now();
   let lastError: unknown = null;
   for (;;) {
     try {
@@ -19,9 +20,10 @@ export async function waitFor<Value>(
     } catch (error) {
       lastError = error;
     }
-    if (performance.now() > end) throw new Error(`waited ${boundMs} ms for ${what}`, { cause: lastError });
+    const waitedMs = performance.now() - beganMs;
+    if (waitedMs > boundMs) throw new Error(`waited ${boundMs} ms for ${what}`, { cause: lastError });
     await new Promise((resolve) => {
-      setTimeout(resolve, pollMs);
+      setTimeout(resolve, Math.min(pause.maxMs, Math.max(pause.minMs, waitedMs * pause.shareOfWait)));
     });
   }
 }
