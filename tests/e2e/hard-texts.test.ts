@@ -21,7 +21,7 @@ const looks = [
 ];
 
 describeWithService('long, right-to-left and emoji texts', findChromium(), (chromium: ChromiumService) => {
-  const suite = serveSuite(chromium, writeHardTexts);
+  const suite = serveSuite(chromium, writeHardTexts, { nodes: 1 });
 
   it.each(looks)('fit into every page, $viewport.width pixels wide', { timeout: testBoundMs }, async (look) => {
     const { people, statuses } = suite.graph;

@@ -10,7 +10,7 @@ import { writeSmallGraph } from './small-graph.ts';
 const testBoundMs = 120_000;
 
 describeWithService('a page that can load no more code', findChromium(), (chromium: ChromiumService) => {
-  const suite = serveSuite(chromium, writeSmallGraph);
+  const suite = serveSuite(chromium, writeSmallGraph, { nodes: 1 });
 
   it('still opens every other page', { timeout: testBoundMs }, async () => {
     const { page, close } = await openPage(suite.browser);
