@@ -18,7 +18,16 @@ export const kinds = {
     'a property of an association',
     'a function of a type',
   ],
-  cluster: ['one node', 'three nodes', 'gateway threads', 'a lagging database', 'a tiny cache', 'a preloaded cache'],
+  cluster: [
+    'one node',
+    'three nodes',
+    'gateway threads',
+    'a lagging database',
+    'a tiny cache',
+    'a preloaded cache',
+    'a cache that begins empty',
+  ],
+  memory: ['a graph that outgrows a preloaded cache'],
   actor: [
     'an operator',
     'a person',

@@ -94,15 +94,11 @@ async function playStep(run: Run, draws: Draws, place: number, saw: (kind: strin
 
 function drawSetup(draws: Draws): Setup {
   const [lagMs, isCacheTiny] = [draws.pick([0, 15]), draws.chance(0.3)];
-  if (draws.chance(0.2)) return { host: 'start()', nodes: 1, gatewayThreads: 0, lagMs: 0, isCacheTiny };
-  const nodes = draws.pick([1, 3]);
-  return {
-    host: 'in process',
-    nodes,
-    gatewayThreads: draws.chance(0.25) ? (nodes === 1 ? 2 : 1) : 0,
-    lagMs,
-    isCacheTiny,
-  };
+  const host = draws.chance(0.2) ? 'start()' : 'in process';
+  const nodes = host === 'start()' ? 1 : draws.pick([1, 3]);
+  const gatewayThreads = host === 'in process' && draws.chance(0.25) ? (nodes === 1 ? 2 : 1) : 0;
+  const isPreloaded = !isCacheTiny || draws.chance(0.5);
+  return { host, nodes, gatewayThreads, lagMs: host === 'start()' ? 0 : lagMs, isCacheTiny, isPreloaded };
 }
 
 function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster'][number], boolean> {
@@ -129,6 +125,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'gateway threads': setup.gatewayThreads > 0,
     'a lagging database': setup.lagMs > 0,
     'a tiny cache': setup.isCacheTiny,
-    'a preloaded cache': !setup.isCacheTiny,
+    'a preloaded cache': setup.isPreloaded,
+    'a cache that begins empty': !setup.isPreloaded,
   };
 }

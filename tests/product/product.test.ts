@@ -12,7 +12,7 @@ vi.mock('#server/gateway/context/time-slices.ts', async (original) => {
 
 const { PRODUCT_MINUTES: minutes, PRODUCT_SEED: chosen } = process.env;
 /** The seeds of the long form have every kind between them. After a change of the draws, other seeds may be needed for that. */
-const { seeds, isLong } = shortOrLong({ seeds: [7, 8], isLong: false }, { seeds: [4, 9, 11, 12, 43], isLong: true });
+const { seeds, isLong } = shortOrLong({ seeds: [7, 8], isLong: false }, { seeds: [3, 4, 9, 11, 12, 43], isLong: true });
 const seen = new Map<string, number>();
 const timeout = 600_000;
 

@@ -24,8 +24,9 @@ export interface Setup {
   readonly nodes: number;
   readonly gatewayThreads: number;
   readonly lagMs: number;
-  /** Such a cache is not preloaded either, so its nodes have misses. */
   readonly isCacheTiny: boolean;
+  /** Otherwise the nodes have misses, however small the graph is. */
+  readonly isPreloaded: boolean;
   /** Returns the URL of a new database. Default: SQLite. */
   readonly newDatabase?: (() => string) | undefined;
 }
@@ -76,7 +77,7 @@ export class Site {
 
   /** Replaces the cluster by an empty one. `prepare` runs before its nodes start. */
   async newCluster(prepare?: () => Promise<unknown>): Promise<void> {
-    const { gatewayThreads, host, isCacheTiny, lagMs, newDatabase, nodes } = this.setup;
+    const { gatewayThreads, host, isCacheTiny, isPreloaded, lagMs, newDatabase, nodes } = this.setup;
     const { folder } = this;
     const data = join(folder, '.instaface');
     await this.#host?.stop();
@@ -96,7 +97,8 @@ export class Site {
       INSTAFACE_GATEWAY_THREADS: String(gatewayThreads),
       INSTAFACE_OPERATIONS_PER_SECOND_MAX: '0',
       INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
-      ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB', INSTAFACE_PRELOAD_PERCENT: '0' } : {}),
+      ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' } : {}),
+      ...(isPreloaded ? {} : { INSTAFACE_PRELOAD_PERCENT: '0' }),
     };
     const ports = (await freePorts(2 * nodes)).slice(0, nodes);
     const onError = (line: string): void => {

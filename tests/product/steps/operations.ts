@@ -21,6 +21,7 @@ export const operationSteps = {
   'the leader is killed': {
     weight: 0.5,
     async play(run, draws) {
+      if (run.site.setup.isCacheTiny) await outgrowCache(run);
       const killed = run.site.killLeader();
       // `start()` has no other node to which a request could go meanwhile.
       if (run.site.setup.host === 'start()') await killed;
@@ -106,6 +107,15 @@ export const operationSteps = {
   },
   'a deletion in several commits': { weight: 0.4, play: deleteCrowd },
 } satisfies Steps;
+
+/** Adds more marks than a tiny cache holds. The nodes evict the graph, and one that starts again cannot preload all of it. */
+async function outgrowCache(run: Run): Promise<void> {
+  const operations = Array.from({ length: 100 }, () => ({ createMark: { text: 'x'.repeat(5_000) } }));
+  const query = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+  for (let times = 0; times < 2; times++)
+    deepStrictEqual((await run.site.ask(run.site.operator, { query, variables: { operations } })).errors, undefined);
+  if (run.site.setup.isPreloaded) run.saw('a graph that outgrows a preloaded cache');
+}
 
 async function succeed(run: Run, ...args: readonly string[]): Promise<void> {
   run.trace.push(`instaface ${args.join(' ')}`);
