@@ -1,5 +1,6 @@
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { coolDown, startForgetfulCluster } from '#tests/support/cluster/cold-cluster.ts';
+import { metricOf } from '#tests/support/cluster/preloading.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { quantile } from '#tests/support/load/statistics.ts';
@@ -27,7 +28,7 @@ export async function run(): Promise<readonly BenchRow[]> {
     // Every node knows the people. Nobody has read the list yet.
     for (const url of cluster.urls) for (const id of ids) await askForData(url, person, { id });
     const leader = await cluster.leader();
-    const before = await statements(leader.url);
+    const before = await metricOf(leader.url, 'instaface_database_fetches_total');
     const body = JSON.stringify({ query: list, variables: { id: ids[0] } });
     const latenciesMs: number[] = [];
     const answers = new Set<string>();
@@ -38,7 +39,7 @@ export async function run(): Promise<readonly BenchRow[]> {
       answers.add(JSON.stringify((answer as { readonly data: unknown }).data));
     };
     await Promise.all(Array.from({ length: readers }, (_, nth) => read(nth)));
-    const asked = (await statements(leader.url)) - before;
+    const asked = (await metricOf(leader.url, 'instaface_database_fetches_total')) - before;
     const [answer = ''] = answers;
     const isRight = answers.size === 1 && answer.split('"node"').length === friends + 1;
     if (!isRight) throw new Error(`wrong answers: ${[...answers].join(' | ').slice(0, 200)}`);
@@ -72,14 +73,4 @@ async function writePeople(url: string): Promise<readonly string[]> {
     others.map((to) => ({ addAssociation: { from: center, type: 'friend', to } })),
   );
   return ids;
-}
-
-/** The leader's database reads since its start. */
-async function statements(url: string): Promise<number> {
-  const text = await (await fetch(`${url}/metrics`)).text();
-  const line = text
-    .split('\n')
-    .find((each) => each.startsWith('instaface_database_seconds_count') && each.includes('kind="read"'));
-  if (line === undefined) throw new Error('the leader has no count of its reads');
-  return Number(line.slice(line.lastIndexOf(' ')));
 }

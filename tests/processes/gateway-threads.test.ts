@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { ask, askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { metricOf } from '#tests/support/cluster/preloading.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const env = { INSTAFACE_GATEWAY_THREADS: '2', NODE_OPTIONS: '--inspect=127.0.0.1:0' };
@@ -58,7 +59,7 @@ test('a thread that dies is started again, and the others go on', async () => {
   const id = await createUser('bea');
   const restarts = (): number =>
     readFileSync(join(node.folder, 'node.log'), 'utf8').split('is started again').length - 1;
-  const operations = await operationsOf(node.url);
+  const operations = await metricOf(node.url, 'instaface_operation_seconds_count');
   // As an uncaught error would end it.
   await runInOneThread(node.folder, 'process.exit(7)');
   await waitFor('the node to notice', () => restarts() === 1);
@@ -71,7 +72,7 @@ test('a thread that dies is started again, and the others go on', async () => {
   });
   expect((await node.health(1_000))?.ready).toBe(true);
   // Otherwise a graph of the rate would show all operations since the start once more.
-  expect(await operationsOf(node.url)).toBeGreaterThanOrEqual(operations);
+  expect(await metricOf(node.url, 'instaface_operation_seconds_count')).toBeGreaterThanOrEqual(operations);
 });
 
 test('a thread that hangs or takes all memory is replaced, and the node says so; a revoked token counts in none', async () => {
@@ -116,14 +117,6 @@ test('a thread that hangs or takes all memory is replaced, and the node says so;
   }
   expect((await node.health(1_000))?.['term']).toBe(term);
 }, 120_000);
-
-async function operationsOf(url: string): Promise<number> {
-  const metrics = await (await fetch(`${url}/metrics`, elsewhere)).text();
-  return metrics
-    .split('\n')
-    .filter((line) => line.startsWith('instaface_operation_seconds_count{'))
-    .reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
-}
 
 /** Runs the code in one of the gateway threads, by the inspector of the process. */
 async function runInOneThread(folder: string, code: string): Promise<void> {
