@@ -15,13 +15,18 @@ const { PRODUCT_MINUTES: minutes, PRODUCT_SEED: chosen } = process.env;
 const { seeds, isLong } = shortOrLong({ seeds: [7, 8], isLong: false }, { seeds: [3, 4, 9, 11, 12, 43], isLong: true });
 const seen = new Map<string, number>();
 const timeout = 600_000;
+/** A run of new seeds goes on after a failure, up to so many. */
+const failuresMax = 5;
 
 if (minutes !== undefined)
   test(`new seeds pass for ${minutes} minutes`, { timeout: Number(minutes) * 60_000 + timeout }, async () => {
     const [first, endMs] = [Number(chosen ?? Date.now() % 2 ** 30), Date.now() + Number(minutes) * 60_000];
     let seed = first;
-    while (Date.now() < endMs) await play({ seed: seed++, seen });
+    const failures: unknown[] = [];
+    while (Date.now() < endMs && failures.length < failuresMax)
+      await play({ seed: seed++, seen }).catch((error: unknown) => failures.push(error));
     process.stdout.write(`seeds ${first} to ${seed - 1}: ${JSON.stringify(Object.fromEntries(seen))}\n`);
+    if (failures.length > 0) throw new AggregateError(failures);
   });
 else test.for(chosen === undefined ? seeds : [Number(chosen)])('seed %i', { timeout }, (seed) => play({ seed, seen }));
 

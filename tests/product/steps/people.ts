@@ -113,9 +113,9 @@ export async function signIn(run: Run, draws: Draws, tag: string): Promise<void>
 /** Its token and its renewal stand for its person, or for nobody. */
 export async function checkSession(run: Run, draws: Draws, session: Session): Promise<void> {
   const who = run.clientOf(session)();
-  run.compare(await run.ask(who, { query: '{ it: me { tag } }' }, { node: draws.below(3) }), who, () => ({
-    tag: session.tag,
-  }));
+  run.compare(await run.ask(who, { query: '{ it: me { tag } }' }, { node: draws.below(3) }), who, (view) =>
+    view.sees(run.graph.entities.get(session.tag)) ? { tag: session.tag } : null,
+  );
   const query = `mutation { it: renewSession(renewal: "${session.renewal}") { person { tag } } }`;
   const result = await run.ask(visitor, { query }, { node: draws.below(3) });
   if (who.isRefused) run.compareRefusal(result, ['UNAUTHENTICATED']);
