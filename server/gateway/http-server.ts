@@ -163,7 +163,8 @@ class Gateway {
   }
 
   #onRequest({ request, response }: Exchange): void {
-    const exchange: Exchange = { request, response, isRead: false, onRefused: this.#options.counters.error };
+    const onRefused = (code: string): void => this.#options.counters.error(code);
+    const exchange: Exchange = { request, response, isRead: false, onRefused };
     try {
       this.#route(exchange)?.catch((error: unknown) => this.#fail(exchange, error));
     } catch (error) {
