@@ -76,7 +76,7 @@ function seen(page: Page, address: string): Promise<unknown> {
 }
 
 describeWithService('pictures', findChromium(), (chromium: ChromiumService) => {
-  const suite = serveSuite(chromium, writeSmallGraph, { nodes: 1 });
+  const suite = serveSuite(chromium, writeSmallGraph);
 
   it('are small and upright, and have a text; other files are refused', { timeout: testBoundMs }, async () => {
     const [url = '', other = ''] = suite.cluster.urls;
