@@ -205,6 +205,12 @@ test('the page of a proxy is reported with its status', async () => {
   await expect(request).rejects.toThrow('the answer (status 502) is not a GraphQL answer');
 });
 
+test('an answer that stops halfway is reported as late', async () => {
+  const node = await scriptedNode('n1', { replies: ['hang in the body'] });
+  const request = connect([node.url], { timeoutMs: 200, patienceMs: 100 }).query('{ a }');
+  await expect(request).rejects.toMatchObject({ code: 'NO_ANSWER', message: 'no answer in time' });
+});
+
 test('if the clock of this machine is wrong, the key gets the time of the cluster', async () => {
   const logTimeMs = Date.now() + 48 * 3_600_000;
   const node = await scriptedNode('n1', { replies: [failed('KEY_EXPIRED', { logTimeMs }), done] });

@@ -300,7 +300,7 @@ export class Client implements Operations {
         keepalive,
         signal: stopped.signal,
       });
-      const result = (await response.json().catch(() => null)) as GraphResult | null;
+      const result = resultIn(await response.text());
       // A proxy whose nodes do not answer sends a page in HTML.
       if (!result?.data && !result?.errors)
         return { errors: [failure(`the answer (status ${response.status}) is not a GraphQL answer`)] };
@@ -378,6 +378,15 @@ interface RequestOptions {
 interface ClusterNodes {
   readonly id: string;
   readonly nodes: readonly { readonly id: string; readonly publicUrl: string; readonly version: string }[];
+}
+
+/** Null: the text is not JSON. */
+function resultIn(text: string): GraphResult | null {
+  try {
+    return JSON.parse(text) as GraphResult | null;
+  } catch {
+    return null;
+  }
 }
 
 /** A gateway in front of the nodes may answer with errors of its own, without a code. */

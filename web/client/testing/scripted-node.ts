@@ -3,7 +3,7 @@ import { text } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 import { WebSocketServer, type WebSocket } from 'ws';
 
-type Reply = { readonly status?: number; readonly body: unknown } | 'hang up' | 'hang';
+type Reply = { readonly status?: number; readonly body: unknown } | 'hang up' | 'hang' | 'hang in the body';
 
 interface Sent {
   readonly type: string;
@@ -44,6 +44,7 @@ export async function scriptedNode(id: string, script: Script = {}) {
     const reply = isAboutNodes ? { body: { data: { cluster: { id: cluster, nodes } } } } : next;
     if (!isAboutNodes) requests.push({ body, headers: request.headers });
     if (reply === 'hang') return;
+    if (reply === 'hang in the body') return void response.write('{"data":');
     if (reply === 'hang up') return void request.socket.destroy();
     const content = typeof reply.body === 'string' ? reply.body : JSON.stringify(reply.body);
     response.writeHead('status' in reply ? (reply.status ?? 200) : 200, { connection: 'close' }).end(content);
