@@ -75,11 +75,11 @@ test.runIf(mayMount)(
     const people = new Acknowledged();
     await people.add(url);
     fill(data);
-    await waitFor(
-      'a node to end for want of room',
-      async () => up.output.includes('the disk is full') || (await people.renameLast(url).catch(() => null), false),
-      endMsMax,
-    );
+    // Hundreds of writes still fit into the space that the log has reserved.
+    const writeMany = (): Promise<unknown> =>
+      Promise.allSettled(Array.from({ length: 50 }, () => people.renameLast(url)));
+    const isFull = async (): Promise<boolean> => (await writeMany(), up.output.includes('the disk is full'));
+    await waitFor('a node to end for want of room', isFull, endMsMax);
     up.signal('SIGTERM');
     await up.ended;
     const refused = await new CommandProcess((await upArguments(data)).args).ended;

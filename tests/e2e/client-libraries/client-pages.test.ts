@@ -98,15 +98,19 @@ describeWithService('pages of an app', findChromium(), (found) => {
     });
     for (const [name, page] of pages)
       await page.evaluate(`window.ending = { isOver: false }; window.over = write('${author}', '${name}', ending); 0`);
-    /** Both pages hear of something that happened after this call. */
+    /**
+     * Both pages hear of something that happened after this call, and end the write that they had begun. One that waited through two faults
+     * would run out of patience.
+     */
     const allGoOn = async (what: string): Promise<void> => {
       const fromMs = Date.now();
-      for (const name of pages.keys())
-        await waitFor(
-          `${name} to go on after ${what}`,
-          async () => ((await heardBy(name)).at(-1)?.atMs ?? 0) > fromMs,
-          60_000,
-        );
+      for (const [name, page] of pages) {
+        const writes = (): Promise<number> => page.evaluate('written.length');
+        const before = await writes();
+        const goesOn = async (): Promise<boolean> =>
+          ((await heardBy(name)).at(-1)?.atMs ?? 0) > fromMs && (await writes()) > before;
+        await waitFor(`${name} to go on after ${what}`, goesOn, 60_000);
+      }
     };
     const gaps: Record<string, Record<string, number>> = {};
     const during = async (what: string, act: () => Promise<void>): Promise<void> => {
