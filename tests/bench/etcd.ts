@@ -29,7 +29,7 @@ export async function run(): Promise<readonly BenchRow[]> {
       name: 'writes, against etcd',
       measured: ours.load.perSecond / theirs.load.perSecond,
       unit: '×',
-      target: atLeast({ goal: 1, bound: 0.7 }),
+      target: atLeast({ goal: 1, bound: 1 }),
       note: `${rate(ours)} against ${rate(theirs)}`,
     },
     {

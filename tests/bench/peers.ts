@@ -18,7 +18,7 @@ import { roundsOf, secondsOf } from './support/parameters.ts';
 import { drawer, writeToNode, writeToTables, type PeopleGraph } from './support/people-graph.ts';
 import { atLeast, type BenchRow, type Target } from './support/row.ts';
 
-const clients = 32;
+const clients = { writes: 64, others: 32 };
 const warmUpMs = 3_000;
 const materializedBoundMs = 300_000;
 const core = '0';
@@ -27,14 +27,14 @@ const clientCore = '1';
 /** How many times the requests of mercurius a node answers. */
 const kinds: readonly { readonly name: string; readonly request: Request; readonly target: Target }[] = [
   ...reads.map(({ name, query, againstMercurius }) => ({ name, request: ofPerson(query), target: againstMercurius })),
-  { name: 'the mix of LinkBench', request: linkBench, target: atLeast({ goal: 3, bound: 1.2 }) },
+  { name: 'the mix of LinkBench', request: linkBench, target: atLeast({ goal: 3, bound: 1.8 }) },
   { name: 'writes', request: writes, target: atLeast({ goal: 1.5, bound: 0.8 }) },
 ];
 
 export async function run(): Promise<readonly BenchRow[]> {
   const noPinning = pinningMissing();
   if (noPinning !== null) return [leftOut(noPinning)];
-  const database = await privateDatabase();
+  const database = await privateDatabase({ bufferPool: '1G' });
   if (isMissing(database)) return [leftOut(database.reason)];
   const before = pin(process.pid, clientCore);
   try {
@@ -105,7 +105,7 @@ async function load({ url, pids, graph, rest }: Server, request: Request, posts:
   // Another seed each time, since people do not ask the same in the same order again.
   const { dice, draw } = drawer(performance.now());
   const figures = await measureLoad({
-    inFlight: clients,
+    inFlight: request === writes ? clients.writes : clients.others,
     warmUpMs,
     measureMs: secondsOf(4) * 1_000,
     pids,

@@ -152,20 +152,17 @@ async function inserted(sql: string, values: (string | null)[]): Promise<number>
 /** The members of each list by owner, newest first, and their number. */
 const lists = {
   friends: {
-    page: `select l.user as owner, u.id, u.handle, u.name, u.bio,
-        row_number() over (partition by l.user order by l.created_at desc, l.friend desc) as place
-      from friendship l join user u on u.id = l.friend where l.user in`,
+    page: `select l.user as owner, u.id, u.handle, u.name, u.bio from friendship l join user u on u.id = l.friend
+      where l.user = ? order by l.created_at desc, l.friend desc`,
     count: 'select user as owner, count(*) as members from friendship where user in',
   },
   likes: {
-    page: `select l.status as owner, u.id, u.handle, u.name, u.bio,
-        row_number() over (partition by l.status order by l.created_at desc, l.user desc) as place
-      from likes l join user u on u.id = l.user where l.status in`,
+    page: `select l.status as owner, u.id, u.handle, u.name, u.bio from likes l join user u on u.id = l.user
+      where l.status = ? order by l.created_at desc, l.user desc`,
     count: 'select status as owner, count(*) as members from likes where status in',
   },
   statuses: {
-    page: `select author as owner, id, author, text, row_number() over (partition by author order by id desc) as place
-      from status where author in`,
+    page: 'select author as owner, id, author, text from status where author = ? order by id desc',
     count: 'select author as owner, count(*) as members from status where author in',
   },
 } as const;
@@ -177,9 +174,9 @@ interface Wanted {
 async function pages(wanted: readonly Wanted[]): Promise<readonly (readonly OwnedRow[])[]> {
   return eachKind(wanted, async (kind, owners) => {
     const first = Math.max(...wanted.map(({ obj }) => obj.first));
-    const sql = `select * from (${lists[kind].page} (${marks(owners)})) ranked where place <= ? order by owner, place`;
+    const sql = owners.map(() => `(${lists[kind].page} limit ${first})`).join(' union all ');
     const members = new Map<number, OwnedRow[]>();
-    for (const row of await rowsOf<OwnedRow>(sql, [...owners, first])) {
+    for (const row of await rowsOf<OwnedRow>(sql, owners)) {
       const known = members.get(row.owner);
       if (known === undefined) members.set(row.owner, [row]);
       else known.push(row);

@@ -24,19 +24,19 @@ export const reads: readonly Read[] = [
   {
     name: 'one user',
     executed: atMost({ goal: 3.2, bound: 4.2 }),
-    againstMercurius: atLeast({ goal: 5, bound: 2 }),
+    againstMercurius: atLeast({ goal: 5, bound: 5 }),
     query: 'query ($id: ID!) { user(id: $id) { id handle name } }',
   },
   {
     name: `${friends} friends`,
     executed: atMost({ goal: 3.2, bound: 5.1 }),
-    againstMercurius: atLeast({ goal: 15, bound: 5.4 }),
+    againstMercurius: atLeast({ goal: 15, bound: 11 }),
     query: `query ($id: ID!) { user(id: $id) { name friends(first: ${friends}) { nodes { id handle name } } } }`,
   },
   {
     name: `${friends} friends × ${statusesPerFriend} statuses with like counts`,
     executed: atMost({ goal: 8, bound: 5.5 }),
-    againstMercurius: atLeast({ goal: 25, bound: 8.5 }),
+    againstMercurius: atLeast({ goal: 25, bound: 25 }),
     query: `query ($id: ID!) { user(id: $id) { friends(first: ${friends}) { nodes {
       name statuses(first: ${statusesPerFriend}) { nodes { text likedBy { totalCount } } } } } } }`,
   },

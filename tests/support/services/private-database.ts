@@ -11,6 +11,8 @@ const user = 'instaface';
 const password = 'private';
 
 export interface PrivateDatabaseOptions {
+  /** The size of the buffer pool. Default: 128M, as that of the server. */
+  readonly bufferPool?: string;
   /**
    * With 1 a commit is on disk when it is answered, as in production. 0 and 2 are faster, but a power loss may undo
    * commits.
@@ -43,7 +45,7 @@ export async function privateDatabaseServer(options: PrivateDatabaseOptions): Pr
     '--skip-name-resolve',
     ...(options.serverId === undefined ? ['--skip-log-bin'] : ['--log-bin=binlog', `--server-id=${options.serverId}`]),
     '--performance-schema=off',
-    '--innodb-buffer-pool-size=128M',
+    `--innodb-buffer-pool-size=${options.bufferPool ?? '128M'}`,
     `--innodb-flush-log-at-trx-commit=${options.flushLogAtCommit ?? 1}`,
     '--max-connections=100',
     ...(isMariadb
