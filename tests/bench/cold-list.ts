@@ -1,6 +1,7 @@
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { coolDown, startForgetfulCluster } from '#tests/support/cluster/cold-cluster.ts';
 import { metricOf } from '#tests/support/cluster/preloading.ts';
+import { elapse } from '#tests/support/elapse.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { quantile } from '#tests/support/load/statistics.ts';
@@ -11,6 +12,8 @@ const friends = 20;
 const readers = 10_000;
 const socketsPerNodeMax = readers / nodes;
 const requestTimeoutMs = 60_000;
+/** After a start, nodes read the record of the schema by themselves. */
+const ownReadsMs = 3_000;
 
 const list = `query ($id: ID!) { user(id: $id) { friends(first: ${friends}) { edges { node { id } } } } }`;
 const person = 'query ($id: ID!) { user(id: $id) { handle } }';
@@ -28,6 +31,7 @@ export async function run(): Promise<readonly BenchRow[]> {
     // Every node knows the people. Nobody has read the list yet.
     for (const url of cluster.urls) for (const id of ids) await askForData(url, person, { id });
     const leader = await cluster.leader();
+    await elapse(ownReadsMs);
     const before = await metricOf(leader.url, 'instaface_database_fetches_total');
     const body = JSON.stringify({ query: list, variables: { id: ids[0] } });
     const latenciesMs: number[] = [];
