@@ -59,7 +59,7 @@ test('a thread that dies is started again, and the others go on', async () => {
   const id = await createUser('bea');
   const restarts = (): number =>
     readFileSync(join(node.folder, 'node.log'), 'utf8').split('is started again').length - 1;
-  const operations = await metricOf(node.url, 'instaface_operation_seconds_count');
+  const operations = await metricOf(node.url, 'instaface_operation_seconds_count', elsewhere);
   // As an uncaught error would end it.
   await runInOneThread(node.folder, 'process.exit(7)');
   await waitFor('the node to notice', () => restarts() === 1);
@@ -72,7 +72,7 @@ test('a thread that dies is started again, and the others go on', async () => {
   });
   expect((await node.health(1_000))?.ready).toBe(true);
   // Otherwise a graph of the rate would show all operations since the start once more.
-  expect(await metricOf(node.url, 'instaface_operation_seconds_count')).toBeGreaterThanOrEqual(operations);
+  expect(await metricOf(node.url, 'instaface_operation_seconds_count', elsewhere)).toBeGreaterThanOrEqual(operations);
 });
 
 test('a thread that hangs or takes all memory is replaced, and the node says so; a revoked token counts in none', async () => {

@@ -3,8 +3,8 @@ import { waitFor } from '../wait.ts';
 const preloadedMsMax = 300_000;
 
 /** The sum of a metric of a node, over all its labels. */
-export async function metricOf(url: string, name: string): Promise<number> {
-  const lines = (await (await fetch(`${url}/metrics`)).text())
+export async function metricOf(url: string, name: string, options?: RequestInit): Promise<number> {
+  const lines = (await (await fetch(`${url}/metrics`, options)).text())
     .split('\n')
     .filter((line) => line.startsWith(`${name}{`));
   if (lines.length === 0) throw new Error(`${url} has no metric ${name}`);
