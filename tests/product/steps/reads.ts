@@ -250,13 +250,14 @@ async function resume(run: Run, draws: Draws): Promise<void> {
     for (const { tag } of [...removed, ...put]) run.saw(kindOf(tag));
     return [...removed, ...put].map(({ tag }) => site.translate(`${kindOf(tag)} ${idOf(tag)}`));
   });
-  // Computed properties cause further changes. Who hears of a removal may also hear what happened to the entity before it.
+  // Computed properties cause further changes. An entity whose removal is heard may have been added or changed before it.
+  const gone = [...new Set(graphs.flatMap((graph) => graph.all().map(({ tag }) => tag)))].filter((tag) =>
+    expected.includes(site.translate(`REMOVED ${idOf(tag)}`)),
+  );
   const possible = [
-    ...visible.map((tag) => site.translate(`CHANGED ${idOf(tag)}`)),
-    ...expected
-      .filter((event) => event.startsWith('REMOVED '))
-      .flatMap((event) => ['ADDED', 'CHANGED'].map((kind) => event.replace('REMOVED', kind))),
-  ];
+    ...[...visible, ...gone].map((tag) => `CHANGED ${idOf(tag)}`),
+    ...gone.filter((tag) => !graphs[0]?.entities.has(tag)).map((tag) => `ADDED ${idOf(tag)}`),
+  ].map((event) => site.translate(event));
   const isRight =
     expected.every((event) => heard.includes(event)) &&
     heard.every((event) => [...expected, ...possible].includes(event));
