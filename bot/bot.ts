@@ -1,5 +1,5 @@
 import { base, en, Faker } from '@faker-js/faker';
-import { connect, GraphError, type Client } from '#client/client.ts';
+import { connect, GraphError, type Client } from '#server/client/client.ts';
 import { KnownGraph, nextAction, createdId, usualMix, type Action, type ActionResult } from './actions.ts';
 import { Pace } from './pace.ts';
 import { BotRecord, startReporting, type BotCounters, type BotActionRecord, type BotSettings } from './report.ts';

@@ -1,5 +1,5 @@
 import { base, en, Faker } from '@faker-js/faker';
-import { type AnyVariables, type ClientOptions, connect } from '#client/client.ts';
+import { type AnyVariables, type ClientOptions, connect } from '#server/client/client.ts';
 import { type Action, type ActionResult, createdId, join, post } from './actions.ts';
 
 const people = 24;

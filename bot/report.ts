@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { connect, type Client } from '#client/client.ts';
+import { connect, type Client } from '#server/client/client.ts';
 import { actionNames, type Action, type Mix } from './actions.ts';
 
 /** Invariant at the end: sent = committed + refused + unanswered. */

@@ -1,6 +1,6 @@
 // Goal: a chunk that cannot be loaded never takes the rest of the page with it. Method: the component as React runs it, with loads that fail.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { runHook } from './testing/run-hook.ts';
+import { runHook } from '#server/client/testing/run-hook.ts';
 import { inChunk } from './chunks.tsx';
 
 interface BellProps {

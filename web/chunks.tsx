@@ -1,5 +1,5 @@
 import { useEffect, useState, type ComponentType, type FunctionComponent, type ReactNode } from 'react';
-import { Avatar } from './graph/people/person-line.tsx';
+import { Avatar } from './social/people/person-line.tsx';
 import { Observable, useObservable } from './parts/observable.ts';
 import { Skeleton } from './parts/states.tsx';
 
@@ -107,14 +107,14 @@ export const EntityPage = inChunk(async () => (await loadData()).EntityPage, loa
 export const PersonList = inChunk(async () => (await loadData()).PersonList);
 export const PersonListLinks = inChunk(async () => (await loadData()).PersonListLinks, null, { isOptional: true });
 export const AppTypes = inChunk(async () => (await loadData()).AppTypes, null, { isOptional: true });
-export const PathPage = inChunk(async () => (await import('./graph/path-page.tsx')).PathPage, loadingPage);
-export const FoundPage = inChunk(async () => (await import('./graph/found-page.tsx')).FoundPage, loadingPage);
+export const PathPage = inChunk(async () => (await import('./social/path-page.tsx')).PathPage, loadingPage);
+export const FoundPage = inChunk(async () => (await import('./social/found-page.tsx')).FoundPage, loadingPage);
 /** Also leads from a handle to its person. */
 export const NobodyHere = inChunk(
-  async () => (await import('./graph/people/nobody-here.tsx')).NobodyHere,
+  async () => (await import('./social/people/nobody-here.tsx')).NobodyHere,
   <Skeleton rows={1} kind="head" />,
 );
-const loadFriends = () => import('./graph/people/friends.tsx');
+const loadFriends = () => import('./social/people/friends.tsx');
 export const Friends = inChunk(async () => (await loadFriends()).Friends);
 export const MutualFriends = inChunk(async () => (await loadFriends()).MutualFriends, null, { isOptional: true });
 /** The editor has two megabytes, so it is loaded only when the playground is opened. */
@@ -124,20 +124,20 @@ export const PlaygroundPage = inChunk(
   { isSoon: false },
 );
 
-export const Properties = inChunk(async () => (await import('./graph/actions/properties.tsx')).Properties);
+export const Properties = inChunk(async () => (await import('./social/actions/properties.tsx')).Properties);
 /** Properties of the reader's profile or status, with buttons to change them. While it loads, they are shown without the buttons. */
 export const OwnProperties = inChunk(
-  async () => (await import('./graph/actions/own-properties.tsx')).OwnProperties,
+  async () => (await import('./social/actions/own-properties.tsx')).OwnProperties,
   ({ entity }) => <Properties entity={entity} />,
   { isOptional: true },
 );
 /** Where the reader writes a status. Its space is kept free until it has loaded. */
 export const Composer = inChunk(
-  async () => (await import('./graph/actions/composer.tsx')).Composer,
+  async () => (await import('./social/actions/composer.tsx')).Composer,
   <div className="composer composer-loading" />,
   { isOptional: true },
 );
-const loadPictures = () => import('./graph/pictures/shown-pictures.tsx');
+const loadPictures = () => import('./social/pictures/shown-pictures.tsx');
 export const OwnAvatar = inChunk(
   async () => (await loadPictures()).OwnAvatar,
   ({ me }) => <Avatar of={me} />,
@@ -154,21 +154,21 @@ export const StatusPictures = inChunk(
   ({ of }) => (Array.isArray(of.properties['pictures']) ? <div className="pictures" /> : null),
   { isOptional: true },
 );
-export const StatusTools = inChunk(async () => (await import('./graph/lists/status-tools.tsx')).StatusTools, null, {
+export const StatusTools = inChunk(async () => (await import('./social/lists/status-tools.tsx')).StatusTools, null, {
   isOptional: true,
 });
-export const Replies = inChunk(async () => (await import('./graph/replies.tsx')).Replies);
+export const Replies = inChunk(async () => (await import('./social/replies.tsx')).Replies);
 export const PersonProperties = inChunk(
-  async () => (await import('./graph/people/person-properties.tsx')).PersonProperties,
+  async () => (await import('./social/people/person-properties.tsx')).PersonProperties,
 );
-export const Friendship = inChunk(async () => (await import('./graph/people/friendship.tsx')).Friendship, null);
+export const Friendship = inChunk(async () => (await import('./social/people/friendship.tsx')).Friendship, null);
 /** The space of its button is kept free until it has loaded. */
 export const Notifications = inChunk(
-  async () => (await import('./graph/notifications.tsx')).Notifications,
+  async () => (await import('./social/notifications.tsx')).Notifications,
   <span className="icon-button" />,
   { isOptional: true },
 );
-const loadEgo = () => import('./graph/ego-graph/ego-graph.tsx');
+const loadEgo = () => import('./social/ego-graph/ego-graph.tsx');
 export const EgoGraph = inChunk(async () => (await loadEgo()).EgoGraph);
 export const EgoPreview = inChunk(async () => (await loadEgo()).EgoPreview, <span className="ego-preview" />, {
   isOptional: true,

@@ -4,7 +4,7 @@ import { createRoot } from 'react-dom/client';
 import { Provider } from 'urql';
 import { connection, urqlClient, pagePath } from './connection/page-client.ts';
 import { followSession } from './connection/session.ts';
-import { actAs, followOtherTabs } from './graph/actions/acting-person.ts';
+import { actAs, followOtherTabs } from './social/actions/acting-person.ts';
 import { DeclaredDocument } from './generated/graphql.ts';
 import { loadClusterNow, loadChunksSoon } from './chunks.tsx';
 import { router } from './shell/router.tsx';

@@ -62,7 +62,7 @@ export async function buildPackageClient(): Promise<void> {
   await build({
     ...alone,
     build: {
-      lib: { entry: { client: 'web/client/client.ts', react: 'web/client/react.ts' }, formats: ['es'] },
+      lib: { entry: { client: 'server/client/client.ts', react: 'server/client/react.ts' }, formats: ['es'] },
       target: 'es2022',
       outDir: 'dist/client',
       minify: false,
@@ -80,8 +80,7 @@ export async function buildClient(): Promise<void> {
 const publicFiles = [
   'server/embedded/library.ts',
   'server/embedded/start.ts',
-  'bot/graph-client.ts',
-  ...['client', 'connection', 'operations', 'react'].map((name) => `web/client/${name}.ts`),
+  ...['client', 'connection', 'graph-client', 'operations', 'react'].map((name) => `server/client/${name}.ts`),
 ];
 const options = [
   '--declaration',

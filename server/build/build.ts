@@ -6,25 +6,25 @@ const parts = [
   {
     name: 'program',
     output: 'dist',
-    sources: ['bot', 'consensus', 'schema', 'server', 'web/client'],
+    sources: ['bot', 'consensus', 'schema', 'server'],
     build: async () => (await import('./build-parts.ts')).buildProgram(),
   },
   {
     name: 'package client',
     output: 'dist/client',
-    sources: ['schema', 'web/client'],
+    sources: ['schema', 'server/client'],
     build: async () => (await import('./build-parts.ts')).buildPackageClient(),
   },
   {
     name: 'types',
     output: 'dist/types',
-    sources: ['bot', 'server/embedded', 'web/client'],
+    sources: ['server/embedded', 'server/client'],
     build: async () => (await import('./build-parts.ts')).buildTypes(),
   },
   {
     name: 'client',
     output: 'web/dist',
-    sources: ['schema', 'web'],
+    sources: ['schema', 'server/client', 'server/files', 'server/graph/posts', 'web'],
     build: async () => (await import('./build-parts.ts')).buildClient(),
   },
 ];

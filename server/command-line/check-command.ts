@@ -1,8 +1,8 @@
 import { join, relative, resolve } from 'node:path';
-import { builtInName } from '#schema/later-files.ts';
-import { schemaText, unusedTypes } from '#schema/read-schema.ts';
-import { schemaFilesIn } from '#schema/schema-files.ts';
-import { placeOf } from '#schema/type-nodes.ts';
+import { builtInName } from '#server/declarations/later-files.ts';
+import { schemaText, unusedTypes } from '#server/declarations/read-schema.ts';
+import { schemaFilesIn } from '#server/config/schema-files.ts';
+import { placeOf } from '#server/declarations/type-nodes.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { leftOutOf, ownSchemaOf } from '#server/config/own-schema.ts';
 import { readDatabaseUrl, serviceUrlFor, sqliteUrlOf } from '#server/config/service-url.ts';
@@ -14,10 +14,11 @@ import { readNodeSchema } from '#server/node/node-schema.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { withDatabase, type StoredGraph } from '#server/node/comparison/stored-graph.ts';
 import { writtenSchemaHeader } from './written-schema.ts';
-import { databaseOf, UsageError } from './start/cluster-plan.ts';
-import type { DeclaredType } from '#server/seed/declared-entities.ts';
-import { rightsAdvice } from './cluster-access.ts';
-import { ExportReader, storedTypeOf, unknownRights } from './transfer/export-reader.ts';
+import { databaseOf } from './start/cluster-plan.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { DeclaredType } from '#server/files/seed/declared-entities.ts';
+import { rightsAdvice } from '#server/client/command-token.ts';
+import { ExportReader, storedTypeOf, unknownRights } from '#server/files/transfer/export-reader.ts';
 
 export interface CheckCommand {
   readonly flags: Readonly<Record<string, string>>;

@@ -1,7 +1,9 @@
 /** How a command reaches a running cluster: the addresses of its nodes, and the rights of the operator on the machine of `up --accounts`. */
 import type { Command } from 'commander';
+import { hasToken } from '#server/client/command-token.ts';
 import { dataOption, urlList } from './option-values.ts';
-import { secretOfAccounts, urlsOf, UsageError } from './start/cluster-plan.ts';
+import { secretOfAccounts, urlsOf } from './start/cluster-plan.ts';
+import { UsageError } from '#server/config/usage-error.ts';
 
 const usualUrls = ['http://127.0.0.1:4000', 'http://127.0.0.1:4001', 'http://127.0.0.1:4002'];
 
@@ -49,11 +51,3 @@ export async function operateAt(data: string, urls: readonly string[]): Promise<
   const { operateWith } = await import('#server/node/local-operator.ts');
   await operateWith(secret);
 }
-
-export function hasToken(): boolean {
-  return (process.env['INSTAFACE_TOKEN'] ?? '') !== '';
-}
-
-/** What to do if a command lacks rights. */
-export const rightsAdvice =
-  'commands take the token from the variable INSTAFACE_TOKEN; on the machine of `up --accounts` they need only its folder, in --data';

@@ -1,6 +1,6 @@
 import type { CacheStats, Cluster, ClusterNode, Database } from '#schema/generated/server.ts';
 import { styleText } from 'node:util';
-import { connect, GraphError, type AnyVariables } from '#client/client.ts';
+import { connect, GraphError, type AnyVariables } from '#server/client/client.ts';
 
 /** Operator commands are not retried: the operator sees the answer and decides. */
 const usualTimeoutMs = 10_000;

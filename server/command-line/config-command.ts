@@ -5,7 +5,7 @@ import type { SharedConfig } from '../config/config-source.ts';
 import { readConfig } from '../config/read-config.ts';
 import { connectRedis } from '../config/redis-connection.ts';
 import { readShared, SharedKeys } from '../config/member-directory.ts';
-import { UsageError } from './start/cluster-plan.ts';
+import { UsageError } from '#server/config/usage-error.ts';
 
 export interface ConfigCommand {
   readonly redis: string | undefined;

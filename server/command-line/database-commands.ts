@@ -1,17 +1,18 @@
 import { rmSync, statSync, writeFileSync, readdirSync, readFileSync, existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { GraphError } from '#client/client.ts';
+import { GraphError } from '#server/client/client.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
 import { recover, RecoverError, type RecoverPlan } from '#server/node/recover.ts';
 import { readDatabaseUrl, serviceUrlFor, sqliteUrlOf, withoutPassword } from '#server/config/service-url.ts';
-import { UsageError, databaseOf, forgetRemoved } from './start/cluster-plan.ts';
-import { healthAt } from './start/node-process.ts';
-import { DiskMap } from './transfer/disk-map.ts';
-import { cannotWrite, isStandardOutput, openPlace } from './transfer/export-place.ts';
-import { ExportReader } from './transfer/export-reader.ts';
-import { untilMaterialized } from './wait-for-cluster.ts';
-import { asFile } from './transfer/import-source.ts';
+import { databaseOf, forgetRemoved } from './start/cluster-plan.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import { healthAt } from '#server/client/node-health.ts';
+import { DiskMap } from '#server/files/transfer/disk-map.ts';
+import { cannotWrite, isStandardOutput, openPlace } from '#server/files/transfer/export-place.ts';
+import { ExportReader } from '#server/files/transfer/export-reader.ts';
+import { untilMaterialized } from '#server/files/transfer/wait-for-cluster.ts';
+import { asFile } from '#server/files/transfer/import-source.ts';
 
 interface DatabaseCommand {
   /** See `databaseUrlFor`. */

@@ -1,7 +1,7 @@
 import { enableCompileCache } from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { Command, Option } from 'commander';
-import { GraphError } from '#client/client.ts';
+import { GraphError } from '#server/client/client.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import { compiledFolder, ownVersion } from '../config/program-folder.ts';
 import {
@@ -9,11 +9,11 @@ import {
   isPlaceOf,
   nodesMax,
   planNewNode,
-  UsageError,
   forgetAdded,
   noteAdded,
   noteRemoved,
 } from './start/cluster-plan.ts';
+import { UsageError } from '#server/config/usage-error.ts';
 import { dataOption, idList, urlList, usualFolder, wholeNumber, clusterFolder } from './option-values.ts';
 import {
   addNode,
@@ -25,9 +25,10 @@ import {
   status,
   transfer,
 } from './cluster-commands.ts';
-import { operateAt, rightsAdvice, withCluster, type ClusterFlags } from './cluster-access.ts';
+import { operateAt, withCluster, type ClusterFlags } from './cluster-access.ts';
+import { rightsAdvice } from '#server/client/command-token.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
-import { addTransferCommands, exitAtSignals } from './transfer/transfer-commands.ts';
+import { addTransferCommands, exitAtSignals } from './transfer-commands.ts';
 
 /** The exit code that shells and most programs use for unknown commands and options, and for missing arguments. */
 const wrongUsageCode = 2;
@@ -109,7 +110,7 @@ withNodeOptions(
     .description('check ports, disk, database, secret and clock for a node with these flags')
     .option('--json', 'print one line of JSON', false),
 ).action(async ({ json, ...flags }: Record<string, string> & { json: boolean }) => {
-  const { doctorCommand } = await import('../doctor/doctor.ts');
+  const { doctorCommand } = await import('./doctor.ts');
   const { text, healthy } = await doctorCommand(flags, { json });
   process.stdout.write(`${text}\n`);
   if (!healthy) process.exitCode = 1;
@@ -374,7 +375,7 @@ function addBackupCommands(program: Command): void {
     .option('--overwrite', 'replace an existing file once the new backup is whole', false)
     .action(async (file: string, { json, overwrite, ...flags }: Flags & { readonly overwrite: boolean }) => {
       const { backupCommand } = await import('./database-commands.ts');
-      const { isStandardOutput } = await import('./transfer/export-place.ts');
+      const { isStandardOutput } = await import('#server/files/transfer/export-place.ts');
       const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
       exitAtSignals();
       const summary = await backupCommand({ ...place({ json, ...flags }), file, overwrite });

@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
-import { UsageError } from './start/cluster-plan.ts';
+import { UsageError } from '#server/config/usage-error.ts';
 
 /** Reads a line from standard input. A terminal does not show what is typed. */
 export async function readPassword(): Promise<string> {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import type { TextFileError } from '#server/text-files/text-file-error.ts';
+import type { TextFileError } from '#server/files/text/text-file-error.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { numberSettings, variableOf, type SettingName } from './config.ts';
 

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
-import { TextFileError } from '#server/text-files/text-file-error.ts';
-import { parseJson } from '#server/text-files/parse-json.ts';
-import { readBytes, readTextFile } from '#server/text-files/read-text-file.ts';
-import type { Place } from '#server/text-files/text-file-error.ts';
-import type { ReadOptions } from '#server/text-files/read-text-file.ts';
+import { TextFileError } from '#server/files/text/text-file-error.ts';
+import { parseJson } from '#server/files/text/parse-json.ts';
+import { readBytes, readTextFile } from '#server/files/text/read-text-file.ts';
+import type { Place } from '#server/files/text/text-file-error.ts';
+import type { ReadOptions } from '#server/files/text/read-text-file.ts';
 import type { Log } from '#server/observability/logger.ts';
-import { decodeText, UndecodableBytes } from '#server/text-files/text-encoding.ts';
+import { decodeText, UndecodableBytes } from '#server/files/text/text-encoding.ts';
 import { clientRoles, type ClientRole, type Config } from './config.ts';
 import { watchFiles, type ConfigSource, type Given, type ConfigInput } from './config-source.ts';
 

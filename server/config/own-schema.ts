@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
-import { isSchemaFile, schemaFilesBelow, schemaFilesIn } from '#schema/schema-files.ts';
+import { isSchemaFile, schemaFilesBelow, schemaFilesIn } from './schema-files.ts';
 import { ConfigError, type OwnSchema } from './config.ts';
 import { ConfigSource, type ConfigInput } from './config-source.ts';
 import { workingFolderOf, isProgram } from './program-folder.ts';

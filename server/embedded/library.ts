@@ -1,3 +1,3 @@
 /** The exports of the package. */
-export * from '#bot/graph-client.ts';
+export * from '#server/client/graph-client.ts';
 export * from './start.ts';

@@ -12,7 +12,7 @@ import { startNode, type StartedNode } from '#server/node/start-node.ts';
 import { createLogger, type Log } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { memoryDatabaseUrl } from '#server/store/open-store.ts';
-import { dataOf, type Answer, type Follow, type Operations } from '#client/operations.ts';
+import { dataOf, type Answer, type Follow, type Operations } from '#server/client/operations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/declarations.ts';

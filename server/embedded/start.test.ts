@@ -5,7 +5,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { parse, visit } from 'graphql';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { programFolder } from '#server/config/program-folder.ts';
-import { connect } from '#client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { start, type Graph, type GraphResult, type Operations, type StartOptions } from './start.ts';
 
 const schema = 'type Photo @entity(key: "url") { url: String! width: Int }';

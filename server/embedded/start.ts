@@ -1,7 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-import type { AnyVariables, GraphResult, Operations, TypedDocument, VariablesAnd } from '#client/operations.ts';
+import type { AnyVariables, GraphResult, Operations, TypedDocument, VariablesAnd } from '#server/client/operations.ts';
 
-export type { GraphResult, GraphResultError, Operations, TypedDocument } from '#client/operations.ts';
+export type { GraphResult, GraphResultError, Operations, TypedDocument } from '#server/client/operations.ts';
 
 // The types here are public. This file imports only those of other public files (`server/build/build-parts.ts`).
 

@@ -1,6 +1,6 @@
 /** Reads the input of a call such as `graph.createTool(…)`. It does for functions what GraphQL does for clients. */
 import { GraphQLError, Kind, type InputValueDefinitionNode, type TypeNode } from 'graphql';
-import type { KnownDefinitions } from '#schema/typed/known-definitions.ts';
+import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { scalars } from '#server/gateway/execution/scalars.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { describe } from './given-values.ts';

@@ -7,13 +7,13 @@ import {
   type ObjectTypeDefinitionNode,
   type TypeNode,
 } from 'graphql';
-import { memberTypes } from '#schema/expand-entities.ts';
-import { byPresentName } from '#schema/later-files.ts';
-import { personOperations } from '#schema/typed/accounts.ts';
-import { allOperations, type EntityOperations } from '#schema/typed/entity-operations.ts';
-import { declaredFields, type InputField } from '#schema/typed/input-fields.ts';
-import { KnownDefinitions } from '#schema/typed/known-definitions.ts';
-import { directiveOf, directiveText, namedType } from '#schema/type-nodes.ts';
+import { memberTypes } from '#server/declarations/expand-entities.ts';
+import { byPresentName } from '#server/declarations/later-files.ts';
+import { personOperations } from '#server/declarations/typed/accounts.ts';
+import { allOperations, type EntityOperations } from '#server/declarations/typed/entity-operations.ts';
+import { declaredFields, type InputField } from '#server/declarations/typed/input-fields.ts';
+import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import { isFunctionCall } from '#server/gateway/resolvers/function-calls.ts';
 import { withTypedOperations } from '#server/gateway/resolvers/typed-operations.ts';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { basename, extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { EntityOperations } from '#schema/typed/entity-operations.ts';
-import { SchemaContradiction } from '#server/gateway/schema-contradiction.ts';
+import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
+import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';

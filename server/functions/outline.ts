@@ -6,10 +6,10 @@ import {
   type FieldDefinitionNode,
   type InputValueDefinitionNode,
 } from 'graphql';
-import { allOperations } from '#schema/typed/entity-operations.ts';
-import { declaredFields } from '#schema/typed/input-fields.ts';
-import { KnownDefinitions } from '#schema/typed/known-definitions.ts';
-import { directiveOf, directiveText, namedType } from '#schema/type-nodes.ts';
+import { allOperations } from '#server/declarations/typed/entity-operations.ts';
+import { declaredFields } from '#server/declarations/typed/input-fields.ts';
+import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
 import { resultOf, type FunctionResult } from '#server/gateway/resolvers/function-calls.ts';
 import type { JsonValue, Properties } from '#server/graph/entity.ts';
 

@@ -5,7 +5,7 @@ import { functionTypesFile } from '#server/config/own-schema.ts';
 import type { FunctionsOfApp } from '#server/functions/functions-of-app.ts';
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { PeopleFunctions } from '#server/graph/evaluation/people-functions.ts';
-import type { SchemaDeclarations } from '#server/gateway/read-declarations.ts';
+import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import { resolversFor } from '#server/gateway/resolvers/all-resolvers.ts';
 import type { Log } from '#server/observability/logger.ts';
 

@@ -4,10 +4,10 @@
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { schemaText } from '#schema/read-schema.ts';
+import { schemaText } from '#server/declarations/read-schema.ts';
 import { programFolder } from '#server/config/program-folder.ts';
-import { readDeclarations } from '#server/gateway/read-declarations.ts';
-import { SchemaContradiction } from '#server/gateway/schema-contradiction.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
+import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
 
 const folder = join(programFolder, 'schema');
 const file = join(folder, 'generated', 'schema.graphql');

@@ -15,7 +15,7 @@ import { programFolder } from '#server/config/program-folder.ts';
 import { watchCredentials } from '#server/config/credentials.ts';
 import type { JobsOptions } from '#server/functions/jobs.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
-import type { SchemaDeclarations } from '#server/gateway/read-declarations.ts';
+import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { OpenTracing } from '#server/observability/tracing.ts';

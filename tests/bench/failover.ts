@@ -1,4 +1,4 @@
-import { connect } from '#client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { breakLeaderAgainAndAgain, type FaultRunOptions } from '#tests/support/scenarios/leader-faults.ts';
 import { privateDatabase } from '#tests/support/services/services.ts';

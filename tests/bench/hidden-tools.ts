@@ -2,7 +2,7 @@
 // person's tools in the lists of all tools, compared with the time before the others were written.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type Client } from '#client/client.ts';
+import { connect, type Client } from '#server/client/client.ts';
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { connect } from '#client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { decodeCursor, decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { askForData, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { coolDown, startForgetfulCluster } from '#tests/support/cluster/cold-cluster.ts';

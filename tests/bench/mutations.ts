@@ -2,8 +2,8 @@
 // database. The client shares the cores with the nodes, so the processor time of each process is reported too. With a
 // database server, the same mutations are also sent to mercurius with that server, alternating: one process without
 // replication.
-import { connect } from '#client/client.ts';
-import { untilMaterialized } from '#server/command-line/wait-for-cluster.ts';
+import { connect } from '#server/client/client.ts';
+import { untilMaterialized } from '#server/files/transfer/wait-for-cluster.ts';
 import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { costOf, type LoadFigures } from '#tests/support/load/measured-load.ts';

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type Client } from '#client/client.ts';
+import { connect, type Client } from '#server/client/client.ts';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { scheduledSeconds } from '#tests/support/load/process-usage.ts';

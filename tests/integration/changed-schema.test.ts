@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkCommand } from '#server/command-line/check-command.ts';
-import { exportGraph } from '#server/command-line/transfer/export-graph.ts';
-import { readLine } from '#server/command-line/transfer/graph-file.ts';
+import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { readLine } from '#server/files/transfer/graph-file.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { waitFor } from '#tests/support/wait.ts';
 

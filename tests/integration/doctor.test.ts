@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openLinks } from '#consensus/transport/tcp-links.ts';
 import type { NodeId } from '#consensus/core/types.ts';
 import { readConfig } from '#server/config/read-config.ts';
-import { examine, checkDatabase, checkDatabaseHolder, checkDisk, type Finding } from '#server/doctor/doctor.ts';
+import { examine, checkDatabase, checkDatabaseHolder, checkDisk, type Finding } from '#server/command-line/doctor.ts';
 import { MysqlSession } from '#server/store/mysql/mysql-session.ts';
 import { parseMysqlUrl } from '#server/store/mysql/mysql-errors.ts';
 import { freePorts } from '#tests/support/free-ports.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { exportGraph } from '#server/command-line/transfer/export-graph.ts';
+import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';
 import { waitFor } from '#tests/support/wait.ts';

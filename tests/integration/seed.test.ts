@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type SeedSummary } from '#server/seed/write-seed.ts';
-import { seedGraph } from '#server/command-line/transfer/seed-graph.ts';
+import { type SeedSummary } from '#server/files/seed/write-seed.ts';
+import { seedGraph } from '#server/files/transfer/seed-graph.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 
 const schema = `

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { connect } from '#client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { recoverCommand, backupCommand, restoreCommand } from '#server/command-line/database-commands.ts';
 import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { createUser } from '#tests/support/load/recording-client.ts';

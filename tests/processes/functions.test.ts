@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { connect, type Client } from '#client/client.ts';
+import { connect, type Client } from '#server/client/client.ts';
 import { startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 

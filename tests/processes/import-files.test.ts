@@ -8,9 +8,9 @@ import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { DiskMap } from '#server/command-line/transfer/disk-map.ts';
-import { importFile } from '#server/command-line/transfer/import-file.ts';
-import type { ImportOptions } from '#server/command-line/transfer/import-source.ts';
+import { DiskMap } from '#server/files/transfer/disk-map.ts';
+import { importFile } from '#server/files/transfer/import-file.ts';
+import type { ImportOptions } from '#server/files/transfer/import-source.ts';
 import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 
 const types = `type Photo @entity(key: "url") { url: String! caption: String! width: Int takenAt: DateTime

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { exportGraph } from '#server/command-line/transfer/export-graph.ts';
+import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';
 import { ask, askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';

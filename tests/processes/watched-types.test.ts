@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { connect } from '#client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';

@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { v7 as newKey } from 'uuid';
-import type { GraphResult } from '#client/client.ts';
+import type { GraphResult } from '#server/client/client.ts';
 import { ChangeDraws, handles, pictures } from './draw/draw-changes.ts';
 import type { Draws } from './draw/draws.ts';
 import type { Kind } from './kinds.ts';

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import { readDeclarations } from '#server/gateway/read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { clusterCoverageLine } from './cluster/cluster-coverage.ts';
 import { runClusterSeed } from './cluster/run-cluster-seed.ts';
 import { coverageLine } from './consensus/judges/coverage.ts';

@@ -84,7 +84,7 @@ async function consensusRunner(): Promise<(seed: number) => SeedResult | Promise
 }
 
 async function clusterRunner(): Promise<(seed: number) => SeedResult | Promise<ClusterSeedResult>> {
-  const { readDeclarations } = await import('#server/gateway/read-declarations.ts');
+  const { readDeclarations } = await import('#server/declarations/read-declarations.ts');
   const { runClusterSeed } = await import('./cluster/run-cluster-seed.ts');
   const { declarations } = readDeclarations(fileURLToPath(new URL('../../schema', import.meta.url)));
   return (seed) => runClusterSeed(seed, { declarations, sweepEvery: order.sweepEvery });

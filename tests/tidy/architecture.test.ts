@@ -1,7 +1,7 @@
-// Goal: the code follows the table of rooms. Method: every import of every file is looked up in the table.
+// Goal: the code follows the table of layers. Method: every import of every file is looked up in the table.
 import { expect, test } from 'vitest';
 import { importsOf, readSources, type Source } from './sources.ts';
-import { roomOf, rooms } from './rooms.ts';
+import { layerOf, layers } from './layers.ts';
 
 const rootConfigs = /^(vitest\.config|codegen|knip)\.ts$/;
 const sources = readSources().filter((source) => !rootConfigs.test(source.path));
@@ -10,15 +10,23 @@ test('there is something to look at', () => {
   expect(sources.length).toBeGreaterThan(50);
 });
 
-test('every file belongs to a room', () => {
-  expect(sources.filter((source) => roomOf(source.path) === null).map((source) => source.path)).toEqual([]);
+test('every file belongs to a layer', () => {
+  expect(sources.filter((source) => layerOf(source.path) === null).map((source) => source.path)).toEqual([]);
 });
 
-test('rooms import only what the table allows', () => {
+test('layers import only what the table allows', () => {
   expect(sources.flatMap(foreignImports)).toEqual([]);
 });
 
-test('no import goes up two folders: other rooms are imported by their names', () => {
+test('the table allows no import of a higher layer', () => {
+  const order = Object.keys(layers);
+  const upwards = Object.entries(layers).flatMap(([layer, { imports }], index) =>
+    imports.filter((lower) => !order.slice(0, index).includes(lower)).map((other) => `${layer} imports ${other}`),
+  );
+  expect(upwards).toEqual([]);
+});
+
+test('no import goes up two folders: other layers are imported by their names', () => {
   const climbing = sources.filter(
     (source) => /from '\.\.\/\.\.\//.test(source.text) && !source.path.startsWith('web/'),
   );
@@ -26,21 +34,21 @@ test('no import goes up two folders: other rooms are imported by their names', (
 });
 
 function foreignImports(source: Source): string[] {
-  const room = roomOf(source.path);
-  const rules = room === null ? undefined : rooms[room];
-  if (!room || !rules) return [];
+  const layer = layerOf(source.path);
+  const rules = layer === null ? undefined : layers[layer];
+  if (!layer || !rules) return [];
   return importsOf(source)
-    .filter((target) => !isAllowed(source, room, target))
+    .filter((target) => !isAllowed(source, layer, target))
     .map((target) => `${source.path} imports ${target}`);
 }
 
-function isAllowed(source: Source, room: string, target: string): boolean {
-  const rules = rooms[room];
+function isAllowed(source: Source, layer: string, target: string): boolean {
+  const rules = layers[layer];
   if (!rules) return false;
-  const targetRoom = roomOf(target);
-  if (targetRoom !== null && /\.(ts|tsx|json|css|graphql|md)$/.test(target)) {
-    // A test may import any room. The code that it tests may not.
-    return targetRoom === room || rules.imports.includes(targetRoom) || source.isTest;
+  const targetLayer = layerOf(target);
+  if (targetLayer !== null && /\.(ts|tsx|json|css|graphql|md)$/.test(target)) {
+    // A test may import any layer. The code that it tests may not.
+    return targetLayer === layer || rules.imports.includes(targetLayer) || source.isTest;
   }
   if (target === 'vitest' || target === 'fast-check') return source.isTest || rules.packages.includes('*');
   return source.isTest || rules.packages.some((name) => matchesPackage(name, target));

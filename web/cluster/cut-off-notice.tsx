@@ -1,6 +1,6 @@
 import { TriangleAlert } from 'lucide-react';
 import { useEffect, useState, type ReactNode } from 'react';
-import { connect } from '../client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { connection, useConnection, useEndpoints } from '../connection/page-client.ts';
 import { currentToken } from '../connection/token.ts';
 import { NodeViewDocument } from '../generated/later/graphql.ts';

@@ -1,5 +1,5 @@
 import type { CombinedError } from 'urql';
-import { isPassing } from '../client/client.ts';
+import { isPassing } from '#server/client/client.ts';
 
 /** Why a request failed, as shown to the reader. */
 export interface Failure {

@@ -1,6 +1,6 @@
 import { Client, mapExchange, subscriptionExchange } from 'urql';
 import { useMemo, useSyncExternalStore } from 'react';
-import { connect, type ConnectionState, type Endpoint, type Operation } from '../client/client.ts';
+import { connect, type ConnectionState, type Endpoint, type Operation } from '#server/client/client.ts';
 import { compareNodeNames } from '../parts/figures.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
 import { hasAccounts, isSignedIn, sessionToken } from './session.ts';

@@ -1,4 +1,4 @@
-import { connect } from '../client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { Observable, useObservable } from '../parts/observable.ts';
 import { store, stored } from '../parts/stored.ts';
 

@@ -3,7 +3,7 @@
 import { createElement } from 'react';
 import { Client, fetchExchange, gql, Provider } from 'urql';
 import { expect, it, vi } from 'vitest';
-import { runHook } from '../testing/run-hook.ts';
+import { runHook } from '#server/client/testing/run-hook.ts';
 import { graphCache } from './urql-cache.ts';
 import { useSteadyQuery } from './steady-query.ts';
 

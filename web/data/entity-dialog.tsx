@@ -1,7 +1,7 @@
 import { useRef, useState, type FormEvent, type ReactNode } from 'react';
 import { ChangeEntitiesDocument } from '../generated/later/graphql.ts';
-import { useSending } from '../graph/actions/attempts.ts';
-import { perform, type Outcome } from '../graph/actions/perform.ts';
+import { useSending } from '../social/actions/attempts.ts';
+import { perform, type Outcome } from '../social/actions/perform.ts';
 import { Modal } from '../parts/modal.tsx';
 import { Problem } from '../parts/states.tsx';
 import { UnsavedNote, useUnsaved } from '../parts/unsaved.tsx';

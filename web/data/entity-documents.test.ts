@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { buildASTSchema, getVariableValues, Kind, validate, type DocumentNode } from 'graphql';
 import { expect, test } from 'vitest';
-import { readSchema } from '#schema/read-schema.ts';
+import { readSchema } from '#server/declarations/read-schema.ts';
 import { associatedDocument, countDocument, entityDocument, findDocument, listDocument } from './entity-documents.ts';
 import type { EntityType } from './entity-types.ts';
 import { conditionFields, orderOf, whereOf, indexedOf, type Operator } from './list-conditions.ts';

@@ -1,6 +1,6 @@
 import { useMemo } from 'react';
 import { useQuery } from 'urql';
-import { useSettled } from '../graph/people/person-picker.tsx';
+import { useSettled } from '../social/people/person-picker.tsx';
 import { entitiesIn, findDocument } from './entity-documents.ts';
 import type { EntityType } from './entity-types.ts';
 

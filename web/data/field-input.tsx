@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { PictureInput, PICTURE_SIDE_MAX } from '../graph/pictures/picture-input.tsx';
+import { PictureInput, PICTURE_SIDE_MAX } from '../social/pictures/picture-input.tsx';
 import type { Property } from './entity-types.ts';
 
 interface FieldInputProps {

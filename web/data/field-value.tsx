@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { useMay } from '../connection/token.ts';
-import { PicturesInValue } from '../graph/pictures/shown-pictures.tsx';
+import { PicturesInValue } from '../social/pictures/shown-pictures.tsx';
 import { formatTime } from '../parts/figures.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
 import { ExactTime } from '../parts/time.tsx';

@@ -1,5 +1,5 @@
 /** Values of properties as people write them in a form, and back. An empty text stands for no value. */
-import { readValue } from '../graph/actions/own-properties.tsx';
+import { readValue } from '../social/actions/own-properties.tsx';
 import { formatCount } from '../parts/figures.ts';
 import type { Property } from './entity-types.ts';
 

@@ -1,5 +1,5 @@
 /** The conditions and the order of a list, as its URL has them and as the schema takes them. */
-import { operatorName } from '#schema/typed/filter-operators.ts';
+import { operatorName } from '#schema/logical-operators.ts';
 import type { Association, EntityType, Property } from './entity-types.ts';
 import { readField, type Written } from './field-values.ts';
 

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 import { useSteadyQuery } from '../connection/steady-query.ts';
-import { OWN_EDGE_TYPES, REQUEST_TYPES } from '../graph/actions/own-edges.ts';
+import { OWN_EDGE_TYPES, REQUEST_TYPES } from '../social/actions/own-edges.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { AssociationList, ListCount } from './association-lists.tsx';
 import { entityDocument } from './entity-documents.ts';

@@ -6,7 +6,7 @@ const tab = {
   setItem: (key: string, text: string) => storage.set(key, text),
 };
 vi.stubGlobal('sessionStorage', tab);
-const { runHook } = await import('../testing/run-hook.ts');
+const { runHook } = await import('#server/client/testing/run-hook.ts');
 const { UnsavedForms, useUnsaved } = await import('./unsaved.tsx');
 
 const open = (form: string, text: string) => runHook(() => useUnsaved(form, { text, title: 'A title' }), null);

@@ -4,7 +4,7 @@ import { Suspense, use, useMemo, useRef, useState, useEffect } from 'react';
 import type { ComponentProps, KeyboardEvent, ReactNode } from 'react';
 import { useGraphiQL, useGraphiQLActions } from '@graphiql/react';
 import { Plus, X, Link2 } from 'lucide-react';
-import type { Sink } from '../client/client.ts';
+import type { Sink } from '#server/client/client.ts';
 import { graph, pagePath } from '../connection/page-client.ts';
 import { loadingPage } from '../chunks.tsx';
 import { useTheme } from '../parts/theme.ts';

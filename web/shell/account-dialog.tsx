@@ -11,9 +11,9 @@ import {
   type Answer,
   type NewSession,
 } from '../connection/session.ts';
-import { actAs, personQuestion, useActingPerson } from '../graph/actions/acting-person.ts';
-import { ProfileFields } from '../graph/actions/acting-person-dialog.tsx';
-import { useIsSocial } from '../graph/use-declared.ts';
+import { actAs, personQuestion, useActingPerson } from '../social/actions/acting-person.ts';
+import { ProfileFields } from '../social/actions/acting-person-dialog.tsx';
+import { useIsSocial } from '../social/use-declared.ts';
 import { Modal } from '../parts/modal.tsx';
 import { Problem } from '../parts/states.tsx';
 import { showToast } from '../parts/toasts.ts';

@@ -17,10 +17,10 @@ import {
 import { connection, useEndpoints } from '../connection/page-client.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { ownRole, tokenNeed, useMay } from '../connection/token.ts';
-import { personQuestion } from '../graph/actions/acting-person.ts';
-import { ownTask } from '../graph/actions/own-tools.tsx';
-import { useOwnEdgeReports } from '../graph/actions/own-actions.ts';
-import { useDeclared } from '../graph/use-declared.ts';
+import { personQuestion } from '../social/actions/acting-person.ts';
+import { ownTask } from '../social/actions/own-tools.tsx';
+import { useOwnEdgeReports } from '../social/actions/own-actions.ts';
+import { useDeclared } from '../social/use-declared.ts';
 import { ErrorBoundary, ErrorPanel } from '../parts/states.tsx';
 import { focusPage, isHelpOpen, isPaletteOpen, useKeyboard } from '../parts/keyboard.ts';
 import { useMedia } from '../parts/window.ts';

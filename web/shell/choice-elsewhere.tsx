@@ -1,6 +1,6 @@
 import { UserRound } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { actAs, choiceElsewhere, stayHere, useActingPerson } from '../graph/actions/acting-person.ts';
+import { actAs, choiceElsewhere, stayHere, useActingPerson } from '../social/actions/acting-person.ts';
 import { useObservable } from '../parts/observable.ts';
 
 /** Shown when the reader has chosen a different person in another tab. Asks whether to switch in this tab too. */

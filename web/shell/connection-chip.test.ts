@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { clusterOf, nodeOf } from '../cluster/testing/cluster-samples.ts';
-import type { ConnectionState } from '../client/client.ts';
+import type { ConnectionState } from '#server/client/client.ts';
 import { describeConnection } from './connection-chip.tsx';
 
 const endpoint = { nodeId: 'n2', origin: 'http://10.0.0.1:4001' };

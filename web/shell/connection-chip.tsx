@@ -6,7 +6,7 @@ import { connection, useConnection, useEndpoints } from '../connection/page-clie
 import { currentToken, tokenNeed } from '../connection/token.ts';
 import { useNow } from '../parts/time.tsx';
 import { useObservable } from '../parts/observable.ts';
-import type { ConnectionState } from '../client/client.ts';
+import type { ConnectionState } from '#server/client/client.ts';
 import type { ClusterState } from '../cluster/telemetry/telemetry-store.ts';
 import { formatCount, formatDuration, formatMs } from '../parts/figures.ts';
 

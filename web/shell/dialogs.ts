@@ -1,6 +1,6 @@
 export { AccountDialog } from './account-dialog.tsx';
-export { ActingPersonDialog } from '../graph/actions/acting-person-dialog.tsx';
-export { OwnTaskDialog } from '../graph/actions/own-task-dialog.tsx';
+export { ActingPersonDialog } from '../social/actions/acting-person-dialog.tsx';
+export { OwnTaskDialog } from '../social/actions/own-task-dialog.tsx';
 export { Palette } from './palette.tsx';
 export { ChoiceElsewhere } from './choice-elsewhere.tsx';
 export { Help } from './help.tsx';

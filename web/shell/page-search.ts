@@ -1,6 +1,6 @@
 import { useSearch } from '@tanstack/react-router';
 import type { ListSearch } from '../data/list-conditions.ts';
-import { egoSearchOf, type EgoSearch } from '../graph/ego-graph/ego-view.ts';
+import { egoSearchOf, type EgoSearch } from '../social/ego-graph/ego-view.ts';
 
 type Search = Readonly<Record<string, unknown>>;
 

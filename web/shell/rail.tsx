@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import { Activity, Bot, CircleHelp, Monitor, Moon, Network, SquareTerminal, Sun, Table2 } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { pageRoot } from '../connection/page-client.ts';
-import { useIsSocial } from '../graph/use-declared.ts';
+import { useIsSocial } from '../social/use-declared.ts';
 import { isHelpOpen } from '../parts/keyboard.ts';
 import { turnTheme, useTheme, type Theme } from '../parts/theme.ts';
 

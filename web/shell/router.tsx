@@ -11,10 +11,10 @@ import {
   TypesPage,
 } from '../chunks.tsx';
 import { pagePath } from '../connection/page-client.ts';
-import { readEgoView } from '../graph/ego-graph/ego-view.ts';
-import { PersonPage } from '../graph/person-page.tsx';
-import { StartPage } from '../graph/start-page.tsx';
-import { StatusPage } from '../graph/status-page.tsx';
+import { readEgoView } from '../social/ego-graph/ego-view.ts';
+import { PersonPage } from '../social/person-page.tsx';
+import { StartPage } from '../social/start-page.tsx';
+import { StatusPage } from '../social/status-page.tsx';
 import {
   atLeastOf,
   personSearchOf,

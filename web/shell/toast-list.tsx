@@ -2,7 +2,7 @@ import { useEffect, type ReactNode } from 'react';
 import { ChoiceElsewhere, CutOffNotice, ToastLine } from '../chunks.tsx';
 import { useIsCutOff } from '../cluster/telemetry/cluster-feed.ts';
 import { useConnection } from '../connection/page-client.ts';
-import { choiceElsewhere } from '../graph/actions/acting-person.ts';
+import { choiceElsewhere } from '../social/actions/acting-person.ts';
 import { passOfflineToasts, toasts } from '../parts/toasts.ts';
 import { useObservable } from '../parts/observable.ts';
 

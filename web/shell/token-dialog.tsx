@@ -1,8 +1,8 @@
 import { useEffect, useState, type ReactNode } from 'react';
-import { connect } from '../client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { connection, pageRoot } from '../connection/page-client.ts';
 import { currentToken, dismissToken, isTokenRefused, ownRole, takeToken, type Role } from '../connection/token.ts';
-import { personQuestion } from '../graph/actions/acting-person.ts';
+import { personQuestion } from '../social/actions/acting-person.ts';
 import { Modal } from '../parts/modal.tsx';
 
 /** Replaces the whole page if the cluster requires a token and has not accepted one from this page yet. */

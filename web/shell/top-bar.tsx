@@ -3,10 +3,10 @@ import { ChevronsUpDown, UserRound } from 'lucide-react';
 import { useLayoutEffect, type ReactNode } from 'react';
 import { ClusterLight } from '../cluster/cluster-light.tsx';
 import { useClusterId } from '../cluster/telemetry/cluster-feed.ts';
-import { askWhoActs, useActingPerson } from '../graph/actions/acting-person.ts';
+import { askWhoActs, useActingPerson } from '../social/actions/acting-person.ts';
 import { Notifications, OwnAvatar } from '../chunks.tsx';
-import { PersonPicker } from '../graph/people/person-picker.tsx';
-import { useIsSocial } from '../graph/use-declared.ts';
+import { PersonPicker } from '../social/people/person-picker.tsx';
+import { useIsSocial } from '../social/use-declared.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { ConnectionChip } from './connection-chip.tsx';
 

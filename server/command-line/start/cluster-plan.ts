@@ -2,10 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
+import { UsageError } from '#server/config/usage-error.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { sqliteUrlOf } from '#server/config/service-url.ts';
-import { parseJson } from '#server/text-files/parse-json.ts';
-import { readTextFile } from '#server/text-files/read-text-file.ts';
+import { parseJson } from '#server/files/text/parse-json.ts';
+import { readTextFile } from '#server/files/text/read-text-file.ts';
 import { commandName } from '#server/config/program-folder.ts';
 import type { NodeProcessOptions } from './node-process.ts';
 
@@ -23,11 +24,6 @@ export interface UpOptions {
 export const nodesMax = 9;
 /** Names go up to n99. */
 const placesMax = 99;
-
-/** A mistake that the user can correct. The message says how, and no stack is shown. */
-export class UsageError extends Error {
-  override readonly name = 'UsageError';
-}
 
 /** Plans the nodes of a cluster on this machine: n1 uses the given ports, n2 the next ones. Creates the data folder and the secret. */
 export function planCluster(

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { schemaFilesIn } from '#schema/schema-files.ts';
+import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionFiles, functionTypesFile, ownSchemaOf } from '#server/config/own-schema.ts';
 import { ownProgram } from '#server/config/program-folder.ts';

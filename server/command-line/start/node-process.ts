@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { healthAt, type Health } from '#server/client/node-health.ts';
 import { readExitReport, type ExitReport } from '#server/node/process-end.ts';
 import { compiledFolder, ownProgram } from '#server/config/program-folder.ts';
 import { readNumber, variableOf, type SettingName } from '#server/config/config.ts';
@@ -165,26 +166,4 @@ export class NodeProcess {
   health(timeoutMs: number): Promise<Health | null> {
     return healthAt(this.url, timeoutMs);
   }
-}
-
-interface Health {
-  readonly ready: boolean;
-  readonly [name: string]: unknown;
-}
-
-/** The answer of `/health/ready`; null if no node answers there. */
-export async function healthAt(url: string, timeoutMs: number): Promise<Health | null> {
-  try {
-    const response = await fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(timeoutMs) });
-    const body: unknown = await response.json();
-    return typeof body === 'object' && body !== null ? { ...body, ready: response.ok } : null;
-  } catch {
-    return null;
-  }
-}
-
-/** The problems that a node reports although it serves. */
-export function degradedIn(health: Health | null): readonly string[] {
-  const degraded = health?.['degraded'];
-  return Array.isArray(degraded) ? degraded.map(String) : [];
 }

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { UsageError } from './cluster-plan.ts';
+import { UsageError } from '#server/config/usage-error.ts';
 import { NodeProcess, type NodeExit, type NodeProcessOptions } from './node-process.ts';
 
 const restartPauseMsMin = 250;

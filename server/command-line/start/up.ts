@@ -23,17 +23,18 @@ import {
   followAdded,
   noteRemoved,
   planStart,
-  UsageError,
   planAdded,
   withoutRemoved,
   outlineCluster,
   planCluster,
   refuseTakenPorts,
 } from './cluster-plan.ts';
+import { UsageError } from '#server/config/usage-error.ts';
 import type { UpOptions } from './cluster-plan.ts';
 import { SchemaFollower } from './follow-schema.ts';
 import { Supervisor } from './supervisor.ts';
-import { degradedIn, nodeFlags, type NodeProcess, type NodeProcessOptions } from './node-process.ts';
+import { nodeFlags, type NodeProcess, type NodeProcessOptions } from './node-process.ts';
+import { degradedIn } from '#server/client/node-health.ts';
 
 const readyBoundMs = 60_000;
 const demoPatienceMs = 30_000;

@@ -3,7 +3,7 @@ import { Kind, parse, validate } from 'graphql';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { gatewayConfig, serveGateway } from '../testing/served-gateway.ts';
 import { schemaFolder } from '../testing/test-gateway.ts';
-import { readDeclarations } from '../read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { resolvers } from '../resolvers/all-resolvers.ts';
 import { executableSchema } from '../execution/executable-schema.ts';
 import { documentAliasesMax, documentBreadthMax, mutationsPerDocumentMax, estimateCost } from './document-checks.ts';

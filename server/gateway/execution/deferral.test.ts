@@ -4,7 +4,7 @@
  */
 import { assert, asyncProperty, infiniteStream, nat } from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readDeclarations } from '../read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { resolvers } from '../resolvers/all-resolvers.ts';
 import { randomSelection } from '../testing/random-selection.ts';
 import { schemaFolder, TestGateway } from '../testing/test-gateway.ts';

@@ -4,8 +4,8 @@
  */
 import { graphqlSync, parse } from 'graphql';
 import { expect, test } from 'vitest';
-import { expandEntities } from '#schema/expand-entities.ts';
-import { declarationsOf } from '../read-declarations.ts';
+import { expandEntities } from '#server/declarations/expand-entities.ts';
+import { declarationsOf } from '#server/declarations/read-declarations.ts';
 import { executableSchema } from './executable-schema.ts';
 
 const typeDefs = expandEntities(

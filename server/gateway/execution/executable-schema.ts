@@ -1,6 +1,6 @@
 import { buildASTSchema, isAbstractType, isObjectType, isScalarType } from 'graphql';
 import type { DocumentNode, GraphQLAbstractType, GraphQLObjectType, GraphQLSchema } from 'graphql';
-import { placeOf } from '#schema/type-nodes.ts';
+import { placeOf } from '#server/declarations/type-nodes.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
@@ -8,8 +8,8 @@ import type { FieldResolvers, ResolverMap, StreamEvent } from '../resolvers/reso
 import { edgePropertyResolvers, entityResolvers, schemaDiffers } from '../resolvers/entity-fields.ts';
 import { connectionResolvers, edgeResolvers } from '../resolvers/connections.ts';
 import { withTypedOperations } from '../resolvers/typed-operations.ts';
-import { unansweredFields } from '../read-declarations.ts';
-import { Contradictions } from '../schema-contradiction.ts';
+import { unansweredFields } from '../resolvers/unanswered-fields.ts';
+import { Contradictions } from '#server/declarations/schema-errors.ts';
 import { scalars } from './scalars.ts';
 
 /**

@@ -10,7 +10,7 @@ import type { GatewayOptions } from '../gateway-options.ts';
 import type { KnownClient } from '../http/client.ts';
 import { resolversFor } from '../resolvers/all-resolvers.ts';
 import { Actors, isSameActor, type Actor } from '../rules/actors.ts';
-import { SchemaContradiction } from '../schema-contradiction.ts';
+import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
 import { ClientShares, newClientFigures } from '../http/client-limits.ts';
 import { CompiledDocument, DocumentCache, TrustedDocuments } from '../documents/compiled-document.ts';
 import type { AskedDocument } from '../documents/compiled-document.ts';

@@ -4,7 +4,7 @@ import { execute, getIntrospectionQuery, getOperationAST, OperationTypeNode, par
 import type { ExecutionResult, OperationDefinitionNode } from 'graphql';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { readDeclarations } from '../read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { resolvers } from '../resolvers/all-resolvers.ts';
 import { randomSelection } from '../testing/random-selection.ts';
 import { stopClock } from '../testing/stopped-clock.ts';

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { OperationEngine } from '../execution/operation-engine.ts';
-import { readDeclarations } from '../read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { MemoryNode } from '../testing/memory-node.ts';
 import { noCounters, recordingLog, schemaFolder } from '../testing/test-gateway.ts';
 import { Access } from './access.ts';

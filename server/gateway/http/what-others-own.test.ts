@@ -5,7 +5,7 @@ import { buildASTSchema } from 'graphql';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { operatorToken } from '../accounts/accounts.ts';
-import { readDeclarations } from '../read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { fieldDocuments } from '../testing/field-documents.ts';
 import { gatewayConfig, serveGateway, type Answered, type ServedGateway } from '../testing/served-gateway.ts';
 import { schemaFolder, textAt, type Data } from '../testing/test-gateway.ts';

@@ -1,6 +1,6 @@
-/** The resolvers of accounts (`schema/typed/accounts.ts`). */
-import type { KnownDefinitions } from '#schema/typed/known-definitions.ts';
-import { personOperations } from '#schema/typed/accounts.ts';
+/** The resolvers of accounts (`server/declarations/typed/accounts.ts`). */
+import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+import { personOperations } from '#server/declarations/typed/accounts.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { storedCommand, type OperationContext } from '../context/operation-context.ts';
 import type { Accounts, Caller } from '../accounts/accounts.ts';

@@ -1,6 +1,6 @@
-/** Numbers about the entities of a type: counts, sums, averages and bounds, also in groups (`schema/typed/aggregates.ts`). */
+/** Numbers about the entities of a type: counts, sums, averages and bounds, also in groups (`server/declarations/typed/aggregates.ts`). */
 import { isObjectType } from 'graphql';
-import type { Aggregate } from '#schema/typed/aggregates.ts';
+import type { Aggregate } from '#server/declarations/typed/aggregates.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';

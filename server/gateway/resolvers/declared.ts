@@ -1,13 +1,13 @@
 /** The types that this node's schema declares, and the rights of the client: for checks, pages and other clients that work with any type. */
 import { Kind, type FieldDefinitionNode, type GraphQLSchema, type ObjectTypeDefinitionNode } from 'graphql';
 import type { DeclaredRightsArgs } from '#schema/generated/server.ts';
-import { associationFields } from '#schema/graph-outline.ts';
-import { directiveOf, directiveText, namedType } from '#schema/type-nodes.ts';
-import { aggregateOf } from '#schema/typed/aggregates.ts';
-import { operationsOf, searchFieldOf } from '#schema/typed/entity-operations.ts';
-import { inputsOf } from '#schema/typed/filters.ts';
-import { inputFields } from '#schema/typed/input-fields.ts';
-import { KnownDefinitions } from '#schema/typed/known-definitions.ts';
+import { associationFields } from '#server/declarations/graph-outline.ts';
+import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
+import { aggregateOf } from '#server/declarations/typed/aggregates.ts';
+import { operationsOf, searchFieldOf } from '#server/declarations/typed/entity-operations.ts';
+import { inputsOf } from '#server/declarations/typed/filters.ts';
+import { inputFields } from '#server/declarations/typed/input-fields.ts';
+import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { keySpaces, oncePer, typesIn } from '#server/graph/declarations.ts';
 import type { Declarations, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { assert } from '#server/graph/errors.ts';

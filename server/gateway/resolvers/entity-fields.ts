@@ -1,5 +1,5 @@
 import { Kind, specifiedScalarTypes, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, namedType } from '#schema/type-nodes.ts';
+import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
 import type {
   DeclaredProperties,
   Declarations,

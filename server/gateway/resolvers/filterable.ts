@@ -1,7 +1,7 @@
-/** What `where` can ask of the entities of a list, from the schema and the declarations. `schema/typed/filters.ts` makes the inputs for it. */
+/** What `where` can ask of the entities of a list, from the schema and the declarations. `server/declarations/typed/filters.ts` makes the inputs for it. */
 import { isInterfaceType, isObjectType, type GraphQLResolveInfo } from 'graphql';
-import { directiveOf, directiveText } from '#schema/type-nodes.ts';
-import { operatorName, operators } from '#schema/typed/filter-operators.ts';
+import { directiveOf, directiveText } from '#server/declarations/type-nodes.ts';
+import { operatorName, operators } from '#schema/logical-operators.ts';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { SchemaContradiction } from '../schema-contradiction.ts';
+import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const types = `

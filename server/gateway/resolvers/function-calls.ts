@@ -1,8 +1,8 @@
 /** The resolvers of the mutations that an app declares itself. Its functions carry them out, at the leader (`server/functions`). */
 import { Kind, print, type FieldDefinitionNode, type TypeNode } from 'graphql';
-import { memberTypes } from '#schema/expand-entities.ts';
-import { directiveOf } from '#schema/type-nodes.ts';
-import type { KnownDefinitions } from '#schema/typed/known-definitions.ts';
+import { memberTypes } from '#server/declarations/expand-entities.ts';
+import { directiveOf } from '#server/declarations/type-nodes.ts';
+import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';

@@ -4,12 +4,12 @@
  */
 import type { DocumentNode } from 'graphql';
 import type { DeleteInput, AssociationListChanges } from '#schema/generated/server.ts';
-import { byPresentName } from '#schema/later-files.ts';
-import { aggregateOf } from '#schema/typed/aggregates.ts';
-import { allOperations, searchFieldOf, type EntityOperations } from '#schema/typed/entity-operations.ts';
-import { inputFields, type InputField } from '#schema/typed/input-fields.ts';
-import { matchingOf, type Matching } from '#schema/typed/matching.ts';
-import { KnownDefinitions } from '#schema/typed/known-definitions.ts';
+import { byPresentName } from '#server/declarations/later-files.ts';
+import { aggregateOf } from '#server/declarations/typed/aggregates.ts';
+import { allOperations, searchFieldOf, type EntityOperations } from '#server/declarations/typed/entity-operations.ts';
+import { inputFields, type InputField } from '#server/declarations/typed/input-fields.ts';
+import { matchingOf, type Matching } from '#server/declarations/typed/matching.ts';
+import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { keySpaces } from '#server/graph/declarations.ts';
 import type {
   AssociationDeclaration,

@@ -7,7 +7,7 @@ import { PeopleFunctions } from '#server/graph/evaluation/people-functions.ts';
 import type { GatewayConfig } from '../gateway-options.ts';
 import { PublicPort, waitingHandlers, type PublicPortOptions } from '../http/public-port.ts';
 import { readWebClient, startGateway } from '../http-server.ts';
-import { readDeclarations } from '../read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { MemoryNode } from './memory-node.ts';
 import { noCounters, recordingLog, schemaFolder } from './test-gateway.ts';
 

@@ -15,12 +15,13 @@ import { OperationExecutor } from '../execution/operation-executor.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
 import type { ResultStream } from '../execution/streams.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
-import { readDeclarations } from '../read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { resolvers } from '../resolvers/all-resolvers.ts';
 import { Actors } from '../rules/actors.ts';
 import { MemoryNode } from './memory-node.ts';
 
 export const schemaFolder = join(import.meta.dirname, '..', '..', '..', 'schema');
+import { unansweredFields } from '../resolvers/unanswered-fields.ts';
 const builtIn = readDeclarations(schemaFolder);
 export const { declarations } = builtIn;
 /** High enough for a test to exceed the limit on look-ups. */
@@ -32,7 +33,11 @@ export function schemaWith(types: string): ServedSchema {
   const folder = mkdtempSync(join(tmpdir(), 'types-'));
   try {
     writeFileSync(join(folder, 'types.graphql'), types);
-    const read = readDeclarations(schemaFolder, { path: folder, workingFolder: folder, resolvers });
+    const read = readDeclarations(schemaFolder, {
+      path: folder,
+      workingFolder: folder,
+      check: (typeDefs) => unansweredFields(typeDefs, resolvers),
+    });
     return { schema: executableSchema({ ...read, resolvers }), declarations: read.declarations };
   } finally {
     rmSync(folder, { recursive: true });

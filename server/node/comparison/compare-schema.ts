@@ -2,10 +2,11 @@ import { associationsFrom } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { associationName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
-import type { AssociationOutline } from '#schema/graph-outline.ts';
+import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 import { RenameComparison, refusedAssociations, refusedType, TypeComparison } from './type-comparison.ts';
 import type { SchemaFinding } from './schema-finding.ts';
-import { allAssociations, allEntities, type ListPlace, type StoredEntity, type StoredGraph } from './stored-graph.ts';
+import { type StoredGraph } from './stored-graph.ts';
+import { allAssociations, allEntities, type ListPlace, type StoredEntity } from '#server/files/transfer/graph-pages.ts';
 
 /** How many entities a finding lists, and how many its message does. */
 const idsMax = 1_000;

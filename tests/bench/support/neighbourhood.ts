@@ -1,6 +1,6 @@
 // The query used by several benchmarks: a person with friends who have posted. Also measures the processor time of its
 // answer.
-import { type Client, connect } from '#client/client.ts';
+import { type Client, connect } from '#server/client/client.ts';
 import type { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { scheduledSeconds } from '#tests/support/load/process-usage.ts';
 import { median } from '#tests/support/load/statistics.ts';

@@ -7,7 +7,7 @@ import { cacheExchange, Client as UrqlClient, type Exchange } from '@urql/core';
 import type { Client as StreamClient } from 'graphql-sse';
 import type { Client as SocketClient } from 'graphql-ws';
 import { commitMutation, Environment, type Network, RecordSource, requestSubscription, Store } from 'relay-runtime';
-import { connect, type Client } from '#client/client.ts';
+import { connect, type Client } from '#server/client/client.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { plainClients } from './plain-clients.ts';
 import type { ProxiedCluster } from './proxied-cluster.ts';

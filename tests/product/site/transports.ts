@@ -1,7 +1,7 @@
 /** The ways in which a request reaches a node. */
 import { createClient } from 'graphql-ws';
 import { WebSocket } from 'ws';
-import { connect, type Client, type GraphResult } from '#client/client.ts';
+import { connect, type Client, type GraphResult } from '#server/client/client.ts';
 import type { Request } from './documents.ts';
 
 export interface Sending {

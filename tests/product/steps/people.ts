@@ -1,6 +1,6 @@
 /** People come and go. With accounts they have sessions, which must never pass to somebody else. */
 import { deepStrictEqual } from 'node:assert/strict';
-import type { GraphResult } from '#client/client.ts';
+import type { GraphResult } from '#server/client/client.ts';
 import { handles } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
 import type { Change } from '../model/changes.ts';

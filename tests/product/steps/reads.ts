@@ -1,6 +1,6 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import type { GraphResult } from '#client/client.ts';
+import type { GraphResult } from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';

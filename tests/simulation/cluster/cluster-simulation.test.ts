@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { readDeclarations } from '#server/gateway/read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { keptSeeds } from '../kept-seeds.ts';
 import { clusterCoverageGaps } from './cluster-coverage.ts';
 import { runClusterSeed, type ClusterSeedResult } from './run-cluster-seed.ts';

@@ -6,7 +6,7 @@ import { buildNode, type BuiltNode } from '#server/node/build-node.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { Config } from '#server/config/config.ts';
 import { readConfig } from '#server/config/read-config.ts';
-import { readDeclarations } from '#server/gateway/read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';

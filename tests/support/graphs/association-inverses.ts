@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { readDeclarations } from '#server/gateway/read-declarations.ts';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 
 const { associations } = readDeclarations(join(resolve(import.meta.dirname, '../../..'), 'schema')).declarations;
 

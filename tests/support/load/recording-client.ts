@@ -1,6 +1,6 @@
 import { closeSync, fsyncSync, openSync, readFileSync, writeSync } from 'node:fs';
 import { v7 as uuidv7 } from 'uuid';
-import { connect } from '#client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { type Answer, askUntilAnswered } from '../cluster/cluster-process.ts';
 import { KeepAlivePost } from './keep-alive-post.ts';
 

@@ -1,5 +1,5 @@
 /** What the fixture `accounts` has beyond the earlier ones: accounts, pictures, computed values and jobs. Its folder `app` declares them. */
-import { connect } from '#client/client.ts';
+import { connect } from '#server/client/client.ts';
 import { askForData } from '../cluster/cluster-process.ts';
 import { waitFor } from '../wait.ts';
 

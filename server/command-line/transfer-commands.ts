@@ -1,0 +1,225 @@
+import { SingleBar } from 'cli-progress';
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import { withCluster, type ClusterFlags } from './cluster-access.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { ExportSummary } from '#server/files/transfer/export-graph.ts';
+import type { ImportOptions, DryRun } from '#server/files/transfer/import-source.ts';
+import type {
+  ExportedGraphSummary,
+  FileImportOptions,
+  ForeignGraphSummary,
+} from '#server/files/transfer/import-file.ts';
+
+interface ImportFlags extends ClusterFlags, Omit<FileImportOptions, 'file' | 'urls' | 'onProgress' | 'onNotice'> {
+  readonly dryRun: boolean;
+}
+
+interface ExportFlags extends ClusterFlags {
+  readonly format?: 'jsonl' | 'csv';
+  readonly type?: string;
+  readonly edge?: string;
+}
+
+export function addTransferCommands(program: Command): void {
+  withCluster(program.command('import'))
+    .argument('<file>', 'a graph as a text file, also compressed; - for the standard input')
+    .description('import a graph from a file; run it again to continue after an interruption')
+    .addOption(
+      new Option('--format <format>', 'a list of edges, or what `export` wrote (default: the file tells)').choices([
+        'edges',
+        'jsonl',
+      ]),
+    )
+    .option('--from <column>', 'the column with the beginning of an edge: its name or number')
+    .option('--to <column>', 'the column with the end of an edge')
+    .option('--id <column>', 'the column that names the entities, in a table of people or other entities')
+    .option(
+      '--columns <names>',
+      'what the columns are: from, to, time, id, names of properties, - to leave one out',
+      names,
+    )
+    .option('--type <type>', 'the declared type of the entities (default: User)')
+    .option('--edge <type>', 'the declared type of the associations (default: friend)')
+    .option('--dry-run', 'read the file, say what would be imported, and import nothing', false)
+    .option('--skip-errors', 'leave out lines that cannot be imported, and write them to a file', false)
+    .action(importCommand);
+  withCluster(program.command('seed'), { isAboutFolder: true })
+    .argument('<file>', 'the entities as JSON, by type; - for the standard input')
+    .description('write the entities of a file, with their associations, unless the graph has them already')
+    .option('--type <type>', 'the type of the entities, if the file is a plain list of them')
+    .action(seedCommand);
+  withCluster(program.command('export'))
+    .argument('<file>', 'the file; compressed if it ends in .gz; - for standard output')
+    .description('export the whole graph as lines of JSON, or one table of it as CSV, for `import`')
+    .addOption(
+      new Option('--format <format>', 'default: csv for a name with .csv, else jsonl').choices(['jsonl', 'csv']),
+    )
+    .option('--type <type>', 'CSV: the entities of this type, such as User')
+    .option('--edge <type>', 'CSV: the associations of this type (default: friend)')
+    .action(exportCommand);
+}
+
+async function seedCommand(
+  file: string,
+  { url: urls, json, type }: ClusterFlags & { readonly type?: string },
+): Promise<void> {
+  const { seedGraph } = await import('#server/files/transfer/seed-graph.ts');
+  exitAtSignals();
+  const summary = await seedGraph({ file, urls, ...(type === undefined ? {} : { type }) });
+  const { created, present, leftOut, doubts, commitIndex } = summary;
+  for (const doubt of doubts) process.stderr.write(`${file}, ${doubt}\n`);
+  const left = leftOut.length === 0 ? '' : `Left out, because the cluster sets them: ${leftOut.join(', ')}\n`;
+  const text = `${file}: ${created} entities created, ${present} were there already; last commit ${commitIndex}\n${left}`;
+  process.stdout.write(json ? `${JSON.stringify(summary)}\n` : text);
+}
+
+function names(text: string): readonly string[] {
+  const found = text.split(',').map((name) => name.trim());
+  if (found.includes(''))
+    throw new InvalidArgumentError('Name every column, such as from,to,weight; - leaves one out.');
+  return found;
+}
+
+async function importCommand(file: string, flags: ImportFlags): Promise<void> {
+  const { url: urls, data: _data, json, dryRun, ...options } = flags;
+  const { importFile, tryImport } = await import('#server/files/transfer/import-file.ts');
+  const print = (summary: object, text: string): void =>
+    void process.stdout.write(json ? `${JSON.stringify(summary)}\n` : text);
+  const onNotice = (text: string): void => void process.stderr.write(`${text}\n`);
+  await withBar(json, async (onProgress) => {
+    const source = { ...options, file, urls, onProgress, onNotice };
+    if (dryRun) {
+      const found = await tryImport(source);
+      return () => print(found, describeDryRun(file, found));
+    }
+    const { format, summary } = await importFile(source);
+    return () => print(summary, format === 'jsonl' ? describeGraphImport(summary) : describeImport(summary, flags));
+  });
+}
+
+async function exportCommand(file: string, { url: urls, json, format, type, edge }: ExportFlags): Promise<void> {
+  const isTable = (format ?? (/\.csv(\.gz)?$/i.test(file) ? 'csv' : 'jsonl')) === 'csv';
+  if (!isTable && (type !== undefined || edge !== undefined))
+    throw new UsageError('--type and --edge choose a table: name a .csv file, or add --format csv.');
+  if (type !== undefined && edge !== undefined)
+    throw new UsageError('A CSV file has one table: give either --type or --edge.');
+  const { isStandardOutput } = await import('#server/files/transfer/export-place.ts');
+  const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
+  await withBar(json, async (onProgress) => {
+    const options = { file, urls, onProgress, type, edge };
+    const summary = isTable
+      ? await (await import('#server/files/transfer/export-graph.ts')).exportTable(options)
+      : await (await import('#server/files/transfer/export-graph.ts')).exportGraph(options);
+    const held = isTable ? (type ?? edge ?? 'friend') : null;
+    return () => output.write(json ? `${JSON.stringify(summary)}\n` : describeExport(summary, held));
+  });
+}
+
+/** Shows a progress bar while `act` runs, unless stderr is not a terminal or the summary is JSON. Then calls what `act` returns. */
+async function withBar(
+  isJson: boolean,
+  act: (onProgress: ImportOptions['onProgress']) => Promise<() => void>,
+): Promise<void> {
+  const bar = new SingleBar({
+    format: '{bar} {percentage}% | {stage} {value}/{total} | {eta_formatted}',
+    stream: process.stderr,
+    hideCursor: true,
+  });
+  const restoreTerminal = (): void => bar.stop();
+  process.once('exit', restoreTerminal);
+  exitAtSignals();
+  let shown = '';
+  let print: () => void;
+  try {
+    print = await act(({ stage, done, total }) => {
+      if (isJson || !process.stderr.isTTY) return;
+      if (stage !== shown) bar.start(total, done, { stage });
+      shown = stage;
+      bar.setTotal(total);
+      bar.update(done, { stage });
+    });
+  } finally {
+    process.off('exit', restoreTerminal);
+    bar.stop();
+  }
+  print();
+}
+
+/**
+ * Signals end the process at once. The listeners of `exit` then show the cursor again and remove the temporary files of a pipe. Ctrl-C may
+ * arrive several times, since npm passes it on: a second signal must not cut them short.
+ */
+export function exitAtSignals(): void {
+  for (const [signal, code] of [
+    ['SIGHUP', 129],
+    ['SIGINT', 130],
+    ['SIGTERM', 143],
+  ] as const)
+    process.on(signal, () => process.exit(code));
+}
+
+/** `table`: the type of which the file has a table. */
+function describeExport(summary: ExportSummary, table: string | null): string {
+  const { file, entities, associations, leftOut, firstIndex, lastIndex, isOneMoment } = summary;
+  const moment = isOneMoment
+    ? `The graph as it was at commit ${firstIndex}.\n`
+    : `It contains everything up to commit ${firstIndex}, and some of the changes between there and ${lastIndex}.\n`;
+  const left = leftOut > 0 ? `, without ${leftOut} to entities that were created during the export` : '';
+  const attention = summary.attention.map((text) => `Attention: ${text}\n`).join('');
+  const held = associations === 0 && table !== null ? `${entities} rows` : `${associations} rows`;
+  const content = table === null ? `${entities} entities, ${associations} associations` : `${table}, ${held}`;
+  return `${file}: ${content}${left}\n${moment}${attention}`;
+}
+
+function describeDryRun(file: string, found: DryRun): string {
+  const { format, entities, associations, doubts, first, unread, linesLeftOut } = found;
+  const lines = [
+    `${file}: ${format}`,
+    ...doubts,
+    `would import ${entities} entities and ${associations} associations${describeLines(found)}`,
+    ...first.map((line) => `  ${line}`),
+    ...(linesLeftOut > 0 ? [`${linesLeftOut} lines would be left out`, ...unread.map((line) => `  ${line}`)] : []),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+function describeGraphImport(summary: ExportedGraphSummary): string {
+  const { entities, associations, linesDoneBefore, linesReplayed, commitIndex } = summary;
+  return (
+    `${entities} entities, ${associations} associations` +
+    `${linesDoneBefore > 0 ? `, ${linesDoneBefore} lines had been imported before` : ''}${describeReplayed(linesReplayed)}; last commit ${commitIndex}\n` +
+    describeLeftOut(summary) +
+    `acknowledged after ${summary.acknowledgedSeconds.toFixed(2)} s, materialized after ${summary.materializedSeconds.toFixed(2)} s\n`
+  );
+}
+
+function describeImport(summary: ForeignGraphSummary, { type, edge }: ImportFlags): string {
+  const { people, peopleCreated, peopleChanged, friendships, friendshipsReplayed, linesDoneBefore } = summary;
+  const changed = peopleChanged > 0 ? `, ${peopleChanged} changed` : '';
+  return (
+    `${people} ${type ?? (edge === undefined ? 'people' : 'entities')} (${peopleCreated} new${changed}), ` +
+    `${friendships} ${edge ?? (type === undefined || type === 'User' ? 'friendships' : 'associations')}${describeReplayed(friendshipsReplayed)}` +
+    (linesDoneBefore > 0 ? `, ${linesDoneBefore} lines had been imported before` : '') +
+    `${describeLines(summary)}; last commit ${summary.commitIndex}\n` +
+    describeLeftOut(summary) +
+    `acknowledged after ${summary.acknowledgedSeconds.toFixed(2)} s: ${Math.round(summary.friendshipsPerSecondAcknowledged)} friendships/s\n` +
+    `materialized after ${summary.materializedSeconds.toFixed(2)} s: ${Math.round(summary.friendshipsPerSecondMaterialized)} friendships/s\n`
+  );
+}
+
+function describeLines(of: Pick<ForeignGraphSummary, 'repeatedLines' | 'linesToOneself'>): string {
+  const repeated = of.repeatedLines > 0 ? `, ${of.repeatedLines} repeated lines` : '';
+  return `${repeated}${of.linesToOneself > 0 ? `, ${of.linesToOneself} lines from somebody to themselves left out` : ''}`;
+}
+
+function describeLeftOut({
+  linesLeftOut,
+  leftOutFile,
+}: Pick<ForeignGraphSummary, 'linesLeftOut' | 'leftOutFile'>): string {
+  if (linesLeftOut === 0) return '';
+  return `${linesLeftOut} ${linesLeftOut === 1 ? 'line was' : 'lines were'} left out, and written to ${leftOutFile} with the cause\n`;
+}
+
+function describeReplayed(count: number): string {
+  return count > 0 ? `, ${count} of them had been imported before` : '';
+}

@@ -1,0 +1,244 @@
+/** Reads `@was`, which states the former name of a type, property or enum value. Data is still stored under that name. */
+import { Kind } from 'graphql';
+import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, directiveText, namedType, placeOf } from './type-nodes.ts';
+import { joinTypes, typesIn } from '#server/graph/declarations.ts';
+import type {
+  Declarations,
+  PropertyDeclaration,
+  AssociationDeclaration,
+  EntityDeclaration,
+} from '#server/graph/declarations.ts';
+import { storedValue } from '#server/graph/schema-names.ts';
+import type { Contradictions } from './schema-errors.ts';
+
+/** Maps present names to former names, for one kind, such as entity types. */
+export type FormerNames = ReadonlyMap<string, string>;
+
+export interface AllFormerNames {
+  readonly entities: FormerNames;
+  readonly associations: FormerNames;
+  /** By the object type that declares the properties. */
+  readonly properties: ReadonlyMap<string, FormerNames>;
+  /** The values of an enum, by `Type.property` of each property that holds them. */
+  readonly values: ReadonlyMap<string, FormerNames>;
+  /** All renamings, for messages. */
+  readonly renames: readonly Rename[];
+}
+
+export interface Rename {
+  /** `Picture` for a type, `Picture.title` for a property, `Picture.audience.CLOSE` for a value of one. */
+  readonly subject: string;
+  readonly was: string;
+  /** File and line. */
+  readonly place: string;
+}
+
+type Declared = Pick<Declarations, 'entities' | 'associations'>;
+
+interface FormerName {
+  readonly name: string;
+  readonly was: string;
+  readonly place: string;
+}
+
+interface Named {
+  readonly name: string;
+  readonly directive?: ConstDirectiveNode | undefined;
+}
+
+/** `declared`: with the names in the schema, not the stored ones. */
+export function formerNamesIn(
+  typeDefs: DocumentNode,
+  declared: Declared,
+  contradictions: Contradictions,
+): AllFormerNames {
+  const renames: Rename[] = [];
+  const read = (named: readonly Named[], within = ''): FormerNames => {
+    const found = checkedNames(named, within, contradictions);
+    renames.push(...found.map(({ name, was, place }) => ({ subject: `${within}${name}`, was, place })));
+    return namesOf(found);
+  };
+  const objects = typeDefs.definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
+  const enums = new Map(
+    [...valuesByEnum(typeDefs)].map(([type, named]) => [type, checkedNames(named, `${type}.`, contradictions)]),
+  );
+  const entities = read(objects.flatMap((object) => entityName(object, declared, contradictions)));
+  const properties = new Map<string, FormerNames>();
+  const values = new Map<string, FormerNames>();
+  for (const object of objects) {
+    const type = object.name.value;
+    const own = propertiesOf(type, declared);
+    const fields = (object.fields ?? []).filter(({ name }) => own?.has(name.value) === true);
+    properties.set(type, read(fields.map(namedNode), `${type}.`));
+    for (const field of fields) {
+      const found = enums.get(namedType(field.type).name.value) ?? [];
+      if (found.length === 0) continue;
+      const property = `${type}.${field.name.value}`;
+      values.set(property, namesOf(found));
+      renames.push(...found.map(({ name, was, place }) => ({ subject: `${property}.${name}`, was, place })));
+    }
+    for (const field of object.fields ?? []) if (!fields.includes(field)) refuseOthers(type, field, contradictions);
+  }
+  return { entities, associations: read(associationNames(objects, declared)), properties, values, renames };
+}
+
+/** Rejects a former name that something else of the same kind has or had. */
+function checkedNames(named: readonly Named[], within: string, contradictions: Contradictions): readonly FormerName[] {
+  const present = new Set(named.map(({ name }) => name));
+  const found: FormerName[] = [];
+  for (const { name, directive } of named) {
+    if (directive === undefined) continue;
+    const was = directiveText(directive, 'name') ?? '';
+    const other = found.find((each) => each.was === was)?.name;
+    const subject = `${within}${name}`;
+    const wrong =
+      was === name
+        ? `${subject} has this name now: leave @was out`
+        : present.has(was)
+          ? `${subject} cannot have been ${was}, because ${within}${was} is still declared`
+          : other !== undefined
+            ? `${subject} cannot have been ${was}, because ${within}${other} was`
+            : /^(?!__)[A-Za-z_]\w*$/.test(was)
+              ? null
+              : `${subject} cannot have been ${JSON.stringify(was)}, which is not a name`;
+    if (wrong === null) found.push({ name, was, place: placeOf(directive) });
+    else contradictions.add(directive, wrong);
+  }
+  return found;
+}
+
+function namesOf(found: readonly FormerName[]): FormerNames {
+  return new Map(found.map(({ name, was }) => [name, was]));
+}
+
+function entityName(
+  object: ObjectTypeDefinitionNode,
+  { entities }: Declared,
+  contradictions: Contradictions,
+): readonly Named[] {
+  const { value: name } = object.name;
+  const directive = directiveOf(object, 'was');
+  if (!entities.has(name)) {
+    if (directive !== undefined)
+      contradictions.add(directive, `${name} is not an @entity type, so its name is not stored: leave @was out`);
+    return [];
+  }
+  // The code of the built-in types uses their stored names, so an extension must not rename them.
+  const isExtension = directive !== undefined && directive.loc?.source !== object.name.loc?.source;
+  if (isExtension) contradictions.add(directive, `${name} can only be renamed where it is defined, ${placeOf(object)}`);
+  return [{ name, directive: isExtension ? undefined : directive }];
+}
+
+/** The properties that an object type declares: those of an entity type, or of associations. */
+function propertiesOf(
+  type: string,
+  { entities, associations }: Declared,
+): ReadonlyMap<string, PropertyDeclaration> | undefined {
+  const own = entities.get(type)?.properties;
+  if (own !== undefined) return own;
+  return [...associations.values()].find(({ properties }) => properties?.type === type)?.properties?.properties;
+}
+
+function refuseOthers(type: string, field: FieldDefinitionNode, contradictions: Contradictions): void {
+  const directive = directiveOf(field, 'was');
+  if (directive === undefined || directiveOf(field, 'association') !== undefined) return;
+  contradictions.add(directive, `${type}.${field.name.value} is not a property: nothing is stored under its name`);
+}
+
+/** All association types. Those that a field declares can be renamed there; those that are only named as an inverse cannot. */
+function associationNames(objects: readonly ObjectTypeDefinitionNode[], { associations }: Declared): readonly Named[] {
+  const stated = new Map<string, ConstDirectiveNode | undefined>();
+  for (const field of objects.flatMap(({ fields = [] }) => fields)) {
+    const type = directiveText(directiveOf(field, 'association'), 'type');
+    if (type !== null) stated.set(type, stated.get(type) ?? directiveOf(field, 'was'));
+  }
+  return [...associations.keys()].map((name) => ({ name, directive: stated.get(name) }));
+}
+
+function valuesByEnum({ definitions }: DocumentNode): ReadonlyMap<string, readonly Named[]> {
+  const values = new Map<string, readonly Named[]>();
+  for (const definition of definitions) {
+    if (definition.kind !== Kind.ENUM_TYPE_DEFINITION && definition.kind !== Kind.ENUM_TYPE_EXTENSION) continue;
+    const type = definition.name.value;
+    values.set(type, [...(values.get(type) ?? []), ...(definition.values ?? []).map(namedNode)]);
+  }
+  return values;
+}
+
+function namedNode(node: Parameters<typeof directiveOf>[0] & { readonly name: { readonly value: string } }): Named {
+  return { name: node.name.value, directive: directiveOf(node, 'was') };
+}
+
+/** Replaces the names in the schema by the names under which data is stored (`server/graph/schema-names.ts`). */
+export function withStoredNames(declared: Declared, names: AllFormerNames): Declared {
+  if (names.renames.length === 0) return declared;
+  const entities = [...declared.entities.values()].map((declaration) => storedEntity(declaration, names));
+  const associations = [...declared.associations.values()].map((each) => storedAssociation(each, names));
+  return {
+    entities: new Map(entities.map((declaration) => [declaration.type, declaration])),
+    associations: new Map(associations.map((declaration) => [declaration.type, declaration])),
+  };
+}
+
+function storedEntity(declaration: EntityDeclaration, names: AllFormerNames): EntityDeclaration {
+  const { type, key, unique } = declaration;
+  const former = names.properties.get(type);
+  return {
+    ...declaration,
+    ...storedType(type, names.entities),
+    key: key === null ? null : storedName(key, former),
+    ...(unique === undefined ? {} : { unique: unique.map((property) => storedName(property, former)) }),
+    properties: storedProperties(type, declaration.properties, names),
+  };
+}
+
+function storedAssociation(declaration: AssociationDeclaration, names: AllFormerNames): AssociationDeclaration {
+  const { type, inverse, fromType, toType, properties } = declaration;
+  return {
+    ...declaration,
+    ...storedType(type, names.associations),
+    inverse: inverse === null ? null : storedName(inverse, names.associations),
+    fromType: storedTypes(fromType, names.entities),
+    toType: storedTypes(toType, names.entities),
+    ...(properties && {
+      properties: { ...properties, properties: storedProperties(properties.type, properties.properties, names) },
+    }),
+  };
+}
+
+/** `type`: the object type that declares the properties. */
+function storedProperties(
+  type: string,
+  properties: ReadonlyMap<string, PropertyDeclaration>,
+  names: AllFormerNames,
+): ReadonlyMap<string, PropertyDeclaration> {
+  const stored = [...properties.values()].map((property): PropertyDeclaration => {
+    const { name } = property;
+    const former = names.properties.get(type)?.get(name);
+    const own = former === undefined ? property : { ...property, name: former, renamed: name };
+    const values = names.values.get(`${type}.${name}`);
+    return values === undefined ? own : withStoredValues(own, values);
+  });
+  return new Map(stored.map((property) => [property.name, property]));
+}
+
+function withStoredValues(property: PropertyDeclaration, former: FormerNames): PropertyDeclaration {
+  const { values = [], defaultValue } = property;
+  const renamedValues = new Map([...former].map(([name, was]) => [was, name]));
+  const changed = { ...property, values: values.map((value) => storedName(value, former)), renamedValues };
+  return { ...changed, defaultValue: defaultValue === undefined ? undefined : storedValue(changed, defaultValue) };
+}
+
+function storedType(name: string, former: FormerNames): { readonly type: string; readonly renamed?: string } {
+  const was = former.get(name);
+  return was === undefined ? { type: name } : { type: was, renamed: name };
+}
+
+function storedTypes(types: string, former: FormerNames): string {
+  return joinTypes(typesIn(types).map((type) => storedName(type, former)));
+}
+
+export function storedName(name: string, former: FormerNames | undefined): string {
+  return former?.get(name) ?? name;
+}

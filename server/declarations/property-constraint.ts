@@ -1,0 +1,55 @@
+/** Reads `@constraint`, which limits the values of a property. */
+import { Kind, type ConstDirectiveNode, type FieldDefinitionNode } from 'graphql';
+import { directiveOf } from './type-nodes.ts';
+import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';
+import { namedStringCharactersMax, stringCharactersMax } from '#server/graph/limits.ts';
+import type { Contradictions } from './schema-errors.ts';
+
+/** The property with its constraint. Reports constraints that do not fit the property, and those that no value could meet. */
+export function withConstraint(
+  field: FieldDefinitionNode,
+  property: PropertyDeclaration | null,
+  contradictions: Contradictions,
+): PropertyDeclaration | null {
+  const directive = directiveOf(field, 'constraint');
+  if (directive === undefined) return property;
+  const constraint = numbersIn(directive);
+  const wrong = property === null ? 'it is not a property' : problemOf(property, directive, constraint);
+  if (wrong !== null) contradictions.add(directive, `${field.name.value} cannot have this @constraint, since ${wrong}`);
+  return property && { ...property, constraint };
+}
+
+/** Arguments that are not numbers are reported together with those of other directives. */
+function numbersIn({ arguments: given = [] }: ConstDirectiveNode): PropertyConstraint {
+  return Object.fromEntries(
+    given.flatMap(({ name, value }) =>
+      value.kind === Kind.INT || value.kind === Kind.FLOAT ? [[name.value, Number(value.value)]] : [],
+    ),
+  );
+}
+
+/** Returns an error message, or null. */
+function problemOf(
+  property: PropertyDeclaration,
+  { arguments: given = [] }: ConstDirectiveNode,
+  constraint: PropertyConstraint,
+): string | null {
+  const { name, kind, values } = property;
+  const isNumber = kind === 'Int' || kind === 'Float';
+  const isText = (kind === 'String' || kind === 'ID') && values === undefined;
+  if (given.length === 0) return `it states none of ${constraintBounds.join(', ')}, maxItems`;
+  if (constraint.maxItems !== undefined && !property.list) return 'maxItems is for lists';
+  if ((constraint.maxItems ?? 1) < 1) return 'no value could meet it';
+  const ofValues = given.filter((argument) => argument.name.value !== 'maxItems');
+  const misplaced = ofValues.find((argument) => !(argument.name.value.endsWith('Length') ? isText : isNumber));
+  if (misplaced !== undefined)
+    return `${misplaced.name.value} is for ${misplaced.name.value.endsWith('Length') ? 'texts' : 'numbers'}, and this is ${values === undefined ? kind : 'an enum'}`;
+  const { min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY, minLength = 0, maxLength } = constraint;
+  const isEmpty = kind === 'Int' ? Math.ceil(min) > Math.floor(max) : min > max;
+  if (isEmpty || (maxLength !== undefined && minLength > maxLength)) return 'no value could meet it';
+  if (minLength < 0 || (maxLength !== undefined && maxLength < 0)) return 'a length cannot be negative';
+  const charactersMax = namedStringCharactersMax.get(name) ?? stringCharactersMax;
+  return Math.max(minLength, maxLength ?? 0) > charactersMax
+    ? `${name} can have at most ${charactersMax} characters`
+    : null;
+}

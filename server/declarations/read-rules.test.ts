@@ -1,0 +1,118 @@
+// Goal: a schema with contradictory or impossible rules is rejected, with the line of each mistake. Method: small schemas.
+import { expect, test } from 'vitest';
+import { schemaWith } from '#server/gateway/testing/test-gateway.ts';
+
+const described = (sdl: string): string => sdl.replaceAll(/^( *)(type|\w+: |\w+\()/gm, '$1"Something." $2');
+
+/** The errors in these types, without file names. */
+function faultsIn(sdl: string): readonly string[] {
+  try {
+    schemaWith(described(sdl));
+    return [];
+  } catch (error) {
+    return String(error instanceof Error ? error.message : error)
+      .split('\n')
+      .map((line) => line.replace(/^.*\.graphql:/, ''));
+  }
+}
+
+const person = 'type Person @entity(key: "login") { login: String! @subject }';
+
+test.each([
+  [
+    '@access without @subject',
+    'type Note @entity @access(read: ["self"]) { text: String }',
+    '1: @access needs to know whom',
+  ],
+  [
+    'two subjects',
+    `${person}\ntype Robot @entity(key: "name") { name: String! @subject }`,
+    '2: @subject is already at Person.login',
+  ],
+  [
+    'a subject that is not unique',
+    'type Person @entity { login: String! @subject }',
+    '1: @subject must be at the key or',
+  ],
+  [
+    'a path of unknown fields',
+    `${person}\ntype Note @entity @access(read: ["owner"]) { text: String }`,
+    '2: read: "owner" leads nowhere: Note has no association owner',
+  ],
+  [
+    'self where it is nobody',
+    `${person}\ntype Note @entity @access(write: ["self"]) { text: String }`,
+    '2: write: "self" leads to a Note, and tokens stand for a Person',
+  ],
+  [
+    'a path to others than people',
+    `${person}\ntype Team @entity @access(read: ["people.team"]) { people: [Person!]! @association(type: "has", inverse: "in") }\nextend type Person { team: Team @association(type: "in", inverse: "has") }`,
+    '2: read: "people.team" leads to a Team, and tokens stand for a Person',
+  ],
+  [
+    'add at a type',
+    `${person}\ntype Note @entity @access(add: []) { text: String }`,
+    '2: @access of the type Note takes no add: it must state one or more of read, create, update, delete, write',
+  ],
+  [
+    'read at an association',
+    `${person}\ntype Note @entity { by: Person @association(type: "by") @access(read: []) }`,
+    '2: @access of Note.by takes no read: it must state one or more of add, remove. Everybody who may read both ends can read an association: to hide it, make it an entity type with @access(read:)',
+  ],
+  [
+    'rules at both ends',
+    `${person}\ntype Team @entity { people: [Person!]! @association(type: "has", inverse: "in") @access(add: ["target"]) }\nextend type Person { team: Team @association(type: "in", inverse: "has") @access(add: ["self"]) }`,
+    'Team.people already has an @access',
+  ],
+  [
+    'add at a property',
+    `${person}\ntype Note @entity { text: String @access(add: []) }`,
+    '2: @access of Note.text takes no add: it must state read',
+  ],
+  [
+    'a property that everybody can search',
+    `${person}\ntype Note @entity { text: String @search @access(read: []) }`,
+    '2: Note.text has @search',
+  ],
+  [
+    'an interface that promises a value to everybody',
+    `interface Named { note: String! }\n${person}\ntype Note implements Named @entity { note: String! @access(read: []) }`,
+    '1: Interface field Named.note expects type String! but Note.note is type String. With @access, it is null',
+  ],
+  [
+    'a field that is not there',
+    `${person}\ntype Note @entity @access(field: "by", read: []) { text: String }`,
+    '2: @access: Note has no property or association by',
+  ],
+])('refuses %s', (_name, sdl, fault) => {
+  expect(faultsIn(sdl).join('\n')).toContain(fault);
+});
+
+test('the built-in types take rules by extensions', () => {
+  const { declarations } = schemaWith(`
+    extend type User @subject @access(write: ["self"]) @access(field: "friends", add: ["self"], remove: ["self", "target"])
+    extend type Status @access(read: ["author.friends", "author"], write: ["author"])
+  `);
+  const { rules } = declarations;
+  expect(rules?.subject).toEqual({ type: 'User', property: 'handle', space: 'User' });
+  expect(rules?.types.get('Status')?.read).toEqual([
+    {
+      text: 'author.friends',
+      isFromTarget: false,
+      steps: [
+        { type: 'postedby', single: true },
+        { type: 'friend', single: false },
+      ],
+    },
+    { text: 'author', isFromTarget: false, steps: [{ type: 'postedby', single: true }] },
+  ]);
+  expect(rules?.associations.get('friend')?.remove?.map(({ text }) => text)).toEqual(['self', 'target']);
+});
+
+test('nodes agree on a schema only if they have the same rules', () => {
+  const digestOf = (rules: string): string =>
+    schemaWith(`extend type User @subject\nextend type Status ${rules}`).declarations.digest;
+  const own = digestOf('@access(write: ["author"], read: ["author", "likedBy"])');
+  expect(digestOf('@access(read: ["likedBy", "author"]) @access(write: ["author"])')).toBe(own);
+  expect(digestOf('@access(write: ["author"], read: ["author"])')).not.toBe(own);
+});

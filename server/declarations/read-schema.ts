@@ -1,0 +1,180 @@
+import { realpathSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { GraphQLError, isTypeDefinitionNode, Kind, print, visit } from 'graphql';
+import type {
+  DefinitionNode,
+  DirectiveDefinitionNode,
+  DocumentNode,
+  TypeDefinitionNode,
+  ObjectTypeDefinitionNode,
+} from 'graphql';
+import { expandEntities } from './expand-entities.ts';
+import { besideOthers, laterFiles } from './later-files.ts';
+import { parseFile, readAndParse, type ParsedFile } from './parse-file.ts';
+import { schemaFilesIn } from '#server/config/schema-files.ts';
+import { directiveOf, placeOf } from './type-nodes.ts';
+import { withAccounts } from './typed/accounts.ts';
+
+/** The files of the built-in users and statuses. */
+const socialFiles: ReadonlySet<string> = new Set([
+  'social.graphql',
+  'replies.graphql',
+  'status-pictures.graphql',
+  'user-picture.graphql',
+]);
+/** Added for apps with functions. */
+const jobsFile = join('functions', 'jobs.graphql');
+/** Added for people with accounts, unless the app states whom a token stands for. */
+const peopleFile = join('accounts', 'people.graphql');
+const unknownType = /^Unknown type "(\w+)"/;
+
+export interface SchemaOptions {
+  /** A file or a folder with further types. */
+  readonly path?: string | null;
+  /** Further types as a text, instead of `path`. */
+  readonly text?: string | null;
+  /** False: without the built-in users and statuses. */
+  readonly social?: boolean;
+  /** True: with accounts. */
+  readonly accounts?: boolean;
+  /** True: with the jobs of functions. */
+  readonly functions?: boolean;
+  /** Errors name files relative to this folder. */
+  readonly workingFolder?: string;
+}
+
+/**
+ * The schema as clients see it, from the schema files of a folder (not of its subfolders) and those of the options. Its nodes carry
+ * the file and line they come from. Throws an error with the file and line of every syntax error.
+ */
+export function readSchema(folder: string, options: SchemaOptions = {}): DocumentNode {
+  const { document, errors } = parseSchema(folder, options);
+  if (errors.length > 0) throw allOf(errors);
+  return document;
+}
+
+/** The same, with the errors beside what could be read: those of syntax, and extensions of what is not defined. */
+export function parseSchema(folder: string, options: SchemaOptions = {}) {
+  const { accounts = false, functions = false, path = null, text = null } = options;
+  const { social = true, workingFolder = process.cwd() } = options;
+  const builtIn = filesIn(folder).filter((file) => social || !socialFiles.has(basename(file)));
+  const own = path === null || isSame(path, folder) ? [] : filesIn(path);
+  const later = builtIn.filter((file) => laterFiles.has(basename(file)));
+  const jobs = functions ? [join(folder, jobsFile)] : [];
+  const first = builtIn.filter((file) => !later.includes(file)).map((file) => readAndParse(basename(file), file));
+  const further = [
+    ...own.map((file) => readAndParse(relative(workingFolder, file), file)),
+    ...(text === null ? [] : [parseFile('schema', text)]),
+  ];
+  const isOwn = further.some(({ definitions }) => definitions.some((each) => print(each).includes('@subject')));
+  const people = accounts && social && !isOwn ? [readAndParse(peopleFile, join(folder, peopleFile))] : [];
+  const files = withLater(
+    [...first, ...people, ...withoutTakenNames(first, further)],
+    [...later, ...jobs].map((file) => readAndParse(basename(file), file)),
+  );
+  const broken = new Set(files.flatMap((file) => file.broken));
+  const errors = files.flatMap((file) => file.errors);
+  // Without the interface Entity, of the built-in types, nothing can be expanded.
+  if (broken.has('Entity') || (errors.length > 0 && files.every((file) => file.definitions.length === 0)))
+    throw allOf(errors);
+  const document = expandEntities(
+    { kind: Kind.DOCUMENT, definitions: files.flatMap(({ definitions }) => definitions) },
+    ({ type, error }) => {
+      if (!broken.has(type)) errors.push(error);
+    },
+  );
+  // Whether another error only follows from one of `errors`: it misses a type whose definition could not be read.
+  const isConsequence = ({ message }: GraphQLError): boolean => broken.has(unknownType.exec(message)?.[1] ?? '');
+  return { document: accounts ? withAccounts(document) : document, errors, isConsequence };
+}
+
+/** Adds the later built-in files, which leave their names to all others. */
+function withLater(files: readonly ParsedFile[], later: readonly ParsedFile[]): readonly ParsedFile[] {
+  const others = files.flatMap(({ definitions }) => definitions);
+  const all = later.flatMap(({ definitions }) => definitions);
+  return [...files, ...later.map((file) => ({ ...file, definitions: besideOthers(file.definitions, others, all) }))];
+}
+
+function allOf(errors: readonly GraphQLError[]): AggregateError {
+  return new AggregateError(errors, errors.map(String).join('\n\n'));
+}
+
+/** The text of a schema. */
+export function schemaText(document: DocumentNode): string {
+  return `${print(document)}\n`;
+}
+
+function filesIn(path: string): readonly string[] {
+  const files = schemaFilesIn(path);
+  if (files.length === 0) throw new Error(`There is no .graphql file in ${path}.`);
+  return files;
+}
+
+function isSame(path: string, other: string): boolean {
+  return realpathSync(path) === realpathSync(other);
+}
+
+const rootTypes: ReadonlySet<string> = new Set(['Query', 'Mutation', 'Subscription']);
+
+type NamedDefinition = TypeDefinitionNode | DirectiveDefinitionNode;
+
+/**
+ * Leaves out the definitions of an app whose names are taken, with an error at each. GraphQL would report such a name at its first
+ * definition, which is often in a built-in file that the author of the app has never seen.
+ */
+function withoutTakenNames(builtIn: readonly ParsedFile[], own: readonly ParsedFile[]): readonly ParsedFile[] {
+  const ofNames = new Map(
+    builtIn.flatMap(({ definitions }) => definitions.filter(isNamed).map((each) => [nameOf(each), each] as const)),
+  );
+  const builtInNames = new Set(ofNames.keys());
+  return own.map((file) => {
+    const errors = [...file.errors];
+    const definitions = file.definitions.filter((definition) => {
+      if (!isNamed(definition)) return true;
+      const name = nameOf(definition);
+      const first = ofNames.get(name);
+      if (first === undefined) {
+        ofNames.set(name, definition);
+        return true;
+      }
+      const cause = builtInNames.has(name)
+        ? adviceOn(name, first)
+        : `${name} is already declared at ${placeOf(first.name)}`;
+      errors.push(new GraphQLError(cause, { nodes: definition.name }));
+      return false;
+    });
+    return { ...file, errors, definitions };
+  });
+}
+
+/** False for extensions, which repeat a name on purpose. */
+function isNamed(definition: DefinitionNode): definition is NamedDefinition {
+  return isTypeDefinitionNode(definition) || definition.kind === Kind.DIRECTIVE_DEFINITION;
+}
+
+/** A directive may have the name of a type, so its name begins with an `@` here. */
+function nameOf({ kind, name }: NamedDefinition): string {
+  return kind === Kind.DIRECTIVE_DEFINITION ? `@${name.value}` : name.value;
+}
+
+function adviceOn(name: string, definition: NamedDefinition): string {
+  if (rootTypes.has(name))
+    return `${name} is a built-in type: types of your own are read and changed through the queries and mutations that they bring with them`;
+  if (definition.kind === Kind.DIRECTIVE_DEFINITION || definition.kind === Kind.SCALAR_TYPE_DEFINITION)
+    return `${name} is built in: leave this definition out`;
+  if (definition.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined)
+    return `${name} is a built-in type: add fields to it with "extend type ${name}", or leave out the built-in users and statuses with --no-social`;
+  return `${name} is the name of a built-in type: choose another one`;
+}
+
+/**
+ * The object types in these files that nothing refers to. They are valid, but have no effect: usually, `@entity` was forgotten, which would
+ * add queries for them.
+ */
+export function unusedTypes(typeDefs: DocumentNode, files: ReadonlySet<string>): readonly ObjectTypeDefinitionNode[] {
+  const used = new Set(['Query', 'Mutation', 'Subscription']);
+  visit(typeDefs, { NamedType: ({ name }) => void used.add(name.value) });
+  return typeDefs.definitions
+    .filter((type) => type.kind === Kind.OBJECT_TYPE_DEFINITION)
+    .filter(({ name, loc }) => !used.has(name.value) && files.has(loc?.source.name ?? ''));
+}

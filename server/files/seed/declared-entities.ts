@@ -1,0 +1,26 @@
+/** The entity types that the nodes declare, and what their fields take. */
+import type { DeclaredEntityType, DeclaredProperty } from '#schema/generated/server.ts';
+import type { Client } from '#server/client/client.ts';
+import type { ValueKind } from '#server/files/formats/column.ts';
+
+/** What a single value of the property is. */
+export function kindOfValue({ type, values }: DeclaredProperty): ValueKind {
+  if (values !== null || type === 'String' || type === 'ID' || type === 'Picture') return 'text';
+  if (type === 'DateTime') return 'time';
+  if (type === 'Int' || type === 'Float') return 'number';
+  return type === 'Boolean' ? 'boolean' : 'given';
+}
+
+export type DeclaredType = DeclaredEntityType;
+
+const document = `query Declared { declared { entityTypes {
+  type key singular plural update properties { ...Property } renamed { property value was }
+  associations { field input type inverse isList isRequired to properties { ...Property } } } } }
+  fragment Property on DeclaredProperty { name type values isList isRequired isUnique isComputed defaultValue }`;
+
+export async function askForDeclaredTypes(client: Client): Promise<readonly DeclaredType[]> {
+  const { declared } = await client.query<{ readonly declared: { readonly entityTypes: readonly DeclaredType[] } }>(
+    document,
+  );
+  return declared.entityTypes;
+}

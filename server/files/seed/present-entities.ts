@@ -1,0 +1,284 @@
+/** Finds the entities of a seed that the graph has already, so that a seed that runs twice writes nothing twice. */
+import type { Client } from '#server/client/client.ts';
+import { matchEqual, type Neighbours } from './equal-entities.ts';
+import { isObject, SeedError } from './seed-forms.ts';
+import type { SeedEntity } from './seed-entities.ts';
+import type { SeedProperty, SeedType } from './seed-types.ts';
+
+/** An entity of the graph. */
+export interface PresentEntity {
+  readonly id: string;
+  /** The ids at the other ends of its single associations, by field. */
+  readonly ends: ReadonlyMap<string, string | null>;
+}
+
+type Answered = Readonly<Record<string, unknown>> & { readonly id: string };
+
+const lookUpsPerRequest = 200;
+/** An entity may have 16 KiB. */
+const entitiesPerPage = 100;
+/** How many entities without a key may have the values of the seed. They are in memory. */
+const candidatesMax = 200_000;
+const listsPerRequest = 50;
+/** So much of a list tells equal entities apart. */
+const listLengthMax = 100;
+
+/**
+ * An entity with a unique value is found by it. Any other one is there if an entity has the same values and the same single associations, and no
+ * further ones. `entities`: each after those to which its single associations lead.
+ */
+export async function findPresent(
+  client: Client,
+  entities: readonly SeedEntity[],
+): Promise<ReadonlyMap<SeedEntity, PresentEntity>> {
+  const present = new Map<SeedEntity, PresentEntity>();
+  const keyed = entities.filter((entity) => uniqueOf(entity) !== null);
+  for (let first = 0; first < keyed.length; first += lookUpsPerRequest)
+    await lookUp(client, keyed.slice(first, first + lookUpsPerRequest), present);
+  const others = entities.filter((entity) => uniqueOf(entity) === null);
+  const finder = new KeylessFinder(client, entities, present);
+  await finder.readCandidates(others);
+  for (const level of levelsOf(others)) await finder.find(level);
+  return present;
+}
+
+/** A unique property that has a value. Null: there is none. */
+export function uniqueOf({ type, properties }: SeedEntity): string | null {
+  return type.unique.find((name) => (properties.get(name) ?? null) !== null) ?? null;
+}
+
+async function lookUp(
+  client: Client,
+  entities: readonly SeedEntity[],
+  present: Map<SeedEntity, PresentEntity>,
+): Promise<void> {
+  const fields = entities.map((entity, nth) => {
+    const singles = entity.links.flatMap(({ association }) => (association.isList ? [] : association.field));
+    return `e${nth}: ${entity.type.singular}(${uniqueOf(entity)}: $v${nth}) { id ${endsOf(singles)} }`;
+  });
+  const parameters = entities.map((_, nth) => `$v${nth}: String!`);
+  const values = entities.map((entity, nth) => [`v${nth}`, entity.properties.get(uniqueOf(entity) ?? '')]);
+  const answer = await client.query<Readonly<Record<string, Answered | null>>>(
+    `query Present(${parameters.join(', ')}) { ${fields.join(' ')} }`,
+    Object.fromEntries(values),
+  );
+  for (const [nth, entity] of entities.entries()) {
+    const found = answer[`e${nth}`] ?? null;
+    if (found !== null) present.set(entity, presentOf(found, entity.type));
+  }
+}
+
+/** Each entity is in a later level than those to which its single associations lead, unless they lead in a circle. */
+function levelsOf(entities: readonly SeedEntity[]): readonly (readonly SeedEntity[])[] {
+  const depths = new Map<SeedEntity, number>();
+  const levels: SeedEntity[][] = [];
+  for (const entity of entities) {
+    const singles = entity.links.filter(({ association }) => !association.isList);
+    const depth = Math.max(-1, ...singles.map(({ to }) => depths.get(to) ?? -1)) + 1;
+    depths.set(entity, depth);
+    (levels[depth] ??= []).push(entity);
+  }
+  return levels;
+}
+
+interface Page {
+  readonly nodes: readonly (Answered | null)[];
+  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
+}
+
+/** Finds entities without a unique value. */
+class KeylessFinder {
+  readonly #client: Client;
+  readonly #present: Map<SeedEntity, PresentEntity>;
+  /** For each entity of the file, its associations by type, whichever end the file states them at. */
+  readonly #ends = new Map<SeedEntity, Map<string, SeedEntity[]>>();
+  /** The entities of the graph that have the values of one in the file and are not taken yet, by these values, oldest first. */
+  readonly #candidates = new Map<string, PresentEntity[]>();
+  /** The values of the candidates, by id. */
+  readonly #looksById = new Map<string, string>();
+  /** Entities of the file that have been looked for. */
+  readonly #settled: Set<SeedEntity>;
+
+  constructor(client: Client, entities: readonly SeedEntity[], present: Map<SeedEntity, PresentEntity>) {
+    this.#client = client;
+    this.#present = present;
+    this.#settled = new Set(entities.filter((entity) => uniqueOf(entity) !== null));
+    for (const from of entities)
+      for (const { association, to } of from.links) {
+        this.#addEnd(from, association.type, to);
+        if (association.inverse !== null) this.#addEnd(to, association.inverse, from);
+      }
+  }
+
+  #addEnd(from: SeedEntity, type: string, to: SeedEntity): void {
+    const ends = this.#ends.get(from) ?? new Map<string, SeedEntity[]>();
+    const known = ends.get(type) ?? [];
+    known.push(to);
+    this.#ends.set(from, ends.set(type, known));
+  }
+
+  /** Reads all entities of their types, and keeps those that have the values of one of them. */
+  async readCandidates(entities: readonly SeedEntity[]): Promise<void> {
+    for (const entity of entities) this.#candidates.set(looksOf(entity), []);
+    for (const type of new Set(entities.map((entity) => entity.type))) {
+      const fields = `id properties ${endsOf(singlesOf(type).map(({ field }) => field))}`;
+      const document = `query Alike($after: String) {
+        page: ${type.plural}(first: ${entitiesPerPage}, after: $after) { nodes { ${fields} } pageInfo { hasNextPage endCursor } } }`;
+      for (let after: string | null = null, isLast = false; !isLast;) {
+        const { page }: { readonly page: Page } = await this.#client.query(document, { after });
+        for (const node of page.nodes) if (node !== null) this.#addCandidate(node, type);
+        after = page.pageInfo.endCursor;
+        isLast = !page.pageInfo.hasNextPage;
+      }
+    }
+    for (const candidates of this.#candidates.values()) candidates.reverse();
+  }
+
+  #addCandidate(node: Answered, type: SeedType): void {
+    const { properties } = node;
+    const values = looks(type, Object.entries(isObject(properties) ? properties : {}));
+    const candidates = this.#candidates.get(values);
+    if (candidates === undefined) return;
+    candidates.push(presentOf(node, type));
+    this.#looksById.set(node.id, values);
+    if (this.#looksById.size > candidatesMax)
+      throw new SeedError(
+        `More than ${candidatesMax} ${type.type} look like those of the file: give ${type.type} a key.`,
+      );
+  }
+
+  /** Two equal entities of the file are two of the graph. */
+  async find(level: readonly SeedEntity[]): Promise<void> {
+    const groups = [...Map.groupBy(level, looksOf)].flatMap(([values, alike]) => this.#withSameEnds(values, alike));
+    // Lists matter only where there is a choice.
+    const open = groups.filter(({ entities, candidates }) => candidates.length * entities.length > 1);
+    const lists = await this.#readLists(open);
+    const taken = new Set<PresentEntity>();
+    for (const { entities, candidates } of groups) {
+      const free = candidates.filter((candidate) => !taken.has(candidate));
+      const ofFile = entities.map((entity) => this.#neighboursOf(entity));
+      for (const [nth, place] of matchEqual(
+        ofFile,
+        free.map(({ id }) => lists.get(id) ?? []),
+      ).entries()) {
+        const [entity, found] = [entities[nth], free[place ?? -1]];
+        if (entity === undefined || found === undefined) continue;
+        this.#present.set(entity, found);
+        taken.add(found);
+      }
+    }
+    for (const values of new Set(level.map(looksOf)))
+      this.#candidates.set(values, this.#candidates.get(values)?.filter((each) => !taken.has(each)) ?? []);
+    for (const entity of level) this.#settled.add(entity);
+  }
+
+  /** Groups entities of the same values by their single associations, each group with the candidates that have the same ones. */
+  #withSameEnds(values: string, alike: readonly SeedEntity[]): readonly Group[] {
+    const singles = alike[0] === undefined ? [] : singlesOf(alike[0].type);
+    const endsIn = (entity: SeedEntity) => singles.map(({ type }) => this.#ends.get(entity)?.get(type)?.[0]);
+    // An end that has not been looked for yet, as in a circle, is compared by its values.
+    const areOpen = (entity: SeedEntity) => endsIn(entity).map((end) => end !== undefined && !this.#settled.has(end));
+    return [...Map.groupBy(alike, (entity) => areOpen(entity).join()).values()].flatMap((some) => {
+      const isOpen = some[0] === undefined ? [] : areOpen(some[0]);
+      const byEnds = Map.groupBy(this.#candidates.get(values) ?? [], ({ ends }) => {
+        const ids = singles.map(({ field }) => ends.get(field) ?? null);
+        return JSON.stringify(
+          ids.map((id, nth) => (id !== null && isOpen[nth] === true ? (this.#looksById.get(id) ?? id) : id)),
+        );
+      });
+      const keyOf = (entity: SeedEntity): string =>
+        JSON.stringify(
+          endsIn(entity).map((end, nth) => {
+            if (end === undefined) return null;
+            return isOpen[nth] === true ? looksOf(end) : (this.#present.get(end)?.id ?? 'a new one');
+          }),
+        );
+      return [...Map.groupBy(some, keyOf)].map(([key, entities]) => ({ entities, candidates: byEnds.get(key) ?? [] }));
+    });
+  }
+
+  /** An entity with a key is named by its id, any other by its values. */
+  #neighboursOf(entity: SeedEntity): Neighbours {
+    return [...(this.#ends.get(entity) ?? [])].flatMap(([type, ends]) =>
+      ends.map((end) => `${type} ${uniqueOf(end) === null ? looksOf(end) : this.#present.get(end)?.id}`),
+    );
+  }
+
+  /** The neighbours of the candidates, by id, in the association types that the file has for their group. */
+  async #readLists(groups: readonly Group[]): Promise<ReadonlyMap<string, Neighbours>> {
+    const wanted = groups.flatMap(({ entities, candidates }) => {
+      const types = new Set(entities.flatMap((entity) => [...(this.#ends.get(entity)?.keys() ?? [])]));
+      return candidates.flatMap(({ id }) => [...types].map((type) => ({ id, type })));
+    });
+    const lists = new Map<string, readonly string[]>();
+    for (let first = 0; first < wanted.length; first += listsPerRequest) {
+      const some = wanted.slice(first, first + listsPerRequest);
+      const parameters = some.map((_, nth) => `$f${nth}: ID!`);
+      const fields = some.map(
+        ({ type }, nth) =>
+          `l${nth}: associations(from: $f${nth}, type: "${type}", first: ${listLengthMax}) { edges { node { id } } }`,
+      );
+      const answer = await this.#client.query<Readonly<Record<string, List | null>>>(
+        `query Lists(${parameters.join(', ')}) { ${fields.join(' ')} }`,
+        Object.fromEntries(some.map(({ id }, nth) => [`f${nth}`, id])),
+      );
+      for (const [nth, { id, type }] of some.entries()) {
+        const ends = (answer[`l${nth}`]?.edges ?? []).flatMap(({ node }) => node?.id ?? []);
+        lists.set(id, [...(lists.get(id) ?? []), ...ends.map((end) => `${type} ${this.#looksById.get(end) ?? end}`)]);
+      }
+    }
+    return lists;
+  }
+}
+
+/** Entities of the file and of the graph that have the same values and the same single associations. */
+interface Group {
+  readonly entities: readonly SeedEntity[];
+  readonly candidates: readonly PresentEntity[];
+}
+
+interface List {
+  readonly edges: readonly { readonly node: { readonly id: string } | null }[];
+}
+
+function singlesOf({ associations }: SeedType) {
+  return [...associations.values()].filter(({ isList }) => !isList);
+}
+
+/** The selection of these single associations. */
+function endsOf(fields: readonly string[]): string {
+  return [...new Set(fields)].map((field) => `${field} { ... on Node { id } }`).join(' ');
+}
+
+function presentOf(node: Answered, { associations }: SeedType): PresentEntity {
+  const ends = [...associations.keys()].map((field) => {
+    const end = node[field];
+    return [field, isObject(end) ? String(end['id']) : null] as const;
+  });
+  return { id: node.id, ends: new Map(ends) };
+}
+
+const knownLooks = new WeakMap<SeedEntity, string>();
+
+function looksOf(entity: SeedEntity): string {
+  const found = knownLooks.get(entity) ?? looks(entity.type, [...entity.properties, ...entity.further]);
+  knownLooks.set(entity, found);
+  return found;
+}
+
+/** Equal for entities with the same values, whichever order and form they have. A missing value is the default. */
+function looks(type: SeedType, given: readonly (readonly [name: string, value: unknown])[]): string {
+  const defaults = [...type.properties.values()].map(({ name, defaultValue }) => [name, defaultValue] as const);
+  const values = new Map([...defaults, ...given].filter(([name, value]) => value !== null && !type.computed.has(name)));
+  const compared = [...values].map(([name, value]) => [name, comparable(value, type.properties.get(name))] as const);
+  return JSON.stringify([type.type, ...compared.toSorted(([left], [right]) => (left < right ? -1 : 1))]);
+}
+
+function comparable(value: unknown, property: SeedProperty | undefined): unknown {
+  if (value === null || value === undefined) return null;
+  if (Array.isArray(value)) return value.map((item) => comparable(item, property));
+  if (property?.kind === 'time' && typeof value === 'string') return Date.parse(value);
+  if (!isObject(value)) return value;
+  const members = Object.entries(value).toSorted(([left], [right]) => (left < right ? -1 : 1));
+  return members.map(([name, member]) => [name, comparable(member, undefined)]);
+}

@@ -1,0 +1,53 @@
+/** Gives the values of a seed their meaning with the reader of `import`: all values of a property are one column, and decide together. */
+import { Column, FormatError, writtenByPrograms } from '#server/files/formats/column.ts';
+import type { Habits, PropertyValue } from '#server/files/formats/column.ts';
+import { plainValue, textOf } from './seed-forms.ts';
+import type { SeedProperty } from './seed-types.ts';
+
+/** People type numbers into texts as they would into a spreadsheet. */
+const writing = { ...writtenByPrograms, hasDecimalCommas: true, hasGroupingDots: true };
+const habits: Habits = { missingWords: new Set(), hasEscapes: false };
+
+/** All functions throw FormatError, with the line and the name of the property. */
+export class SeedValues {
+  readonly #columns = new Map<SeedProperty, Column>();
+
+  /** Notes a value. The returned function reads it, after all values are noted and `check` has passed. Null: there is none. */
+  see(property: SeedProperty, given: unknown, line: number): () => PropertyValue | null {
+    if (!property.isList || given === null) return this.#seeItem(property, given, line);
+    const items = [given].flat().map((item) => this.#seeItem(property, item, line));
+    return () => items.map((read) => read()).filter((item) => item !== null);
+  }
+
+  #seeItem(property: SeedProperty, given: unknown, line: number): () => PropertyValue | null {
+    const { name, kind } = property;
+    if (kind === 'given') return () => given as PropertyValue | null;
+    const value = plainValue(given);
+    if (value === null) return () => null;
+    // Unlike an empty cell, an empty text in JSON is a value.
+    if (kind === 'text') return () => textOf(value);
+    const column = this.#columns.get(property) ?? new Column({ title: name, name, kind, isDeclared: true, writing });
+    this.#columns.set(property, column);
+    inLine({ name, line }, () => column.see(value, line));
+    return () => inLine({ name, line }, () => column.valueOf(value, habits) ?? null);
+  }
+
+  /** Refuses a value whose meaning the other values of its property leave open. */
+  check(): void {
+    for (const [{ name }, { refusal }] of this.#columns)
+      if (refusal !== null) throw new FormatError(`${name}: ${refusal.cause}`, refusal.line);
+  }
+
+  /** Values that were read in one of two possible ways. */
+  get doubts(): readonly string[] {
+    return [...this.#columns.values()].flatMap((column) => column.doubts(habits));
+  }
+}
+
+function inLine<Result>({ name, line }: { readonly name: string; readonly line: number }, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof FormatError ? new FormatError(`${name}: ${error.message}`, line) : error;
+  }
+}

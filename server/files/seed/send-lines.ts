@@ -1,0 +1,151 @@
+/** Sends operations for the lines of a file, and names the line that the cluster refuses. */
+import { GraphError, type Client } from '#server/client/client.ts';
+
+/** The functions of an app have 100 ms for all entities of a commit, so they get smaller batches. */
+export function operationsPerBatch({ functions }: Pick<BatchTarget, 'functions'>): number {
+  return functions === 'called' ? 100 : 1_000;
+}
+
+/** A request body may have 4 MiB, and an entity 16 KiB. */
+export const bytesPerBatch = 1024 * 1024;
+
+const document = 'mutation Import($input: BatchInput!) { batch(input: $input) { ids commit { index replayed } } }';
+
+export interface BatchTarget {
+  /** Everything that was acknowledged before the lines are sent is in a commit up to this one. */
+  readonly startIndex: number;
+  /** Whether associations that exist can keep what the file does not say. In earlier versions they cannot. */
+  readonly takesMerges: boolean;
+  /** What becomes of the functions of the app. Absent: it has none. */
+  readonly functions?: 'called' | 'skipped';
+}
+
+/** What the nodes take in a batch. */
+export async function askForBatchOptions(client: Client): Promise<Omit<BatchTarget, 'startIndex'>> {
+  const { batch } = await client.query<{ batch: { inputFields: readonly { name: string }[] } }>(
+    'query BatchOptions { batch: __type(name: "BatchInput") { inputFields { name } } }',
+  );
+  const names = new Set(batch.inputFields.map(({ name }) => name));
+  return { takesMerges: names.has('mergeAssociations'), ...(names.has('skipFunctions') && { functions: 'called' }) };
+}
+
+export interface BatchAnswer {
+  /** For each line, the id of the entity that it created. */
+  readonly ids: readonly (string | null)[];
+  readonly index: number;
+  /** The batch took effect before this import began, and was not executed again. */
+  readonly isOld: boolean;
+  readonly refused: number;
+}
+
+/**
+ * The cluster also reports a batch as replayed if this import sent it twice because the first answer was lost. The commit index tells the
+ * two cases apart: a batch from before this import has an index up to `startIndex`.
+ */
+async function sendBatch(
+  client: Client,
+  input: { readonly operations: readonly object[]; readonly idempotencyKey: string; readonly allowIncomplete: boolean },
+  { startIndex, takesMerges, functions }: BatchTarget,
+): Promise<BatchAnswer> {
+  const options = {
+    ...(takesMerges && { mergeAssociations: true }),
+    ...(functions === 'skipped' && { skipFunctions: true }),
+  };
+  const { batch } = await client.mutate<{
+    batch: { ids: (string | null)[]; commit: { index: string; replayed: boolean } };
+  }>(document, { input: { ...input, ...options } });
+  const { ids, commit } = batch;
+  const index = Number(commit.index);
+  return { ids, index, isOld: commit.replayed && index <= startIndex, refused: 0 };
+}
+
+/** An operation, with the line of the file that asks for it. */
+export interface LineOperation {
+  readonly line: number;
+  readonly text?: string | undefined;
+  readonly operation: object;
+}
+
+/** What all batches of an import have in common. */
+export interface Sending<Target extends BatchTarget = BatchTarget> {
+  readonly file: string;
+  readonly target: Target;
+  /** Called for each line that the cluster refuses, and the others are sent without it. Null: the refusal is thrown. */
+  readonly onRefused: ((line: LineOperation, cause: string) => void) | null;
+}
+
+export interface LineBatch {
+  readonly lines: readonly LineOperation[];
+  /** The idempotency key of these lines. */
+  readonly keyOf: (lines: readonly LineOperation[]) => string;
+  /** Whether a taken key is thrown, and not a refusal of its line, because the caller uses the entity that has it. */
+  readonly throwsConflicts?: boolean;
+  /** Whether each new entity comes with the associations that its type requires. Otherwise later batches add them. */
+  readonly isComplete?: boolean;
+  /** What the user can do after a refusal. */
+  readonly advice?: string;
+  /** The same if a key is taken already. */
+  readonly adviceOnConflict?: string;
+}
+
+/** Error codes that concern a single line. After other errors, such as FORBIDDEN, the next line would fail too. */
+const refusalsOfLines: ReadonlySet<string> = new Set(['BAD_INPUT', 'CONFLICT', 'NOT_FOUND', 'TOO_LARGE']);
+
+/** Sends a batch, and names the line that the cluster refuses. The answer has an id for each line, also for those left out. */
+export async function sendLines(client: Client, batch: LineBatch, sending: Sending): Promise<BatchAnswer> {
+  const { lines, keyOf } = batch;
+  const { file, target, onRefused } = sending;
+  if (lines.length === 0) return { ids: [], index: 0, isOld: true, refused: 0 };
+  try {
+    const operations = lines.map(({ operation }) => operation);
+    const allowIncomplete = batch.isComplete !== true;
+    return await sendBatch(client, { operations, idempotencyKey: keyOf(lines), allowIncomplete }, target);
+  } catch (error) {
+    if (!(error instanceof GraphError)) throw error;
+    if (error.code === 'CONFLICT' && batch.throwsConflicts === true) throw error;
+    const place = refusedPlace(error.message, lines.length);
+    const cause = error.message
+      .replace(/^operations\[\d+\](?:\.|: )/, '')
+      .replace(/^properties\./, '')
+      .replace(/^operation \d+ /, 'it ');
+    const refused = lines[place ?? -1];
+    if (onRefused === null || !refusalsOfLines.has(error.code))
+      throw new GraphError([
+        {
+          message: `${file}, ${placeOf(lines, refused)}: ${cause}${adviceOn(error.code, batch)}`,
+          extensions: { code: error.code },
+        },
+      ]);
+    if (refused !== undefined) onRefused(refused, cause);
+    const middle = place ?? lines.length >> 1;
+    const rest = lines.slice(refused === undefined ? middle : middle + 1);
+    const before = await sendLines(client, { ...batch, lines: lines.slice(0, middle) }, sending);
+    const after = await sendLines(client, { ...batch, lines: rest }, sending);
+    return {
+      ids: [...before.ids, ...(refused === undefined ? [] : [null]), ...after.ids],
+      index: Math.max(before.index, after.index),
+      isOld: before.isOld && after.isOld,
+      refused: before.refused + after.refused + (refused === undefined ? 0 : 1),
+    };
+  }
+}
+
+function adviceOn(
+  code: string,
+  { advice = '--skip-errors goes on without such lines', adviceOnConflict = advice }: LineBatch,
+): string {
+  if (!refusalsOfLines.has(code)) return '';
+  return `; ${code === 'CONFLICT' ? adviceOnConflict : advice}`;
+}
+
+/** Most refusals name the operation. Null: any of several may be meant. */
+function refusedPlace(message: string, count: number): number | null {
+  if (count === 1) return 0;
+  const [, place] = /^operations?[ [](\d+)/.exec(message) ?? [];
+  return place !== undefined && Number(place) < count ? Number(place) : null;
+}
+
+function placeOf(lines: readonly LineOperation[], refused: LineOperation | undefined): string {
+  if (refused !== undefined) return `line ${refused.line}`;
+  return `lines ${lines[0]?.line} to ${lines.at(-1)?.line}`;
+}

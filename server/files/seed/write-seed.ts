@@ -1,0 +1,147 @@
+import type { Client } from '#server/client/client.ts';
+import type { LocatedJson } from './located-json.ts';
+import { findPresent, uniqueOf, type PresentEntity } from './present-entities.ts';
+import { SeedReader, type SeedEntity, type SeedLink } from './seed-entities.ts';
+import { SeedError, textOf } from './seed-forms.ts';
+import { askForSeedTypes } from './seed-types.ts';
+import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from './send-lines.ts';
+import type { BatchAnswer, LineBatch, LineOperation } from './send-lines.ts';
+
+/** Sends the operations of a batch, which gets a new idempotency key. */
+export type SendSeed = (batch: Omit<LineBatch, 'keyOf'>) => Promise<Pick<BatchAnswer, 'ids' | 'index'>>;
+
+export interface Seed extends LocatedJson {
+  /** The name of the file, for errors. */
+  readonly file: string;
+  /** The type of the entities in a plain list. */
+  readonly type?: string | undefined;
+  readonly client: Client;
+  readonly send: SendSeed;
+}
+
+export interface SeedSummary {
+  readonly created: number;
+  /** Entities that the graph had already. */
+  readonly present: number;
+  /** Fields that were left out, because the cluster sets them. */
+  readonly leftOut: readonly string[];
+  /** Values that were read in one of two possible ways, each with its line. */
+  readonly doubts: readonly string[];
+  readonly commitIndex: string;
+}
+
+/** Writes the entities of a file that the graph lacks, and gives the others the values of the file. Throws SeedError, with the line. */
+export async function writeSeed({ client, send, ...file }: Seed): Promise<SeedSummary> {
+  const { entities, leftOut, doubts } = new SeedReader({ ...file, types: await askForSeedTypes(client) });
+  const inOrder = othersFirst(entities);
+  const present = await findPresent(client, inOrder);
+  const missing = inOrder.find((entity) => entity.isMentioned && !present.has(entity));
+  if (missing !== undefined) {
+    const name = missing.properties.get(uniqueOf(missing) ?? '');
+    throw new SeedError(
+      `${file.file}, line ${missing.line}: neither the file nor the graph has a ${missing.type.type} ${textOf(name)}. Nothing was written.`,
+    );
+  }
+  const writer = new SeedWriter(send, present, operationsPerBatch(await askForBatchOptions(client)));
+  await writer.write(inOrder);
+  const { created, commitIndex } = writer;
+  const count = inOrder.filter((entity) => !entity.isMentioned).length;
+  return { created, present: count - created, leftOut: [...leftOut], doubts, commitIndex: String(commitIndex) };
+}
+
+/** Each entity after those to which its single associations lead, because it may need them. */
+function othersFirst(entities: readonly SeedEntity[]): readonly SeedEntity[] {
+  const ordered = new Set<SeedEntity>();
+  const begun = new Set<SeedEntity>();
+  const add = (entity: SeedEntity): void => {
+    if (begun.has(entity)) return;
+    begun.add(entity);
+    for (const { association, to } of entity.links) if (!association.isList) add(to);
+    ordered.add(entity);
+  };
+  for (const entity of entities) add(entity);
+  return [...ordered];
+}
+
+/** Sends as much as possible in one commit. An entity and its single associations are never in different ones. */
+class SeedWriter {
+  readonly #send: SendSeed;
+  readonly #operationsMax: number;
+  readonly #present: ReadonlyMap<SeedEntity, PresentEntity>;
+  /** An id, or the place of the operation that creates the entity: `#3`. */
+  readonly #ids: Map<SeedEntity, string>;
+  #lines: LineOperation[] = [];
+  #bytes = 0;
+  created = 0;
+  commitIndex = 0;
+
+  constructor(send: SendSeed, present: ReadonlyMap<SeedEntity, PresentEntity>, operationsMax: number) {
+    this.#operationsMax = operationsMax;
+    this.#send = send;
+    this.#present = present;
+    this.#ids = new Map([...present].map(([entity, { id }]) => [entity, id]));
+  }
+
+  async write(entities: readonly SeedEntity[]): Promise<void> {
+    const later: (readonly [SeedEntity, SeedLink])[] = [];
+    for (const entity of entities) {
+      const own = entity.links.filter(({ association, to }) => !association.isList && this.#ids.has(to));
+      await this.#makeRoom(1 + 2 * own.length);
+      this.#writeEntity(entity);
+      for (const link of own) this.#writeLink(entity, link);
+      for (const link of entity.links) if (!own.includes(link)) later.push([entity, link]);
+    }
+    for (const [entity, link] of later) {
+      await this.#makeRoom(2);
+      this.#writeLink(entity, link);
+    }
+    await this.#flush();
+  }
+
+  #writeEntity(entity: SeedEntity): void {
+    const { type, isMentioned } = entity;
+    const properties = [...entity.properties, ...entity.further];
+    const id = this.#ids.get(entity);
+    if (id === undefined) {
+      const given = properties.filter(([, value]) => value !== null);
+      this.#ids.set(entity, `#${this.#lines.length}`);
+      this.#add(entity, { createEntity: { type: type.type, properties: Object.fromEntries(given) } });
+      this.created += 1;
+    } else if (!isMentioned && uniqueOf(entity) !== null)
+      // Without a unique value, it was found by having these properties.
+      this.#add(entity, { updateEntity: { id, properties: Object.fromEntries(properties) } });
+  }
+
+  #writeLink(entity: SeedEntity, { association, to, properties }: SeedLink): void {
+    const { field, type, isList } = association;
+    const ends = { from: this.#ids.get(entity), type, to: this.#ids.get(to) };
+    const before = isList ? null : (this.#present.get(entity)?.ends.get(field) ?? null);
+    if (before !== null && before !== ends.to) this.#add(entity, { removeAssociation: { ...ends, to: before } });
+    const given = properties.size === 0 ? {} : { properties: Object.fromEntries(properties) };
+    this.#add(entity, { addAssociation: { ...ends, ...given } });
+  }
+
+  #add({ line }: SeedEntity, operation: object): void {
+    this.#lines.push({ line, operation });
+    // A character has up to three bytes.
+    this.#bytes += JSON.stringify(operation).length * 3;
+  }
+
+  async #makeRoom(operations: number): Promise<void> {
+    if (this.#lines.length + operations > this.#operationsMax || this.#bytes > bytesPerBatch) await this.#flush();
+  }
+
+  async #flush(): Promise<void> {
+    const lines = this.#lines;
+    if (lines.length === 0) return;
+    const advice = this.commitIndex === 0 ? 'nothing was written' : 'correct it, and start again';
+    const { ids, index } = await this.#send({ lines, advice, isComplete: true });
+    for (const [entity, id] of this.#ids) {
+      const made = id.startsWith('#') ? ids[Number(id.slice(1))] : null;
+      if (made) this.#ids.set(entity, made);
+    }
+    this.commitIndex = index;
+    this.#lines = [];
+    this.#bytes = 0;
+  }
+}

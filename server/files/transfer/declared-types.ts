@@ -1,0 +1,190 @@
+/** The types that an import writes: entity types, and the association between them. The nodes report which types they declare. */
+import type { Client } from '#server/client/client.ts';
+import { askForDeclaredTypes, kindOfValue, type DeclaredType } from '#server/files/seed/declared-entities.ts';
+import type { ValueKind } from '#server/files/formats/column.ts';
+import { plain } from '#server/files/formats/columns.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+
+/** A type of entities that an import finds by name, and creates. */
+export interface NamedKind {
+  readonly type: string;
+  /** The property that holds the name. */
+  readonly key: string;
+  /** The query that finds an entity by its key. */
+  readonly singular: string;
+}
+
+/** A single association whose other end a column can name. */
+export interface ForeignKey {
+  readonly field: string;
+  /** The association type. */
+  readonly type: string;
+  readonly to: NamedKind;
+  /** The operation that makes it lead from one id to another, in place of where it led before. */
+  readonly operation: (from: string, to: string) => object;
+}
+
+export interface ImportKinds {
+  readonly from: NamedKind;
+  /** The same object as `from`, if both ends have one type. */
+  readonly to: NamedKind;
+  /** Null: only entities are imported. */
+  readonly association: string | null;
+  readonly isSymmetric: boolean;
+  /** The declared properties of `from`, with the kind of their values. */
+  readonly properties: ReadonlyMap<string, ValueKind>;
+  /** Those of the association. */
+  readonly edgeProperties: ReadonlyMap<string, ValueKind>;
+  /** The fields of `from` that are associations. */
+  readonly associationFields: readonly { readonly field: string; readonly type: string; readonly isList: boolean }[];
+  /** Those that a column can hold, by field. */
+  readonly foreignKeys: ReadonlyMap<string, ForeignKey>;
+  /** The associations that entities of `from` and `to` must have, and that the edges of this import are not. */
+  readonly lacking: ReturnType<typeof requiredOf>;
+}
+
+const user: NamedKind = { type: 'User', key: 'handle', singular: 'user' };
+const text: ValueKind = 'text';
+
+/** Users and their friendships, as far as they are known without a cluster. They are imported without `--type` and `--edge`. */
+export const friends: ImportKinds = {
+  from: user,
+  to: user,
+  association: 'friend',
+  isSymmetric: true,
+  properties: new Map([
+    ['handle', text],
+    ['name', text],
+    ['bio', text],
+  ]),
+  edgeProperties: new Map(),
+  associationFields: [],
+  foreignKeys: new Map(),
+  lacking: [],
+};
+
+/** Tables of an app's types often have these columns. They become undeclared properties, since the cluster sets the fields. */
+const ofEveryEntity: ReadonlyMap<string, ValueKind> = new Map([
+  ['id', 'text'],
+  ['createdAt', 'time'],
+  ['updatedAt', 'time'],
+]);
+
+/** Throws UsageError if the nodes declare no such types. */
+export async function kindsOf(
+  client: Client,
+  { type, edge }: { readonly type?: string; readonly edge?: string },
+): Promise<ImportKinds> {
+  const types = await askForDeclaredTypes(client);
+  if ((type === undefined || type === user.type) && edge === undefined) {
+    const owner = types.find(
+      (each) => each.type === user.type && each.associations.some((own) => own.type === 'friend'),
+    );
+    if (owner !== undefined) return withEdges(entitiesOf(owner, types), { types, owner, edge: 'friend' });
+  }
+  const name = type ?? (edge === undefined ? user.type : undefined);
+  const wanted = name === undefined ? null : types.find((each) => each.type === name);
+  if (wanted === undefined)
+    throw new UsageError(
+      `There is no entity type ${name}. The nodes declare ${types.map((each) => each.type).join(', ')}.`,
+    );
+  const owner = wanted ?? types.find(({ associations }) => associations.some((each) => each.type === edge));
+  if (owner === undefined) throw noAssociation(edge, { type, types });
+  const own = entitiesOf(owner, types);
+  const entities = { ...own, properties: new Map([...ofEveryEntity, ...own.properties]) };
+  if (edge === undefined) return entities;
+  if (owner.associations.every((each) => each.type !== edge)) throw noAssociation(edge, { type, types: [owner] });
+  return withEdges(entities, { types, owner, edge });
+}
+
+function noAssociation(
+  edge: string | undefined,
+  { type, types }: { readonly type: string | undefined; readonly types: readonly DeclaredType[] },
+): UsageError {
+  const all = types.flatMap(({ associations }) => associations.map((each) => each.type));
+  return new UsageError(
+    `There is no association type ${edge}${type === undefined ? '' : ` from ${type}`}. The nodes declare ${[...new Set(all)].join(', ') || 'none'}.`,
+  );
+}
+
+function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): ImportKinds {
+  const kind = namedKind(owner);
+  const foreignKeys = owner.associations.flatMap(({ field, input, type, isList, to, properties }) => {
+    const target = to.length === 1 ? types.find((each) => each.type === to[0]) : undefined;
+    if (isList || !target?.key) return [];
+    const operation = (from: string, id: string): object => ({
+      [owner.update]: { id: from, [input]: properties.length === 0 ? id : { id } },
+    });
+    return [[field, { field, type, to: namedKind(target), operation }] as const];
+  });
+  return {
+    from: kind,
+    to: kind,
+    association: null,
+    isSymmetric: false,
+    properties: kindsIn(owner.properties),
+    edgeProperties: new Map(),
+    associationFields: owner.associations,
+    foreignKeys: new Map(foreignKeys),
+    lacking: requiredOf(owner),
+  };
+}
+
+function withEdges(
+  entities: ImportKinds,
+  {
+    types,
+    owner,
+    edge,
+  }: { readonly types: readonly DeclaredType[]; readonly owner: DeclaredType; readonly edge: string },
+): ImportKinds {
+  const { inverse = null, to = [], properties = [] } = owner.associations.find(({ type }) => type === edge) ?? {};
+  const targets = types.filter(({ type }) => to.includes(type));
+  // Of several types, the first one that has a field for the way back.
+  const target =
+    targets.length === 1
+      ? targets[0]
+      : targets.find(({ associations }) => associations.some(({ type }) => type === inverse));
+  const required = [...entities.lacking, ...(target === undefined || target === owner ? [] : requiredOf(target))];
+  return {
+    ...entities,
+    to: target === owner ? entities.from : namedKind(target),
+    association: edge,
+    isSymmetric: inverse === edge,
+    edgeProperties: kindsIn(properties),
+    lacking: required.filter(({ association }) => association !== edge && association !== inverse),
+  };
+}
+
+function kindsIn(properties: DeclaredType['properties']): ReadonlyMap<string, ValueKind> {
+  return new Map(
+    properties.flatMap((property): readonly (readonly [string, ValueKind])[] => {
+      const kind = kindOfValue(property);
+      if (property.isList) return [[property.name, kind === 'number' ? 'numbers' : 'texts']];
+      return kind === 'given' ? [] : [[property.name, kind]];
+    }),
+  );
+}
+
+/** The associations without which the field of an entity cannot be read. */
+function requiredOf({ type: owner, associations }: DeclaredType) {
+  return associations
+    .filter(({ isRequired }) => isRequired)
+    .map(({ field, type }) => ({ owner, field, association: type }));
+}
+
+function namedKind(of: DeclaredType | undefined): NamedKind {
+  if (!of?.key)
+    throw new UsageError(`${of?.type ?? 'The type'} has no key, by which an import could find its entities.`);
+  return { type: of.type, key: of.key, singular: of.singular };
+}
+
+/** The `plain` titles under which tables have the key of an entity of this kind: `Person`, `person_id`, `Person.handle`. */
+export function titlesOfKey({ type, key }: NamedKind): readonly string[] {
+  return ['', 'id', key].map((ending) => plain(`${type}${ending}`));
+}
+
+/** A field that reads the graph. Only an operation with such a field waits until it is linearizable. */
+export function anyRead([first]: readonly DeclaredType[]): string {
+  return first === undefined ? '' : `entities(type: "${first.type}", first: 0) { nodes { id } }`;
+}

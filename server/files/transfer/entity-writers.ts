@@ -1,0 +1,292 @@
+import { randomUUID } from 'node:crypto';
+import { GraphError, type Client } from '#server/client/client.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { SentRecord } from './import-source.ts';
+import type { ImportKinds, NamedKind } from './declared-types.ts';
+import { sendLines } from '#server/files/seed/send-lines.ts';
+import { batchesOf, eachInFlight, EntityWriter, keyOfContent } from './import-batches.ts';
+import type { BatchAnswer, LineOperation, Sending } from '#server/files/seed/send-lines.ts';
+import type { FindEnds, ImportTarget } from './import-batches.ts';
+import type { DiskMap } from './disk-map.ts';
+import { adviceOnConflict } from './export-fit.ts';
+import { chunks, lookUpIds, lookUpsPerRequest } from './look-up.ts';
+
+/** An entity that a file names, with its properties there. */
+interface NamedEntity extends Pick<SentRecord, 'line' | 'text' | 'properties'> {
+  readonly kind: NamedKind;
+  readonly name: string;
+  /** Unlike the name, it is unique among the entities of both types. */
+  readonly key: string;
+  /** A foreign key names it, so it is not created. */
+  readonly mustExist: boolean;
+}
+
+/** How often a batch is sent if other clients, such as a second import, create some of its entities at the same time. */
+const creationAttempts = 10;
+/** Two generations of names, with some 100 bytes for each. */
+const namesPerGeneration = 250_000;
+
+/** Finds the entities that a file names, and creates missing ones. Only the latest names are in memory; the cluster has the others. */
+export class NamedEntities extends EntityWriter {
+  readonly #kinds: ImportKinds;
+  readonly #sending: Sending<ImportTarget>;
+  readonly #run = randomUUID();
+  #young = new Map<string, string>();
+  #old = new Map<string, string>();
+
+  constructor(kinds: ImportKinds, sending: Sending<ImportTarget>) {
+    super();
+    this.#kinds = kinds;
+    this.#sending = sending;
+    this.commitIndex = sending.target.startIndex;
+  }
+
+  async write(records: readonly SentRecord[]): Promise<FindEnds> {
+    const wanted = this.#entitiesIn(records);
+    const ids = new Map<string, string>();
+    const unknown: NamedEntity[] = [];
+    for (const [key, entity] of wanted) {
+      const id = this.#young.get(key) ?? this.#old.get(key);
+      if (id === undefined) unknown.push(entity);
+      else ids.set(key, id);
+    }
+    await this.#lookUp(unknown, ids);
+    const missing = unknown.filter(({ key, mustExist }) => !ids.has(key) && !mustExist);
+    const createdByOthers = await this.#create(missing, ids);
+    const created = new Set(missing).difference(new Set(createdByOthers));
+    await this.#change(
+      [...wanted.values()].filter((entity) => !created.has(entity) && ids.has(entity.key)),
+      ids,
+    );
+    for (const [key, id] of ids) this.#remember(key, id);
+    const { from, to } = this.#kinds;
+    return (edge) => ({
+      from: ids.get(this.#keyOf(from, edge.from)),
+      to: ids.get(this.#keyOf(edge.foreignKey?.to ?? to, edge.to)),
+    });
+  }
+
+  #keyOf(kind: NamedKind, name: string): string {
+    return kind.type === this.#kinds.from.type ? keyOf(name) : `${keyOf(name)}\n${kind.type}`;
+  }
+
+  /** The entities that the records hold or name, each once, with all its properties. */
+  #entitiesIn(records: readonly SentRecord[]): ReadonlyMap<string, NamedEntity> {
+    const { from, to } = this.#kinds;
+    const wanted = new Map<string, NamedEntity>();
+    const add = (record: SentRecord, kind: NamedKind, name: string): void => {
+      const key = this.#keyOf(kind, name);
+      const known = wanted.get(key);
+      const given = record.kind === 'node' ? record.properties : null;
+      if (known !== undefined && given === null) return;
+      const properties = given === null ? null : { ...known?.properties, ...given };
+      const { line, text } = record;
+      const mustExist = record.kind === 'edge' && record.foreignKey !== undefined;
+      wanted.set(key, { line, text, kind, name, key, properties, mustExist });
+    };
+    for (const record of records) {
+      if (record.kind === 'node') add(record, from, record.name);
+      else {
+        add(record, from, record.from);
+        add(record, record.foreignKey?.to ?? to, record.to);
+      }
+    }
+    return wanted;
+  }
+
+  #remember(key: string, id: string): void {
+    if (this.#young.has(key)) return;
+    if (this.#young.size === namesPerGeneration) [this.#young, this.#old] = [new Map(), this.#young];
+    // Copied, because a part of a text would keep the whole text in memory.
+    this.#young.set(Buffer.from(key).toString(), id);
+  }
+
+  /** `latest`: a client for a read that sees what others have just created. */
+  async #lookUp(entities: readonly NamedEntity[], ids: Map<string, string>, latest?: Client): Promise<void> {
+    const clients = latest === undefined ? this.#sending.target.clients : [latest];
+    await eachInFlight(clients, chunks(entities, lookUpsPerRequest), async (chunk, client) => {
+      const values = chunk.map(({ kind, name }) => ({
+        singular: kind.singular,
+        property: kind.key,
+        value: keyOf(name),
+      }));
+      client.connection.see(this.commitIndex);
+      const found = await lookUpIds(client, values, { isLatest: latest !== undefined });
+      for (const [nth, { key }] of chunk.entries()) {
+        const id = found[nth];
+        if (id) ids.set(key, id);
+      }
+    });
+  }
+
+  /** Returns those that another client created since they were looked up. */
+  async #create(entities: readonly NamedEntity[], ids: Map<string, string>): Promise<readonly NamedEntity[]> {
+    const byOthers: NamedEntity[] = [];
+    const all = entities.map((entity) => ({
+      ...entity,
+      entity,
+      operation: { createEntity: { type: entity.kind.type, properties: propertiesOf(entity) } },
+    }));
+    await eachInFlight(this.#sending.target.clients, batchesOf(all, this.#sending.target), async (batch, client) => {
+      let lines = batch;
+      for (let attempt = 1; lines.length > 0; attempt += 1) {
+        try {
+          await this.#createBatch(client, lines, { ids, throwsConflicts: attempt < creationAttempts });
+          return;
+        } catch (error) {
+          if (!(error instanceof GraphError) || error.code !== 'CONFLICT' || attempt === creationAttempts) throw error;
+          await this.#lookUp(lines, ids, client);
+          byOthers.push(...lines.filter(({ key }) => ids.has(key)).map(({ entity }) => entity));
+          lines = lines.filter(({ key }) => !ids.has(key));
+        }
+      }
+    });
+    return byOthers;
+  }
+
+  async #createBatch(
+    client: Client,
+    lines: readonly (LineOperation & NamedEntity)[],
+    { ids, throwsConflicts }: { readonly ids: Map<string, string>; readonly throwsConflicts: boolean },
+  ): Promise<void> {
+    // An import that runs at the same time may send the same lines. It is told of a conflict, and does not count them as created by itself.
+    const made = await this.#send(client, lines, { throwsConflicts, again: `:${this.#run}` });
+    for (const [nth, { key }] of lines.entries()) {
+      const id = made.ids[nth];
+      if (!id) {
+        this.refused += 1;
+        continue;
+      }
+      ids.set(key, id);
+      this.created += 1;
+    }
+  }
+
+  async #change(entities: readonly NamedEntity[], ids: ReadonlyMap<string, string>): Promise<void> {
+    const { clients, startIndex } = this.#sending.target;
+    const changes = entities
+      .filter(({ properties }) => Object.keys(properties ?? {}).length > 0)
+      .map((entity) => ({
+        ...entity,
+        operation: { updateEntity: { id: ids.get(entity.key), properties: entity.properties } },
+      }));
+    await eachInFlight(clients, batchesOf(changes, this.#sending.target), async (lines, client) => {
+      // An earlier import may have sent the same changes, and others may have been made since. So the key is new for each import.
+      await this.#send(client, lines, { again: `:${startIndex}` });
+      this.changed += lines.length;
+    });
+  }
+
+  async #send(
+    client: Client,
+    lines: readonly LineOperation[],
+    { again = '', throwsConflicts = false }: { readonly again?: string; readonly throwsConflicts?: boolean },
+  ): Promise<BatchAnswer> {
+    const keyOfLines = (sent: readonly LineOperation[]): string => `${keyOfContent(sent)}${again}`;
+    const answer = await sendLines(client, { lines, keyOf: keyOfLines, throwsConflicts }, this.#sending);
+    this.commitIndex = Math.max(this.commitIndex, answer.index);
+    return answer;
+  }
+}
+
+/** The key of the entity with this name. Keys have no spaces: `Ada Lovelace` and `Ada.Lovelace` are names of the same entity. */
+export function keyOf(name: string): string {
+  return /\s/.test(name) ? name.replaceAll(/\s+/g, '.') : name;
+}
+
+function propertiesOf({ kind, name, properties }: NamedEntity): Readonly<Record<string, unknown>> {
+  // A user needs a name to be shown.
+  const shown = kind.type === 'User' ? { name: /^\d+$/.test(name) ? `Person ${name}` : name } : {};
+  return { ...shown, ...properties, [kind.key]: keyOf(name) };
+}
+
+type Begun = Readonly<Record<'digest', string>>;
+
+/**
+ * Creates the entities of an export. The notes of the import hold their new ids. A batch that was sent but not noted there is sent again.
+ * That has no effect, because its idempotency key follows from file and lines.
+ */
+export class CopiedEntities extends EntityWriter {
+  readonly #sending: Sending<ImportTarget>;
+  readonly #notes: DiskMap;
+  /** What the notes of this import say at its beginning. */
+  readonly #begun: Begun;
+
+  /** Null: it has been called, or an interrupted import goes on. */
+  #checkFit: (() => Promise<void>) | null;
+
+  /** `checkFit`: throws if the file does not fit into the graph. */
+  constructor(
+    sending: Sending<ImportTarget>,
+    of: { readonly notes: DiskMap; readonly begun: Begun; readonly checkFit: () => Promise<void> },
+  ) {
+    super();
+    const { notes, begun, checkFit } = of;
+    this.#checkFit = notes.get('progress') === null ? checkFit : null;
+    this.#sending = sending;
+    this.#notes = notes;
+    this.#begun = begun;
+  }
+
+  async write(records: readonly SentRecord[]): Promise<FindEnds> {
+    const lines = records.flatMap((record) => {
+      if (record.kind === 'edge' || this.#idOf(record.name) !== undefined) return [];
+      const { type, properties } = record;
+      return [{ ...record, operation: { createEntity: { type, properties } } }];
+    });
+    const keyOf = (sent: readonly LineOperation[]): string =>
+      `import:${this.#begun.digest}:${sent[0]?.line}-${sent.at(-1)?.line}`;
+    const [client] = this.#sending.target.clients;
+    // One by one: entities get their ids, and so their order, in the order of the commits.
+    for (const batch of batchesOf(lines, this.#sending.target)) {
+      await this.#checkBeforeFirst(client, keyOf(batch));
+      for (const { line, pictures = {} } of batch) await this.#sendPictures(client, line, pictures);
+      const answer = await sendLines(client, { lines: batch, keyOf, adviceOnConflict }, this.#sending);
+      this.#notes.atomically(() => {
+        // Without any progress, the next import would not use these ids.
+        if (this.#notes.get('progress') === null) this.#notes.set('progress', JSON.stringify(this.#begun));
+        for (const [nth, { name }] of batch.entries()) {
+          const id = answer.ids[nth];
+          if (id) this.#notes.set(`id:${name}`, id);
+        }
+      });
+      this.commitIndex = Math.max(this.commitIndex, answer.index);
+      this.refused += answer.refused;
+      this.created += batch.length - answer.refused;
+      if (answer.isOld) this.replayed += batch.length - answer.refused;
+    }
+    return ({ from, to }) => ({ from: this.#idOf(from), to: this.#idOf(to) });
+  }
+
+  /** If the cluster knows the key of the first batch, the entities that it has are those of an earlier import of this file, which is repeated. */
+  async #checkBeforeFirst(client: Client, key: string): Promise<void> {
+    const checkFit = this.#checkFit;
+    if (checkFit === null) return;
+    this.#checkFit = null;
+    const { mutationStatus } = await client.query<{ readonly mutationStatus: { readonly status: string } }>(
+      'query Earlier($key: String!) { mutationStatus(idempotencyKey: $key) { status } }',
+      { key },
+    );
+    const isRepeated =
+      mutationStatus.status === 'COMMITTED' ||
+      (mutationStatus.status === 'REFUSED' && this.#sending.onRefused !== null);
+    if (!isRepeated) await checkFit();
+  }
+
+  /** Sent again, they take no effect. */
+  async #sendPictures(client: Client, line: number, pictures: Readonly<Record<string, string>>): Promise<void> {
+    for (const [address, data] of Object.entries(pictures)) {
+      const sent = await client.sendPicture(
+        new Blob([Buffer.from(data, 'base64')], { type: 'application/octet-stream' }),
+      );
+      if (sent !== address)
+        throw new UsageError(
+          `${this.#sending.file}, line ${line}: the file of ${address} was changed; it is ${sent} now`,
+        );
+    }
+  }
+
+  #idOf(name: string): string | undefined {
+    return this.#notes.get(`id:${name}`) ?? undefined;
+  }
+}

@@ -1,0 +1,226 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { GraphError, type Client } from '#server/client/client.ts';
+import { outlineOf, type EntityOutline } from '#server/declarations/graph-outline.ts';
+import type { GraphPages, ListPlace, Page, StoredEdge } from './graph-pages.ts';
+import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/declared-entities.ts';
+import { anyRead } from './declared-types.ts';
+import { noteWaiting, patientClient } from './wait-for-cluster.ts';
+
+export interface ReadEntity {
+  readonly type: string;
+  readonly id: string;
+  readonly properties: Readonly<Record<string, unknown>>;
+}
+
+interface ReadEdge extends StoredEdge {
+  readonly time: string;
+}
+
+/** The field that shows data by its stored names. */
+const rawField = 'undeclared(all: true)';
+const entitiesPerPage = 100;
+const edgesPerPage = 100;
+const pictureMsMax = 30_000;
+const picturePauseMs = 500;
+
+/** What the nodes store, by the names under which it is stored. */
+interface StoredTypes {
+  readonly entityTypes: readonly string[];
+  readonly associationTypes: readonly {
+    readonly type: string;
+    readonly fromType: string;
+    readonly inverse: string | null;
+    readonly isList: boolean;
+    /** Null or absent: only `undeclared` shows all of these associations. */
+    readonly declaredAs?: string | null;
+    /** Absent: not known. */
+    readonly isUsed?: boolean;
+  }[];
+}
+
+interface Connection<Item> {
+  readonly totalCount?: number | null;
+  readonly nodes: readonly (Item | null)[];
+  readonly edges: readonly ReadEdge[];
+  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
+}
+
+/** Reads the whole graph through the API. Each answer belongs to one log index, never to a lower one than the answer before. */
+export class ExportReader implements GraphPages<ReadEdge> {
+  readonly client: Client;
+  types: readonly DeclaredType[] = [];
+  #stored: StoredTypes = { entityTypes: [], associationTypes: [] };
+  /** The types that are read with `rawField`. */
+  #raw: Readonly<Record<'entities' | 'associations', ReadonlySet<string>>> = {
+    entities: new Set(),
+    associations: new Set(),
+  };
+
+  readonly #patienceMs: number;
+
+  constructor(urls: readonly string[], patienceMs = 120_000) {
+    this.#patienceMs = patienceMs;
+    this.client = patientClient(urls, patienceMs);
+  }
+
+  /**
+   * Sets `index` so that it includes everything that was acknowledged to any client before. `asStored`: all properties are then read by the
+   * names under which they are stored. Otherwise only those of undeclared types are.
+   */
+  async begin({ asStored = false } = {}): Promise<{ readonly cluster: string }> {
+    this.types = await askForDeclaredTypes(this.client);
+    const data = await this.client.query<{ cluster: { id: string } }>(
+      `query Begin @read(consistency: LINEARIZABLE) { cluster { id } ${anyRead(this.types)} }`,
+    );
+    const fields = `type fromType inverse isList declaredAs ${asStored ? 'isUsed' : ''}`;
+    const document = `query Stored { ${rawField} { entityTypes associationTypes { ${fields} } } }`;
+    this.#stored = (await this.client.query<{ undeclared: StoredTypes }>(document)).undeclared;
+    const { entityTypes, associationTypes } = this.#stored;
+    const declared = new Set(this.types.map(storedTypeOf));
+    const raw = associationTypes.filter(({ declaredAs = null }) => asStored || declaredAs === null);
+    this.#raw = {
+      entities: new Set(entityTypes.filter((type) => asStored || !declared.has(type))),
+      associations: new Set(raw.map(({ type }) => type)),
+    };
+    return { cluster: data.cluster.id };
+  }
+
+  /** The entity types of which rules may hide entities or properties from this client. Null: the nodes do not tell. */
+  async guardedTypes(): Promise<readonly string[] | null> {
+    try {
+      const { declared } = await this.client.query<{
+        readonly declared: { readonly entityTypes: readonly Pick<DeclaredType, 'type' | 'mayReadAll'>[] };
+      }>('query Rights { declared { entityTypes { type mayReadAll } } }');
+      return declared.entityTypes.filter(({ mayReadAll }) => !mayReadAll).map(({ type }) => type);
+    } catch (error) {
+      if (!(error instanceof GraphError && error.code === 'BAD_INPUT')) throw error;
+    }
+    // For nodes of 0.2.1 and earlier, which lack the field. They refuse a mutation of operators to all others, even if it is skipped.
+    try {
+      await this.client.query('mutation IsOperator { __typename promoteNode(id: "") @skip(if: true) { term } }');
+      return [];
+    } catch (error) {
+      if (error instanceof GraphError && error.code === 'FORBIDDEN') return null;
+      throw error;
+    }
+  }
+
+  /** All types to read, with their associations, by their stored names. */
+  get outline(): readonly EntityOutline[] {
+    const { entityTypes, associationTypes } = this.#stored;
+    const fields = new Set(this.types.flatMap(({ associations }) => associations.map(({ type }) => type)));
+    const claims = associationTypes.map(({ fromType: from, declaredAs, ...claim }) => ({
+      ...claim,
+      from,
+      name: declaredAs ?? claim.type,
+      hasField: fields.has(declaredAs ?? claim.type),
+    }));
+    return outlineOf(entityTypes, claims);
+  }
+
+  /** The stored names of the association types that have associations, or may have some. */
+  get usedAssociations(): readonly string[] {
+    return this.#stored.associationTypes.filter(({ isUsed = true }) => isUsed).map(({ type }) => type);
+  }
+
+  /** The name of an association type in the schema of the nodes; the stored one if it is not declared. */
+  associationName(type: string): string {
+    return this.#stored.associationTypes.find((each) => each.type === type)?.declaredAs ?? type;
+  }
+
+  async entities(
+    type: string,
+    after: string | null,
+  ): Promise<Page<ReadEntity> & { readonly totalCount: number | null }> {
+    const isDeclared = !this.#raw.entities.has(type);
+    const list = `entities(type: $type, first: ${entitiesPerPage}, after: $after) {
+      totalCount nodes { ${isDeclared ? 'type: __typename' : 'type'} id properties } pageInfo { hasNextPage endCursor } }`;
+    const data = await this.client.query<Partial<Record<'entities' | 'undeclared', unknown>>>(
+      `query Entities($type: String!, $after: String) { ${isDeclared ? list : `${rawField} { ${list} }`} }`,
+      { type, after },
+    );
+    const { entities: page } = (isDeclared ? data : data.undeclared) as { entities: Connection<ReadEntity> };
+    // An entity is null if it was deleted after the list was read.
+    const items = page.nodes.filter((node) => node !== null);
+    return { items, next: nextOf(page), totalCount: page.totalCount ?? null };
+  }
+
+  async associations(places: readonly ListPlace[]): Promise<readonly (Page<ReadEdge> & { readonly of: ListPlace })[]> {
+    const parameters = places.map((_, nth) => `$f${nth}: ID!, $t${nth}: String!, $a${nth}: String`);
+    const isDeclared = places.map(({ type }) => !this.#raw.associations.has(type));
+    const lists = places.map((_, nth) => {
+      const list = `associations(from: $f${nth}, type: $t${nth}, after: $a${nth}, first: ${edgesPerPage})`;
+      return isDeclared[nth] ? `l${nth}: ${list} { ...List }` : `l${nth}: ${rawField} { ${list} { ...Undeclared } }`;
+    });
+    const variables = places.flatMap(({ from, type, after }, nth) => [
+      [`f${nth}`, from],
+      [`t${nth}`, type],
+      [`a${nth}`, after],
+    ]);
+    const fragments = [
+      'fragment List on AssociationConnection { edges { time properties node { id } } pageInfo { hasNextPage endCursor } }',
+      'fragment Undeclared on UndeclaredAssociationConnection { edges { time properties to } pageInfo { hasNextPage endCursor } }',
+    ].filter((_, nth) => isDeclared.includes(nth === 0));
+    const data = await this.client.query<Readonly<Record<string, ReadList>>>(
+      `query Lists(${parameters.join(', ')}) { ${lists.join(' ')} } ${fragments.join(' ')}`,
+      Object.fromEntries(variables),
+    );
+    return places.map((of, nth) => {
+      const list = data[`l${nth}`] ?? missing(`associations of ${of.from}`);
+      const page = 'associations' in list ? withNodes(list.associations) : list;
+      return { of, items: page.edges, next: nextOf(page) };
+    });
+  }
+
+  /** The file of a picture in base64. Null: the picture is gone. Other nodes are asked while one does not answer. */
+  async picture(address: string): Promise<string | null> {
+    const { connection } = this.client;
+    const beganMs = performance.now();
+    for (let { origin } = connection; ; origin = connection.after(origin).origin) {
+      let reason: string;
+      try {
+        const response = await fetch(`${origin}/${address}`, { signal: AbortSignal.timeout(pictureMsMax) });
+        if (response.ok) return Buffer.from(await response.arrayBuffer()).toString('base64');
+        if (response.status === 404) return null;
+        reason = `status ${response.status}`;
+      } catch (error) {
+        reason = String(error);
+      }
+      const waitedMs = performance.now() - beganMs;
+      if (waitedMs > this.#patienceMs) throw new Error(`${origin}/${address} cannot be read: ${reason}`);
+      noteWaiting(`${origin}: ${reason}`, waitedMs);
+      await pause(picturePauseMs);
+    }
+  }
+
+  /** The highest log index of any answer so far. Each answer is at least as new as the one before. */
+  get index(): number {
+    return this.client.connection.seen;
+  }
+}
+
+export const unknownRights =
+  'The command does not act as an operator, and the nodes are too old to tell whether rules hide data from it.';
+
+/** The name under which the entities of a type are stored, which may be a former one. */
+export function storedTypeOf({ type, renamed }: DeclaredType): string {
+  return renamed.find(({ property }) => property === null)?.was ?? type;
+}
+
+type ReadList = Connection<never> | { readonly associations: UndeclaredList };
+
+interface UndeclaredList extends Pick<Connection<never>, 'pageInfo'> {
+  readonly edges: readonly (Omit<ReadEdge, 'node'> & { readonly to: string })[];
+}
+
+function withNodes({ edges, pageInfo }: UndeclaredList): Connection<never> {
+  return { edges: edges.map(({ to, ...edge }) => ({ ...edge, node: { id: to } })), nodes: [], pageInfo };
+}
+
+function nextOf({ pageInfo }: Connection<unknown>): string | null {
+  return pageInfo.hasNextPage ? pageInfo.endCursor : null;
+}
+
+function missing(what: string): never {
+  throw new Error(`the answer lacks the ${what}`);
+}

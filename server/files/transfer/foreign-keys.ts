@@ -1,0 +1,67 @@
+/** Columns in a table of entities that hold the key of another entity, as tables of SQL databases have them. Each stands for a single association. */
+import type { Client } from '#server/client/client.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { ImportKinds } from './declared-types.ts';
+import { DiskMap } from './disk-map.ts';
+import { keyOf } from './entity-writers.ts';
+import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-source.ts';
+import { inRequests, lookUpIds } from './look-up.ts';
+
+/** The entity without its foreign keys, and the associations that they stand for. */
+export function splitForeignKeys(
+  record: EntityRecord,
+  { foreignKeys }: ImportKinds,
+): { readonly entity: EntityRecord; readonly associations: readonly AssociationRecord[] } {
+  const { line, text, name: from, properties } = record;
+  const all = Object.entries(properties ?? {});
+  const associations = all.flatMap(([name, to]): readonly AssociationRecord[] => {
+    const foreignKey = foreignKeys.get(name);
+    if (foreignKey === undefined) return [];
+    const { type } = foreignKey;
+    return [{ kind: 'edge', line, text, from, type, to: String(to), time: null, properties: null, foreignKey }];
+  });
+  if (associations.length === 0) return { entity: record, associations };
+  const own = Object.fromEntries(all.filter(([name]) => !foreignKeys.has(name)));
+  return { entity: { ...record, properties: own }, associations };
+}
+
+/** Throws UsageError for the first foreign key that names an entity of neither the file nor the graph. */
+export async function checkForeignKeys(graph: CheckedGraph, client: Client, file: string): Promise<void> {
+  const inFile = new DiskMap('');
+  /** The entities come before the associations. */
+  const toOthers = async function* (): AsyncGenerator<readonly AssociationRecord[]> {
+    for await (const records of graph.records()) {
+      inFile.atomically(() => {
+        for (const record of records)
+          if (record?.kind === 'node') inFile.set(`${record.type} ${keyOf(record.name)}`, '');
+      });
+      yield records
+        .filter(isAssociation)
+        .filter(({ foreignKey, to }) => foreignKey && inFile.get(`${foreignKey.to.type} ${keyOf(to)}`) === null);
+    }
+  };
+  try {
+    for await (const some of inRequests(toOthers())) {
+      const values = some.flatMap(({ foreignKey, to }) =>
+        foreignKey ? [{ singular: foreignKey.to.singular, property: foreignKey.to.key, value: keyOf(to) }] : [],
+      );
+      const missing = some[(await lookUpIds(client, values)).indexOf(null)];
+      if (missing === undefined) continue;
+      throw new UsageError(
+        `${file}, line ${missing.line}: ${missingEnd(missing)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`,
+      );
+    }
+  } finally {
+    inFile.close();
+  }
+}
+
+function isAssociation(record: ImportRecord): record is AssociationRecord {
+  return record?.kind === 'edge';
+}
+
+/** Why an association cannot be sent although its line was read. */
+export function missingEnd({ foreignKey, to }: Pick<AssociationRecord, 'foreignKey' | 'to'>): string {
+  if (foreignKey === undefined) return 'one of its ends was refused';
+  return `${foreignKey.field}: there is no ${foreignKey.to.type} ${to}`;
+}

@@ -1,0 +1,102 @@
+import { createHash } from 'node:crypto';
+import type { Client } from '#server/client/client.ts';
+import { patientClient } from './wait-for-cluster.ts';
+import type { AssociationRecord, SentRecord } from './import-source.ts';
+import { askForDeclaredTypes } from '#server/files/seed/declared-entities.ts';
+import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/files/seed/send-lines.ts';
+import type { BatchTarget, LineOperation } from '#server/files/seed/send-lines.ts';
+import { anyRead } from './declared-types.ts';
+
+/** How many batches are sent in parallel: enough that a node parses one while the leader evaluates another. */
+const batchesInFlight = 4;
+
+export type ImportTarget = Awaited<ReturnType<typeof openTarget>>;
+
+interface Begun {
+  readonly cluster: { readonly id: string; readonly leader: { readonly publicUrl: string } | null };
+}
+
+/**
+ * Opens one client for each parallel batch, and each client uses another node if possible: parsing a batch costs a node as much as
+ * executing it. The leader executes all batches, so it parses none if there are other nodes.
+ */
+export async function openTarget(urls: readonly string[]) {
+  const first = patientClient(urls);
+  const read = anyRead(await askForDeclaredTypes(first));
+  const { cluster } = await first.query<Begun>(
+    `query Begin @read(consistency: LINEARIZABLE) { cluster { id leader { publicUrl } } ${read} }`,
+  );
+  const followers = urls.filter((url) => url !== cluster.leader?.publicUrl);
+  const readers = followers.length > 0 ? followers : urls;
+  const readersFirst = [...new Set([...readers, ...urls])];
+  const clientOf = (place: number): Client => {
+    const begin = place % readers.length;
+    const client = patientClient([...readersFirst.slice(begin), ...readersFirst.slice(0, begin)]);
+    client.connection.see(first.connection.seen);
+    return client;
+  };
+  return {
+    cluster: cluster.id,
+    /** Everything that was acknowledged before the import began is in a commit up to this one. */
+    startIndex: first.connection.seen,
+    ...(await askForBatchOptions(first)),
+    clients: [clientOf(0), ...Array.from({ length: batchesInFlight - 1 }, (_, place) => clientOf(place + 1))] as const,
+  };
+}
+
+/** The same operations have the same key: sent again, they take no effect. */
+export function keyOfContent(lines: readonly LineOperation[]): string {
+  const operations = lines.map(({ operation }) => operation);
+  return `import:${createHash('sha256').update(JSON.stringify(operations)).digest('base64url')}`;
+}
+
+/** The lines in batches that a node takes: of so many operations and bytes at most. */
+export function batchesOf<Line extends LineOperation>(
+  lines: readonly Line[],
+  target: BatchTarget,
+): readonly (readonly Line[])[] {
+  const batches: Line[][] = [];
+  let batch: Line[] = [];
+  let bytes = 0;
+  for (const line of lines) {
+    // A character has up to three bytes.
+    const size = JSON.stringify(line.operation).length * 3;
+    if (batch.length === 0 || batch.length === operationsPerBatch(target) || bytes + size > bytesPerBatch) {
+      batches.push((batch = []));
+      bytes = 0;
+    }
+    batch.push(line);
+    bytes += size;
+  }
+  return batches;
+}
+
+/** The ids of the entities that an association joins. Undefined: the cluster refused that entity. */
+export type FindEnds = (edge: AssociationRecord) => Readonly<Record<'from' | 'to', string | undefined>>;
+
+/** Writes the entities of a file, so that its associations can refer to them. */
+export abstract class EntityWriter {
+  created = 0;
+  /** Entities that were there, and got the properties that the file has for them. */
+  changed = 0;
+  refused = 0;
+  /** Entities in batches that were imported before. */
+  replayed = 0;
+  commitIndex = 0;
+  /** Writes the entities that these records hold or name. */
+  abstract write(records: readonly SentRecord[]): Promise<FindEnds>;
+}
+
+/** Runs `work` over the batches, one at a time for each client. After a failure, the other clients send the rest before it is thrown. */
+export async function eachInFlight<Batch>(
+  clients: readonly Client[],
+  batches: readonly Batch[],
+  work: (batch: Batch, client: Client) => Promise<void>,
+): Promise<void> {
+  let next = 0;
+  const worker = async (client: Client): Promise<void> => {
+    for (let batch = batches[next++]; batch !== undefined; batch = batches[next++]) await work(batch, client);
+  };
+  const results = await Promise.allSettled(clients.map(worker));
+  for (const result of results) if (result.status === 'rejected') throw result.reason;
+}

@@ -1,0 +1,280 @@
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import type { Client } from '#server/client/client.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import { untilDatabaseFollows } from './wait-for-cluster.ts';
+import type { AssociationRecord, CheckedGraph, SentRecord, EdgeImportOptions, ImportSource } from './import-source.ts';
+import { CopiedEntities, NamedEntities } from './entity-writers.ts';
+import type { ImportKinds } from './declared-types.ts';
+import type { DiskMap } from './disk-map.ts';
+import { checkExportFits } from './export-fit.ts';
+import { missingEnd } from './foreign-keys.ts';
+import { sendLines } from '#server/files/seed/send-lines.ts';
+import { batchesOf, eachInFlight, keyOfContent } from './import-batches.ts';
+import type { LineOperation, Sending } from '#server/files/seed/send-lines.ts';
+import type { EntityWriter, FindEnds, ImportTarget } from './import-batches.ts';
+
+/** Saved in the notes: what is imported into which cluster, and how many records of the file are done. */
+interface Progress {
+  readonly digest: string;
+  readonly cluster: string;
+  readonly options: string;
+  readonly records: number;
+  readonly commitIndex: number;
+}
+
+/** The number of records in a step. The progress is noted after each step. */
+const recordsPerStep = 10_000;
+/** A step ends earlier if its records have long texts, because all of them are in memory. */
+const charactersPerStep = 2 ** 22;
+
+export interface GraphImport {
+  readonly source: ImportSource;
+  readonly options: EdgeImportOptions;
+  readonly target: ImportTarget;
+  readonly notes: DiskMap;
+  /** Null: the file is an export, which names its types itself. */
+  readonly kinds: ImportKinds | null;
+}
+
+/**
+ * Sends the records of a file, step by step: first the entities of a step, then its associations, which may still be in flight when the next
+ * step begins. The progress is noted when all of a step is acknowledged. An import that was interrupted goes on there. Batches that it sends
+ * again have the same idempotency keys, and take no effect.
+ */
+export class GraphSender {
+  readonly #graph: CheckedGraph;
+  readonly #of: GraphImport;
+  readonly #begun: Progress;
+  readonly #sending: Sending<ImportTarget>;
+  /** Resolves when the progress of the last step is noted. */
+  #noted = Promise.resolve();
+  #commitIndex: number;
+  #sent = 0;
+  readonly entities: EntityWriter;
+  readonly leftOut: LeftOutLines;
+  associations = 0;
+  /** Associations that the cluster refused, or of which it refused an end. */
+  refused = 0;
+  /** Associations in batches that were imported before. */
+  replayed = 0;
+
+  constructor(graph: CheckedGraph, of: GraphImport) {
+    const { source, options, target, notes, kinds } = of;
+    this.#graph = graph;
+    this.#of = of;
+    this.#begun = beginOrGoOn(of);
+    this.#commitIndex = this.#begun.commitIndex;
+    this.leftOut = new LeftOutLines(source.leftOut, { header: graph.header, notes });
+    const onRefused = (line: LineOperation, cause: string): void => this.leftOut.add(line, cause);
+    // Functions would judge half of a graph, such as a review whose loan comes later in the file.
+    const isSkipping = kinds === null && target.functions !== undefined;
+    this.#sending = {
+      file: options.file,
+      target: isSkipping ? { ...target, functions: 'skipped' } : target,
+      onRefused: options.skipErrors === true ? onRefused : null,
+    };
+    const { ofExport } = graph;
+    const fit = {
+      file: options.file,
+      client: target.clients[0],
+      cluster: target.cluster,
+      skipsErrors: options.skipErrors === true,
+    };
+    const checkFit = async (): Promise<void> => (ofExport === null ? undefined : checkExportFits(graph, ofExport, fit));
+    this.entities =
+      kinds === null
+        ? new CopiedEntities(this.#sending, { notes, begun: this.#begun, checkFit })
+        : new NamedEntities(kinds, this.#sending);
+  }
+
+  /** Records that an earlier import had done before it was interrupted. */
+  get recordsDoneBefore(): number {
+    return this.#begun.records;
+  }
+
+  get commitIndex(): number {
+    return Math.max(this.#commitIndex, this.entities.commitIndex);
+  }
+
+  async send(): Promise<void> {
+    try {
+      await this.#sendAll();
+    } finally {
+      // After a failure, too, the batches in flight are awaited and the progress is noted.
+      await this.#noted;
+    }
+  }
+
+  async #sendAll(): Promise<void> {
+    const { target } = this.#of;
+    for await (const { records, seen } of this.#steps()) {
+      await untilDatabaseFollows(target.clients[0], this.commitIndex);
+      const endsOf = await this.entities.write(records);
+      const lines = records.flatMap((record) => (record.kind === 'edge' ? this.#lineOf(record, endsOf(record)) : []));
+      this.#sent += records.length - lines.length;
+      await this.#noted;
+      const send = (batch: readonly LineOperation[], client: Client): Promise<void> =>
+        this.#sendAssociations(batch, client);
+      this.#noted = eachInFlight(target.clients, batchesOf(lines, this.#sending.target), send).then(() =>
+        this.#note(seen),
+      );
+      // A failure is thrown by the next step, or at the end.
+      this.#noted.catch(() => {});
+    }
+  }
+
+  /** `seen`: how many records of the file there are up to the end of the step. */
+  async *#steps(): AsyncGenerator<{ readonly records: readonly SentRecord[]; readonly seen: number }> {
+    let step: SentRecord[] = [];
+    let characters = 0;
+    let seen = 0;
+    for await (const some of this.#graph.records()) {
+      for (const record of some) {
+        const isFull = step.length === recordsPerStep || characters >= charactersPerStep;
+        // If entities come first, as in an export, they are noted before their associations are sent.
+        if (isFull || (record?.kind === 'edge' && step[0]?.kind === 'node')) {
+          yield { records: step, seen };
+          step = [];
+          characters = 0;
+        }
+        seen += 1;
+        if (seen <= this.#begun.records || record === null) continue;
+        if (record.kind === 'unread') this.leftOut.add(record, record.cause);
+        else {
+          step.push(record);
+          characters += lengthOf(record);
+        }
+      }
+    }
+    yield { records: step, seen };
+  }
+
+  #note(records: number): void {
+    const progress: Progress = { ...this.#begun, records, commitIndex: this.commitIndex };
+    this.#of.notes.set('progress', JSON.stringify(progress));
+    this.#showProgress();
+  }
+
+  #lineOf(edge: AssociationRecord, { from, to }: ReturnType<FindEnds>): readonly LineOperation[] {
+    const { type, time, properties } = edge;
+    if (from !== undefined && to !== undefined) {
+      if (edge.foreignKey !== undefined) return [{ ...edge, operation: edge.foreignKey.operation(from, to) }];
+      const more = { ...(time === null ? {} : { time }), ...(properties === null ? {} : { properties }) };
+      return [{ ...edge, operation: { addAssociation: { from, type, to, ...more } } }];
+    }
+    const cause = missingEnd(from === undefined ? { to: edge.to } : edge);
+    const { file, onRefused } = this.#sending;
+    // An earlier import left the entity out, and this one may not leave out anything.
+    if (onRefused === null)
+      throw new UsageError(`${file}, line ${edge.line}: ${cause}; --skip-errors goes on without such lines`);
+    onRefused({ ...edge, operation: {} }, cause);
+    this.refused += 1;
+    return [];
+  }
+
+  async #sendAssociations(lines: readonly LineOperation[], client: Client): Promise<void> {
+    // Foreign keys replace what others may have changed since an earlier import, like the other values of their rows.
+    const again = this.#graph.foreignKeys.length === 0 ? '' : `:${this.#of.target.startIndex}`;
+    const answer = await sendLines(client, { lines, keyOf: (sent) => `${keyOfContent(sent)}${again}` }, this.#sending);
+    this.#commitIndex = Math.max(this.#commitIndex, answer.index);
+    this.associations += lines.length;
+    this.refused += answer.refused;
+    if (answer.isOld) this.replayed += lines.length - answer.refused;
+    this.#sent += lines.length;
+    this.#showProgress();
+  }
+
+  #showProgress(): void {
+    const { stage, total } = this.#graph.progress;
+    this.#of.options.onProgress({ stage, done: Math.min(this.#begun.records + this.#sent, total), total });
+  }
+}
+
+/** The notes of an import that was interrupted; otherwise new ones. */
+function beginOrGoOn({ source, options, target, notes }: GraphImport): Progress {
+  const { type = '', edge = '', from = '', to = '', id = '', columns = [] } = options;
+  const begun: Progress = {
+    digest: source.digest,
+    cluster: target.cluster,
+    options: [type, edge, from, to, ...(id === '' ? [] : [`id ${id}`]), ...columns].join('\n'),
+    records: 0,
+    commitIndex: 0,
+  };
+  const noted = JSON.parse(notes.get('progress') ?? 'null') as Partial<Progress> | null;
+  const isSame = noted?.digest === begun.digest && noted.cluster === begun.cluster;
+  if (isSame && noted.records === undefined)
+    throw new UsageError(
+      `${source.notes} is from an import with an earlier version. Go on with that version, or remove the file and import into an empty cluster.`,
+    );
+  if (isSame && noted.options === begun.options) return { ...begun, ...noted };
+  notes.clear();
+  return begun;
+}
+
+/** The characters of its texts, without short values. */
+function lengthOf({ text, properties }: SentRecord): number {
+  if (text !== undefined) return text.length;
+  return Object.values(properties ?? {}).reduce<number>(
+    (length, value) => length + (typeof value === 'string' ? value.length : 0),
+    0,
+  );
+}
+
+const latestMax = 100_000;
+/** In the notes of an import: it has begun the file of left-out lines. */
+const begunKey = 'left-out';
+
+/**
+ * Writes the lines that an import leaves out to a separate file, each below a comment with the cause. Once its lines are corrected, that
+ * file can be imported: it begins with the header of the original file, and imports skip comments. An import that was interrupted continues
+ * the file, and counts the lines that it already has.
+ */
+class LeftOutLines {
+  readonly file: string;
+  readonly #header: string | null;
+  readonly #notes: DiskMap;
+  /** The lines that were added last. A line may be refused twice, once for a person and once for their friendship, but is written once. */
+  readonly #latest = new Set<number>();
+  /** Null: the notes have not been asked yet. */
+  #isBegun: boolean | null = null;
+  #count = 0;
+
+  constructor(file: string, { header, notes }: { readonly header: string | null; readonly notes: DiskMap }) {
+    this.file = file;
+    this.#header = header;
+    this.#notes = notes;
+  }
+
+  get count(): number {
+    this.#goOn();
+    return this.#count;
+  }
+
+  add({ line, text = '' }: Pick<LineOperation, 'line' | 'text'>, cause: string): void {
+    const isBegun = this.#goOn();
+    if (this.#latest.has(line)) return;
+    if (this.#latest.size >= latestMax) this.#latest.clear();
+    this.#latest.add(line);
+    this.#count += 1;
+    const entry = `# line ${line}: ${cause.replaceAll(/\s+/g, ' ')}\n${text}\n`;
+    try {
+      if (isBegun) appendFileSync(this.file, entry);
+      else writeFileSync(this.file, `${this.#header === null ? '' : `${this.#header}\n`}${entry}`, { mode: 0o600 });
+    } catch (error) {
+      throw new UsageError(`${this.file}, for the lines that are left out, cannot be written: ${String(error)}`);
+    }
+    if (!isBegun) this.#notes.set(begunKey, '');
+    this.#isBegun = true;
+  }
+
+  /** Whether the file has lines of this import. At the first call, reads those of an import that was interrupted. */
+  #goOn(): boolean {
+    if (this.#isBegun !== null) return this.#isBegun;
+    this.#isBegun = this.#notes.get(begunKey) !== null && existsSync(this.file);
+    if (this.#isBegun)
+      for (const [, line] of readFileSync(this.file, 'utf8').matchAll(/^# line (\d+): /gm))
+        this.#latest.add(Number(line));
+    this.#count = this.#latest.size;
+    return this.#isBegun;
+  }
+}

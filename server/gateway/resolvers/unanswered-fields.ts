@@ -1,0 +1,40 @@
+import { GraphQLError, Kind, type DocumentNode, type FieldDefinitionNode } from 'graphql';
+import { directiveOf } from '#server/declarations/type-nodes.ts';
+import { isFunctionCall } from './function-calls.ts';
+import type { ResolverMap } from './resolver.ts';
+import { withTypedOperations } from './typed-operations.ts';
+
+const rootTypes: ReadonlySet<string> = new Set(['Query', 'Mutation', 'Subscription']);
+
+/** An error for each field that has no resolver, and none that follows from a declaration: queries for it could not be answered. */
+export function unansweredFields(
+  typeDefs: DocumentNode,
+  own: ResolverMap,
+  hasFunctions = false,
+): readonly GraphQLError[] {
+  const resolvers = withTypedOperations(typeDefs, own);
+  return typeDefs.definitions.flatMap((definition) => {
+    if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) return [];
+    const type = definition.name.value;
+    const isRoot = rootTypes.has(type);
+    const needsCode = (field: FieldDefinitionNode): boolean =>
+      isRoot ||
+      ((field.arguments ?? []).length > 0 &&
+        ['association', 'aggregateOf'].every((name) => directiveOf(field, name) === undefined));
+    return (definition.fields ?? [])
+      .filter((field) => {
+        const resolver = resolvers[type]?.[field.name.value];
+        return needsCode(field) && (resolver === undefined || (isFunctionCall(resolver) && !hasFunctions));
+      })
+      .map((field) => {
+        const advice =
+          type === 'Mutation'
+            ? `export a function ${field.name.value} from instaface.functions.ts, beside the schema`
+            : isRoot
+              ? 'types of your own are read through the queries that they bring with them'
+              : 'leave its arguments out, or declare it with @association';
+        const message = `${type}.${field.name.value} is neither a property nor an association, and no code answers it: ${advice}`;
+        return new GraphQLError(message, { nodes: field });
+      });
+  });
+}

@@ -1,0 +1,153 @@
+/**
+ * Which folder may import which, from the lowest layer to the highest. A file belongs to the layer with the longest path that its own path
+ * begins with. A layer may import only the layers and packages that it lists, and only layers that stand above it in this table.
+ */
+export interface Layer {
+  readonly imports: readonly string[];
+  /** npm packages and node modules it may use; `*` for any that package.json names. */
+  readonly packages: readonly string[];
+}
+
+const consensus = [
+  'consensus/collections',
+  'consensus/core',
+  'consensus/storage',
+  'consensus/transport',
+  'consensus/driver',
+];
+const engine = [
+  ...consensus,
+  'schema',
+  'server/files/text',
+  'server/graph',
+  'server/observability',
+  'server/config',
+  'server/declarations',
+  'server/store',
+  'server/cache',
+  'server/cluster',
+  'server/gateway',
+  'server/functions',
+];
+const files = ['server/files/text', 'server/files/formats', 'server/files/seed'];
+
+export const layers: Readonly<Record<string, Layer>> = {
+  // General data structures, timers and retries, which do not depend on their use.
+  'consensus/collections': { imports: [], packages: [] },
+  'consensus/core': { imports: [], packages: [] },
+  'consensus/storage': { imports: ['consensus/core'], packages: ['node:'] },
+  'consensus/transport': { imports: ['consensus/collections', 'consensus/core'], packages: ['node:', 'msgpackr'] },
+  'consensus/driver': {
+    imports: ['consensus/collections', 'consensus/core', 'consensus/storage', 'consensus/transport'],
+    packages: ['node:'],
+  },
+
+  // What servers and clients share. The page imports these layers, so they load nothing that only Node has.
+  schema: { imports: [], packages: ['graphql', 'node:fs', 'node:path'] },
+  'server/client': { imports: ['schema'], packages: ['@0no-co/graphql.web', 'react', 'uuid'] },
+  'server/files/text': { imports: [], packages: ['node:'] },
+  'server/files/formats': { imports: ['schema'], packages: ['papaparse', 'sax'] },
+  'server/files/seed': {
+    imports: ['schema', 'server/client', 'server/files/text', 'server/files/formats'],
+    packages: [],
+  },
+  'server/graph/posts': { imports: [], packages: [] },
+
+  // The engine.
+  'server/graph': { imports: ['server/graph/posts'], packages: ['node:crypto', 'msgpackr'] },
+  'server/observability': { imports: ['server/graph'], packages: ['node:', 'pino', 'prom-client', '@opentelemetry/'] },
+  'server/config': {
+    imports: ['consensus/collections', 'server/graph', 'server/observability', 'server/files/text'],
+    packages: ['node:', 'ioredis', 'pino'],
+  },
+  'server/declarations': {
+    imports: ['schema', 'server/files/text', 'server/graph', 'server/config'],
+    packages: ['node:', 'graphql'],
+  },
+  'server/store': {
+    imports: ['consensus/collections', 'server/graph', 'server/graph/posts', 'server/observability'],
+    packages: ['node:', 'kysely', 'lru-cache', 'mysql2', 'pino'],
+  },
+  'server/cache': { imports: ['consensus/collections', 'server/graph'], packages: [] },
+  'server/cluster': {
+    imports: [...consensus, 'server/graph', 'server/cache', 'server/config', 'server/observability'],
+    packages: ['node:', 'uuid', 'pino'],
+  },
+  'server/gateway': {
+    imports: [
+      'schema',
+      'server/graph',
+      'server/declarations',
+      'server/cluster',
+      'server/config',
+      'server/observability',
+    ],
+    packages: [
+      'node:',
+      'graphql',
+      'graphql-yoga',
+      'jose',
+      'graphql-ws',
+      'ws',
+      'dataloader',
+      'lru-cache',
+      'pino',
+      '@simplewebauthn/',
+      '@zxcvbn-ts/',
+      'hash-wasm',
+    ],
+  },
+  'server/functions': {
+    imports: [
+      'consensus/collections',
+      'consensus/core',
+      'schema',
+      'server/graph',
+      'server/declarations',
+      'server/cluster',
+      'server/gateway',
+      'server/observability',
+    ],
+    packages: ['node:', 'birpc', 'croner', 'graphql'],
+  },
+
+  // Features on top of the engine.
+  'server/modules': {
+    imports: [...engine, 'server/client'],
+    packages: ['node:', 'graphql', 'jose', 'lru-cache', '@simplewebauthn/', '@zxcvbn-ts/', 'hash-wasm'],
+  },
+
+  // Programs.
+  bot: {
+    imports: ['schema', 'server/client'],
+    packages: ['node:', '@faker-js/faker', 'graphql', 'graphql-ws', 'ws', 'uuid'],
+  },
+  'server/files/transfer': {
+    imports: ['schema', 'server/client', ...files, 'server/config', 'server/declarations', 'server/modules'],
+    packages: ['node:', 'cli-progress', 'papaparse', 'sax'],
+  },
+  'server/node': {
+    imports: [...engine, 'server/modules', 'server/files/transfer'],
+    packages: ['node:', 'birpc', 'graphql', 'pino'],
+  },
+  'server/embedded': {
+    imports: [...engine, 'server/client', 'server/modules', 'server/node'],
+    packages: ['node:', 'graphql'],
+  },
+  'server/command-line': {
+    imports: [...engine, 'server/client', ...files, 'server/modules', 'bot', 'server/files/transfer', 'server/node'],
+    packages: ['node:', 'commander', 'cli-progress', 'graphql-ws', 'ws'],
+  },
+  'server/build': { imports: ['server/config'], packages: ['node:', 'vite'] },
+  web: { imports: ['schema', 'server/client', 'server/graph/posts', 'server/files/seed'], packages: ['*'] },
+  // An app like those that install the package. It has its own packages.
+  'docs/example-app': { imports: [], packages: ['*'] },
+  // A test may import any layer.
+  tests: { imports: [], packages: ['*'] },
+};
+
+/** The layer with the longest path that this path lies in; null for a path outside all layers. */
+export function layerOf(path: string): string | null {
+  const found = Object.keys(layers).filter((layer) => path.startsWith(`${layer}/`));
+  return found.sort((a, b) => b.length - a.length)[0] ?? null;
+}

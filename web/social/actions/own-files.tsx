@@ -1,0 +1,100 @@
+import { Download, Upload } from 'lucide-react';
+import { useRef, useState, type ReactNode } from 'react';
+import { v7 as newKey } from 'uuid';
+import { parseLocatedJson } from '#server/files/seed/located-json.ts';
+import { sendLines } from '#server/files/seed/send-lines.ts';
+import { writeSeed } from '#server/files/seed/write-seed.ts';
+import { graph } from '../../connection/page-client.ts';
+import { countOf } from '../../parts/figures.ts';
+import { Problem } from '../../parts/states.tsx';
+import { showToast } from '../../parts/toasts.ts';
+import { ownData } from './own-data.ts';
+
+/** A larger file would keep the page busy for long. `instaface seed` takes it. */
+const fileBytesMax = 10_000_000;
+
+/** The reader's data as a file, and a file with entities for the graph. */
+export function OwnFiles({ id, handle }: { readonly id: string; readonly handle: string }): ReactNode {
+  const chooser = useRef<HTMLInputElement>(null);
+  const [isBusy, setIsBusy] = useState(false);
+  const [problem, setProblem] = useState<string | null>(null);
+  const attempt = async (act: () => Promise<void>): Promise<void> => {
+    if (isBusy) return;
+    setIsBusy(true);
+    setProblem(null);
+    await act().catch((error: unknown) => setProblem(error instanceof Error ? error.message : String(error)));
+    setIsBusy(false);
+  };
+  return (
+    <section className="own-files" aria-label="Files">
+      <h2>Files</h2>
+      <p className="faint">
+        A file has the entities of each type as JSON, such as{' '}
+        <code>{`{ "Status": [{ "text": "Hello", "author": "${handle}" }] }`}</code>
+      </p>
+      <div className="modal-buttons">
+        <button
+          type="button"
+          className="button"
+          aria-disabled={isBusy}
+          onClick={() => void attempt(async () => save(`${handle}.json`, await ownData(id)))}
+        >
+          <Download size={15} aria-hidden /> Download your data
+        </button>
+        <button
+          type="button"
+          className="button"
+          aria-disabled={isBusy}
+          onClick={() => isBusy || chooser.current?.click()}
+        >
+          <Upload size={15} aria-hidden /> Import a file
+        </button>
+        <input
+          ref={chooser}
+          type="file"
+          hidden
+          aria-label="File to import"
+          accept=".json,.jsonl,.ndjson,application/json"
+          onChange={({ target }) => {
+            const [file] = target.files ?? [];
+            // The same file can be chosen again after it was corrected.
+            target.value = '';
+            if (file !== undefined) void attempt(() => importFile(file));
+          }}
+        />
+      </div>
+      <Problem text={problem} />
+    </section>
+  );
+}
+
+function save(name: string, content: object): void {
+  const url = URL.createObjectURL(new Blob([JSON.stringify(content, null, 2)], { type: 'application/json' }));
+  const link = document.createElement('a');
+  link.href = url;
+  link.download = name;
+  link.click();
+  URL.revokeObjectURL(url);
+}
+
+async function importFile(file: File): Promise<void> {
+  if (file.size > fileBytesMax)
+    throw new Error(
+      `${file.name} has more than ${fileBytesMax / 1_000_000} MB. Import it with the command instaface seed.`,
+    );
+  const json = parseLocatedJson(file.name, await file.text());
+  const sending = { file: file.name, target: { startIndex: 0, takesMerges: true }, onRefused: null };
+  const { created, present, doubts } = await writeSeed({
+    ...json,
+    file: file.name,
+    client: graph,
+    send: (batch) => sendLines(graph, { ...batch, keyOf: () => newKey() }, sending),
+  });
+  const text = created === 0 ? 'Nothing new' : countOf(created, 'new entity', 'new entities');
+  showToast({
+    tone: 'ok',
+    text: `${file.name}: ${text}`,
+    note: [...(present === 0 ? [] : [`${present} were there already`]), ...doubts].join('; '),
+    retry: null,
+  });
+}

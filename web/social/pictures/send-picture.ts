@@ -1,0 +1,19 @@
+import { CombinedError } from 'urql';
+import { GraphError } from '#server/client/client.ts';
+import { failureOf } from '../../connection/failure.ts';
+import { graph } from '../../connection/page-client.ts';
+import { PictureProblem, smallerPicture } from './smaller-picture.ts';
+
+/** A picture that was sent, or why it was not. */
+export type SentPicture = { readonly address: string } | { readonly problem: string };
+
+/** Makes a picture small and sends it. `sideMax`: in pixels. */
+export async function sendPicture(file: Blob, sideMax: number): Promise<SentPicture> {
+  try {
+    return { address: await graph.sendPicture(await smallerPicture(file, sideMax)) };
+  } catch (error) {
+    if (error instanceof PictureProblem) return { problem: error.message };
+    if (!(error instanceof GraphError)) throw error;
+    return { problem: failureOf(new CombinedError({ graphQLErrors: [...error.errors] })).text };
+  }
+}
