@@ -5,7 +5,8 @@ COPY package.json package-lock.json ./
 # The bundler's own program is an optional package. Without scripts: they would build what is not copied yet.
 RUN npm ci --include=dev --include=optional --ignore-scripts --no-audit --no-fund
 COPY . .
-RUN node --disable-warning=ExperimentalWarning server/build/build.ts program client
+RUN node --disable-warning=ExperimentalWarning server/build/build.ts program client && \
+  mkdir sdl && cp --parents server/modules/*/*.graphql sdl
 
 FROM node:24-slim
 WORKDIR /app
@@ -13,6 +14,7 @@ WORKDIR /app
 ENV INSTAFACE_DATA=/data NODE_ENV=production MALLOC_ARENA_MAX=2 NODE_COMPILE_CACHE=/app/.cache/compiled NODE_OPTIONS="--max-semi-space-size=16 --max-old-space-size-percentage=85 --v8-pool-size=1"
 COPY package.json LICENSE ./
 COPY schema ./schema
+COPY --from=build /app/sdl ./
 COPY server/operations ./server/operations
 # The compiled program contains the packages that it uses.
 COPY --from=build /app/dist ./dist

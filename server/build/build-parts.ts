@@ -1,10 +1,12 @@
 import { join, basename } from 'node:path';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { build, type Plugin } from 'vite';
 import { programFolder } from '#server/config/program-folder.ts';
 
 const alone = { configFile: false, root: programFolder, publicDir: false, logLevel: 'warn' } as const;
+
+const threadsOfModules = globSync('server/modules/*/*-thread.ts', { cwd: programFolder });
 
 /** Without the packages, the source maps are a sixth as large, and a node can read one while it serves. */
 const onlyOwnSourceMaps: Plugin = {
@@ -43,8 +45,8 @@ export async function buildProgram(): Promise<void> {
           'gateway-thread': 'server/node/gateway-thread.ts',
           'function-thread': 'server/functions/function-thread.ts',
           'job-process': 'server/functions/job-process.ts',
-          'argon2-thread': 'server/gateway/accounts/argon2-thread.ts',
           'sqlite-worker': 'server/store/sqlite/sqlite-worker.ts',
+          ...Object.fromEntries(threadsOfModules.map((file) => [basename(file, '.ts'), file])),
         },
         output: {
           entryFileNames: '[name].js',

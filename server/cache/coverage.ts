@@ -16,14 +16,14 @@ export interface UnloadedList {
  * key and count that an entry changes. What existed before is preloaded meanwhile. After that the cache is _whole_. Both end when the cache is
  * full, before it evicts a value of the graph.
  *
- * Invariant of a whole cache: every entity, unique key and count that is not absent at P has a record, except for pictures, whose ids are
+ * Invariant of a whole cache: every entity, unique key and count that is not absent at P has a record, except for entities that are not preloaded, whose ids are
  * known. The count tells whether a list is empty. So a list may still be loaded later, like any other miss.
  */
 export class Coverage {
   readonly #records: CacheRecords;
   /** The invariant holds for the entities from this id on, and for their counts. 0: the cache is whole. Infinity: it does not track the log. */
   #firstId = Infinity;
-  readonly #pictures = new Set<EntityId>();
+  readonly #notPreloaded = new Set<EntityId>();
   /** The records of the counts whose lists are still to be loaded. */
   readonly #unloaded = new Set<number>();
 
@@ -55,7 +55,7 @@ export class Coverage {
 
   end(): void {
     this.#firstId = Infinity;
-    this.#pictures.clear();
+    this.#notPreloaded.clear();
     this.#unloaded.clear();
   }
 
@@ -76,7 +76,7 @@ export class Coverage {
   }
 
   coversEntity(id: EntityId): boolean {
-    return id >= this.#firstId && !this.#pictures.has(id);
+    return id >= this.#firstId && !this.#notPreloaded.has(id);
   }
 
   coversCounts(from: EntityId): boolean {
@@ -93,9 +93,9 @@ export class Coverage {
     return count < 0 || (this.#records.countAt(count) === 0 && !this.#records.has(count, marks.ahead));
   }
 
-  setPicture(id: EntityId, exists: boolean): void {
-    if (exists) this.#pictures.add(id);
-    else this.#pictures.delete(id);
+  setNotPreloaded(id: EntityId, exists: boolean): void {
+    if (exists) this.#notPreloaded.add(id);
+    else this.#notPreloaded.delete(id);
   }
 
   /** Notes the list of a cached count, if that list is still to be loaded. */

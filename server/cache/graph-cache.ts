@@ -356,7 +356,7 @@ export class GraphCache implements GraphView {
     if (key.kind === 'association') this.#rollEdge(key, decode, head.kind === 'association-put');
     else if (key.kind === 'count' && isTracking) this.#trackCount(key, decode);
     else if (key.kind === 'count') this.#rollCount(key, index, decode);
-    else this.#rollValue(key, decode, isTracking && !this.#trackPicture(head));
+    else this.#rollValue(key, decode, isTracking && !this.#trackNotPreloaded(head));
   }
 
   /** `isAdded`: the value is cached even if it was not before. */
@@ -368,12 +368,12 @@ export class GraphCache implements GraphView {
     else if (record >= 0) this.#records.drop(record);
   }
 
-  /** Returns whether the effect is about a picture. */
-  #trackPicture(head: ScannedEffect['head']): boolean {
+  /** Returns whether the effect is about an entity that is not preloaded. */
+  #trackNotPreloaded(head: ScannedEffect['head']): boolean {
     if (head.kind !== 'entity-put' && head.kind !== 'entity-removed') return false;
     const { id, type } = head.kind === 'entity-put' ? head.entity : head;
     if (isPreloaded(type)) return false;
-    this.coverage.setPicture(id, head.kind === 'entity-put');
+    this.coverage.setNotPreloaded(id, head.kind === 'entity-put');
     return true;
   }
 

@@ -121,8 +121,7 @@ export class InstafaceNode implements NodeService {
       .reached(cache.appliedIndex, clock.monotonicMs() + lastWriteMsMax)
       .catch(() => undefined);
     this.#parts.deletions.stop();
-    this.#parts.pictures.stop();
-    this.#parts.names?.stop();
+    this.#parts.background.stop();
     this.#parts.schemaChanges.stop();
     this.#parts.replica.stopChanges();
     this.#parts.events.stop();

@@ -13,6 +13,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import type { Clock } from './clock.ts';
+import type { LeaderTools, LeaderTask } from './leader/background-work.ts';
 import type { AddressBook } from './membership/address-book.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
 import type { AppliedProgress } from './replica/applier.ts';
@@ -24,9 +25,16 @@ export interface RaftMember extends RaftNode {
   peerClosed(id: NodeId): void;
 }
 
+/** What a module adds to a member of the cluster. */
+export interface ClusterModule {
+  leaderTasks?(leader: LeaderTools): readonly LeaderTask[];
+  /** For mixed nodes of 0.2.1: their leader refuses the operations of the module while the report of a member lacks one of these flags. */
+  readonly reportFlags?: readonly string[];
+}
+
 export interface InstafaceNodeOptions {
   readonly config: Pick<Config, 'publicUrl' | 'peerAddress' | 'timings' | 'limits' | 'tokenRoles' | 'jsonWebTokens'> & {
-    readonly schema?: Pick<Config['schema'], 'accounts' | 'functions'>;
+    readonly schema?: Pick<Config['schema'], 'functions'>;
   };
   readonly clusterId: string;
   /** Builds the consensus member. It must send no message and raise no event before `start`. */
@@ -42,6 +50,8 @@ export interface InstafaceNodeOptions {
   readonly declarations: Declarations;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null | undefined;
+  /** Absent: there are none. */
+  readonly modules?: readonly ClusterModule[];
   readonly log: Log;
   readonly clock: Clock;
   readonly version: string;

@@ -1,22 +1,21 @@
 import { membersOf } from '#consensus/core/state/configuration.ts';
 import { writeAddress } from '#server/config/address.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
+import { BackgroundWork, type LeaderTools } from './leader/background-work.ts';
 import { DatabaseHandOver } from './leader/database-hand-over.ts';
 import { Expiry, KeyMemory } from './leader/key-memory.ts';
 import { FillAnswers } from './leader/fill-answers.ts';
-import { FoldedNames } from './leader/folded-names.ts';
 import { KeyJudge, MutationStatus } from './leader/key-judge.ts';
 import { LargeDeletions } from './leader/large-deletions.ts';
 import { LeaderQueue } from './leader/leader-queue.ts';
 import { LogRetention, MaterializedNotices } from './leader/log-retention.ts';
 import { Materializer } from './leader/materializer.ts';
-import { PictureExpiry } from './leader/picture-expiry.ts';
 import { SchemaChanges } from './leader/schema-changes.ts';
 import { StoreReads } from './leader/store-reads.ts';
 import { JoiningAnswers, Membership } from './membership/membership-changes.ts';
 import { Operator } from './membership/operator.ts';
 import type { InstafaceNodeOptions, NodeCore, RaftMember } from './node-core.ts';
-import type { DatabaseReport, NodeService } from './node-service.ts';
+import type { DatabaseReport } from './node-service.ts';
 import type { OnEntry } from './replica/applier.ts';
 import { Replica } from './replica/replica.ts';
 import { EventFeed, eventBounds } from './telemetry/event-feed.ts';
@@ -36,6 +35,8 @@ interface NodeHooks {
   /** Built last, and used only after that. */
   readonly monitor: () => Monitor;
 }
+
+const taskQueryMsMax = 10_000;
 
 type Memory = ReturnType<typeof buildMemory>;
 type Reading = ReturnType<typeof buildReplica>;
@@ -106,7 +107,7 @@ function buildReplica(
 }
 
 function buildWriting(
-  { config, functions = null, metrics }: InstafaceNodeOptions,
+  { config, functions = null, metrics, modules = [] }: InstafaceNodeOptions,
   { monitor, raft }: NodeHooks,
   { commits, core, expiry, keyJudge, keys, replica, retention, storeReads }: Memory & Reading,
 ) {
@@ -121,13 +122,13 @@ function buildWriting(
     return digests.includes(undefined) ? null : true;
   };
   const schemaChanges = new SchemaChanges({ ...common, isDeclaredByAll });
-  const mutate: NodeService['mutate'] = (request) => replica.mutate(request);
-  const pictures = new PictureExpiry({ ...common, mutate });
-  const subject = config.schema?.accounts === true ? (declarations.rules?.subject ?? null) : null;
-  const names = subject && new FoldedNames({ ...common, mutate, subject });
+  const leader = leaderTools(core, replica, storeReads);
+  const background = new BackgroundWork(
+    modules.flatMap((module) => module.leaderTasks?.(leader) ?? []),
+    core,
+  );
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
-    takesPictures: () => members().every((id) => id === self || monitor().takesPictures(id)),
     keyJudge,
     raft,
     retention,
@@ -138,7 +139,28 @@ function buildWriting(
       metrics?.log.committed({ mutations: latenciesMs.length, bytes, ms });
     },
   });
-  return { deletions, names, pictures, queue, schemaChanges };
+  return { background, deletions, queue, schemaChanges };
+}
+
+function leaderTools(
+  { clock, declarations, progress }: NodeCore,
+  replica: Replica,
+  storeReads: StoreReads,
+): LeaderTools {
+  return {
+    clock,
+    declarations,
+    query: async (query) => {
+      const options = { min: progress.applied, deadline: clock.monotonicMs() + taskQueryMsMax };
+      return (await replica.fills.query([query], options)).results[0];
+    },
+    read: async (keys) =>
+      keys.length === 0 ? [] : (await storeReads.read({ keys, queries: [], mutations: [] })).values,
+    commit: async (name, input) => {
+      const command = { operations: [{ kind: 'module', name, input }] } as const;
+      await replica.mutate({ command, idempotencyKey: null, requestId: name, traceparent: null });
+    },
+  };
 }
 
 function buildDatabase(
@@ -193,7 +215,7 @@ function buildDatabase(
 }
 
 function buildView(
-  { addresses, clusterId, config, incarnation, version }: InstafaceNodeOptions,
+  { addresses, clusterId, config, incarnation, modules = [], version }: InstafaceNodeOptions,
   { problems, raft }: NodeHooks,
   { commits, core, database, replica }: Memory & Reading & ReturnType<typeof buildDatabase>,
 ) {
@@ -222,6 +244,7 @@ function buildView(
   const monitor: Monitor = new Monitor({
     ...core,
     report: () => report.build(),
+    flags: modules.flatMap(({ reportFlags = [] }) => reportFlags),
     address: { id: self, peer: writeAddress(config.peerAddress), publicUrl },
     onAddress: (address) => addresses.onHeard(address),
     events: () => relay.head(),

@@ -2,7 +2,7 @@
 import type { Command } from 'commander';
 import { hasToken } from '#server/client/command-token.ts';
 import { dataOption, urlList } from './option-values.ts';
-import { secretOfAccounts, urlsOf } from './start/cluster-plan.ts';
+import { signingSecretOf, urlsOf } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
 const usualUrls = ['http://127.0.0.1:4000', 'http://127.0.0.1:4001', 'http://127.0.0.1:4002'];
@@ -46,8 +46,8 @@ function urlsOfNamed(data: string): readonly string[] {
  */
 export async function operateAt(data: string, urls: readonly string[]): Promise<void> {
   if (hasToken()) return;
-  const secret = secretOfAccounts(data, urls);
+  const secret = signingSecretOf(data, urls);
   if (secret === null) return;
-  const { operateWith } = await import('#server/node/local-operator.ts');
+  const { operateWith } = await import('#server/modules/accounts/local-operator.ts');
   await operateWith(secret);
 }

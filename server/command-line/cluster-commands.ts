@@ -18,7 +18,7 @@ export async function status({ urls, json }: ClusterTarget): Promise<string> {
     if (!(error instanceof GraphError && error.code === 'BAD_INPUT')) throw error;
     return ask(urls, statusQuery({ problems: false }), {});
   });
-  const { cluster } = data as unknown as { cluster: ClusterStatus };
+  const cluster = data['cluster'] as ClusterStatus;
   return json ? JSON.stringify(cluster) : statusTable(cluster, new Date());
 }
 
@@ -40,20 +40,6 @@ export function setLink(
 export function transfer(target: ClusterTarget, to: string): Promise<string> {
   const document = 'mutation Transfer($to: ID!) { transferLeadership(to: $to) { term leader { id } } }';
   return operate(target, document, { to }, `${to} leads`);
-}
-
-export function setAccount(
-  target: ClusterTarget,
-  changes: { readonly name: string; readonly password: string | null; readonly operates: boolean | null },
-): Promise<string> {
-  const document = `mutation Account($name: String!, $password: String, $operates: Boolean) {
-    setAccount(name: $name, password: $password, operates: $operates) }`;
-  return operate(
-    target,
-    document,
-    changes,
-    `the account of ${changes.name} is changed; all of its sessions have ended`,
-  );
 }
 
 export interface NewMember {
@@ -81,7 +67,7 @@ export function removeNode(target: ClusterTarget, id: string): Promise<string> {
 }
 
 /** `done`: what to print for people. */
-async function operate(
+export async function operate(
   { urls, json }: ClusterTarget,
   document: string,
   variables: AnyVariables,

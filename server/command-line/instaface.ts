@@ -2,6 +2,7 @@ import { enableCompileCache } from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { Command, Option } from 'commander';
 import { GraphError } from '#server/client/client.ts';
+import { switchFlags, type SwitchName, switchFlagsIn } from '#server/config/module-settings.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import { compiledFolder, ownVersion } from '../config/program-folder.ts';
 import {
@@ -19,7 +20,7 @@ import {
   addNode,
   promoteNode,
   removeNode,
-  setAccount,
+  operate,
   setLink,
   setPlugged,
   status,
@@ -167,7 +168,10 @@ withCluster(program.command('account'))
     const { readPassword } = await import('./read-password.ts');
     const password = operator === undefined ? await readPassword() : null;
     const changes = { name, password, operates: operator ?? null };
-    process.stdout.write(`${await setAccount({ urls: url, json }, changes)}\n`);
+    const document = `mutation Account($name: String!, $password: String, $operates: Boolean) {
+      setAccount(name: $name, password: $password, operates: $operates) }`;
+    const done = `the account of ${name} is changed; all of its sessions have ended`;
+    process.stdout.write(`${await operate({ urls: url, json }, document, changes, done)}\n`);
   });
 
 withCluster(program.command('remove'))
@@ -317,14 +321,13 @@ function withSchemaOptions(command: Command): Command {
   const usual = 'default: instaface.graphql or schema/ where you are';
   const options = [
     new Option('--schema <path>', `your own types: a .graphql file, or a folder of them (${usual})`),
-    new Option('--no-social', 'without the built-in users and statuses').preset('0'),
-    new Option('--accounts', 'people create accounts, and sign in with a password').preset('1'),
+    ...switchFlags.map(({ about, flag, text }) => new Option(flag, about).preset(text)),
   ];
   for (const option of options) command.addOption(option.default(''));
   return command;
 }
 
-type SchemaFlags = Readonly<Record<'schema' | 'social' | 'accounts', string>>;
+type SchemaFlags = Readonly<Record<'schema' | SwitchName, string>>;
 
 function addSchemaCommands(program: Command): void {
   withSchemaOptions(program.command('check'))
@@ -336,10 +339,10 @@ function addSchemaCommands(program: Command): void {
     )
     .option('--url <urls>', 'compare it with the data of a running cluster: nodes, separated by commas', urlList)
     .option('--json', 'print one line of JSON', false)
-    .action(async ({ data, url, json, schema, social, accounts }) => {
+    .action(async ({ data, url, json, ...given }) => {
       const { checkCommand } = await import('./check-command.ts');
       if (url !== undefined) await operateAt(data ?? clusterFolder(usualFolder), url);
-      const flags: SchemaFlags = { schema, social, accounts };
+      const flags: SchemaFlags = { schema: given.schema, ...switchFlagsIn(given) };
       const { text, usable } = await checkCommand({ flags, data: data ?? null, urls: url ?? null, json });
       process.stdout.write(`${text}\n`);
       if (!usable) process.exitCode = 1;

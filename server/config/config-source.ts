@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { TextFileError } from '#server/files/text/text-file-error.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { numberSettings, variableOf, type SettingName } from './config.ts';
+import { switchVariables } from './module-settings.ts';
 
 /** What Redis holds about the cluster, read but not checked. */
 export interface SharedConfig {
@@ -37,10 +38,9 @@ export const textSettings = {
   redis: 'REDIS_URL',
   cluster: 'INSTAFACE_CLUSTER',
   schema: 'INSTAFACE_SCHEMA',
-  accounts: 'INSTAFACE_ACCOUNTS',
+  ...switchVariables,
   functions: 'INSTAFACE_FUNCTIONS',
   jobs: 'INSTAFACE_JOBS',
-  social: 'INSTAFACE_SOCIAL',
   logLevel: 'INSTAFACE_LOG_LEVEL',
   trustedNetwork: 'INSTAFACE_TRUSTED_NETWORK',
   trustedProxies: 'INSTAFACE_TRUSTED_PROXIES',

@@ -1,3 +1,5 @@
+import { moduleLimits, type ModuleSwitches } from './module-settings.ts';
+
 /** Where a member of the cluster listens for its peers. */
 export interface PeerAddress {
   readonly host: string;
@@ -12,15 +14,11 @@ export const logLevels = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 type LogLevel = (typeof logLevels)[number];
 
 /** The user's own types, and where they are. */
-export interface OwnSchema {
+export interface OwnSchema extends ModuleSwitches {
   /** A `.graphql` file, or a folder with such files. Null: there are only the types of the program. */
   readonly path: string | null;
-  /** Whether people have accounts with passwords. Absent: they do not. */
-  readonly accounts?: true;
   /** The file with the functions of the app. Absent: there is none. */
   readonly functions?: string;
-  /** Whether the built-in users and statuses are part of the schema. */
-  readonly social: boolean;
   /** The folder in which the command was typed. Errors name files relative to it. */
   readonly workingFolder: string;
 }
@@ -264,18 +262,7 @@ export const limitSettings = {
     max: 1_000_000,
     about: 'operations of one client; beyond it RATE_LIMITED; 0: no limit',
   },
-  signUpsPerHourMax: {
-    fallback: 30,
-    min: 0,
-    max: 1_000_000,
-    about: 'new accounts from one address; beyond it RATE_LIMITED; 0: no limit',
-  },
-  picturesPerHourMax: {
-    fallback: 60,
-    min: 0,
-    max: 1_000_000,
-    about: 'pictures from one person with an account; beyond it RATE_LIMITED; 0: no limit',
-  },
+  ...moduleLimits,
 } as const satisfies Record<string, NumberSetting>;
 
 export type SettingName = keyof typeof timingSettings | keyof typeof limitSettings;

@@ -20,7 +20,7 @@ const namePattern = /^[\w.-]{1,40}$/;
 /** The owner of the idempotency keys of `up`, which has another token at each start. */
 const upName = 'instaface-up';
 
-/** The tokens of clients: those of the file, and that of the `up` which started this node, for its demo graph and bot (only a digest). */
+/** The tokens of clients: those of the file, and that of the `up` which started this node, for its own clients (only a digest). */
 export function readTokens(source: ConfigSource): Pick<Config, 'tokenRoles' | 'tokenNames'> {
   const given = source.variable('INSTAFACE_UP_TOKEN_SHA256');
   const read = readTokenFile(source);
@@ -203,24 +203,6 @@ export function readClusterSecret(source: ConfigSource): string {
   if (secret.length < secretLengthMin)
     source.refuseSilently(origin, `it has ${secret.length} characters`, `a secret of at least ${secretLengthMin}`);
   return secret;
-}
-
-/** 128 bits in hexadecimal digits. */
-export const signingSecretLengthMin = 32;
-const distinctCharactersMin = 8;
-/** That of `server/operations/secrets`, with which `docker-compose.yml` starts. */
-const exampleSecret = 'of-this-machine-alone-cluster-secret';
-
-/**
- * Why a secret is too weak to sign the tokens of accounts; null if it is not. Every visitor can get a signed challenge, and try secrets against it on their
- * own machine.
- */
-export function weaknessOf(secret: string): string | null {
-  if (secret.includes(exampleSecret)) return 'it is the public example';
-  if (secret.length < signingSecretLengthMin) return `it has ${secret.length} characters`;
-  // A text that repeats itself is found again in two copies of it.
-  const isRepetition = `${secret}${secret}`.indexOf(secret, 1) < secret.length;
-  return isRepetition || new Set(secret).size < distinctCharactersMin ? 'it repeats itself' : null;
 }
 
 /** The secret in a file: a text without the spaces around it, in UTF-8 or UTF-16; else the bytes as they are. */

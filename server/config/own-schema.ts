@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { readSwitches } from './module-settings.ts';
 import { isSchemaFile, schemaFilesBelow, schemaFilesIn } from './schema-files.ts';
 import { ConfigError, type OwnSchema } from './config.ts';
 import { ConfigSource, type ConfigInput } from './config-source.ts';
@@ -33,8 +34,7 @@ export function readOwnSchema(source: ConfigSource): OwnSchema {
   return Object.freeze({
     path,
     ...(functions === null ? {} : { functions }),
-    ...(source.isOn('accounts', false) ? { accounts: true as const } : {}),
-    social: source.isOn('social', true, '1 or 0 (without users and statuses)'),
+    ...readSwitches(source),
     workingFolder,
   });
 }

@@ -16,7 +16,8 @@ import { machineShare } from '#server/observability/machine.ts';
 import { logLevels, ConfigError, limitSettings, numberSettings, readNumber, timingSettings } from './config.ts';
 import type { Config, PeerAddress, SettingName } from './config.ts';
 import { ConfigSource, type ConfigInput, type TextSetting } from './config-source.ts';
-import { readJsonWebTokens, readClusterSecret, signingSecretLengthMin, weaknessOf, readTokens } from './credentials.ts';
+import { readJsonWebTokens, readClusterSecret, readTokens } from './credentials.ts';
+import { signInSetting, peopleSignIn, signingSecretProblem, describeSwitches } from './module-settings.ts';
 import { checkDates, readPeerTls } from './peer-certificates.ts';
 import { readDatabaseUrl, readRedisUrl, sqliteUrlOf, withoutPassword } from './service-url.ts';
 import { cacheBytesFor, gatewayThreadsFor } from './memory.ts';
@@ -264,28 +265,21 @@ function checkWhoMayAsk(source: ConfigSource, config: Config): void {
   if (isLoopback(config.listen.host) || config.trustedNetwork || needsToken(source, config)) return;
   source.problems.push(
     `--host (INSTAFACE_HOST) is ${config.listen.host}; allowed: loopback, since clients need no credentials here, or any address ` +
-      'with --accounts (INSTAFACE_ACCOUNTS=1), --token-file FILE (INSTAFACE_TOKEN_FILE) or INSTAFACE_JWT_…, or with --trusted-network 1 (INSTAFACE_TRUSTED_NETWORK=1) where only those reach it who may read and change everything',
+      `with ${signInSetting}, --token-file FILE (INSTAFACE_TOKEN_FILE) or INSTAFACE_JWT_…, or with --trusted-network 1 (INSTAFACE_TRUSTED_NETWORK=1) where only those reach it who may read and change everything`,
   );
 }
 
 function needsToken(source: ConfigSource, { schema, tokenRoles, jsonWebTokens }: Config): boolean {
-  return schema.accounts === true || tokenRoles !== null || jsonWebTokens !== null || source.text('tokenFile') !== null;
+  return peopleSignIn(schema) || tokenRoles !== null || jsonWebTokens !== null || source.text('tokenFile') !== null;
 }
 
 function checkSecret(source: ConfigSource, config: Config): void {
   const isGiven =
     source.variable('INSTAFACE_CLUSTER_SECRET') !== null || source.variable('INSTAFACE_CLUSTER_SECRET_FILE') !== null;
-  if (config.schema.accounts === true && !isGiven)
-    source.problems.push(
-      'INSTAFACE_CLUSTER_SECRET (or …_FILE) is missing; needed for INSTAFACE_ACCOUNTS, since the nodes sign the tokens of people with it',
-    );
-  const weakness =
-    config.schema.accounts === true && config.clusterSecret !== '' ? weaknessOf(config.clusterSecret) : null;
-  if (weakness !== null && isServedBeyondLoopback(config))
-    source.problems.push(
-      `INSTAFACE_CLUSTER_SECRET (or …_FILE) is too weak for INSTAFACE_ACCOUNTS beyond loopback: ${weakness}, and whoever guesses it can act as anybody; ` +
-        `allowed: a random text of at least ${signingSecretLengthMin} characters, as \`openssl rand -hex 16\` prints one`,
-    );
+  const isPublic = isServedBeyondLoopback(config);
+  const problem =
+    peopleSignIn(config.schema) && signingSecretProblem(isGiven ? config.clusterSecret : null, { isPublic });
+  if (problem) source.problems.push(problem);
   const outside = [config.peerListen, ...config.peers.values()].find(({ host }) => !isLoopback(host));
   if (isGiven || config.peerTls !== null || outside === undefined) return;
   source.problems.push(
@@ -320,7 +314,7 @@ export function describeConfig(config: Config): Readonly<Record<string, unknown>
     peers: Object.fromEntries([...config.peers].map(([id, address]) => [id, writeAddress(address)])),
     publicUrls: Object.fromEntries(config.publicUrls),
     schema: config.schema.path ?? 'built-in',
-    social: config.schema.social,
+    ...describeSwitches(config.schema),
     doesJobs: config.doesJobs,
     databaseUrl: withoutPassword(databaseUrl),
     redisUrl: redisUrl === null ? null : withoutPassword(redisUrl),

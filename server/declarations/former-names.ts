@@ -27,7 +27,7 @@ export interface AllFormerNames {
 }
 
 export interface Rename {
-  /** `Picture` for a type, `Picture.title` for a property, `Picture.audience.CLOSE` for a value of one. */
+  /** `Photo` for a type, `Photo.title` for a property, `Photo.audience.CLOSE` for a value of one. */
   readonly subject: string;
   readonly was: string;
   /** File and line. */

@@ -1,10 +1,10 @@
-import { join } from 'node:path';
 import { buildASTSchema, isObjectType, validateSchema } from 'graphql';
 import { expect, test } from 'vitest';
+import { modulesOf } from '#server/modules/all-modules.ts';
 import { readSchema } from './read-schema.ts';
 
 function statusWith(text: string) {
-  const schema = buildASTSchema(readSchema(join(import.meta.dirname, '../../schema'), { text }));
+  const schema = buildASTSchema(readSchema({ modules: modulesOf(), text }));
   expect(validateSchema(schema)).toEqual([]);
   const status = schema.getType('Status');
   const fields = isObjectType(status) ? status.getFields() : {};
@@ -49,7 +49,7 @@ test.each([
 
 test('an app keeps the names of its types, and the built-in ones get others', () => {
   const text = '"A machine that talks." type Bot @entity(key: "name") { "Its name." name: String! }';
-  const schema = buildASTSchema(readSchema(join(import.meta.dirname, '../../schema'), { text }));
+  const schema = buildASTSchema(readSchema({ modules: modulesOf(), text }));
   expect(validateSchema(schema)).toEqual([]);
   const typeOf = (name: string): string => String(schema.getQueryType()?.getFields()[name]?.type);
   expect(['bot', 'botEntity', 'bots'].map(typeOf)).toEqual(['InstafaceBot', 'Bot', 'BotConnection']);

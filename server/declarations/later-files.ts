@@ -1,5 +1,6 @@
 import {
   isTypeDefinitionNode,
+  isTypeExtensionNode,
   Kind,
   visit,
   type DefinitionNode,
@@ -14,17 +15,8 @@ import { directiveOf, directiveText } from './type-nodes.ts';
 /**
  * Built-in files that were added after the first release. An app may already have declared the same names, and its schema must stay valid.
  * So the names of the app win. A file is left out if it adds a field or an association type that the app declares too. If only the name of
- * a type is taken, the built-in type gets a prefix: `InstafaceBot` instead of `Bot`.
+ * a type is taken, the built-in type gets this prefix: `InstafaceJob` instead of `Job`.
  */
-export const laterFiles: ReadonlySet<string> = new Set([
-  'bot.graphql',
-  'declared.graphql',
-  'picture.graphql',
-  'replies.graphql',
-  'status-pictures.graphql',
-  'undeclared.graphql',
-  'user-picture.graphql',
-]);
 const prefix = 'Instaface';
 
 /**
@@ -36,21 +28,25 @@ export function besideOthers(
   others: readonly DefinitionNode[],
   all = later,
 ): readonly DefinitionNode[] {
-  const extensions = later.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
-  if (!declaredIn(extensions).isDisjointFrom(declaredIn(others))) return [];
   const taken = new Set(others.filter(isTypeDefinitionNode).map(({ name }) => name.value));
   const own = all.filter(isTypeDefinitionNode).map(({ name }) => name.value);
   // An entity type that the app has renamed with `@was` is still stored under its former name.
   const stored = new Set(others.filter(isEntityType).map((type) => directiveText(directiveOf(type, 'was'), 'name')));
   const takenInStore = all.filter(isEntityType).flatMap(({ name }) => (stored.has(name.value) ? name.value : []));
   const renamed = new Set([...own.filter((name) => taken.has(name)), ...takenInStore]);
-  if (renamed.size === 0) return later;
   const named = <Named extends { readonly name: NameNode }>(node: Named): Named =>
     renamed.has(node.name.value) ? { ...node, name: { ...node.name, value: `${prefix}${node.name.value}` } } : node;
   const references = { [Kind.NAMED_TYPE]: (node: NamedTypeNode) => named(node) };
-  return later.map((definition) =>
-    visit(isTypeDefinitionNode(definition) ? named(definition) : definition, references),
+  const definitions = later.map((definition) =>
+    renamed.size === 0
+      ? definition
+      : visit(
+          isTypeDefinitionNode(definition) || isTypeExtensionNode(definition) ? named(definition) : definition,
+          references,
+        ),
   );
+  const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
+  return declaredIn(extensions).isDisjointFrom(declaredIn(others)) ? definitions : [];
 }
 
 function isEntityType(definition: DefinitionNode): definition is ObjectTypeDefinitionNode {

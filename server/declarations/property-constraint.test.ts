@@ -1,8 +1,8 @@
 // Goal: @constraint holds for every way in which a property is written, and a constraint that cannot hold is refused with its line.
 import { beforeEach, expect, test } from 'vitest';
 import { print } from 'graphql';
-import { schemaFolder, schemaWith, TestGateway, textAt } from '#server/gateway/testing/test-gateway.ts';
-import { readDeclarations } from './read-declarations.ts';
+import { schemaWith, TestGateway, textAt } from '#server/gateway/testing/test-gateway.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 
 const types = `
   "A tool."
@@ -89,11 +89,11 @@ test('mutations of any type, batches and associations obey it, too', async () =>
 });
 
 test('clients see it at the property and in the inputs', () => {
-  const { typeDefs, declarations } = readDeclarations(schemaFolder, { text: types });
+  const { typeDefs, declarations } = readNodeSchema({}, types);
   const text = print(typeDefs);
   // The type, and the inputs of createTool, updateTool and updateTools.
   expect(text.match(/rating: Int @constraint\(min: 1, max: 5\)/g)).toHaveLength(4);
-  const other = readDeclarations(schemaFolder, { text: types.replace('max: 5', 'max: 6') });
+  const other = readNodeSchema({}, types.replace('max: 5', 'max: 6'));
   expect(other.declarations.digest).not.toBe(declarations.digest);
 });
 
@@ -110,7 +110,7 @@ test.each([
   ['size: Int @constraint(min: 1.2, max: 1.8)', 'since no value could meet it'],
   ['size: String @constraint(minLength: 3, maxLength: 2)', 'since no value could meet it'],
   ['size: String @constraint(minLength: -1)', 'since a length cannot be negative'],
-  ['name: String @constraint(maxLength: 201)', 'since name can have at most 200 characters'],
+  ['name: String @constraint(maxLength: 8193)', 'since name can have at most 8192 characters'],
   ['size: Int @constraint(min: "1")', 'min of @constraint must be a number, not "1"'],
   ['size: String @constraint(minLength: 1.5)', 'minLength of @constraint must be a whole number, not 1.5'],
   ['size: Int @default(value: 1) @constraint(min: 2)', '@default.size must be at least 2, not 1'],
@@ -122,7 +122,7 @@ test.each([
 ])('%s is refused with its line', (field, message) => {
   const text = `type City @entity {\n${field} }`;
   const line = field.split('\n').length + 1;
-  const read = (): unknown => readDeclarations(schemaFolder, { text });
+  const read = (): unknown => readNodeSchema({}, text);
   expect(read).toThrow(message);
   expect(read).toThrow(`schema:${line}:`);
 });

@@ -3,9 +3,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { readDeclarations, type SchemaDeclarations } from './read-declarations.ts';
-import { resolversFor } from '#server/gateway/resolvers/all-resolvers.ts';
-import { schemaFolder } from '#server/gateway/testing/test-gateway.ts';
 
 const folders: string[] = [];
 afterAll(() => {
@@ -23,21 +22,22 @@ function read(types: string, first = base): SchemaDeclarations {
   folders.push(folder);
   writeFileSync(join(folder, 'base.graphql'), first);
   writeFileSync(join(folder, 'types.graphql'), types);
-  return readDeclarations(folder);
+  return readDeclarations({ folder });
 }
 
 /** The schema may declare more types than these. */
 describe('the declarations of the schema', () => {
-  const { declarations } = readDeclarations(schemaFolder);
+  const { declarations } = readNodeSchema();
 
   test('are its entity types with their properties and keys', () => {
     expect([...declarations.entities.keys()]).toEqual(expect.arrayContaining(['User', 'Status']));
     const user = declarations.entities.get('User');
     expect(user?.key).toBe('handle');
+    const searched = { kind: 'String', list: false, required: true, defaultValue: undefined, isSearched: true };
     expect([...(user?.properties.values() ?? [])]).toEqual(
       expect.arrayContaining([
-        { name: 'handle', kind: 'String', list: false, required: true, defaultValue: undefined, isSearched: true },
-        { name: 'name', kind: 'String', list: false, required: true, defaultValue: undefined, isSearched: true },
+        { name: 'handle', ...searched, constraint: { maxLength: 64 } },
+        { name: 'name', ...searched, constraint: { maxLength: 200 } },
         { name: 'bio', kind: 'String', list: false, required: false, defaultValue: undefined },
       ]),
     );
@@ -209,10 +209,10 @@ describe('declarations', () => {
     folders.push(own);
     writeFileSync(join(own, 'a.graphql'), 'type Harbour @entity {\n  url: }\n\ntype Quay @entity {\n  of: Sting\n}');
     writeFileSync(join(own, 'b.graphql'), 'extend type Harbour { width: Int }\nextend type Query { harbours: Int }');
-    const options = { path: own, workingFolder: join(own, '..'), resolvers: resolversFor({ social: true }) };
+    const options = { path: own, workingFolder: join(own, '..') };
     const place = basename(own);
     const wanted = `^${place}/a.graphql:2:8: .*\n${place}/a.graphql:5: Unknown type "Sting".*\n${place}/b.graphql:2: Query.harbours [^\n]*$`;
-    expect(() => readDeclarations(schemaFolder, options)).toThrow(new RegExp(wanted));
+    expect(() => readNodeSchema(options)).toThrow(new RegExp(wanted));
   });
 
   test.each([
@@ -229,8 +229,7 @@ describe('declarations', () => {
     ['extend type User { name: String }', /^schema:2: Field "User.name" can only be .* See social.graphql:\d+\.$/],
   ])('of an app that contain %s are refused with one error, at this place', (types, message) => {
     const text = `type Order @entity { total: Int }\n${types}`;
-    const options = { text, resolvers: resolversFor({ social: true }) };
-    expect(() => readDeclarations(schemaFolder, options)).toThrow(
+    expect(() => readNodeSchema({}, text)).toThrow(
       expect.objectContaining({ message: expect.stringMatching(message) }),
     );
   });
@@ -250,7 +249,7 @@ describe('declarations', () => {
     ],
   ])('of an app whose directives have a wrong argument are refused: %s', (field, message) => {
     const text = `type City @entity {\n${field} }`;
-    expect(() => readDeclarations(schemaFolder, { text })).toThrow(message);
+    expect(() => readNodeSchema({}, text)).toThrow(message);
   });
 
   test('may have enums as properties, which are stored as text', () => {

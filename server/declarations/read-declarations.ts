@@ -26,11 +26,21 @@ import type {
   GraphQLType,
 } from 'graphql';
 import { validateSDL } from 'graphql/validation/validate.js';
+import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { memberTypes } from './expand-entities.ts';
 import { builtInName } from './later-files.ts';
+import type { SchemaModule } from './schema-module.ts';
+import { scalarsOf } from './schema-module.ts';
 import { directiveOf, namedType } from './type-nodes.ts';
 import { parseSchema, type SchemaOptions } from './read-schema.ts';
-import { constraintBounds, propertyKinds, joinTypes, spaceCharactersMax, spaceOf } from '#server/graph/declarations.ts';
+import {
+  constraintBounds,
+  propertyKinds,
+  joinTypes,
+  spaceCharactersMax,
+  spaceOf,
+  type ReferenceScalar,
+} from '#server/graph/declarations.ts';
 import type {
   AssociationDeclaration,
   DeclaredProperties,
@@ -59,17 +69,18 @@ export interface SchemaDeclarations {
 }
 
 export interface ReadOptions extends SchemaOptions {
+  readonly modules?: readonly (SchemaModule & GraphModule)[];
   /** Finds further errors, such as fields without a resolver. They are reported together with all others. */
   readonly check?: (typeDefs: DocumentNode) => readonly GraphQLError[];
 }
 
-/** `folder`: the built-in schema. The options add the user's own types. Throws SchemaContradiction, which lists all errors. */
-export function readDeclarations(folder: string, options: ReadOptions = {}): SchemaDeclarations {
-  const { document, errors, isConsequence } = parseSchema(folder, options);
+/** Reads the built-in schema with the types of the app. Throws SchemaContradiction, which lists all errors. */
+export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations {
+  const { document, errors, isConsequence } = parseSchema(options);
   const further = [...validateSDL(document), ...(options.check?.(document) ?? [])].filter(
     (error) => !isConsequence(error),
   );
-  const declared = declarationsOf(document, [...errors, ...further]);
+  const declared = declarationsOf(document, [...errors, ...further], options.modules);
   const typeDefs = withNullableProperties(document);
   if (options.path || options.text) checkTypes(typeDefs);
   return { typeDefs, ...declared };
@@ -88,23 +99,25 @@ function checkTypes(typeDefs: DocumentNode): void {
 export function declarationsOf(
   typeDefs: DocumentNode,
   errors: readonly GraphQLError[] = [],
+  modules: ReadOptions['modules'] = [],
 ): Omit<SchemaDeclarations, 'typeDefs'> {
   const contradictions = new Contradictions();
-  const reader = new DeclarationReader(typeDefs, contradictions);
+  const scalars = scalarsOf(modules);
+  const reader = new DeclarationReader(typeDefs, scalars, contradictions);
   const declared = reader.read();
   const names = formerNamesIn(typeDefs, declared, contradictions);
   const stated = readRules(typeDefs, declared, contradictions);
   for (const error of errors) {
     // GraphQL reports such a field as a duplicate of the one that every entity has. `#checkNames` has reported it already.
     if (!error.nodes?.some((node) => reader.builtIn.has(node)))
-      contradictions.addError(error, adviceFor(error, typeDefs));
+      contradictions.addError(error, adviceFor(error, typeDefs, scalars));
   }
   const { entities: written, associations } = withStoredNames(declared, names);
   const rules = stated && withStoredRules(stated, names);
   const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, contradictions);
   contradictions.end();
   const digest = digestOf(entities, associations, rules);
-  const declarations = { entities, associations, ...(rules && { rules }), digest };
+  const declarations = { entities, associations, ...(rules && { rules }), modules, digest };
   return { declarations, renames: names.renames };
 }
 
@@ -113,6 +126,7 @@ class DeclarationReader {
   /** The name nodes of fields that redefine a field of the interface Entity. */
   readonly builtIn = new Set<ASTNode>();
   readonly #contradictions: Contradictions;
+  readonly #scalars: ReadonlyMap<string, ReferenceScalar>;
   readonly #objects = new Map<string, ObjectTypeDefinitionNode>();
   readonly #typeNames = new Set<string>(propertyKinds);
   /** The types that each union and interface stands for. */
@@ -122,7 +136,8 @@ class DeclarationReader {
   /** The fields of the interface Entity, which the expansion has added to every @entity type. */
   #entityFields: ReadonlyMap<string, FieldDefinitionNode> = new Map();
 
-  constructor(typeDefs: DocumentNode, contradictions: Contradictions) {
+  constructor(typeDefs: DocumentNode, scalars: ReadonlyMap<string, ReferenceScalar>, contradictions: Contradictions) {
+    this.#scalars = scalars;
     this.#contradictions = contradictions;
     this.#members = memberTypes(typeDefs.definitions);
     for (const definition of typeDefs.definitions) {
@@ -225,13 +240,13 @@ class DeclarationReader {
     const type = namedType(field.type).name.value;
     const values = this.#enums.get(type);
     const scalar = this.#objects.has(type) ? null : builtInName(type);
-    const kind = values === undefined ? propertyKinds.find((known) => known === scalar) : 'String';
+    const kinds = [...propertyKinds, ...this.#scalars.keys()];
+    const kind = values === undefined ? kinds.find((known) => known === scalar) : 'String';
     if (kind === undefined) {
-      const kinds = propertyKinds.join(', ');
       // GraphQL itself already reports types that are not declared.
       const advice = this.#isEntity(type)
         ? `declare it with @association(type: "…")`
-        : `a property must be an enum or one of ${kinds}`;
+        : `a property must be an enum or one of ${kinds.join(', ')}`;
       if (this.#typeNames.has(type)) this.#contradictions.add(field, `${name} is of type ${type}; ${advice}`);
       return null;
     }
@@ -242,11 +257,13 @@ class DeclarationReader {
         `${name} is a list of lists, which no property can be: declare it as ${name}: JSON`,
       );
     this.#check(field, () => checkName(name, 'an entity'));
+    const reference = this.#scalars.get(kind);
     const directive = directiveOf(field, 'default');
     const value = directive?.arguments?.find((argument) => argument.name.value === 'value')?.value;
     return {
       name,
       kind,
+      ...(reference && { reference }),
       list: item !== null,
       ...(values === undefined ? {} : { values }),
       required: field.type.kind === Kind.NON_NULL_TYPE,
@@ -258,8 +275,8 @@ class DeclarationReader {
 
   #hasIndex(field: FieldDefinitionNode, kind: PropertyKind): boolean {
     if (directiveOf(field, 'index') === undefined) return false;
-    if (kind !== 'JSON' && kind !== 'Picture' && itemOf(field.type) === null) return true;
-    const reason = kind === 'Picture' ? 'picture' : 'list or JSON';
+    if (kind !== 'JSON' && !this.#scalars.has(kind) && itemOf(field.type) === null) return true;
+    const reason = this.#scalars.has(kind) ? kind.toLowerCase() : 'list or JSON';
     this.#contradictions.add(field, `${field.name.value} cannot have an index, since it is a ${reason}`);
     return false;
   }
@@ -336,8 +353,11 @@ class DeclarationReader {
       if ((each.arguments ?? []).length > 0)
         this.#contradictions.add(each, `${type}.${name} is a property and takes no arguments`);
       const property = withConstraint(each, this.#propertyOf(each), this.#contradictions);
-      if (property?.kind === 'Picture')
-        this.#contradictions.add(each, `${type}.${name} cannot be a picture: only entities keep pictures`);
+      if (property?.reference !== undefined)
+        this.#contradictions.add(
+          each,
+          `${type}.${name} cannot be a ${property.kind.toLowerCase()}: only entities can have one`,
+        );
       withSearch(each, null, this.#contradictions);
       if (property !== null) properties.set(name, property);
     }
@@ -473,9 +493,13 @@ const places: ReadonlySet<string> = new Set(['OBJECT', 'FIELD_DEFINITION', 'ENUM
  * What can be written instead of a name that GraphQL does not know, if GraphQL has no proposal. Schemas that were written for other programs
  * have scalars and directives of their own. Empty for other errors.
  */
-export function adviceFor({ message }: GraphQLError, typeDefs: DocumentNode): string {
+export function adviceFor(
+  { message }: GraphQLError,
+  typeDefs: DocumentNode,
+  scalars: ReadonlyMap<string, unknown> = new Map(),
+): string {
   if (/^Unknown type "\w+"\.$/.test(message))
-    return ` Properties are enums or ${propertyKinds.join(', ')}; associations lead to types with @entity.`;
+    return ` Properties are enums or ${[...propertyKinds, ...scalars.keys()].join(', ')}; associations lead to types with @entity.`;
   const [, type, property] = /^Interface field .* but (\w+)\.(\w+) is type /.exec(message) ?? [];
   const object = typeDefs.definitions.find(
     (each) => each.kind === Kind.OBJECT_TYPE_DEFINITION && each.name.value === type,

@@ -12,6 +12,7 @@ import {
   validateSchema,
 } from 'graphql';
 import type { GraphQLNamedType, GraphQLSchema } from 'graphql';
+import { modulesOf } from '#server/modules/all-modules.ts';
 import { readSchema } from './read-schema.ts';
 
 const folders: string[] = [];
@@ -20,7 +21,7 @@ afterAll(() => {
 });
 
 describe('the schema of this folder', () => {
-  const schema = buildASTSchema(readSchema(join(import.meta.dirname, '../../schema')));
+  const schema = buildASTSchema(readSchema({ modules: modulesOf() }));
 
   test('is valid', () => {
     expect(validateSchema(schema)).toEqual([]);
@@ -150,7 +151,7 @@ function schemaOf(files: Readonly<Record<string, string | Buffer>>): GraphQLSche
   const folder = mkdtempSync(join(tmpdir(), 'schema-'));
   folders.push(folder);
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  return buildASTSchema(readSchema(folder));
+  return buildASTSchema(readSchema({ folder }));
 }
 
 function ownTypes(schema: GraphQLSchema): readonly GraphQLNamedType[] {

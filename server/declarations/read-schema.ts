@@ -1,6 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
-import { GraphQLError, isTypeDefinitionNode, Kind, print, visit } from 'graphql';
+import { GraphQLError, isTypeDefinitionNode, isTypeExtensionNode, Kind, print, visit } from 'graphql';
 import type {
   DefinitionNode,
   DirectiveDefinitionNode,
@@ -8,35 +8,28 @@ import type {
   TypeDefinitionNode,
   ObjectTypeDefinitionNode,
 } from 'graphql';
+import { programFolder } from '#server/config/program-folder.ts';
 import { expandEntities } from './expand-entities.ts';
-import { besideOthers, laterFiles } from './later-files.ts';
+import { besideOthers } from './later-files.ts';
 import { parseFile, readAndParse, type ParsedFile } from './parse-file.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
+import type { SchemaModule } from './schema-module.ts';
 import { directiveOf, placeOf } from './type-nodes.ts';
-import { withAccounts } from './typed/accounts.ts';
 
-/** The files of the built-in users and statuses. */
-const socialFiles: ReadonlySet<string> = new Set([
-  'social.graphql',
-  'replies.graphql',
-  'status-pictures.graphql',
-  'user-picture.graphql',
-]);
+const engineFolder = join(programFolder, 'schema');
+const laterEngineFiles: ReadonlySet<string> = new Set(['declared.graphql', 'undeclared.graphql']);
 /** Added for apps with functions. */
 const jobsFile = join('functions', 'jobs.graphql');
-/** Added for people with accounts, unless the app states whom a token stands for. */
-const peopleFile = join('accounts', 'people.graphql');
 const unknownType = /^Unknown type "(\w+)"/;
 
 export interface SchemaOptions {
+  /** The folder with the files of the engine. Default: that of the program. */
+  readonly folder?: string;
   /** A file or a folder with further types. */
   readonly path?: string | null;
   /** Further types as a text, instead of `path`. */
   readonly text?: string | null;
-  /** False: without the built-in users and statuses. */
-  readonly social?: boolean;
-  /** True: with accounts. */
-  readonly accounts?: boolean;
+  readonly modules?: readonly SchemaModule[];
   /** True: with the jobs of functions. */
   readonly functions?: boolean;
   /** Errors name files relative to this folder. */
@@ -44,34 +37,26 @@ export interface SchemaOptions {
 }
 
 /**
- * The schema as clients see it, from the schema files of a folder (not of its subfolders) and those of the options. Its nodes carry
+ * The schema as clients see it, from the files of the engine, the modules and the app. Its nodes carry
  * the file and line they come from. Throws an error with the file and line of every syntax error.
  */
-export function readSchema(folder: string, options: SchemaOptions = {}): DocumentNode {
-  const { document, errors } = parseSchema(folder, options);
+export function readSchema(options: SchemaOptions = {}): DocumentNode {
+  const { document, errors } = parseSchema(options);
   if (errors.length > 0) throw allOf(errors);
   return document;
 }
 
 /** The same, with the errors beside what could be read: those of syntax, and extensions of what is not defined. */
-export function parseSchema(folder: string, options: SchemaOptions = {}) {
-  const { accounts = false, functions = false, path = null, text = null } = options;
-  const { social = true, workingFolder = process.cwd() } = options;
-  const builtIn = filesIn(folder).filter((file) => social || !socialFiles.has(basename(file)));
-  const own = path === null || isSame(path, folder) ? [] : filesIn(path);
-  const later = builtIn.filter((file) => laterFiles.has(basename(file)));
-  const jobs = functions ? [join(folder, jobsFile)] : [];
-  const first = builtIn.filter((file) => !later.includes(file)).map((file) => readAndParse(basename(file), file));
-  const further = [
-    ...own.map((file) => readAndParse(relative(workingFolder, file), file)),
+export function parseSchema(options: SchemaOptions = {}) {
+  const { folder = engineFolder, modules = [], path = null, text = null, workingFolder = process.cwd() } = options;
+  const own = [
+    ...(path === null || isSame(path, folder) ? [] : filesIn(path)).map((file) =>
+      readAndParse(relative(workingFolder, file), file),
+    ),
     ...(text === null ? [] : [parseFile('schema', text)]),
   ];
-  const isOwn = further.some(({ definitions }) => definitions.some((each) => print(each).includes('@subject')));
-  const people = accounts && social && !isOwn ? [readAndParse(peopleFile, join(folder, peopleFile))] : [];
-  const files = withLater(
-    [...first, ...people, ...withoutTakenNames(first, further)],
-    [...later, ...jobs].map((file) => readAndParse(basename(file), file)),
-  );
+  const { first, later } = builtInFiles(options, own);
+  const files = withLater([...first, ...withoutTakenNames(first, own, modules)], later);
   const broken = new Set(files.flatMap((file) => file.broken));
   const errors = files.flatMap((file) => file.errors);
   // Without the interface Entity, of the built-in types, nothing can be expanded.
@@ -85,7 +70,44 @@ export function parseSchema(folder: string, options: SchemaOptions = {}) {
   );
   // Whether another error only follows from one of `errors`: it misses a type whose definition could not be read.
   const isConsequence = ({ message }: GraphQLError): boolean => broken.has(unknownType.exec(message)?.[1] ?? '');
-  return { document: accounts ? withAccounts(document) : document, errors, isConsequence };
+  const extended = modules.reduce((typeDefs, module) => module.extendSchema?.(typeDefs) ?? typeDefs, document);
+  return { document: extended, errors, isConsequence };
+}
+
+/** `own`: the files of the app. */
+function builtInFiles(
+  { folder = engineFolder, functions = false, modules = [] }: SchemaOptions,
+  own: readonly ParsedFile[],
+) {
+  const read = (file: string): ParsedFile => readAndParse(basename(file), file);
+  const ofModules = (kind: 'files' | 'laterFiles'): readonly ParsedFile[] =>
+    modules.flatMap((module) => module[kind] ?? []).map((path) => read(join(programFolder, path)));
+  const ofEngine = Object.groupBy(filesIn(folder), (file) =>
+    laterEngineFiles.has(basename(file)) ? 'later' : 'first',
+  );
+  const hasSubject = own.some(marksSubject);
+  const first = [
+    ...(ofEngine.first ?? []).map(read),
+    ...ofModules('files').filter((file) => !hasSubject || !marksSubject(file)),
+  ];
+  const jobs = functions ? [join(folder, jobsFile)] : [];
+  const later = [...[...(ofEngine.later ?? []), ...jobs].map(read), ...ofModules('laterFiles')];
+  const types = new Set([...first, ...later].flatMap(({ definitions }) => definitions.filter(isNamed).map(nameOf)));
+  // A file may extend the types of another module, which may be turned off.
+  const extendsBuiltIn = ({ definitions }: ParsedFile): boolean =>
+    definitions.filter(isTypeExtensionNode).every(({ name }) => types.has(name.value));
+  return { first, later: later.filter(extendsBuiltIn) };
+}
+
+function marksSubject({ definitions }: ParsedFile): boolean {
+  return definitions.some(
+    (each) =>
+      (each.kind === Kind.OBJECT_TYPE_DEFINITION ||
+        each.kind === Kind.OBJECT_TYPE_EXTENSION ||
+        each.kind === Kind.INTERFACE_TYPE_DEFINITION ||
+        each.kind === Kind.INTERFACE_TYPE_EXTENSION) &&
+      [each, ...(each.fields ?? [])].some((node) => directiveOf(node, 'subject') !== undefined),
+  );
 }
 
 /** Adds the later built-in files, which leave their names to all others. */
@@ -122,7 +144,11 @@ type NamedDefinition = TypeDefinitionNode | DirectiveDefinitionNode;
  * Leaves out the definitions of an app whose names are taken, with an error at each. GraphQL would report such a name at its first
  * definition, which is often in a built-in file that the author of the app has never seen.
  */
-function withoutTakenNames(builtIn: readonly ParsedFile[], own: readonly ParsedFile[]): readonly ParsedFile[] {
+function withoutTakenNames(
+  builtIn: readonly ParsedFile[],
+  own: readonly ParsedFile[],
+  modules: readonly SchemaModule[],
+): readonly ParsedFile[] {
   const ofNames = new Map(
     builtIn.flatMap(({ definitions }) => definitions.filter(isNamed).map((each) => [nameOf(each), each] as const)),
   );
@@ -138,7 +164,7 @@ function withoutTakenNames(builtIn: readonly ParsedFile[], own: readonly ParsedF
         return true;
       }
       const cause = builtInNames.has(name)
-        ? adviceOn(name, first)
+        ? adviceOn(name, first, modules)
         : `${name} is already declared at ${placeOf(first.name)}`;
       errors.push(new GraphQLError(cause, { nodes: definition.name }));
       return false;
@@ -157,13 +183,18 @@ function nameOf({ kind, name }: NamedDefinition): string {
   return kind === Kind.DIRECTIVE_DEFINITION ? `@${name.value}` : name.value;
 }
 
-function adviceOn(name: string, definition: NamedDefinition): string {
+function adviceOn(name: string, definition: NamedDefinition, modules: readonly SchemaModule[]): string {
   if (rootTypes.has(name))
     return `${name} is a built-in type: types of your own are read and changed through the queries and mutations that they bring with them`;
   if (definition.kind === Kind.DIRECTIVE_DEFINITION || definition.kind === Kind.SCALAR_TYPE_DEFINITION)
     return `${name} is built in: leave this definition out`;
-  if (definition.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined)
-    return `${name} is a built-in type: add fields to it with "extend type ${name}", or leave out the built-in users and statuses with --no-social`;
+  if (definition.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined) {
+    const owner = modules.find(({ files = [] }) =>
+      files.some((file) => basename(file) === definition.loc?.source.name),
+    );
+    const other = owner?.howToLeaveOut === undefined ? '' : `, or ${owner.howToLeaveOut}`;
+    return `${name} is a built-in type: add fields to it with "extend type ${name}"${other}`;
+  }
   return `${name} is the name of a built-in type: choose another one`;
 }
 

@@ -15,14 +15,14 @@ import { memoryDatabaseUrl } from '#server/store/open-store.ts';
 import { dataOf, type Answer, type Follow, type Operations } from '#server/client/operations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { oncePer } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { impossible } from '#consensus/core/assert.ts';
 import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import type { Refusal } from '#server/gateway/execution/operation-executor.ts';
 import type { OperationRequest } from '#server/gateway/execution/operation-plan.ts';
 import { ResultStream, type Results } from '#server/gateway/execution/streams.ts';
 import { RequestIds } from '#server/gateway/http/read-request.ts';
-import { addPicture } from '#server/gateway/pictures.ts';
+import { addPicture } from '#server/modules/pictures/picture-files.ts';
 import type { Graph, StartOptions, GraphResult, OperationOptions } from './start.ts';
 
 /** The name of the first node of `up`, so that `up` can run the same folder. */

@@ -8,15 +8,18 @@ import {
   type TypeNode,
 } from 'graphql';
 import { memberTypes } from '#server/declarations/expand-entities.ts';
-import { byPresentName } from '#server/declarations/later-files.ts';
-import { personOperations } from '#server/declarations/typed/accounts.ts';
-import { allOperations, type EntityOperations } from '#server/declarations/typed/entity-operations.ts';
+import { byPresentName, builtInName } from '#server/declarations/later-files.ts';
+import { scalarsOf } from '#server/declarations/schema-module.ts';
+import {
+  allOperations,
+  type EntityOperations,
+  personOperations,
+} from '#server/declarations/typed/entity-operations.ts';
 import { declaredFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
-import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
-import { isFunctionCall } from '#server/gateway/resolvers/function-calls.ts';
-import { withTypedOperations } from '#server/gateway/resolvers/typed-operations.ts';
+import type { GatewayModule } from '#server/gateway/gateway-module.ts';
+import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 
 const scalars: Readonly<Record<string, string>> = {
   ID: 'string',
@@ -25,15 +28,13 @@ const scalars: Readonly<Record<string, string>> = {
   Float: 'number',
   Boolean: 'boolean',
   DateTime: 'Date',
-  Picture: 'string',
   LogIndex: 'number',
   JSON: 'any',
   JSONObject: 'Record<string, any>',
 };
 
-/** `resolvers`: the handwritten ones, which tell the app's own mutations from the others. */
-export function functionTypes(typeDefs: DocumentNode, resolvers: ResolverMap): string {
-  return new FunctionTypes(typeDefs, resolvers).text();
+export function functionTypes(typeDefs: DocumentNode, modules: readonly GatewayModule[]): string {
+  return new FunctionTypes(typeDefs, modules).text();
 }
 
 class FunctionTypes {
@@ -44,11 +45,13 @@ class FunctionTypes {
   readonly #members: ReadonlyMap<string, readonly string[]>;
   /** The values of each enum as a type. */
   readonly #enums: ReadonlyMap<string, string>;
+  readonly #references: ReadonlyMap<string, unknown>;
   /** The inputs that the text needs, by their names. */
   readonly #inputs = new Map<string, string>();
 
-  constructor(typeDefs: DocumentNode, resolvers: ResolverMap) {
-    const { Mutation: answered = {} } = withTypedOperations(typeDefs, resolvers);
+  constructor(typeDefs: DocumentNode, modules: readonly GatewayModule[]) {
+    const { Mutation: answered = {} } = resolversOf(typeDefs, modules);
+    this.#references = scalarsOf(modules);
     const [job] = Object.keys(byPresentName(typeDefs, { Job: null }));
     this.#known = new KnownDefinitions(typeDefs.definitions);
     this.#operations = allOperations(this.#known).filter(({ type }) => type !== job);
@@ -60,7 +63,7 @@ class FunctionTypes {
       }),
     );
     const declared = this.#known.object('Mutation')?.fields ?? [];
-    this.#mutations = declared.filter(({ name }) => isFunctionCall(answered[name.value]));
+    this.#mutations = declared.filter(({ name }) => answered[name.value]?.callsFunction);
   }
 
   text(): string {
@@ -215,6 +218,7 @@ ${keys === '' ? '' : `  ${one}(key: ${keys}): ${type} | null;\n`}`;
     const name = type.name.value;
     if (name === 'ID' && isGiven) return 'Reference';
     if (scalars[name] !== undefined) return scalars[name];
+    if (this.#references.has(builtInName(name)) && this.#known.isLeaf(name) && !this.#enums.has(name)) return 'string';
     return this.#enums.get(name) ?? this.#input(name);
   }
 

@@ -1,7 +1,7 @@
 /** Answers the questions of a function from the draft of its command, in the thread of the leader. */
 import { storedCommand } from '#server/gateway/context/operation-context.ts';
 import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/resolvers/arguments.ts';
-import type { ReadInput } from '#server/gateway/resolvers/mutations.ts';
+import type { ReadInput } from '#server/gateway/resolvers/resolver.ts';
 import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';

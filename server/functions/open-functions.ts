@@ -6,10 +6,7 @@ import { byPresentName } from '#server/declarations/later-files.ts';
 import { allOperations } from '#server/declarations/typed/entity-operations.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
-import { isFunctionCall } from '#server/gateway/resolvers/function-calls.ts';
-import { inputReaderOf } from '#server/gateway/resolvers/mutations.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
-import { withTypedOperations } from '#server/gateway/resolvers/typed-operations.ts';
 import { Contradictions } from '#server/declarations/schema-errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Log } from '#server/observability/logger.ts';
@@ -21,7 +18,6 @@ import { outlineOf } from './outline.ts';
 interface OpenOptions {
   readonly file: string;
   readonly schema: SchemaDeclarations;
-  /** The handwritten resolvers. */
   readonly resolvers: ResolverMap;
   readonly log: Log;
 }
@@ -29,18 +25,15 @@ interface OpenOptions {
 /** Loads the functions of an app. Throws SchemaContradiction, with all errors, if the file does not fit the schema. */
 export async function openFunctions({ file, schema, resolvers, log }: OpenOptions): Promise<FunctionsOfApp> {
   const { declarations, typeDefs } = schema;
-  const { Mutation: mutations = {} } = withTypedOperations(typeDefs, resolvers);
+  const { Mutation: mutations = {} } = resolvers;
   const readers = new Map(
-    Object.entries(mutations).flatMap(([name, resolver]) => {
-      const read = inputReaderOf(resolver);
-      return read === undefined ? [] : [[name, read] as const];
-    }),
+    Object.entries(mutations).flatMap(([name, { readInput }]) => (readInput ? [[name, readInput] as const] : [])),
   );
   const known = new KnownDefinitions(typeDefs.definitions);
   const [jobType] = Object.keys(byPresentName(typeDefs, { Job: null }));
   const jobs =
     allOperations(known).find(({ type }) => type === jobType) ?? impossible('functions bring the type of jobs');
-  const declared = (known.object('Mutation')?.fields ?? []).filter(({ name }) => isFunctionCall(mutations[name.value]));
+  const declared = (known.object('Mutation')?.fields ?? []).filter(({ name }) => mutations[name.value]?.callsFunction);
   const outline = outlineOf(typeDefs, declared);
   const writes = { readers, inputs: new FunctionInputs(known) };
   const functions = await FunctionsOfApp.open({ file, outline, declarations, writes, jobs, log });

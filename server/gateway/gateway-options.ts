@@ -1,46 +1,13 @@
 import type { DocumentNode } from 'graphql';
-import type { Config } from '#server/config/config.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { KeptAnswerFigures } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
-import type { Bots } from './context/bot-control.ts';
+import type { GatewayConfig } from './gateway-config.ts';
+import type { GatewayModule } from './gateway-module.ts';
 import type { ClientFigures } from './http/client-limits.ts';
 import type { StaticFiles } from './http/static-files.ts';
-
-type Settings =
-  | 'listen'
-  | 'trustedNetwork'
-  | 'trustedProxies'
-  | 'allowedOrigins'
-  | 'tokenRoles'
-  | 'tokenNames'
-  | 'jsonWebTokens'
-  | 'trustedDocuments'
-  | 'publicUrl'
-  | 'publicUrls';
-
-type Limits =
-  | 'cacheBytesMax'
-  | 'requestBodyBytesMax'
-  | 'queryDepthMax'
-  | 'operationCostMax'
-  | 'subscriptionsPerConnectionMax'
-  | 'subscriptionsPerClientMax'
-  | 'connectionsPerClientMax'
-  | 'operationsPerSecondMax'
-  | 'signUpsPerHourMax'
-  | 'picturesPerHourMax';
-
-/** The part of the node's configuration that the gateway needs. */
-export interface GatewayConfig extends Pick<Config, Settings> {
-  /** Only for accounts. */
-  readonly clusterSecret?: string;
-  readonly schema: Pick<Config['schema'], 'social' | 'functions' | 'accounts'>;
-  readonly timings: Pick<Config['timings'], 'readDeadlineMs' | 'keepAliveMs'>;
-  readonly limits: Pick<Config['limits'], Limits>;
-}
 
 /** Counts operations as they happen. None of these functions may fail. */
 export interface GatewayCounters {
@@ -66,6 +33,7 @@ export interface GatewayOptions {
   /** The schema as clients see it, and the model of the graph that is derived from it (`readDeclarations`). */
   readonly typeDefs: DocumentNode;
   readonly declarations: Declarations;
+  readonly modules: readonly GatewayModule[];
   readonly config: GatewayConfig;
   readonly log: Log;
   readonly metrics: GatewayMetrics;
@@ -82,6 +50,4 @@ export interface GatewayThread {
   /** From 0. */
   readonly place: number;
   readonly clients: ClientFigures;
-  /** Tells the other gateways what a bot reports to this one. */
-  readonly bots: Bots;
 }

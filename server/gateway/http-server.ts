@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { Accounts } from './accounts/accounts.ts';
-import { lackOfRole } from './documents/document-checks.ts';
+import type { Route } from './context/module-services.ts';
+import { sessionsOf } from './context/module-services.ts';
 import { OperationEngine } from './execution/operation-engine.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { answerTypes, takesOneOf, wholeAnswerType, memoized } from './http/accepted-types.ts';
@@ -17,7 +17,6 @@ import {
   RateLimit,
   SlowConsumers,
   takenBytes,
-  type ClientFigures,
 } from './http/client-limits.ts';
 import { endSocket, PublicPort, replyJson, waitingHandlers, type NotReady } from './http/public-port.ts';
 import {
@@ -34,19 +33,18 @@ import {
   clientPolicy,
 } from './http/reply.ts';
 import type { Exchange } from './http/reply.ts';
-import { PictureRoute } from './http/picture-route.ts';
 import { RequestIds, wholeBody } from './http/read-request.ts';
 import { untilAllRead } from './http/request-stages.ts';
 import { StaticFiles } from './http/static-files.ts';
 import { WebSocketEndpoint } from './http/web-socket-endpoint.ts';
+import { openModules } from './open-modules.ts';
+import { lackOfRole } from './rules/roles.ts';
 
 /** How long running requests may still take when the node stops. */
 const drainMs = 3_000;
 const closeIdleMs = 50;
 /** A client that reads too slowly is disconnected. For this long it can still read the reason. */
 const farewellMs = 1_000;
-/** A picture costs its client as much of its rate as this many operations, each of which may write an entity of 16 KiB. */
-const operationsPerPicture = 20;
 
 /** Opens the public port before the node is ready. Until a gateway takes over, the port reports why the node is not ready. */
 export function openPublicPort(
@@ -74,20 +72,6 @@ export async function startGateway(options: GatewayOptions, opened?: PublicPort)
   return new Gateway(options, port);
 }
 
-/** Null: people have no accounts. */
-function accountsOf(
-  { config, declarations, service }: GatewayOptions,
-  figures: ClientFigures,
-  origins: AllowedOrigins,
-): Accounts | null {
-  const { clusterSecret = '', limits, schema, timings } = config;
-  const subject = declarations.rules?.subject ?? null;
-  if (schema.accounts !== true || subject === null) return null;
-  const { readDeadlineMs } = timings;
-  const isAllowedOrigin = (origin: string): boolean => origins.isNamed(origin);
-  return new Accounts({ clusterSecret, subject, service, readDeadlineMs, figures, limits, isAllowedOrigin });
-}
-
 class Gateway {
   readonly port: number;
   /** Replaces the accepted tokens, and closes connections whose role has changed. */
@@ -99,7 +83,7 @@ class Gateway {
   readonly #rate: RateLimit;
   readonly engine: OperationEngine;
   readonly #graphql: GraphqlRoute;
-  readonly #pictures: PictureRoute;
+  readonly #routes: readonly Route[];
   readonly #webSockets: WebSocketEndpoint;
   readonly #slowConsumers = new SlowConsumers();
   readonly #requestIds: RequestIds;
@@ -113,17 +97,17 @@ class Gateway {
     this.#addresses = new ClientAddresses(config.trustedProxies);
     this.#origins = new AllowedOrigins(config, service);
     const { place, clients: figures } = options.thread ?? { place: 0, clients: newClientFigures() };
-    const accounts = accountsOf(options, figures, this.#origins);
-    this.#access = new Access(config, log, accounts?.sessions);
+    const services = openModules(options, (origin) => this.#origins.isNamed(origin));
+    this.#access = new Access(config, log, sessionsOf(services));
     this.#rate = new RateLimit({ ...config.limits, figures });
-    this.engine = new OperationEngine({ ...options, accounts });
+    this.engine = new OperationEngine(options, services);
     this.#requestIds = new RequestIds(service.nodeId, { first: place, step: figures.connections.length });
     this.#graphql = new GraphqlRoute({
       engine: this.engine,
       access: this.#access,
       watchPace: (response) => this.#watchPace(response),
     });
-    this.#pictures = new PictureRoute(service, accounts?.limits);
+    this.#routes = services.flatMap(({ routes = [] }) => routes);
     this.#webSockets = new WebSocketEndpoint({
       engine: this.engine,
       log,
@@ -204,11 +188,15 @@ class Gateway {
         return this.#onRead(exchange, () => this.#onReady(exchange));
       case '/metrics':
         return this.#onRead(exchange, () => this.#onMetrics(exchange));
-      case '/pictures':
-        return this.#onNewPicture(exchange);
-      default:
-        if (path.startsWith('/pictures/')) return this.#onRead(exchange, () => this.#onPicture(exchange, path));
-        return this.#onRead(exchange, () => this.#onFile(exchange, path));
+      default: {
+        const route = this.#routes.find((each) =>
+          each.method === 'GET' ? path.startsWith(each.prefix) : path === each.path,
+        );
+        if (route?.method === 'POST') return this.#onModulePost(exchange, route);
+        return this.#onRead(exchange, () =>
+          route ? this.#onModuleGet(exchange, route, path) : this.#onFile(exchange, path),
+        );
+      }
     }
   }
 
@@ -268,28 +256,27 @@ class Gateway {
     return true;
   }
 
-  async #onNewPicture(exchange: Exchange): Promise<void> {
+  async #onModulePost(exchange: Exchange, route: Extract<Route, { method: 'POST' }>): Promise<void> {
     const { request } = exchange;
     if (this.#isOfPage(exchange)) return;
     if (request.method !== 'POST') {
-      const message = 'POST a picture to this address';
+      const message = 'only POST is allowed here';
       return refuse(exchange, { status: 405, code: 'BAD_INPUT', message, headers: { allow: 'POST' } });
     }
     const client = await this.#access.clientOf(bearerToken(request), this.#addresses.of(request));
     if (request.destroyed) return;
-    const retryAfterSeconds = this.#rate.take(client.name, operationsPerPicture);
+    const retryAfterSeconds = this.#rate.take(client.name, route.operations);
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
     if (client.role === null) return refuseStranger(exchange, client.problem);
     const message = lackOfRole('write', client.role);
     if (message !== null) return refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
-    await this.#pictures.add(exchange, client, this.#requestIds.of(request));
+    await route.serve(exchange, client, this.#requestIds.of(request));
   }
 
-  /** No token is needed, since a page cannot send one for an image: nobody can guess the address. */
-  #onPicture(exchange: Exchange, path: string): void | Promise<void> {
+  #onModuleGet(exchange: Exchange, route: Extract<Route, { method: 'GET' }>, path: string): void | Promise<void> {
     const retryAfterSeconds = this.#rate.take(clientAt(this.#addresses.of(exchange.request)));
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
-    return this.#pictures.serve(exchange, path.slice(1));
+    return route.serve(exchange, path);
   }
 
   async #onRead(exchange: Exchange, answer: () => void | Promise<void>): Promise<void> {

@@ -1,10 +1,22 @@
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
 import type { JsonValue, ListPosition } from './entity.ts';
 import { assert } from './errors.ts';
+import { oncePer } from './once-per.ts';
 
+/** The scalars that a property can have, beside those of modules. */
+export const propertyKinds = ['String', 'Int', 'Float', 'Boolean', 'ID', 'DateTime', 'JSON'] as const;
 /** The type of a declared property's value, by the name of its scalar in the SDL. */
-export const propertyKinds = ['String', 'Int', 'Float', 'Boolean', 'ID', 'DateTime', 'Picture', 'JSON'] as const;
-export type PropertyKind = (typeof propertyKinds)[number];
+export type PropertyKind = (typeof propertyKinds)[number] | (string & {});
+
+/**
+ * A scalar of a module. Its values are texts that refer to something that the module stores. Only entities can have such a property, it has no
+ * index, and its default is not stored.
+ */
+export interface ReferenceScalar {
+  isValid(value: unknown): boolean;
+  /** Completes the sentence «X must be …». */
+  readonly wanted: string;
+}
 
 export interface PropertyDeclaration {
   /** The name under which it is stored. */
@@ -12,6 +24,8 @@ export interface PropertyDeclaration {
   /** Its name in the schema, if it is stored under a former name (`@was`, `schema-names.ts`). Types have the same field. */
   readonly renamed?: string;
   readonly kind: PropertyKind;
+  /** Set if the kind is a scalar of a module. */
+  readonly reference?: ReferenceScalar;
   readonly list: boolean;
   /** The names that an enum allows; absent for other properties. The kind is String: they are stored as text. */
   readonly values?: readonly string[];
@@ -311,15 +325,3 @@ export const keySpaces = oncePer(({ type, key, unique = [] }: EntityDeclaration)
   const own = unique.map((property) => ({ space: spaceOf(type, property), property }));
   return key === null ? own : [{ space: type, property: key }, ...own];
 });
-
-/** Makes a function that computes its result once for each object, and keeps it as long as the object exists. */
-export function oncePer<Subject extends object, Result>(
-  compute: (subject: Subject) => Result,
-): (subject: Subject) => Result {
-  const known = new WeakMap<Subject, Result>();
-  return (subject) => {
-    let result = known.get(subject);
-    if (result === undefined) known.set(subject, (result = compute(subject)));
-    return result;
-  };
-}

@@ -32,3 +32,9 @@ export interface ListPosition {
   readonly time: TimeMs;
   readonly to: EntityId;
 }
+
+/**
+ * The hidden property with which a person signs in. Only a module reads and writes it. The engine keeps it from clients, also on a node without
+ * that module, and it does not count towards the limits of properties.
+ */
+export const credentialsProperty = '__account';

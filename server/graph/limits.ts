@@ -1,14 +1,8 @@
 /** The limits of the graph. A character is a Unicode code point; bytes are those of compact JSON in UTF-8. */
 
-/** The longest values of declared properties with these names, for every entity type. */
-export const namedStringCharactersMax: ReadonlyMap<string, number> = new Map([
-  ['text', 5_000],
-  ['name', 200],
-  ['handle', 64],
-]);
-/** The longest value of any other string, at any depth. */
+/** The longest value of any string, at any depth. */
 export const stringCharactersMax = 8_192;
-/** The longest unique key, unless its property has a limit above. With its type it must fit an index of MySQL (3,072 bytes). */
+/** The longest unique key. With its type it must fit an index of MySQL (3,072 bytes). */
 export const keyCharactersMax = 512;
 /** The longest such key in bytes of UTF-8. */
 export const keyBytesMax = 4 * keyCharactersMax;

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import type { EntityType } from './identifiers.ts';
-import { typesIn, oncePer } from './declarations.ts';
+import { typesIn } from './declarations.ts';
+import { oncePer } from './once-per.ts';
 import type { PropertyDeclaration, Declarations } from './declarations.ts';
 import type { Entity, JsonValue } from './entity.ts';
 import { valueIn } from './schema-names.ts';

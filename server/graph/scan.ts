@@ -3,7 +3,7 @@
  * compared with the databases.
  */
 import type { ListStretch } from './cache-key.ts';
-import { oncePer } from './declarations.ts';
+import { oncePer } from './once-per.ts';
 import type { Declarations, PropertyDeclaration } from './declarations.ts';
 import type { Association, Entity } from './entity.ts';
 import { assert, GraphError } from './errors.ts';

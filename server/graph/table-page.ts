@@ -1,6 +1,6 @@
 /** Reading the keys of a whole table, page by page. Nodes preload their caches by it. */
 import type { EntityId, EntityType } from './identifiers.ts';
-import { pictureType } from './pictures.ts';
+import { schemaEntityType } from './stored-schema.ts';
 
 /** Entities, the counts of lists that are not empty, unique keys, and idempotency keys. */
 export const pagedTables = ['entities', 'counts', 'keys', 'mutations'] as const;
@@ -28,7 +28,7 @@ export interface TablePageQuery {
   readonly length: number;
 }
 
-/** Pictures are large and seldom needed. So they are cached only when they are read, and evicted first. */
+/** The hidden entities of modules hold files, which are large and seldom needed. So they are cached only when they are read, and evicted first. */
 export function isPreloaded(type: EntityType): boolean {
-  return type !== pictureType;
+  return !type.startsWith('__') || type === schemaEntityType;
 }

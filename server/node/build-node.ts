@@ -24,6 +24,8 @@ import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { indexedProperties } from '#server/graph/property-indexes.ts';
 import { searchedTypes } from '#server/graph/word-search.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
+import { modulesOf } from '#server/modules/all-modules.ts';
+import { functionsOf } from '#server/modules/module.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
@@ -182,8 +184,9 @@ interface Parts {
 
 function joinParts(config: Config, parts: Parts): BuiltNode {
   const { options, links, addresses, clusterId, founded, founding } = parts;
-  const { declarations, functions, log, metrics, tracing, version, ended, wrapStore } = options;
+  const { declarations, log, metrics, tracing, version, ended, wrapStore } = options;
   const { peerTls = () => config.peerTls } = options;
+  const modules = modulesOf(config.schema);
   const opened = openStore(config.databaseUrl, {
     timeoutMs: config.timings.databaseTimeoutMs,
     log,
@@ -206,7 +209,8 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     probeDatabase: options.probeDatabase ?? storeProbe(config.databaseUrl, config.timings.databaseTimeoutMs),
     cache,
     declarations,
-    functions,
+    functions: functionsOf(modules, options.functions ?? null),
+    modules,
     log,
     clock: systemClock,
     version,
@@ -217,21 +221,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     warnings: () => [certificateWarning(peerTls()), ...(options.warnings?.() ?? [])].filter((text) => text !== null),
     ended,
   });
-  metrics?.expose({
-    cache: service.cacheFigures,
-    log: () => {
-      const { role, ...report } = service.report();
-      return { ...report, leading: role === 'LEADER', hasQuorum: service.hasQuorum() };
-    },
-    links: () => {
-      // The node may still dial a removed member. That link is left out, so that it causes no alert.
-      const members = new Set(service.clusterState().members.map(({ report }) => report.id));
-      return links.states().filter(({ to }) => members.has(to));
-    },
-    certificate: () => ({ endMs: certificateEndMs(peerTls()) }),
-    disk: () => diskOf(config.dataFolder),
-    database: () => ({ ...service.databaseReport(), available: service.report().database?.available ?? null }),
-  });
+  metrics?.expose(statsOf(service, { config, links, peerTls }));
   service.start();
   const stopSeeking = seekLeader({
     place: placeOf(config),
@@ -249,6 +239,31 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     await store.close();
   };
   return { service, clusterId, links, close: () => (closing ??= close()) };
+}
+
+function statsOf(
+  service: InstafaceNode,
+  {
+    config,
+    links,
+    peerTls,
+  }: { readonly config: Config; readonly links: Links; readonly peerTls: () => Config['peerTls'] },
+): Parameters<Metrics['expose']>[0] {
+  return {
+    cache: service.cacheFigures,
+    log: () => {
+      const { role, ...report } = service.report();
+      return { ...report, leading: role === 'LEADER', hasQuorum: service.hasQuorum() };
+    },
+    links: () => {
+      // The node may still dial a removed member. That link is left out, so that it causes no alert.
+      const members = new Set(service.clusterState().members.map(({ report }) => report.id));
+      return links.states().filter(({ to }) => members.has(to));
+    },
+    certificate: () => ({ endMs: certificateEndMs(peerTls()) }),
+    disk: () => diskOf(config.dataFolder),
+    database: () => ({ ...service.databaseReport(), available: service.report().database?.available ?? null }),
+  };
 }
 
 function memberOf(config: Config, parts: Parts & Parameters<InstafaceNodeOptions['raft']>[0]): RaftMember {

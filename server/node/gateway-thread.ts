@@ -6,7 +6,6 @@ import { openRemoteReplica } from '#server/cluster/replica/remote-member.ts';
 import { cacheParts } from '#server/config/memory.ts';
 import type { Credentials } from '#server/config/credentials.ts';
 import { programFolder } from '#server/config/program-folder.ts';
-import { BotControl } from '#server/gateway/context/bot-control.ts';
 import { openPublicPort, readWebClient, startGateway } from '#server/gateway/http-server.ts';
 import { unhandledRejection } from '#server/gateway/execution/client-errors.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
@@ -31,14 +30,12 @@ const ended = (error: Error): never => {
 process.on('unhandledRejection', unhandledRejection(log, ended));
 
 const metrics = createThreadMetrics({ node: config.nodeId, cluster: config.clusterName });
-const bots = new BotControl();
 /** Those that have arrived before the gateway was there. */
 let credentials: Credentials = config;
 const own: Partial<ThreadCalls> = {
   onCredentials: (renewed) => {
     credentials = renewed;
   },
-  onBot: (news) => void ('report' in news ? bots.report(news.report) : bots.change(news.change)),
   metrics: () => metrics.registry.getMetricsAsJSON(),
   stop: () => process.exit(0),
 };
@@ -81,23 +78,7 @@ const gateway = await startGateway(
     counters: metrics.gateway,
     metrics: { contentType: metrics.registry.contentType, metrics: () => host.metrics() },
     webFiles,
-    thread: {
-      place,
-      clients: shared.clients,
-      bots: {
-        bot: () => bots.bot(),
-        report: (report) => {
-          const wanted = bots.report(report);
-          void host.tellOfBot({ report });
-          return wanted;
-        },
-        change: (change) => {
-          const changed = bots.change(change);
-          void host.tellOfBot({ change });
-          return changed;
-        },
-      },
-    },
+    thread: { place, clients: shared.clients },
   },
   port,
 );

@@ -11,7 +11,6 @@ import { hungMs } from '#server/cluster/replica/replica-feed.ts';
 import type { Config } from '#server/config/config.ts';
 import type { ExecuteAsOperator } from '#server/functions/operator-calls.ts';
 import type { Credentials } from '#server/config/credentials.ts';
-import type { Bots } from '#server/gateway/context/bot-control.ts';
 import { newClientFigures, type ClientFigures } from '#server/gateway/http/client-limits.ts';
 import type { PublicPort } from '#server/gateway/http/public-port.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
@@ -42,16 +41,9 @@ export interface HostCalls extends MemberCalls {
   mayListen(): Promise<void>;
   isServing(): Promise<void>;
   metrics(): Promise<string>;
-  /** Passes on to the other gateway threads what a bot reports, or what an operator wants of it. */
-  tellOfBot(news: BotNews): Promise<void>;
 }
 
-export type BotNews =
-  | { readonly report: Parameters<Bots['report']>[0] }
-  | { readonly change: Parameters<Bots['change']>[0] };
-
 export interface ThreadCalls extends ReplicaCalls {
-  onBot(news: BotNews): void;
   onCredentials(credentials: Credentials): void;
   metrics(): Promise<SentMetrics>;
   /** Executes an operation of the app's jobs. */
@@ -70,7 +62,7 @@ interface GatewayThreadsOptions extends Pick<ThreadStart, 'config' | 'clusterId'
 }
 
 /** Nobody waits for an answer to these. */
-const threadEvents = [...replicaEvents, 'onBot', 'onCredentials', 'stop'] as const;
+const threadEvents = [...replicaEvents, 'onCredentials', 'stop'] as const;
 const threadFile = new URL(`gateway-thread${extname(import.meta.url)}`, import.meta.url);
 const restartPauses = { firstMs: 50, maxMs: 5_000 };
 /** How long a thread may take to answer its running requests. */
@@ -179,9 +171,6 @@ export class GatewayThreads {
       mayListen: () => this.#freePort(),
       isServing: () => Promise.resolve(onServing()),
       metrics: () => this.#metrics(),
-      tellOfBot: async (news) => {
-        for (const [other, thread] of this.#threads) if (other !== worker) void thread.calls.onBot(news);
-      },
     };
     const calls = callsBetween<ThreadCalls, Partial<HostCalls>>(worker, own, threadEvents);
     let failure: Error & { readonly code?: string } = new Error('the thread has ended');

@@ -3,35 +3,24 @@ import { dirname, join } from 'node:path';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionTypesFile } from '#server/config/own-schema.ts';
 import type { FunctionsOfApp } from '#server/functions/functions-of-app.ts';
-import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
-import { PeopleFunctions } from '#server/graph/evaluation/people-functions.ts';
-import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
-import { resolversFor } from '#server/gateway/resolvers/all-resolvers.ts';
+import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import type { Log } from '#server/observability/logger.ts';
+import type { NodeSchema } from './node-schema.ts';
 
 /** Loads the functions of an app. Null: it has none. Throws SchemaContradiction, with all errors, if they do not fit the schema. */
-export async function openAppFunctions(
-  own: OwnSchema,
-  schema: SchemaDeclarations,
-  log: Log,
-): Promise<FunctionsOfApp | null> {
+export async function openAppFunctions(own: OwnSchema, schema: NodeSchema, log: Log): Promise<FunctionsOfApp | null> {
   if (own.functions === undefined) return null;
   const { openFunctions } = await import('#server/functions/open-functions.ts');
-  return openFunctions({ file: own.functions, schema, resolvers: resolversFor(own), log });
-}
-
-/** What the leader calls: the functions of the app, and those of people with accounts. Null: there are none. */
-export function calledFunctions({ accounts, social }: OwnSchema, app: FunctionsOfApp | null): AppFunctions | null {
-  return accounts === true && social ? new PeopleFunctions(app) : app;
+  return openFunctions({ file: own.functions, schema, resolvers: resolversOf(schema.typeDefs, schema.modules), log });
 }
 
 /** Writes the types for the authors of functions beside the schema, if they have changed. Returns the path of the file; null without a schema file. */
-export async function writeFunctionTypes(own: OwnSchema, { typeDefs }: SchemaDeclarations): Promise<string | null> {
+export async function writeFunctionTypes(own: OwnSchema, { modules, typeDefs }: NodeSchema): Promise<string | null> {
   const beside = own.functions ?? own.path;
   if (beside === null) return null;
   const { functionTypes } = await import('#server/functions/function-types.ts');
   const file = join(dirname(beside), functionTypesFile);
-  const text = functionTypes(typeDefs, resolversFor(own));
+  const text = functionTypes(typeDefs, modules);
   if (textOf(file) !== text) writeFileSync(file, text);
   return file;
 }

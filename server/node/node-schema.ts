@@ -1,18 +1,22 @@
-import { join } from 'node:path';
-import type { OwnSchema } from '#server/config/config.ts';
-import { programFolder } from '#server/config/program-folder.ts';
-import { readDeclarations, type SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import type { DocumentNode } from 'graphql';
+import type { OwnSchema } from '#server/config/config.ts';
+import { readDeclarations, type SchemaDeclarations } from '#server/declarations/read-declarations.ts';
+import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import { unansweredFields } from '#server/gateway/resolvers/unanswered-fields.ts';
-import { resolversFor } from '#server/gateway/resolvers/all-resolvers.ts';
+import { modulesOf } from '#server/modules/all-modules.ts';
+import type { Module } from '#server/modules/module.ts';
+
+export interface NodeSchema extends SchemaDeclarations {
+  readonly modules: readonly Module[];
+}
 
 /**
  * The schema of a node with this configuration. `text`: types that are in no file. Throws SchemaContradiction, with all errors, if a node
  * could not start with it.
  */
-export function readNodeSchema(schema: OwnSchema, text: string | null = null): SchemaDeclarations {
+export function readNodeSchema(schema: Partial<OwnSchema> = {}, text: string | null = null): NodeSchema {
+  const modules = modulesOf(schema);
   const functions = schema.functions !== undefined;
-  const check = (typeDefs: DocumentNode) => unansweredFields(typeDefs, resolversFor(schema), functions);
-  const options = { ...schema, functions, text, check };
-  return readDeclarations(join(programFolder, 'schema'), options);
+  const check = (typeDefs: DocumentNode) => unansweredFields(typeDefs, resolversOf(typeDefs, modules), functions);
+  return { ...readDeclarations({ ...schema, modules, functions, text, check }), modules };
 }

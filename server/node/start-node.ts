@@ -15,12 +15,12 @@ import { programFolder } from '#server/config/program-folder.ts';
 import { watchCredentials } from '#server/config/credentials.ts';
 import type { JobsOptions } from '#server/functions/jobs.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
-import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { OpenTracing } from '#server/observability/tracing.ts';
 import type { DatabaseReport, NodeHealth } from '#server/cluster/node-service.ts';
-import { calledFunctions, openAppFunctions } from './node-functions.ts';
+import { openAppFunctions } from './node-functions.ts';
+import type { NodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
 import { operatorAt } from '#server/functions/operator-calls.ts';
 import { placeOf, buildOutsideQuarantine, type Quarantine } from './outside-cluster.ts';
@@ -35,7 +35,7 @@ interface StartNodeOptions extends Pick<
   readonly config: Config;
   /** What `config` was read from. Files of tokens and keys that it names are read again while the node serves. */
   readonly input: ConfigInput;
-  readonly schema: SchemaDeclarations;
+  readonly schema: NodeSchema;
   readonly log: Log;
   readonly metrics: Metrics;
   /** The lock on the data folder; null for a node in memory. */
@@ -112,7 +112,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const functions = await openAppFunctions(config.schema, schema, log);
   opened.add(() => functions?.close());
   const node = await buildInPlace(
-    { ...options, config, functions: calledFunctions(config.schema, functions), warnings },
+    { ...options, config, functions, warnings },
     { tracing, waits, peerTls: certificates.now },
   );
   opened.add(() => node.close());

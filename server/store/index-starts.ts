@@ -1,6 +1,6 @@
 /** The few entities with which the database can begin: those in one range of an index, or those to which their associations lead. */
 import { sql } from 'kysely';
-import { oncePer } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery } from '#server/graph/indexed-query.ts';
 import { criteriaOf, isRange, listOf, rowOf, subjectOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, Subject } from './criteria.ts';

@@ -3,7 +3,7 @@
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { allClusterJudges } from '#tests/simulation/cluster/judges/all-cluster-judges.ts';
 import type { ClusterHearing, DatabaseWrite } from '#tests/simulation/cluster/judges/cluster-hearing.ts';
 import { CommittedGraph } from '#tests/simulation/cluster/judges/committed-graph.ts';
@@ -48,7 +48,7 @@ class Witness {
   }
 }
 
-const { declarations } = readDeclarations(new URL('../../schema', import.meta.url).pathname);
+const { declarations } = readNodeSchema();
 const users = 6;
 
 /** Throws Violation if a judge finds an error. */

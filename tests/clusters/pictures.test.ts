@@ -1,15 +1,18 @@
 // Goal: every node shows a picture as soon as one has answered that it has it, also one that joins when the log no longer has it, and a picture to
 // which nothing refers is removed everywhere. Method: real nodes in one process, where leases end at once.
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { addPicture, findPicture } from '#server/gateway/pictures.ts';
+import { addPicture, findPicture } from '#server/modules/pictures/picture-files.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { keyOfPicture } from '#server/graph/pictures.ts';
+import { keyOfPicture } from '#server/modules/pictures/stored-pictures.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 import { createUser, mutate } from '#tests/support/graphs/graph-operations.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-vi.mock('#server/graph/pictures.ts', async (importOriginal) => ({ ...(await importOriginal()), unusedPictureMs: 0 }));
+vi.mock('#server/modules/pictures/stored-pictures.ts', async (importOriginal) => ({
+  ...(await importOriginal()),
+  unusedPictureMs: 0,
+}));
 
 const boundMs = 120_000;
 const origin = { requestId: 'test', traceparent: null };

@@ -2,8 +2,8 @@
 // original program continues with data that it wrote, in which `mira` and `Mira` are two people.
 import { expect, onTestFinished, test } from 'vitest';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { operatorToken } from '#server/gateway/accounts/accounts.ts';
-import { Authenticator } from '#server/gateway/testing/authenticator.ts';
+import { operatorToken } from '#server/modules/accounts/accounts.ts';
+import { Authenticator } from '#server/modules/accounts/testing/authenticator.ts';
 import { ask, askForData, startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { ChangingCluster } from '#tests/support/scenarios/replace-nodes.ts';
 import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';

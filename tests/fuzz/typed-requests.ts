@@ -2,8 +2,9 @@
 // operations of an app with rules to a cluster whose nodes have small heaps.
 import { join } from 'node:path';
 import { buildClientSchema, getIntrospectionQuery, type IntrospectionQuery } from 'graphql';
-import { operatorToken } from '#server/gateway/accounts/accounts.ts';
-import { operatorFields } from '#server/gateway/documents/document-checks.ts';
+import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
+import { operatorToken } from '#server/modules/accounts/accounts.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { Dice } from '#tests/simulation/dice.ts';
 import { ask, askForData } from '#tests/support/cluster/cluster-process.ts';
 import { withWatchedCluster, type WatchedCluster } from '#tests/support/cluster/watched-cluster.ts';
@@ -22,6 +23,10 @@ export interface TypedFuzz {
 const ownCodes =
   /^(BAD_INPUT|CONFLICT|FORBIDDEN|IDEMPOTENCY_MISMATCH|LIMIT_EXCEEDED|NOT_FOUND|RATE_LIMITED|TOO_LARGE|UNAUTHENTICATED)$/;
 /** These would end the sessions or change the cluster that the run needs. */
+const { modules, typeDefs } = readNodeSchema({ accounts: true });
+const operatorFields = Object.entries(resolversOf(typeDefs, modules)['Mutation'] ?? {}).flatMap(([name, { role }]) =>
+  role === 'operate' ? name : [],
+);
 const leftOut = new Set([...operatorFields, 'signOutEverywhere', 'reportBot', 'deleteUsers', 'updateUsers']);
 /** Tokens are valid for ten minutes, and an operator may delete their people. */
 const requestsPerSignUp = 500;

@@ -8,15 +8,15 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { heldBytesMax } from '#server/cluster/replica/held-values.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
-import { AccountLimits } from '#server/gateway/accounts/account-limits.ts';
+import { AccountLimits } from '#server/modules/accounts/account-limits.ts';
 import * as documents from '#server/gateway/documents/document-checks.ts';
 import * as inputs from '#server/gateway/documents/input-limits.ts';
 import { answerBytesMax, errorsMax } from '#server/gateway/execution/program-run.ts';
-import { newClientFigures } from '#server/gateway/http/client-limits.ts';
-import { pathBounds } from '#server/gateway/resolvers/friend-path.ts';
-import { changedAccount, type Account } from '#server/graph/accounts/account.ts';
+import { newClientFigures, rateLimitsOfModules } from '#server/gateway/http/client-limits.ts';
+import { pathBounds } from '#server/modules/social/friend-path.ts';
+import { changedAccount, type Account } from '#server/modules/accounts/account.ts';
 import { smallDeletionEdgesMax } from '#server/graph/limits.ts';
-import { pictureBytesMax } from '#server/graph/pictures.ts';
+import { pictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
 import { root } from './examples.ts';
 import type { Variables } from './machine.ts';
 
@@ -148,8 +148,8 @@ async function logsLines(count: number): Promise<void> {
 function attemptsOf(address: 'same' | 'any', name: 'same' | 'any'): (count: number) => void {
   return (count) => {
     const limits = new AccountLimits({
-      figures: newClientFigures(),
-      limits: { signUpsPerHourMax: 0, picturesPerHourMax: 0 },
+      rateLimit: rateLimitsOfModules(newClientFigures()),
+      limits: { signUpsPerHourMax: 0 },
     });
     for (const any of times(count, String))
       limits.countAttempt({ address: { same: '', any }[address], name: { same: '', any }[name] });

@@ -1,5 +1,4 @@
-import { fileURLToPath } from 'node:url';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { clusterCoverageLine } from './cluster/cluster-coverage.ts';
 import { runClusterSeed } from './cluster/run-cluster-seed.ts';
 import { coverageLine } from './consensus/judges/coverage.ts';
@@ -39,6 +38,6 @@ async function run(
   }: { readonly seed: number; readonly trace: (line: string) => void; readonly sweepEvery: number | undefined },
 ): Promise<string> {
   if (world === 'consensus') return coverageLine([runSeed(seed, { trace })]);
-  const { declarations } = readDeclarations(fileURLToPath(new URL('../../schema', import.meta.url)));
+  const { declarations } = readNodeSchema();
   return clusterCoverageLine([await runClusterSeed(seed, { declarations, trace, sweepEvery })]);
 }

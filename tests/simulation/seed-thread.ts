@@ -1,5 +1,4 @@
 /** A thread that runs every nth seed of one world, with or without a planted bug, and reports each result. */
-import { fileURLToPath } from 'node:url';
 import { parentPort, workerData } from 'node:worker_threads';
 import { mutantNamed } from './all-mutants.ts';
 import type { ClusterSeedResult } from './cluster/run-cluster-seed.ts';
@@ -84,8 +83,8 @@ async function consensusRunner(): Promise<(seed: number) => SeedResult | Promise
 }
 
 async function clusterRunner(): Promise<(seed: number) => SeedResult | Promise<ClusterSeedResult>> {
-  const { readDeclarations } = await import('#server/declarations/read-declarations.ts');
+  const { readNodeSchema } = await import('#server/node/node-schema.ts');
   const { runClusterSeed } = await import('./cluster/run-cluster-seed.ts');
-  const { declarations } = readDeclarations(fileURLToPath(new URL('../../schema', import.meta.url)));
+  const { declarations } = readNodeSchema();
   return (seed) => runClusterSeed(seed, { declarations, sweepEvery: order.sweepEvery });
 }

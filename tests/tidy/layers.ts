@@ -82,20 +82,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'server/config',
       'server/observability',
     ],
-    packages: [
-      'node:',
-      'graphql',
-      'graphql-yoga',
-      'jose',
-      'graphql-ws',
-      'ws',
-      'dataloader',
-      'lru-cache',
-      'pino',
-      '@simplewebauthn/',
-      '@zxcvbn-ts/',
-      'hash-wasm',
-    ],
+    packages: ['node:', 'graphql', 'graphql-yoga', 'jose', 'graphql-ws', 'ws', 'dataloader', 'lru-cache', 'pino'],
   },
   'server/functions': {
     imports: [

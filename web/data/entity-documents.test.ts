@@ -1,16 +1,17 @@
 // Goal: the queries of the data pages are valid for any types, and the schema takes their conditions. Method: types with names that are taken and
 // fields that differ between types, in a schema that is made from them as nodes make it.
-import { join } from 'node:path';
 import { buildASTSchema, getVariableValues, Kind, validate, type DocumentNode } from 'graphql';
 import { expect, test } from 'vitest';
 import { readSchema } from '#server/declarations/read-schema.ts';
+import { modulesOf } from '#server/modules/all-modules.ts';
 import { associatedDocument, countDocument, entityDocument, findDocument, listDocument } from './entity-documents.ts';
 import type { EntityType } from './entity-types.ts';
 import { conditionFields, orderOf, whereOf, indexedOf, type Operator } from './list-conditions.ts';
 import { association, property, tool } from './testing/types.ts';
 
 const schema = buildASTSchema(
-  readSchema(join(import.meta.dirname, '../../schema'), {
+  readSchema({
+    modules: modulesOf(),
     text: `
       type Tool @entity(key: "code") {
         code: String! @index

@@ -46,7 +46,6 @@ class Bench {
   /** Whether the database answers, with nothing in it, or is away. */
   database: 'empty' | 'away' = 'empty';
   databaseIndex = 0 as LogIndex;
-  takesPictures = true;
   readonly progress = new AppliedProgress(this.clock, 0 as LogIndex);
   readonly queue: LeaderQueue;
 
@@ -75,7 +74,6 @@ class Bench {
       ownEntries,
       functions,
       log: { debug: ignore, info: ignore, warn: ignore, error: (fields) => this.errors.push(fields) },
-      takesPictures: () => this.takesPictures,
       onCommitted: () => undefined,
       ended: (reason) => this.ends.push(reason),
     });
@@ -159,22 +157,6 @@ describe('the leader queue', () => {
     const bench = new Bench([{ next }]);
     await bench.clock.settle();
     expect(turns).toBe(3);
-  });
-
-  test('takes no pictures while a node of an earlier version could lead next', async () => {
-    const bench = new Bench();
-    const data = Buffer.from('GIF89a').toString('base64');
-    const command = { operations: [{ kind: 'add-picture', data }] } as const;
-    bench.takesPictures = false;
-    expect(await bench.queue.submit({ idempotencyKey: 'k1', hash: 'h', command }, 1_000)).toMatchObject({
-      kind: 'rejected',
-      code: 'SCHEMA_DIFFERS',
-    });
-    bench.takesPictures = true;
-    const answer = bench.queue.submit({ idempotencyKey: 'k1', hash: 'h', command }, 1_000);
-    await bench.clock.settle();
-    await bench.commit();
-    expect(await answer).toMatchObject({ kind: 'done', commit: { index: 1 } });
   });
 
   test('waits for what the database knows already, as after a restart, and does not call that busy', async () => {

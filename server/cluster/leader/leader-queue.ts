@@ -46,8 +46,6 @@ interface LeaderQueueOptions
     readonly queueCommandsMax: number;
   };
   readonly ownEntries: readonly OwnEntries[];
-  /** Whether every member knows of pictures: a leader that does not would lose track of which are used. Default: true. */
-  readonly takesPictures?: () => boolean;
   /** Called for each committed entry of commands. `ms`: from its append to its commit. `latenciesMs`: from the arrival of each command. */
   readonly onCommitted: (entry: {
     readonly bytes: number;
@@ -113,8 +111,6 @@ export class LeaderQueue {
     if (this.#tenure === null) return Promise.resolve({ kind: 'moved', appended: false });
     try {
       validateCommand(request.command, this.#options.schema.own);
-      if (request.command.operations[0]?.kind === 'add-picture' && this.#options.takesPictures?.() === false)
-        throw new GraphError('SCHEMA_DIFFERS', 'pictures can be sent once all nodes run this version');
       const key = new SentKey(request.idempotencyKey, request.client);
       const known = this.#commands.get(key.own);
       const pending = known ?? this.#begin(request, key);

@@ -2,6 +2,7 @@
 import * as is from '#consensus/collections/checks.ts';
 import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
 import { errorCodes, GraphError, type ErrorCode } from '#server/graph/errors.ts';
+import { isOperationKind } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
@@ -40,10 +41,15 @@ export type ForwardRequest = is.Checked<typeof isRequest>;
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
   const { operations, intent: _, ...rest } = asked.request.command;
-  if (rest.actor === undefined && rest.needsUpgrade !== true) return asked;
-  const name = rest.needsUpgrade === true ? 'upgradedOperations' : 'judgedOperations';
-  return { ...asked, request: { ...asked.request, command: { ...rest, [name]: operations } } };
+  const name = rest.needsUpgrade ? 'upgradedOperations' : rest.actor === undefined ? 'operations' : 'judgedOperations';
+  const [first] = operations;
+  if (name === 'operations' && first?.kind !== 'module') return asked;
+  // For mixed nodes of 0.2.1: to them, each operation of a module is a kind of its own.
+  const sent = first?.kind === 'module' ? [{ ...first.input, kind: first.name }] : operations;
+  return { ...asked, request: { ...asked.request, command: { ...rest, [name]: sent } } };
 }
+
+const isOneOperation = is.listOf(is.fields({ kind: is.string }), 1);
 
 const isSender = is.fields({
   actor: is.optional(is.orNull(is.string)),
@@ -62,7 +68,13 @@ function receivedCommand(request: CommandRequest): CommandRequest {
     throw new GraphError('BAD_INPUT', 'the subject must be a text, and the session that of a person');
   if (!hasMatches(request.command))
     throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
-  if (command.actor === undefined && upgradedOperations === undefined) return request;
+  if (command.actor === undefined && upgradedOperations === undefined) {
+    const operations: unknown = command.operations;
+    const [first] = isOneOperation(operations) ? operations : [];
+    if (first === undefined || isOperationKind(first.kind)) return request;
+    const { kind: name, ...input } = first;
+    return { ...request, command: { ...command, operations: [{ kind: 'module', name, input }] } };
+  }
   // `validateCommand` checks them.
   return { ...request, command: { ...command, operations: upgradedOperations ?? judgedOperations } };
 }

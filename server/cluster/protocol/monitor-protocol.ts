@@ -82,8 +82,6 @@ export interface ReportMessage {
   readonly address: MemberAddress;
   /** The number of its last event. Nodes that have seen fewer request the rest. */
   readonly events: EventHead;
-  /** Set on the way (`sentReport`). Absent: the node runs an earlier version. */
-  readonly takesPictures?: unknown;
 }
 
 // A node is a member and trusted, so beyond that only the outer form of its report is checked.
@@ -110,8 +108,8 @@ const isReport = is.variants('about', {
 });
 
 /** The message as it is sent. While a node without `knowsKeyTimes` takes part, those of 0.1 refuse idempotency keys from the future. */
-export function sentReport(message: ReportMessage): unknown {
-  return { ...message, knowsKeyTimes: true, takesPictures: true };
+export function sentReport(message: ReportMessage, flags: readonly string[]): unknown {
+  return { ...message, knowsKeyTimes: true, ...Object.fromEntries(flags.map((flag) => [flag, true])) };
 }
 
 /** Null for other messages. A node may only report about itself. */

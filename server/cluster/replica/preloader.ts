@@ -172,7 +172,7 @@ export class Preloader {
     const keys: CacheKey[] = [];
     for (const { id, type } of rows)
       if (isPreloaded(type)) keys.push({ kind: 'entity', id });
-      else if (cache.coverage.isTracking) cache.coverage.setPicture(id, true);
+      else if (cache.coverage.isTracking) cache.coverage.setNotPreloaded(id, true);
     return this.#load(
       keys.filter((key) => !cache.holds(key)),
       deadline,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Links } from '#consensus/transport/links.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { sentReport, type EventHead } from '../protocol/monitor-protocol.ts';
+import { type EventHead } from '../protocol/monitor-protocol.ts';
 import type { NodeReport } from '../node-service.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
@@ -29,15 +29,6 @@ function monitorWith(clock: ManualClock): Monitor {
     onEvents: () => undefined,
   });
 }
-
-test('a node whose reports do not say so knows no pictures', () => {
-  const monitor = monitorWith(new ManualClock());
-  expect(monitor.takesPictures(other), 'no report yet').toBe(true);
-  monitor.onMessage(other, message);
-  expect(monitor.takesPictures(other)).toBe(false);
-  monitor.onMessage(other, sentReport(message as never));
-  expect(monitor.takesPictures(other)).toBe(true);
-});
 
 test('those who watch the cluster are told when a node falls silent', async () => {
   const clock = new ManualClock();

@@ -5,6 +5,8 @@ import { readReportMessage, sentReport, type EventHead, type ReportMessage } fro
 import type { NodeReport, ClusterMember, ClusterState, CommitReport, DatabaseReport } from '../node-service.ts';
 
 interface MonitorOptions extends Pick<NodeCore, 'self' | 'links' | 'clock' | 'raftStatus' | 'members'> {
+  /** Those of the modules (`ClusterModule.reportFlags`). */
+  readonly flags?: readonly string[];
   readonly report: () => NodeReport;
   /** The address of this node. */
   readonly address: MemberAddress;
@@ -165,12 +167,6 @@ export class Monitor {
     return this.#heard.get(id)?.message.report;
   }
 
-  /** False if the node runs a version that does not know of pictures. */
-  takesPictures(id: NodeId): boolean {
-    const heard = this.#heard.get(id);
-    return heard === undefined || heard.message.takesPictures === true;
-  }
-
   heard(): ReadonlyMap<NodeId, Heard> {
     const heard = [...this.#heard].map(([id, report]): [NodeId, Heard] => {
       return [id, { message: report.message, at: report.at, isReachable: this.#isReachable(report) }];
@@ -214,7 +210,8 @@ export class Monitor {
     this.#lastSentVisible = text;
     this.#lastSentEvent = events.sequence;
     this.#lastSentMs = now;
-    for (const member of members()) if (member !== self) links.send(member, 'monitor', sentReport(message));
+    for (const member of members())
+      if (member !== self) links.send(member, 'monitor', sentReport(message, this.#options.flags ?? []));
   }
 
   #isWatchedElsewhere(): boolean {

@@ -10,7 +10,7 @@ import {
   planAdded,
   planStart,
   isClusterAt,
-  secretOfAccounts,
+  signingSecretOf,
   isPlaceOf,
   planCluster,
   planNewNode,
@@ -146,11 +146,11 @@ test('the secret of a cluster with accounts is used only for its own nodes', () 
   const dataFolder = join(folder, 'accounts');
   const [first] = planCluster({ ...options, dataFolder, ownSchema: { path: null, social: true, accounts: true } });
   mkdirSync(join(dataFolder, 'n1'));
-  expect(secretOfAccounts(dataFolder, ['http://localhost:4000', 'http://127.0.0.1:4001'])).toBe(first?.secret);
-  expect(secretOfAccounts(dataFolder, ['http://127.0.0.1:4000', 'https://graph.example.org'])).toBeNull();
-  expect(secretOfAccounts(dataFolder, ['http://127.0.0.1:4010'])).toBeNull();
+  expect(signingSecretOf(dataFolder, ['http://localhost:4000', 'http://127.0.0.1:4001'])).toBe(first?.secret);
+  expect(signingSecretOf(dataFolder, ['http://127.0.0.1:4000', 'https://graph.example.org'])).toBeNull();
+  expect(signingSecretOf(dataFolder, ['http://127.0.0.1:4010'])).toBeNull();
   planCluster({ ...options, dataFolder });
-  expect(secretOfAccounts(dataFolder, ['http://127.0.0.1:4000'])).toBeNull();
+  expect(signingSecretOf(dataFolder, ['http://127.0.0.1:4000'])).toBeNull();
 });
 
 test('a name without a place, or a folder that is no cluster’s, needs addresses', () => {

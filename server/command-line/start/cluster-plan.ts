@@ -2,6 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
+import type { ModuleSwitches } from '#server/config/module-settings.ts';
+import { variablesOfSwitches, peopleSignInWith } from '#server/config/module-settings.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { sqliteUrlOf } from '#server/config/service-url.ts';
@@ -18,7 +20,7 @@ export interface UpOptions {
   readonly databaseUrl: string | null;
   readonly redisUrl: string | null;
   /** The user's own types, as the first node reads the setting: all nodes get the same. Default: only the built-in types. */
-  readonly ownSchema?: Pick<OwnSchema, 'path' | 'social' | 'accounts'>;
+  readonly ownSchema?: Pick<OwnSchema, 'path' | keyof ModuleSwitches>;
 }
 
 export const nodesMax = 9;
@@ -67,20 +69,19 @@ export function outlineCluster(
 export function schemaVariables(schema: UpOptions['ownSchema']): Readonly<Record<string, string>> {
   return {
     ...(schema?.path ? { INSTAFACE_SCHEMA: schema.path } : {}),
-    ...(schema?.social === false ? { INSTAFACE_SOCIAL: '0' } : {}),
-    ...(schema?.accounts === true ? { INSTAFACE_ACCOUNTS: '1' } : {}),
+    ...variablesOfSwitches(schema ?? {}),
   };
 }
 
 /**
- * The secret of the cluster of `up` in this folder, if its people have accounts and the URLs are those of its nodes. Otherwise null: what is signed
+ * The secret of the cluster of `up` in this folder, if its people sign in and the URLs are those of its nodes. Otherwise null: what is signed
  * with the secret must not be sent to another machine or cluster.
  */
-export function secretOfAccounts(dataFolder: string, urls: readonly string[]): string | null {
+export function signingSecretOf(dataFolder: string, urls: readonly string[]): string | null {
   const folder = resolve(dataFolder);
   if (!urls.every(isOnThisMachine) || !existsSync(join(folder, 'secret'))) return null;
   const place = readPlace(folder);
-  if (place?.schemaVariables?.['INSTAFACE_ACCOUNTS'] !== '1') return null;
+  if (!place?.schemaVariables || !peopleSignInWith(place.schemaVariables)) return null;
   const isOfNode = (url: string): boolean => existsSync(join(folder, `n${Number(new URL(url).port) - place.port + 1}`));
   return urls.some(isOfNode) ? readFileSync(join(folder, 'secret'), 'utf8').trim() : null;
 }

@@ -2,6 +2,8 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
 import { existsSync } from 'node:fs';
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
+import type { SwitchName } from '#server/config/module-settings.ts';
+import { hasBuiltInUsers, peopleSignIn, switchFlagsIn, noPeopleMessage } from '#server/config/module-settings.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
 import {
@@ -39,11 +41,8 @@ import { degradedIn } from '#server/client/node-health.ts';
 const readyBoundMs = 60_000;
 const demoPatienceMs = 30_000;
 
-export interface UpCommand extends Omit<UpOptions, 'ownSchema'> {
-  /** As the command line has them; empty: not given. */
-  readonly schema: string;
-  readonly social: string;
-  readonly accounts: string;
+/** The schema and the switches are as the command line has them; empty: not given. */
+export interface UpCommand extends Omit<UpOptions, 'ownSchema'>, Readonly<Record<'schema' | SwitchName, string>> {
   readonly bot: boolean;
   readonly botRate: number;
   readonly demo: boolean;
@@ -64,10 +63,11 @@ export async function up(command: UpCommand): Promise<void> {
   // Writing to a closed terminal fails. That must not end this process before the nodes are stopped.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const { plan, lock, token, ownSchema } = await prepareFolder({ ...command, before: updateClient, say });
-  const { path, social, workingFolder } = ownSchema;
+  const { path, workingFolder } = ownSchema;
+  const hasUsers = hasBuiltInUsers(ownSchema);
   if (path !== null)
     say(
-      `The types of ${relative(workingFolder, path)} ${social ? 'are added' : 'take the place of users and statuses'}.`,
+      `The types of ${relative(workingFolder, path)} ${hasUsers ? 'are added' : 'take the place of users and statuses'}.`,
     );
   const kept = planStart(plan).map((node) => ({ ...node, env: { ...shareOfEach(plan.length), ...node.env } }));
   const leftOut = leftOutOf(ownSchema);
@@ -93,9 +93,10 @@ export async function up(command: UpCommand): Promise<void> {
     if (command.watch ?? isWatchUsual(command)) follower.start();
     // A stop does not wait for the demo graph: without nodes its client would try again until its patience ends.
     const isStopped = stopped.done.then(() => false);
-    if (command.demo && social && (await Promise.race([seed(urls, token), isStopped])))
+    if (command.demo && hasUsers && (await Promise.race([seed(urls, token), isStopped])))
       say('The demo graph was created.');
-    if (command.bot && social && !stopped.asked()) helpers.push(startBot(urls, { rate: command.botRate, token, say }));
+    if (command.bot && hasUsers && !stopped.asked())
+      helpers.push(startBot(urls, { rate: command.botRate, token, say }));
   } catch (error) {
     if (!stopped.asked()) {
       stopFollowing();
@@ -271,7 +272,7 @@ async function prepareFolder(options: PrepareOptions) {
   const outline = outlineCluster(options, { secret: randomUUID(), env: {} });
   const { databaseUrl, tokenRoles, jsonWebTokens, schema: ownSchema } = await checkNodes(outline, options);
   // For clients that `up` runs itself, and never written anywhere. Null: the nodes need no tokens.
-  const isOpen = tokenRoles === null && jsonWebTokens === null && ownSchema.accounts !== true;
+  const isOpen = tokenRoles === null && jsonWebTokens === null && !peopleSignIn(ownSchema);
   const token = isOpen ? null : randomBytes(32).toString('base64url');
   if (fresh) inFolder(dataFolder, () => refuseOtherFolder(dataFolder));
   // Held for as long as the cluster runs.
@@ -310,13 +311,17 @@ function inFolder<Result>(folder: string, act: () => Result): Result {
 /** Checks the configuration of the first node. The others differ only in names and ports. */
 async function checkNodes([first]: readonly NodeProcessOptions[], options: PrepareOptions): Promise<Config> {
   if (first === undefined) throw new UsageError('A cluster has at least one node.');
-  const { accounts, schema, social } = options;
-  const given = { database: options.databaseUrl ?? '', redis: options.redisUrl ?? '', schema, social, accounts };
+  const given = {
+    database: options.databaseUrl ?? '',
+    redis: options.redisUrl ?? '',
+    schema: options.schema,
+    ...switchFlagsIn(options),
+  };
   const env = { ...process.env, DATABASE_URL: first.databaseUrl, INSTAFACE_CLUSTER_SECRET: first.secret };
   const config = readConfig({ flags: { ...nodeFlags(first), ...given }, env });
   const needsSubject =
-    config.schema.accounts === true &&
-    !config.schema.social &&
+    peopleSignIn(config.schema) &&
+    !hasBuiltInUsers(config.schema) &&
     config.tokenRoles === null &&
     config.jsonWebTokens === null;
   if (options.fresh || needsSubject) {
@@ -324,11 +329,9 @@ async function checkNodes([first]: readonly NodeProcessOptions[], options: Prepa
     // nodes.
     const { readNodeSchema } = await import('#server/node/node-schema.ts');
     const { declarations } = readNodeSchema(config.schema);
-    // Without accounts or other tokens, the nodes would refuse every client and command.
+    // Without people or other tokens, the nodes would refuse every client and command.
     if (needsSubject && (declarations.rules?.subject ?? null) === null)
-      throw new UsageError(
-        '--accounts with --no-social needs a type for people: mark the property that names them with @subject. Nothing was started.',
-      );
+      throw new UsageError(`${noPeopleMessage} Nothing was started.`);
   }
   return config;
 }

@@ -210,3 +210,13 @@ function pluralOf(word: string): string {
   if (/[^aeiou]y$/i.test(word)) return `${word.slice(0, -1)}ies`;
   return /(?:[sxz]|ch|sh)$/i.test(word) ? `${word}es` : `${word}s`;
 }
+
+/** The entity type of people: one of its properties is the subject of tokens. Undefined: there is none. */
+export function personOperations(known: KnownDefinitions) {
+  return allOperations(known).find(({ type }) => {
+    const entity = known.object(type);
+    return [entity, ...(entity?.fields ?? [])].some(
+      (node) => node !== undefined && directiveOf(node, 'subject') !== undefined,
+    );
+  });
+}

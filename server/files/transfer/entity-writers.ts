@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { GraphError, type Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { attachments } from '#server/modules/all-modules.ts';
 import type { SentRecord } from './import-source.ts';
 import type { ImportKinds, NamedKind } from './declared-types.ts';
 import { sendLines } from '#server/files/seed/send-lines.ts';
@@ -240,7 +241,7 @@ export class CopiedEntities extends EntityWriter {
     // One by one: entities get their ids, and so their order, in the order of the commits.
     for (const batch of batchesOf(lines, this.#sending.target)) {
       await this.#checkBeforeFirst(client, keyOf(batch));
-      for (const { line, pictures = {} } of batch) await this.#sendPictures(client, line, pictures);
+      for (const { line, attachments: files = {} } of batch) await this.#sendAttachments(client, line, files);
       const answer = await sendLines(client, { lines: batch, keyOf, adviceOnConflict }, this.#sending);
       this.#notes.atomically(() => {
         // Without any progress, the next import would not use these ids.
@@ -274,9 +275,10 @@ export class CopiedEntities extends EntityWriter {
   }
 
   /** Sent again, they take no effect. */
-  async #sendPictures(client: Client, line: number, pictures: Readonly<Record<string, string>>): Promise<void> {
-    for (const [address, data] of Object.entries(pictures)) {
-      const sent = await client.sendPicture(
+  async #sendAttachments(client: Client, line: number, files: Readonly<Record<string, string>>): Promise<void> {
+    for (const [address, data] of Object.entries(files)) {
+      const sent = await attachments.send(
+        client,
         new Blob([Buffer.from(data, 'base64')], { type: 'application/octet-stream' }),
       );
       if (sent !== address)

@@ -103,7 +103,7 @@ async function typesInUse(client: Client, types: readonly DeclaredType[]): Promi
   return used;
 }
 
-/** Without texts and pictures, which may be large. */
+/** Without texts and attachments, which may be large. */
 type Entity = Pick<EntityRecord, 'line' | 'name' | 'type' | 'properties'>;
 
 async function* entitiesOf(graph: CheckedGraph): AsyncGenerator<readonly Entity[]> {

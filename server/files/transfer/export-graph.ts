@@ -9,6 +9,7 @@ import { allAssociations, type ListPlace } from './graph-pages.ts';
 import { formulaStart } from '#server/files/formats/column.ts';
 import { hasToken, rightsAdvice } from '#server/client/command-token.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { attachments } from '#server/modules/all-modules.ts';
 import { degradedIn, healthAt } from '#server/client/node-health.ts';
 import { ExportReader, storedTypeOf, unknownRights } from './export-reader.ts';
 import type { ImportOptions } from './import-source.ts';
@@ -101,9 +102,9 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
     const { items, next, totalCount } = await reader.entities(entity.type, after);
     const kept = items.filter((item) => !isScheduledJob(item));
     stage.addEntities(kept.map(({ id, type, properties }) => ({ kind: 'entity', id, type, properties })));
-    if (stage.form.holdsPictures)
-      for (const address of addressesIn({ items }))
-        if (!stage.hasPicture(address)) stage.addPicture(address, await reader.picture(address));
+    if (stage.form.holdsAttachments)
+      for (const address of attachments.addressesIn(JSON.stringify(items)))
+        if (!stage.hasAttachment(address)) stage.addAttachment(address, await reader.attachment(address));
     await exportLists(
       items.flatMap(({ id }) => entity.associations.map((association) => ({ ...association, from: id, after: null }))),
       { reader, stage },
@@ -118,11 +119,6 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
 function isScheduledJob({ type, properties }: Pick<EntityLine, 'type' | 'properties'>): boolean {
   const { function: name, schedule, times } = properties;
   return builtInName(type) === 'Job' && typeof times === 'string' && schedule !== undefined && schedule === name;
-}
-
-/** The addresses of pictures that the properties refer to, whatever the schema declares them as. */
-function addressesIn(properties: EntityLine['properties']): ReadonlySet<string> {
-  return new Set(JSON.stringify(properties).match(/(?<=")pictures\/[\w-]{43}(?=")/g));
 }
 
 async function exportLists(
@@ -203,7 +199,7 @@ function csvForm(holds: 'entities' | 'associations', keys: ReadonlyMap<string, s
     return typeof name === 'string' ? name : id;
   };
   return {
-    holdsPictures: false,
+    holdsAttachments: false,
     nameOf,
     noteAssociation: ({ properties }) => {
       for (const name of Object.keys(properties)) titles.add(name);
@@ -275,12 +271,12 @@ export class GraphStage {
     this.entityCount += lines.length;
   }
 
-  hasPicture(address: string): boolean {
+  hasAttachment(address: string): boolean {
     return this.#parts.entities.get(address) !== null;
   }
 
-  /** `data`: the file in base64. Null: the picture was removed after its entity was read, which has changed since. */
-  addPicture(address: string, data: string | null): void {
+  /** `data`: the file in base64. Null: the attachment was removed after its entity was read, which has changed since. */
+  addAttachment(address: string, data: string | null): void {
     this.#parts.entities.set(address, data ?? '');
   }
 
@@ -312,26 +308,29 @@ export class GraphStage {
     this.#parts.entities.remove();
   }
 
-  /** Adds the pictures to the first line that refers to them. Such a line is written alone, since it may have a few megabytes. */
+  /** Adds the attachments to the first line that refers to them. Such a line is written alone, since it may have a few megabytes. */
   async #appendEntities(page: string): Promise<void> {
-    if (!this.form.holdsPictures || !page.includes('pictures/')) return this.#append(this.form.entities(page));
+    if (!this.form.holdsAttachments || attachments.addressesIn(page).size === 0)
+      return this.#append(this.form.entities(page));
     let lines = '';
     for (const text of page.split('\n').filter((each) => each !== '')) {
       const line = readLine(text);
-      const pictures = line.kind === 'entity' ? this.#takePictures(line) : [];
-      if (pictures.length === 0) lines += `${text}\n`;
+      const files = line.kind === 'entity' ? this.#takeAttachments(line) : [];
+      if (files.length === 0) lines += `${text}\n`;
       else {
-        await this.#append(`${lines}${writeLine({ ...line, pictures: Object.fromEntries(pictures) } as EntityLine)}`);
+        await this.#append(
+          `${lines}${writeLine({ ...line, [attachments.member]: Object.fromEntries(files) } as EntityLine)}`,
+        );
         lines = '';
       }
     }
     await this.#append(lines);
   }
 
-  /** The pictures that no line before this one has. */
-  #takePictures({ properties }: EntityLine): readonly (readonly [address: string, data: string])[] {
+  /** The attachments that no line before this one has. */
+  #takeAttachments({ properties }: EntityLine): readonly (readonly [address: string, data: string])[] {
     const { entities } = this.#parts;
-    return [...addressesIn(properties)].flatMap((address) => {
+    return [...attachments.addressesIn(JSON.stringify(properties))].flatMap((address) => {
       const data = entities.get(address) ?? '';
       if (data !== '') entities.set(address, '');
       return data === '' ? [] : [[address, data] as const];
@@ -389,8 +388,8 @@ async function openParts(parts: string, file: string) {
 
 /** How an export writes what it has read. All lines are noted before the first is written. */
 export interface ExportForm {
-  /** Whether the files of pictures are in the lines of entities. */
-  readonly holdsPictures: boolean;
+  /** Whether attachments are in the lines of entities. */
+  readonly holdsAttachments: boolean;
   /** The name of an entity in the lines of its associations. It is kept until these are written. */
   nameOf(line: EntityLine): string;
   noteAssociation(line: AssociationLine): void;
@@ -403,7 +402,7 @@ export interface ExportForm {
 }
 
 export const jsonLines: ExportForm = {
-  holdsPictures: true,
+  holdsAttachments: true,
   nameOf: () => '',
   noteAssociation: () => {},
   begin: (of) => writeLine({ kind: 'graph', version: graphFileVersion, ...of }),

@@ -20,8 +20,8 @@ interface ReadEdge extends StoredEdge {
 const rawField = 'undeclared(all: true)';
 const entitiesPerPage = 100;
 const edgesPerPage = 100;
-const pictureMsMax = 30_000;
-const picturePauseMs = 500;
+const attachmentMsMax = 30_000;
+const attachmentPauseMs = 500;
 
 /** What the nodes store, by the names under which it is stored. */
 interface StoredTypes {
@@ -172,14 +172,14 @@ export class ExportReader implements GraphPages<ReadEdge> {
     });
   }
 
-  /** The file of a picture in base64. Null: the picture is gone. Other nodes are asked while one does not answer. */
-  async picture(address: string): Promise<string | null> {
+  /** An attachment in base64. Null: it is gone. Other nodes are asked while one does not answer. */
+  async attachment(address: string): Promise<string | null> {
     const { connection } = this.client;
     const beganMs = performance.now();
     for (let { origin } = connection; ; origin = connection.after(origin).origin) {
       let reason: string;
       try {
-        const response = await fetch(`${origin}/${address}`, { signal: AbortSignal.timeout(pictureMsMax) });
+        const response = await fetch(`${origin}/${address}`, { signal: AbortSignal.timeout(attachmentMsMax) });
         if (response.ok) return Buffer.from(await response.arrayBuffer()).toString('base64');
         if (response.status === 404) return null;
         reason = `status ${response.status}`;
@@ -189,7 +189,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
       const waitedMs = performance.now() - beganMs;
       if (waitedMs > this.#patienceMs) throw new Error(`${origin}/${address} cannot be read: ${reason}`);
       noteWaiting(`${origin}: ${reason}`, waitedMs);
-      await pause(picturePauseMs);
+      await pause(attachmentPauseMs);
     }
   }
 

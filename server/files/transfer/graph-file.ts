@@ -1,12 +1,13 @@
 /**
  * A graph as lines of JSON: a header, the entities, the associations, and at the end how many there are. Associations refer to entities by
  * the ids in the file; a cluster that imports them assigns new ids. Each association is written once, without its inverse, which the
- * cluster creates. Pictures are in the line of the first entity that refers to them.
+ * cluster creates. Attachments are the files that entities refer to. Each is in the line of the first entity that does.
  */
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { parseJson } from '#server/files/text/parse-json.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import { attachments } from '#server/modules/all-modules.ts';
 import { UnreadLines, linesOfSource } from './import-source.ts';
 import type {
   CheckedGraph,
@@ -31,8 +32,8 @@ export interface EntityLine {
   readonly id: string;
   readonly type: string;
   readonly properties: Readonly<Record<string, unknown>>;
-  /** The files of pictures in base64, by their addresses, which the properties contain. Missing: no entity before lacked any. */
-  readonly pictures?: Readonly<Record<string, string>>;
+  /** The files in base64, by their addresses, which the properties contain. Missing: no entity before lacked any. */
+  readonly [attachments.member]?: Readonly<Record<string, string>>;
 }
 
 export interface AssociationLine {
@@ -75,8 +76,9 @@ export function readLine(text: string, place = { file: 'graph', line: 1 }): Grap
       `${name} must be ${wanted === 'object' ? 'an' : 'a'} ${wanted}${example}, not ${shown(line[name])}`,
     );
   }
-  if (line['pictures'] !== undefined && kindOf(line['pictures']) !== 'object')
-    throw new UsageError(`pictures must be an object, not ${shown(line['pictures'])}`);
+  const files = line[attachments.member];
+  if (files !== undefined && kindOf(files) !== 'object')
+    throw new UsageError(`${attachments.member} must be an object, not ${shown(files)}`);
   if (kind === 'graph' && version !== graphFileVersion)
     throw new UsageError(`the file has version ${String(version)}, this program reads ${graphFileVersion}`);
   return line as unknown as GraphLine;
@@ -199,8 +201,8 @@ class ExportLines {
       if (line.kind === 'graph') return [null];
       if (line.kind === 'entity') {
         this.#entities += 1;
-        const { id: name, pictures, properties, type } = line;
-        return [{ ...origin, kind: 'node', type, name, properties, ...(pictures && { pictures }) }];
+        const { id: name, [attachments.member]: files, properties, type } = line;
+        return [{ ...origin, kind: 'node', type, name, properties, ...(files && { attachments: files }) }];
       }
       if (line.kind === 'association') {
         this.#associations += 1;

@@ -166,7 +166,7 @@ export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
   readonly type: string;
   readonly properties: Properties;
   /** Files that the cluster must have before the entity (`EntityLine`). */
-  readonly pictures?: Readonly<Record<string, string>>;
+  readonly attachments?: Readonly<Record<string, string>>;
 }
 
 export interface AssociationRecord extends Omit<EdgeRecord, 'properties'> {

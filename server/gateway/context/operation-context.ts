@@ -1,8 +1,7 @@
 import type { GraphQLResolveInfo, ResponsePath } from 'graphql';
-import type { AccountSession } from '#server/graph/accounts/account.ts';
 import type { Computation, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { isCreation, type Command, type Operation } from '#server/graph/evaluation/command.ts';
+import { isCreation, type Command, type Operation, type Session } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { toStoredNames } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, MutationRequest, NodeService, ReadSession } from '#server/cluster/node-service.ts';
@@ -10,8 +9,8 @@ import type { Actor } from '../rules/actors.ts';
 import { visibleGraph } from '../rules/visible-graph.ts';
 import { HeardChanges } from '../rules/heard-changes.ts';
 import { OwnRights } from '../rules/own-rights.ts';
-import type { Accounts, Caller } from '../accounts/accounts.ts';
-import type { Bots } from './bot-control.ts';
+import type { ModuleService, SessionCheck } from './module-services.ts';
+import { sessionsOf } from './module-services.ts';
 import { readAtOneIndex } from './read-at-one-index.ts';
 import type { GraphReader, Reader } from './reader.ts';
 import type { MaybePromise } from './maybe-promise.ts';
@@ -28,8 +27,8 @@ export interface RequestDetails {
   readonly origin?: string | undefined;
   /** The subject of its token. Null: it has none. */
   readonly subject?: string | null;
-  /** Undefined: its token is none of an account. */
-  readonly session?: AccountSession | undefined;
+  /** Undefined: it has not signed in. */
+  readonly session?: Session | undefined;
   /** The client, as the rules of the schema judge it. Undefined: no rules bind the client. */
   readonly actor?: Actor | undefined;
   /** The owner of the client's idempotency keys. Without one, all such clients share their keys. */
@@ -50,9 +49,7 @@ export interface RequestDetails {
 interface ContextOptions {
   readonly service: NodeService;
   readonly declarations: Declarations;
-  readonly botControl: Bots;
-  /** Null: people have no accounts. */
-  readonly accounts?: Accounts | null;
+  readonly moduleServices: readonly ModuleService[];
   readonly reader: Reader;
   readonly session: ReadSession | null;
   readonly readDeadlineMs: number;
@@ -116,34 +113,18 @@ export class OperationContext {
     return this.#outsideGraph.service;
   }
 
-  get botControl(): Bots {
-    return this.#outsideGraph.botControl;
+  /** What a module keeps in this gateway, by its class. Null: the module has opened none. */
+  moduleService<Service extends ModuleService>(kind: abstract new (...args: never[]) => Service): Service | null {
+    return this.#outsideGraph.moduleServices.find((each): each is Service => each instanceof kind) ?? null;
   }
 
-  get accounts(): Accounts {
-    const { accounts } = this.#outsideGraph;
-    if (accounts) return accounts;
-    throw new GraphError('BAD_INPUT', 'this graph has no port, so nobody can sign in: act as a person instead');
+  /** Null: nobody signs in here. */
+  get sessions(): SessionCheck | null {
+    return sessionsOf(this.#outsideGraph.moduleServices);
   }
 
-  /** Throws FORBIDDEN if the client is a person with an account. */
-  refusePeople(): void {
-    const { accounts = null, request } = this.#outsideGraph;
-    if (accounts !== null && request.actor !== undefined) throw new GraphError('FORBIDDEN', 'this is for operators');
-  }
-
-  get caller(): Caller {
-    const { request } = this.#outsideGraph;
-    const {
-      actor,
-      address = 'unknown',
-      origin = null,
-      requestId,
-      session = null,
-      subject = null,
-      traceparent = null,
-    } = request;
-    return { address, origin, session, subject, isOperator: actor === undefined, requestId, traceparent };
+  get request(): RequestDetails {
+    return this.#outsideGraph.request;
   }
 
   get owner(): string | null {

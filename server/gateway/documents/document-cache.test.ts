@@ -1,6 +1,6 @@
 import { buildSchema } from 'graphql';
 import { expect, test } from 'vitest';
-import { DocumentCache } from './compiled-document.ts';
+import { DocumentCache } from './document-cache.ts';
 
 const schema = buildSchema('type Query { again: Query }');
 const cache = (): DocumentCache => new DocumentCache({ schema, depthMax: 16 });

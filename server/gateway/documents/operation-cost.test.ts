@@ -1,14 +1,13 @@
 /** Goal: the cost of an operation is estimated before it runs, reported with the answer, and limited on every route. */
 import { Kind, parse, validate } from 'graphql';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { gatewayConfig, serveGateway } from '../testing/served-gateway.ts';
-import { schemaFolder } from '../testing/test-gateway.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { resolvers } from '../resolvers/all-resolvers.ts';
 import { executableSchema } from '../execution/executable-schema.ts';
-import { documentAliasesMax, documentBreadthMax, mutationsPerDocumentMax, estimateCost } from './document-checks.ts';
+import { documentAliasesMax, documentBreadthMax, mutationsPerDocumentMax } from './document-checks.ts';
+import { estimateCost } from './operation-cost.ts';
 
-const schema = executableSchema({ ...readDeclarations(schemaFolder), resolvers });
+const schema = executableSchema({ ...readNodeSchema() });
 
 function costOf(query: string, variables: Readonly<Record<string, unknown>> = {}): number {
   const document = parse(query);

@@ -28,7 +28,7 @@ import {
   type ObjectValueNode,
   type VariableDefinitionNode,
 } from 'graphql';
-import { oncePer } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { checkVariables } from '../documents/input-limits.ts';
 
 export type Inputs = Readonly<Record<string, unknown>>;

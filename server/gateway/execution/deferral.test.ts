@@ -4,15 +4,14 @@
  */
 import { assert, asyncProperty, infiniteStream, nat } from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { resolvers } from '../resolvers/all-resolvers.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { randomSelection } from '../testing/random-selection.ts';
-import { schemaFolder, TestGateway } from '../testing/test-gateway.ts';
+import { TestGateway } from '../testing/test-gateway.ts';
 import type { IncrementalResult } from './deferral.ts';
 import { executableSchema } from './executable-schema.ts';
 
-const { typeDefs, declarations } = readDeclarations(schemaFolder);
-const schema = executableSchema({ typeDefs, declarations, resolvers });
+const { typeDefs, declarations, modules } = readNodeSchema();
+const schema = executableSchema({ typeDefs, declarations, modules });
 const gateway = new TestGateway();
 let ada = '';
 

@@ -13,8 +13,8 @@ import type {
 } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
-import { fragmentOf, responseKeysOf } from '../documents/document-checks.ts';
-import { CompiledDocument, isWithoutGraph, type CompiledOperation } from '../documents/compiled-document.ts';
+import { CompiledDocument, type CompiledOperation } from '../documents/compiled-document.ts';
+import { fragmentOf } from '../documents/root-fields.ts';
 import type { OperationRequest } from './operation-plan.ts';
 
 /** A result in the format that Apollo Client, Relay and urql read (the draft of incremental delivery of 2022-08-24). */
@@ -64,9 +64,10 @@ async function* partsOf(
   const whole = await execute(shared);
   const { data, extensions } = whole;
   const told = { ...(extensions === undefined ? {} : { extensions }), hasNext: false };
-  const { definition, document } = request.operation;
   // The values of root fields that do not read the graph, such as `cluster`, belong to no log index and may differ each time.
-  const volatile = responseKeysOf(definition.selectionSet, document.node, isWithoutGraph);
+  const volatile = new Set(
+    request.operation.rootFields.flatMap((field) => (field.readsGraph ? [] : field.responseKey)),
+  );
   const isTrueYet = isObject(data) && holds(data, begun.data, volatile);
   const found = isTrueYet ? parts(data).filter((part) => Object.keys(part.data).length > 0) : parts(begun.data);
   if (found.length === 0) return yield told;

@@ -1,20 +1,23 @@
 import { buildASTSchema, isAbstractType, isObjectType, isScalarType } from 'graphql';
 import type { DocumentNode, GraphQLAbstractType, GraphQLObjectType, GraphQLSchema } from 'graphql';
+import { builtInName } from '#server/declarations/later-files.ts';
+import { scalarsOf } from '#server/declarations/schema-module.ts';
 import { placeOf } from '#server/declarations/type-nodes.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
-import type { FieldResolvers, ResolverMap, StreamEvent } from '../resolvers/resolver.ts';
+import type { GatewayModule } from '../gateway-module.ts';
+import { resolversOf } from '../resolvers/all-resolvers.ts';
+import type { FieldResolvers, StreamEvent, ResolverMap } from '../resolvers/resolver.ts';
 import { edgePropertyResolvers, entityResolvers, schemaDiffers } from '../resolvers/entity-fields.ts';
 import { connectionResolvers, edgeResolvers } from '../resolvers/connections.ts';
-import { withTypedOperations } from '../resolvers/typed-operations.ts';
 import { unansweredFields } from '../resolvers/unanswered-fields.ts';
 import { Contradictions } from '#server/declarations/schema-errors.ts';
-import { scalars } from './scalars.ts';
+import { scalars, referenceScalar } from './scalars.ts';
 
 /**
  * Builds the schema with its resolvers. Those of entity types and of their queries and mutations follow from the declarations, those of
- * connections and edges from their shape. All others are listed in `resolvers`.
+ * connections and edges from their shape. All others are handwritten.
  *
  * `typeDefs` comes from `readDeclarations`, which rejects invalid schemas. A field that needs a resolver and has none is rejected here,
  * with file and line.
@@ -22,19 +25,22 @@ import { scalars } from './scalars.ts';
 export function executableSchema(options: {
   readonly typeDefs: DocumentNode;
   readonly declarations: Declarations;
-  readonly resolvers: ResolverMap;
+  readonly modules?: readonly GatewayModule[];
+  /** Default: those of the engine and the modules. */
+  readonly resolvers?: ResolverMap;
   /** True: the app has functions, which answer the mutations that it declares. */
   readonly functions?: boolean;
 }): GraphQLSchema {
-  const { typeDefs, declarations } = options;
+  const { typeDefs, declarations, modules = [], resolvers = resolversOf(typeDefs, modules) } = options;
   const contradictions = new Contradictions();
-  for (const error of unansweredFields(typeDefs, options.resolvers, options.functions)) contradictions.addError(error);
+  for (const error of unansweredFields(typeDefs, resolvers, options.functions)) contradictions.addError(error);
   contradictions.end();
-  const resolvers = withTypedOperations(typeDefs, options.resolvers);
+  const references = scalarsOf(modules);
   const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
   for (const type of Object.values(schema.getTypeMap())) {
     if (type.name.startsWith('__')) continue;
-    if (isScalarType(type)) Object.assign(type, scalars[type.name]);
+    if (isScalarType(type))
+      Object.assign(type, scalars[type.name] ?? referenceScalar(builtInName(type.name), references));
     if (isAbstractType(type))
       type.resolveType = (value: Typed) => typeNameOf(value, entityTypeName(declarations, value.type), type, schema);
     if (isObjectType(type)) addResolvers(type, declarations, resolvers[type.name] ?? {});

@@ -2,12 +2,13 @@ import { hash } from 'node:crypto';
 import { OperationTypeNode } from 'graphql';
 import { LRUCache } from 'lru-cache';
 import type { Consistency, ReadSession } from '#server/cluster/node-service.ts';
+import type { ClientRole } from '#server/config/config.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { hashOfText } from '#server/graph/mix.ts';
 import type { Subject } from '#server/graph/subjects.ts';
 import type { KeptAnswerFigures } from '#server/observability/metrics.ts';
-import type { Role } from '../documents/document-checks.ts';
-import { SeenRequests, type CompiledOperation } from '../documents/compiled-document.ts';
+import { type CompiledOperation } from '../documents/compiled-document.ts';
+import { SeenRequests } from '../documents/seen-requests.ts';
 import type { Actor } from '../rules/actors.ts';
 
 /** Answers to longer questions are not kept: making the key takes time even if there is no kept answer. */
@@ -24,7 +25,7 @@ export type Question = string;
 
 /** Everything about a client that an answer may depend on: its role, and its subject if the rules of the schema hide something. */
 export interface Audience {
-  readonly role: Role;
+  readonly role: ClientRole;
   readonly actor?: Actor | undefined;
 }
 

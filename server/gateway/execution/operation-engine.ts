@@ -3,17 +3,16 @@ import { cacheParts } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
-import type { Accounts } from '../accounts/accounts.ts';
-import { BotControl } from '../context/bot-control.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { DocumentCache } from '../documents/document-cache.ts';
+import { TrustedDocuments, type AskedDocument } from '../documents/trusted-documents.ts';
 import type { GatewayOptions } from '../gateway-options.ts';
 import type { KnownClient } from '../http/client.ts';
-import { resolversFor } from '../resolvers/all-resolvers.ts';
+import { openModules } from '../open-modules.ts';
 import { Actors, isSameActor, type Actor } from '../rules/actors.ts';
 import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
 import { ClientShares, newClientFigures } from '../http/client-limits.ts';
-import { CompiledDocument, DocumentCache, TrustedDocuments } from '../documents/compiled-document.ts';
-import type { AskedDocument } from '../documents/compiled-document.ts';
+import { CompiledDocument } from '../documents/compiled-document.ts';
 import { KeptAnswers, type Question } from './kept-answers.ts';
 import { liveOptionsOf, liveStream, ResultStream, type Results } from './streams.ts';
 import { badRequest } from './client-errors.ts';
@@ -36,11 +35,8 @@ type Takes = 'one' | 'parts' | 'stream';
 
 type EngineOptions = Pick<
   GatewayOptions,
-  'service' | 'typeDefs' | 'declarations' | 'config' | 'log' | 'counters' | 'tracing' | 'thread'
-> & {
-  /** Absent: people have no accounts. */
-  readonly accounts?: Accounts | null;
-};
+  'service' | 'typeDefs' | 'declarations' | 'modules' | 'config' | 'log' | 'counters' | 'tracing' | 'thread'
+>;
 
 /** Executes the operations of all protocols. */
 export class OperationEngine {
@@ -55,15 +51,15 @@ export class OperationEngine {
   #clusterId: string | null = null;
 
   /** Throws SchemaContradiction if a field of the schema has no resolver, or if a trusted document does not fit the schema. */
-  constructor(options: EngineOptions) {
-    const { service, accounts = null, typeDefs, declarations, config, log, counters, thread } = options;
+  constructor(options: EngineOptions, moduleServices = openModules(options)) {
+    const { service, typeDefs, declarations, modules, config, log, counters, thread } = options;
     const { limits, timings, trustedDocuments } = config;
     this.#options = options;
     this.#actors = new Actors(declarations.rules);
     const schema = executableSchema({
       typeDefs,
       declarations,
-      resolvers: resolversFor(config.schema),
+      modules,
       functions: config.schema.functions !== undefined,
     });
     this.#documents = new DocumentCache({ schema, depthMax: limits.queryDepthMax });
@@ -79,9 +75,8 @@ export class OperationEngine {
     counters.exposeAnswers(() => this.#answers.figures());
     this.#executor = new OperationExecutor({
       service,
-      accounts,
       declarations,
-      botControl: thread?.bots ?? new BotControl(),
+      moduleServices,
       readDeadlineMs: timings.readDeadlineMs,
       costMax: limits.operationCostMax,
       log,

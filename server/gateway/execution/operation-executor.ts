@@ -4,9 +4,8 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
+import type { ModuleService } from '../context/module-services.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
-import type { Accounts } from '../accounts/accounts.ts';
-import type { Bots } from '../context/bot-control.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import { OperationContext } from '../context/operation-context.ts';
 import { runsMax } from '../context/read-at-one-index.ts';
@@ -58,8 +57,7 @@ export interface RepeatedAnswer {
 interface ExecutorOptions {
   readonly service: NodeService;
   readonly declarations: Declarations;
-  readonly botControl: Bots;
-  readonly accounts?: Accounts | null;
+  readonly moduleServices: readonly ModuleService[];
   readonly readDeadlineMs: number;
   /** The maximum cost of one operation, in objects that its answer may hold. */
   readonly costMax: number;
@@ -102,7 +100,7 @@ export class OperationExecutor {
 
   /** Starts a subscription. Resolves to its results, one for each event, or to the errors if it cannot start. Never rejects. */
   async subscribe(request: OperationRequest): Promise<ResultStream<ExecutionResult> | Refusal> {
-    const { service, accounts = null, declarations, botControl, readDeadlineMs, costMax, log } = this.#options;
+    const { service, declarations, moduleServices, readDeadlineMs, costMax, log } = this.#options;
     const { definition, document } = request.operation;
     const ended = endedWith(request.signal);
     const { signal } = ended;
@@ -117,9 +115,8 @@ export class OperationExecutor {
       if (errors !== undefined) return refused(errors);
       const parts = {
         service,
-        accounts,
         declarations,
-        botControl,
+        moduleServices,
         readDeadlineMs,
         reader: new Reader(null),
         session: null,
@@ -202,7 +199,7 @@ export class OperationExecutor {
   #begin(begun: Begun, { session, failure }: Opened, rootValue: unknown): MaybePromise<ExecutionResult> {
     const { request } = begun;
     const { operation, variableValues, idempotencyKey = null } = request;
-    const { service, accounts = null, declarations, botControl, readDeadlineMs, answers } = this.#options;
+    const { service, declarations, moduleServices, readDeadlineMs, answers } = this.#options;
     const asked = failure === null ? questionFor(request) : null;
     const kept = asked === null ? null : this.#again(asked, begun, session);
     if (kept !== null) return kept;
@@ -213,9 +210,8 @@ export class OperationExecutor {
     const keyOf = idempotencyKey === null ? null : keysFromHeader(idempotencyKey, operation);
     const context = new OperationContext({
       service,
-      accounts,
       declarations,
-      botControl,
+      moduleServices,
       readDeadlineMs,
       reader,
       session,

@@ -1,12 +1,14 @@
 import { GraphQLError, OperationTypeNode, getDirectiveValues } from 'graphql';
+import type { ClientRole } from '#server/config/config.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Subject } from '#server/graph/subjects.ts';
 import type { Consistency } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { checkCost, checkRole, responseKeysOf, type Role } from '../documents/document-checks.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import type { RequestDetails } from '../context/operation-context.ts';
 import type { CompiledOperation } from '../documents/compiled-document.ts';
+import { checkCost } from '../documents/operation-cost.ts';
+import { checkRole } from '../rules/roles.ts';
 import type { Question } from './kept-answers.ts';
 
 /** An operation that a client has sent, or that is executed for an event of a subscription. */
@@ -21,7 +23,7 @@ export interface OperationRequest extends RequestDetails {
   readonly isLive?: boolean;
   /** The key under which the client's subscriptions are counted. */
   readonly client: string;
-  readonly role: Role;
+  readonly role: ClientRole;
   /** The open subscriptions of its connection. The engine adds and removes them. */
   readonly subscriptions?: Set<OperationRequest> | undefined;
   /** The key of its kept answer, made from the request as sent. Undefined: unknown. Null: the request is too long. */
@@ -94,11 +96,11 @@ export function directiveValues(
  */
 export function keysFromHeader(
   header: string,
-  { definition, document }: CompiledOperation,
+  { rootFields }: CompiledOperation,
 ): (responseKey: string | number) => string {
   return (responseKey) => {
     const key = readKey(header);
-    const mutations = responseKeysOf(definition.selectionSet, document.node, (name) => !name.startsWith('__'));
+    const mutations = new Set(rootFields.flatMap((field) => (field.isMeta ? [] : field.responseKey)));
     return mutations.size === 1 ? key : `${key}/${responseKey}`;
   };
 }

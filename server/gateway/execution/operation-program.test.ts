@@ -4,20 +4,19 @@ import { execute, getIntrospectionQuery, getOperationAST, OperationTypeNode, par
 import type { ExecutionResult, OperationDefinitionNode } from 'graphql';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { resolvers } from '../resolvers/all-resolvers.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { randomSelection } from '../testing/random-selection.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
-import { schemaFolder, TestGateway } from '../testing/test-gateway.ts';
-import { BotControl } from '../context/bot-control.ts';
+import { TestGateway } from '../testing/test-gateway.ts';
+import { BotControl } from '#server/modules/bot/bot-control.ts';
 import { OperationContext } from '../context/operation-context.ts';
 import { Reader } from '../context/reader.ts';
 import { executableSchema } from './executable-schema.ts';
 import { compileOperation, StartedProgram } from './operation-program.ts';
 import { errorsMax, type ProgramResult } from './program-run.ts';
 
-const { typeDefs, declarations } = readDeclarations(schemaFolder);
-const schema = executableSchema({ typeDefs, declarations, resolvers });
+const { typeDefs, declarations, modules } = readNodeSchema();
+const schema = executableSchema({ typeDefs, declarations, modules });
 const gateway = new TestGateway();
 const ids: Record<string, string> = {};
 
@@ -54,7 +53,7 @@ async function bothWays(text: string, variableValues: Readonly<Record<string, un
       declarations,
       reader,
       session,
-      botControl,
+      moduleServices: [botControl],
       readDeadlineMs: 1_000,
       request: { requestId: 'r', signal },
     });

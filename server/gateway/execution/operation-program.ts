@@ -39,11 +39,11 @@ import {
 } from 'graphql';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import { heapBytes } from '#server/graph/json.ts';
-import { fragmentOf } from '../documents/document-checks.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { missed } from '../context/reader.ts';
+import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
 import { compileArguments, compileVariables, type Inputs, type Variables } from './compiled-inputs.ts';
 import {

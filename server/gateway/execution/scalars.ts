@@ -1,6 +1,6 @@
 import { GraphQLError, Kind, valueFromASTUntyped, type GraphQLScalarType, type ValueNode } from 'graphql';
 import { isKept, roundedMessage } from '#schema/exact-numbers.ts';
-import { pictureKey } from '#server/graph/pictures.ts';
+import type { ReferenceScalar } from '#server/graph/declarations.ts';
 import { jsonDepthMax, timeMsMax, timeMsMin } from '#server/graph/limits.ts';
 
 type Scalar = Partial<Pick<GraphQLScalarType, 'serialize' | 'parseValue' | 'parseLiteral'>>;
@@ -11,11 +11,6 @@ export const scalars: Readonly<Record<string, Scalar>> = {
     serialize: (value) => (typeof value === 'number' ? new Date(value).toISOString() : inUtc(value)),
     parseValue: parseDateTime,
     parseLiteral: (node) => placed(node, () => parseDateTime(node.kind === Kind.STRING ? node.value : undefined)),
-  },
-  Picture: {
-    serialize: (value) => value,
-    parseValue: parsePicture,
-    parseLiteral: (node) => placed(node, () => parsePicture(node.kind === Kind.STRING ? node.value : undefined)),
   },
   LogIndex: wholeNumber('LogIndex'),
   Sequence: wholeNumber('Sequence'),
@@ -75,9 +70,18 @@ function isDateTime(text: string): boolean {
   return day !== undefined && Number(day) <= new Date(Date.UTC(Number(year), Number(month), 0)).getUTCDate();
 }
 
-function parsePicture(value: unknown): unknown {
-  if (pictureKey(value) !== null) return value;
-  throw new GraphQLError(`Picture must be an address that POST /pictures has answered, not ${shown(value)}`);
+/** Undefined: no module has a scalar of this name. */
+export function referenceScalar(name: string, ofModules: ReadonlyMap<string, ReferenceScalar>): Scalar | undefined {
+  const reference = ofModules.get(name);
+  if (reference === undefined) return undefined;
+  const parseValue = (value: unknown): unknown => {
+    if (reference.isValid(value)) return value;
+    throw new GraphQLError(`${name} must be ${reference.wanted}, not ${shown(value)}`);
+  };
+  return {
+    parseValue,
+    parseLiteral: (node) => placed(node, () => parseValue(node.kind === Kind.STRING ? node.value : undefined)),
+  };
 }
 
 /** Reads a log index from a header or variable. Throws GraphQLError. */

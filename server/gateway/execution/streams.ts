@@ -6,8 +6,6 @@ import type { ErrorCode } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
-import { responseKeysOf } from '../documents/document-checks.ts';
-import { isWithoutGraph } from '../documents/compiled-document.ts';
 import { badRequest } from './client-errors.ts';
 import { directiveValues, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
 
@@ -177,7 +175,7 @@ interface LiveOptions {
  * a field is not in the graph, so that no commit shows when it changes.
  */
 export function liveOptionsOf(request: OperationRequest): LiveOptions | null {
-  const { definition, document, type } = request.operation;
+  const { document, type } = request.operation;
   if (type !== OperationTypeNode.QUERY) return null;
   // The schema has checked the types of the values.
   const values = (directiveValues(request, 'live') ??
@@ -190,8 +188,7 @@ export function liveOptionsOf(request: OperationRequest): LiveOptions | null {
     throw badRequest(
       `\`throttle\` must be between ${throttleMs.min} and ${throttleMs.max} milliseconds, not ${throttle}`,
     );
-  const isOutside = (name: string): boolean => isWithoutGraph(name) && !name.startsWith('__');
-  const [outside] = responseKeysOf(definition.selectionSet, document.node, isOutside);
+  const outside = request.operation.rootFields.find(({ isMeta, readsGraph }) => !readsGraph && !isMeta)?.responseKey;
   if (outside !== undefined)
     throw badRequest(
       `\`${outside}\` is not in the graph, so a live query cannot follow it: ask for it in another query`,

@@ -2,12 +2,12 @@ import { hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { createLocalJWKSet, errors, jwtVerify, type JSONWebKeySet, type JWTPayload, type JWTVerifyOptions } from 'jose';
 import { LRUCache } from 'lru-cache';
+import { clientRoles, type ClientRole } from '#server/config/config.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
-import type { GatewayConfig } from '../gateway-options.ts';
-import { roles, type Role } from '../documents/document-checks.ts';
-import type { Sessions } from '../accounts/sessions.ts';
+import type { SessionCheck } from '../context/module-services.ts';
+import type { GatewayConfig } from '../gateway-config.ts';
 import type { Client, Identity, KnownClient } from './client.ts';
 import { clientAt } from './client-limits.ts';
 import type { TokenProblem } from './reply.ts';
@@ -34,32 +34,27 @@ export interface Held {
 /** Identifies clients and their roles by their tokens. If no tokens are configured, everyone who reaches the port may do everything. */
 export class Access {
   readonly #log: Log;
-  /** Null: people have no accounts. */
-  readonly #accounts: Sessions | null;
+  /** Null: nobody signs in here. */
+  readonly sessions: SessionCheck | null;
   readonly #held = new Set<Held>();
   #credentials: Credentials;
   #jsonWebTokens: TokenVerifier | null;
 
-  constructor(credentials: Credentials, log: Log, accounts: Sessions | null = null) {
+  constructor(credentials: Credentials, log: Log, sessions: SessionCheck | null = null) {
     this.#log = log;
-    this.#accounts = accounts;
+    this.sessions = sessions;
     this.#credentials = credentials;
     this.#jsonWebTokens = this.#issuerOf(credentials);
   }
 
-  /** Whether people sign in with a password. */
-  get hasAccounts(): boolean {
-    return this.#accounts !== null;
-  }
-
   /**
-   * Whether the client is a person with an account, somebody who may create one, or a person whose JSON Web Token the rules bind. They learn
+   * Whether the client is a person who has signed in, a visitor who may do so, or a person whose JSON Web Token the rules bind. They learn
    * nothing about the nodes but what the client shows.
    */
   isPerson({ owner, role, session, subject }: Client, { hasSubject }: { readonly hasSubject: boolean }): boolean {
     if (role === 'operate') return false;
     if (hasSubject && subject !== null && owner?.startsWith(ownerOfSubject) === true) return true;
-    return this.#accounts !== null && (owner === null || session !== undefined);
+    return this.sessions !== null && (owner === null || session !== undefined);
   }
 
   /** Replaces the accepted tokens. Connections continue with their present role, and end if that does not allow what is open. */
@@ -79,7 +74,7 @@ export class Access {
     void this.check(held);
     const waitMs = client.expiresAtMs === null ? null : Math.max(0, client.expiresAtMs - Date.now());
     const timer = waitMs === null ? undefined : setTimeout(end, Math.min(waitMs, waitMsMax)).unref();
-    const stopFollowing = client.session && this.#accounts?.follow(client.session, () => void this.check(held));
+    const stopFollowing = client.session && this.sessions?.follow(client.session, () => void this.check(held));
     return () => {
       stopFollowing?.();
       clearTimeout(timer);
@@ -104,17 +99,17 @@ export class Access {
   }
 
   #find(token: string | undefined, address: string | undefined): MaybePromise<Client> {
-    const accounts = this.#accounts;
-    if (this.#credentials.tokenRoles === null && this.#jsonWebTokens === null && accounts === null)
+    const { sessions } = this;
+    if (this.#credentials.tokenRoles === null && this.#jsonWebTokens === null && sessions === null)
       return token?.startsWith(actingAs) ? actorNamed(token.slice(actingAs.length), address) : everyone(address);
-    if (token === undefined) return accounts === null ? stranger(address, 'TOKEN_MISSING') : visitor(address);
+    if (token === undefined) return sessions === null ? stranger(address, 'TOKEN_MISSING') : visitor(address);
     return (
       this.#withFixedToken(token) ??
       andThen(this.#jsonWebTokens?.clientOf(token) ?? 'TOKEN_UNKNOWN', (found) => {
         if (typeof found !== 'string') return found;
-        if (accounts === null) return stranger(address, found);
+        if (sessions === null) return stranger(address, found);
         return orElse(
-          () => andThen(accounts.clientOf(token), (client) => client ?? stranger(address, 'TOKEN_EXPIRED')),
+          () => andThen(sessions.clientOf(token), (client) => client ?? stranger(address, 'TOKEN_EXPIRED')),
           (error) => stranger(address, this.#unchecked(error)),
         );
       })
@@ -123,7 +118,7 @@ export class Access {
 
   #unchecked(error: unknown): GraphError {
     if (error instanceof GraphError) return error;
-    this.#log.error({ err: error }, 'the token of an account could not be checked');
+    this.#log.error({ err: error }, 'the token of a session could not be checked');
     return new GraphError(
       'INTERNAL_SERVER_ERROR',
       'the token could not be checked; the log of this node has the details',
@@ -169,7 +164,7 @@ function actorNamed(subject: string, address: string | undefined): Client {
   };
 }
 
-/** People with accounts can look around before they sign in, as far as everybody may read. */
+/** People can look around before they sign in, as far as everybody may read. */
 function visitor(address: string | undefined): Client {
   return { ...everyone(address), role: 'read', problem: null };
 }
@@ -310,10 +305,10 @@ function isMeantFor(audience: string, { aud, azp, client_id: program }: JWTPaylo
 function roleIn(
   claims: JWTPayload,
   { claim, prefix }: { readonly claim: string; readonly prefix: string },
-): Role | null {
+): ClientRole | null {
   const value = valueAt(claims, claim);
   const claimed: readonly unknown[] = typeof value === 'string' ? value.split(' ') : Array.isArray(value) ? value : [];
-  return roles.findLast((role) => claimed.includes(`${prefix}${role}`)) ?? null;
+  return clientRoles.findLast((role) => claimed.includes(`${prefix}${role}`)) ?? null;
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { NodeService } from '#server/cluster/node-service.ts';
-import type { GatewayConfig } from '../gateway-options.ts';
+import type { GatewayConfig } from '../gateway-config.ts';
 import { memoized } from './accepted-types.ts';
 
 const loopbackNames: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[::1]']);

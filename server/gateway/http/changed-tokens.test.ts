@@ -5,18 +5,18 @@ import { request, type IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
-import type { Role } from '../documents/document-checks.ts';
-import type { GatewayConfig } from '../gateway-options.ts';
+import type { ClientRole } from '#server/config/config.ts';
+import type { GatewayConfig } from '../gateway-config.ts';
 import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
 
 const token = 't'.repeat(20);
 const digest = createHash('sha256').update(token).digest('hex');
-const credentials = (role: Role | null) => ({
+const credentials = (role: ClientRole | null) => ({
   tokenRoles: new Map(role === null ? [] : [[digest, role]]),
   jsonWebTokens: null,
 });
 
-async function serve(role: Role, config: Partial<GatewayConfig> = {}): Promise<ServedGateway> {
+async function serve(role: ClientRole, config: Partial<GatewayConfig> = {}): Promise<ServedGateway> {
   const gateway = await serveGateway({ ...credentials(role), ...config });
   onTestFinished(() => gateway.close());
   return gateway;

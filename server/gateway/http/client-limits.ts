@@ -2,11 +2,13 @@ import { randomInt } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { BlockList, isIP } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { assert } from '#server/graph/errors.ts';
 import { mix } from '#server/graph/mix.ts';
 
 /** How many clients are told apart. Two that share a place by chance also share their limits. */
 const allowances = 131_072;
 const shares = 16_384;
+const moduleLimitsMax = 8;
 
 /** What a node counts of its clients, in memory that the gateways of all its threads share. */
 export interface ClientFigures {
@@ -14,10 +16,8 @@ export interface ClientFigures {
   readonly seed: number;
   /** When the allowance of each client will be full again. */
   readonly fullAtMs: Float64Array;
-  /** The same for the limits of accounts. Each has its own table: their times lie minutes ahead, and would lock out whoever shares a place. */
-  readonly accountsFullAtMs: Readonly<
-    Record<'attemptsFromAddress' | 'attemptsOfPair' | 'attemptsForAccount' | 'signUps' | 'pictures', Float64Array>
-  >;
+  /** The same for the limits of modules. Each has its own table: their times lie minutes ahead, and would lock out whoever shares a place. */
+  readonly ofModules: readonly Float64Array[];
   /** Connections and subscriptions of each client. Each gateway writes only its own row. */
   readonly connections: readonly Int32Array[];
   readonly subscriptions: readonly Int32Array[];
@@ -30,13 +30,7 @@ export function newClientFigures(gateways = 1): ClientFigures {
   return {
     seed: randomInt(2 ** 32),
     fullAtMs: times(),
-    accountsFullAtMs: {
-      attemptsFromAddress: times(),
-      attemptsOfPair: times(),
-      attemptsForAccount: times(),
-      signUps: times(),
-      pictures: times(),
-    },
+    ofModules: Array.from({ length: moduleLimitsMax }, times),
     connections: rows(),
     subscriptions: rows(),
   };
@@ -103,6 +97,20 @@ export class RateLimit {
     times[place] = fullAtMs;
     return 0;
   }
+}
+
+/** `ModuleHost.rateLimit`. All threads make their limits in the same order, and so get the same tables. */
+export function rateLimitsOfModules({ ofModules, seed }: ClientFigures): (count: number, seconds: number) => RateLimit {
+  const tables = [...ofModules];
+  return (count, seconds) => {
+    const fullAtMs = tables.shift();
+    assert(fullAtMs !== undefined, `modules have at most ${moduleLimitsMax} rate limits`);
+    return new RateLimit({
+      operationsPerSecondMax: count / seconds,
+      burstMs: seconds * 1_000,
+      figures: { seed, fullAtMs },
+    });
+  };
 }
 
 export function rateLimitedMessage(retryAfterSeconds: number): string {

@@ -5,7 +5,7 @@ import { SignJWT, UnsecuredJWT, type JWTPayload } from 'jose';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { createClient } from 'graphql-ws';
 import { WebSocket } from 'ws';
-import type { GatewayConfig } from '../gateway-options.ts';
+import type { GatewayConfig } from '../gateway-config.ts';
 import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
 
 const issuer = 'https://issuer.example';

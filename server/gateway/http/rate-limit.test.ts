@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { gatewayConfig, serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
-import type { GatewayConfig } from '../gateway-options.ts';
+import type { GatewayConfig } from '../gateway-config.ts';
 import { clientAt, ClientShares, newClientFigures, RateLimit } from './client-limits.ts';
 
 /** A rate limit whose clock moves only when the test moves it. */

@@ -155,7 +155,7 @@ export const commonHeaders = {
 
 /**
  * The content security policy of the web client: pages run only code from their own files, and connect only to cluster members. These also have the
- * pictures, if the node of the page has ended.
+ * images, if the node of the page has ended.
  */
 export function clientPolicy(connectSources: readonly string[]): string {
   return [

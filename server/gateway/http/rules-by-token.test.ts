@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { SignJWT } from 'jose';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Role } from '../documents/document-checks.ts';
+import type { ClientRole } from '#server/config/config.ts';
 import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
 
 const types = 'extend type User @subject\nextend type Status @access(read: ["author"], write: ["author"])';
@@ -10,7 +10,7 @@ const tokenOf = (name: string): string => `token-of-${name}-0123456789`;
 const headersOf = (name: string) => ({ authorization: `Bearer ${tokenOf(name)}` });
 
 /** The names of the tokens are those of the clients. */
-function credentials(roles: Readonly<Record<string, Role>>) {
+function credentials(roles: Readonly<Record<string, ClientRole>>) {
   const digests = Object.keys(roles).map((name) => createHash('sha256').update(tokenOf(name)).digest('hex'));
   const byDigest = <Value>(values: readonly Value[]) =>
     new Map(digests.map((digest, place) => [digest, values[place] as Value]));
@@ -118,7 +118,7 @@ test('a person with a JSON Web Token reads no metrics, which count the look-ups 
   } as const;
   const gateway = await serveGateway({ ...credentials({ prometheus: 'read' }), jsonWebTokens }, {}, types);
   onTestFinished(() => gateway.close());
-  const statusFor = async (role: Role): Promise<number> => {
+  const statusFor = async (role: ClientRole): Promise<number> => {
     const jwt = new SignJWT({ roles: [role], sub: 'ada', iss: issuer, aud: audience }).setExpirationTime('1h');
     const token = await jwt.setProtectedHeader({ alg: 'HS256' }).sign(secret);
     return (await gateway.fetch('/metrics', { headers: { authorization: `Bearer ${token}` } })).status;

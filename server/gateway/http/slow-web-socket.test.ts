@@ -4,16 +4,16 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { OperationEngine } from '../execution/operation-engine.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { MemoryNode } from '../testing/memory-node.ts';
-import { noCounters, recordingLog, schemaFolder } from '../testing/test-gateway.ts';
+import { noCounters, recordingLog } from '../testing/test-gateway.ts';
 import { Access } from './access.ts';
 import { newClientFigures, RateLimit, SlowConsumers, behindMsMax } from './client-limits.ts';
 import { WebSocketEndpoint } from './web-socket-endpoint.ts';
 
 test('a client that stops reading is cut off, and nothing piles up for it until then', async () => {
-  const read = readDeclarations(schemaFolder);
+  const read = readNodeSchema();
   const service = new MemoryNode(read.declarations);
   const log = recordingLog();
   let now = 0;
@@ -38,7 +38,7 @@ test('a client that stops reading is cut off, and nothing piles up for it until 
     tokenRoles: null,
     jsonWebTokens: null,
     trustedDocuments: null,
-    schema: { social: true },
+    schema: {},
     publicUrl: '',
     publicUrls: new Map(),
     timings: { readDeadlineMs: 1000, keepAliveMs: 65_000 },

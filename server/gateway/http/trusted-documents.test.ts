@@ -4,7 +4,7 @@ import { createClient, type SubscribePayload } from 'graphql-ws';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { nodesQuery } from '#schema/nodes-query.ts';
-import type { AskedDocument } from '../documents/compiled-document.ts';
+import type { AskedDocument } from '../documents/trusted-documents.ts';
 import { serveGateway, type Answer, type ServedGateway } from '../testing/served-gateway.ts';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('hex');

@@ -126,7 +126,7 @@ export class WebSocketEndpoint {
           return (
             extra.become(client, token) && {
               role: client.role,
-              ...(access.hasAccounts && { accounts: true }),
+              ...access.sessions?.greeting,
               instaface: engine.standing(),
             }
           );

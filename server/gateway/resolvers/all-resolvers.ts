@@ -1,42 +1,35 @@
-import { changeResolvers, socialChangeResolvers } from './changes.ts';
+import type { DocumentNode } from 'graphql';
+import { byPresentName } from '#server/declarations/later-files.ts';
+import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+import type { GatewayModule } from '../gateway-module.ts';
+import { changeResolvers } from './changes.ts';
 import { clusterResolvers } from './cluster.ts';
 import { declaredResolvers } from './declared.ts';
-import { friendPathResolvers } from './friend-path.ts';
-import { mutationResolvers, socialMutationResolvers } from './mutations.ts';
-import { queryResolvers, socialQueryResolvers } from './queries.ts';
-import type { ResolverMap } from './resolver.ts';
+import { functionCalls } from './function-calls.ts';
+import { mutationResolvers } from './mutations.ts';
+import { queryResolvers } from './queries.ts';
+import { joined, type ResolverMap } from './resolver.ts';
+import { typedResolvers } from './typed-operations.ts';
 import { undeclaredResolvers } from './undeclared.ts';
-import { userResolvers } from './user-fields.ts';
 
-/**
- * All handwritten resolvers, without those of the built-in users and statuses. `typed-operations.ts` and `entity-fields.ts` derive the others
- * from the declarations.
- */
-const genericResolvers = joined(
+const ofEngine = [
   queryResolvers,
   mutationResolvers,
   changeResolvers,
   clusterResolvers,
   declaredResolvers,
   undeclaredResolvers,
-);
+];
 
-/** All handwritten resolvers, including those of users and statuses. */
-export const resolvers = joined(
-  genericResolvers,
-  socialQueryResolvers,
-  friendPathResolvers,
-  socialMutationResolvers,
-  socialChangeResolvers,
-  userResolvers,
-);
-
-/** `social`: the schema has the built-in users and statuses. */
-export function resolversFor({ social }: { readonly social: boolean }): ResolverMap {
-  return social ? resolvers : genericResolvers;
-}
-
-function joined(...maps: readonly ResolverMap[]): ResolverMap {
-  const types = new Set(maps.flatMap((map) => Object.keys(map)));
-  return Object.fromEntries([...types].map((type) => [type, Object.assign({}, ...maps.map((map) => map[type]))]));
+/**
+ * The resolvers of a schema, without those of the fields of entities and connections (`executable-schema.ts`). Handwritten ones come before
+ * derived ones. Functions of the app answer the mutations that remain.
+ */
+export function resolversOf(typeDefs: DocumentNode, modules: readonly GatewayModule[]): ResolverMap {
+  const known = new KnownDefinitions(typeDefs.definitions);
+  const written = joined(...ofEngine, ...modules.map(({ resolvers = {} }) => resolvers));
+  const own = joined(typedResolvers(known), byPresentName(typeDefs, written));
+  const derived = modules.map((module) => module.derivedResolvers?.(known, own['Mutation'] ?? {}) ?? {});
+  const all = joined(...derived.map((resolvers) => byPresentName(typeDefs, resolvers)), own);
+  return joined(all, { Mutation: functionCalls(known, all['Mutation'] ?? {}) });
 }

@@ -3,11 +3,11 @@ import type {
   SubscriptionAssociationsChangedArgs,
   SubscriptionEntitiesChangedArgs,
   SubscriptionEntityChangedArgs,
-  SubscriptionStatusPostedArgs,
 } from '#schema/generated/server.ts';
 import type { ChangeEvent, Commit } from '#server/cluster/node-service.ts';
 import { computationsOf } from '#server/graph/computed/progress.ts';
-import { oncePer, typesIn, type Declarations } from '#server/graph/declarations.ts';
+import { typesIn, type Declarations } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
@@ -47,7 +47,7 @@ export const changeResolvers: ResolverMap = {
     entitiesChanged: (_, args: SubscriptionEntitiesChangedArgs, context) => {
       const names = boundedList(args.types, 'types');
       const types = new Set(names.map((type) => declaredEntity(context.declarations, type).type));
-      return follow(context, args, { subjects: null, read: entityChange, isWanted: ({ type }) => types.has(type) });
+      return followEntities(context, args, ({ type }) => types.has(type));
     },
     associationsChanged: (_, args: SubscriptionAssociationsChangedArgs, context) => {
       const ids = new Set(boundedList(args.from, 'from').map((id) => decodeGlobalId(id, 'from').id));
@@ -77,15 +77,6 @@ export const changeResolvers: ResolverMap = {
   },
 };
 
-export const socialChangeResolvers: ResolverMap = {
-  Subscription: {
-    statusPosted: (_, args: SubscriptionStatusPostedArgs, context) => {
-      const isWanted = ({ kind, type }: EntityChange): boolean => kind === 'ADDED' && type === 'Status';
-      return follow(context, args, { subjects: null, read: entityChange, isWanted });
-    },
-  },
-};
-
 /**
  * The global id of the entity at one end of an association. The association only states that the entity has one of `types`. `removed`: the
  * types of the entities that the same commit removed.
@@ -100,6 +91,15 @@ export function idAtEnd(
   if (known !== undefined) return encodeGlobalId(known, id);
   // If the entity has been removed since, the type does not matter: no id finds it.
   return andThen(context.reader.entity(id), (entity) => encodeGlobalId(entity?.type ?? first, id));
+}
+
+/** The changes of all entities for which `isWanted` holds. */
+export function followEntities(
+  context: OperationContext,
+  args: { readonly fromCommit?: number | null },
+  isWanted: (change: EntityChange) => boolean,
+): AsyncIterable<StreamEvent<EntityChange>> {
+  return follow(context, args, { subjects: null, read: entityChange, isWanted });
 }
 
 /** The changes to follow. */
@@ -122,12 +122,12 @@ function follow<Followed extends EntityChange | AssociationChange>(
   const fromCommit = first === null ? null : (Math.max(1, first) as LogIndex);
   const changes = context.service.changes({ fromCommit, subjects: wanted.subjects, signal: context.signal });
   const read: typeof wanted.read = (effect, commit, effects) =>
-    isOfAccount(effect, commit, context.declarations) ? null : wanted.read(effect, commit, effects);
+    isOfCredentials(effect, commit, context.declarations) ? null : wanted.read(effect, commit, effects);
   return chosen(changes, { ...wanted, read }, context.heardChanges());
 }
 
-/** Whether only an account has changed, as when somebody signs in with a passkey. The entity then keeps its version, as it does for a computed value. */
-function isOfAccount(effect: Effect, { index }: Commit, declarations: Declarations): boolean {
+/** Whether only the credentials of a person have changed, as when they sign in. The entity then keeps its version, as it does for a computed value. */
+function isOfCredentials(effect: Effect, { index }: Commit, declarations: Declarations): boolean {
   if (effect.kind !== 'entity-put' || effect.entity.version === index || effect.entity.deletingKey !== null)
     return false;
   const { type } = effect.entity;

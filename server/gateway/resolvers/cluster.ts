@@ -1,14 +1,12 @@
 /**
- * The cluster as the answering node sees it, the bot as it last reported to this node, and the mutations with which operators change and
- * test them. None of this reads the graph.
+ * The cluster as the answering node sees it, and the mutations with which operators change and test it.
+ * None of this reads the graph.
  */
 import type {
   ClusterNodeLogArgs,
   MutationAddNodeArgs,
   MutationPromoteNodeArgs,
   MutationRemoveNodeArgs,
-  MutationReportBotArgs,
-  MutationSetBotArgs,
   MutationSetLinkArgs,
   MutationSetPluggedArgs,
   MutationTransferLeadershipArgs,
@@ -26,10 +24,9 @@ import type {
 import { clusterEventKinds } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
-import type { HeardBot } from '../context/bot-control.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { boundedList } from './arguments.ts';
-import { StreamEnd, type Resolver, type ResolverMap, type StreamEvent } from './resolver.ts';
+import { StreamEnd, type Resolver, type ResolverMap, type StreamEvent, withTraits, forOperators } from './resolver.ts';
 
 /** How many of the newest log entries of a node an answer may hold. */
 const logEntriesMax = 1_000;
@@ -38,15 +35,15 @@ const hiddenCache: CacheReport = { entries: 0, bytes: 0, hits: 0, misses: 0, lea
 
 export const clusterResolvers: ResolverMap = {
   Query: {
-    cluster: (_, _args, { service }) => service.clusterState(),
-    bot: (_, _args, { botControl }) => botControl.bot(),
+    cluster: withTraits({ readsGraph: false }, (_, _args, { service }) => service.clusterState()),
   },
   Mutation: {
-    setPlugged: (_, { node, plugged }: MutationSetPluggedArgs, context, info) =>
+    setPlugged: withTraits(forOperators, (_, { node, plugged }: MutationSetPluggedArgs, context, info) =>
       context.once(info, async () => {
         await context.service.setPlugged(node as NodeId, plugged);
         return nodeNamed(node, context.service.clusterState());
       }),
+    ),
     setLink: clusterMutation(
       (service, { from, to, connected }: MutationSetLinkArgs) =>
         service.setLink(from as NodeId, to as NodeId, connected),
@@ -64,27 +61,23 @@ export const clusterResolvers: ResolverMap = {
     removeNode: clusterMutation((service, { id }: MutationRemoveNodeArgs) =>
       service.changeMembers({ kind: 'remove', id: id as NodeId }),
     ),
-    setBot: (_, { input }: MutationSetBotArgs, context, info) =>
-      context.once(info, async () => context.botControl.change(input)),
-    reportBot: (_, { input }: MutationReportBotArgs, context, info) =>
-      context.once(info, async () => {
-        context.refusePeople();
-        return context.botControl.report(input);
-      }),
   },
   Subscription: {
-    cluster: (_, _args, context) => states(context),
-    clusterEvents: (_, { after, kinds }: SubscriptionClusterEventsArgs, { service, signal, isBound }) => {
-      const isShown = (kind: string): boolean => !isBound || kind !== 'CACHE';
-      const positions = after ? boundedList(after, 'after') : null;
-      return shownEvents(
-        service.clusterEvents({
-          after: positions?.map((position) => ({ ...position, source: position.source as NodeId })) ?? null,
-          kinds: kinds || isBound ? new Set((kinds ?? clusterEventKinds).filter(isShown)) : null,
-          signal,
-        }),
-      );
-    },
+    cluster: withTraits({ readsGraph: false }, (_, _args, context) => states(context)),
+    clusterEvents: withTraits(
+      { readsGraph: false },
+      (_, { after, kinds }: SubscriptionClusterEventsArgs, { service, signal, isBound }) => {
+        const isShown = (kind: string): boolean => !isBound || kind !== 'CACHE';
+        const positions = after ? boundedList(after, 'after') : null;
+        return shownEvents(
+          service.clusterEvents({
+            after: positions?.map((position) => ({ ...position, source: position.source as NodeId })) ?? null,
+            kinds: kinds || isBound ? new Set((kinds ?? clusterEventKinds).filter(isShown)) : null,
+            signal,
+          }),
+        );
+      },
+    ),
   },
   Cluster: {
     leader: (state: ClusterState) => nodeNamed(state.leader, state),
@@ -111,11 +104,6 @@ export const clusterResolvers: ResolverMap = {
   CacheStats: {
     hitRate: ({ hits, misses }: CacheReport) => (hits + misses === 0 ? 0 : hits / (hits + misses)),
   },
-  Bot: {
-    heardAt: ({ heardAtMs }: HeardBot) => heardAtMs,
-    /** Deeds name entities, even those that rules hide from the client. */
-    deeds: ({ deeds }: HeardBot, _args, { seesAll }) => (seesAll ? deeds : []),
-  },
 };
 
 /** Declared as a method for the same reason as Resolver. */
@@ -123,14 +111,15 @@ type Act = { act(service: NodeService, args: unknown): Promise<void> }['act'];
 
 /** The resolver of a mutation that answers with the new state of the cluster. */
 function clusterMutation(act: Act, { needsLeader = true } = {}): Resolver {
-  return (_, args, context, info) =>
+  return withTraits(forOperators, (_, args, context, info) =>
     context.once(info, async () => {
-      const { session } = context.caller;
+      const { session } = context.request;
       // These changes are no commands, whose session the leader would check. This node may not know yet that it has ended.
-      if (needsLeader && session !== null) await context.accounts.sessions.confirm(session);
+      if (needsLeader && session !== undefined) await context.sessions?.confirm(session);
       await act(context.service, args);
       return context.service.clusterState();
-    });
+    }),
+  );
 }
 
 /** A ClusterNode has the members of its report, and what the answering node knows of it. */

@@ -8,7 +8,8 @@ import { operationsOf, searchFieldOf } from '#server/declarations/typed/entity-o
 import { inputsOf } from '#server/declarations/typed/filters.ts';
 import { inputFields } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
-import { keySpaces, oncePer, typesIn } from '#server/graph/declarations.ts';
+import { keySpaces, typesIn } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { Declarations, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { assert } from '#server/graph/errors.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -28,7 +29,6 @@ import type { ResolverMap } from './resolver.ts';
 export const declaredResolvers: ResolverMap = {
   Query: {
     declared: (_, _args, { declarations }, { schema }) => ({
-      social: schema.getQueryType()?.getFields()['friendPath'] !== undefined,
       entityTypes: describedTypes(schema)(declarations),
     }),
   },

@@ -127,17 +127,18 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
 const timeBeginning = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d/;
 
 /** Whether clients can get the value as the type that the schema declares. It may have been written under another one. */
-function isWritable({ kind, list }: PropertyDeclaration, value: JsonValue): boolean {
-  if (!list) return isWritableAs(kind, value);
-  return Array.isArray(value) && value.every((item) => item === null || isWritableAs(kind, item));
+function isWritable(property: PropertyDeclaration, value: JsonValue): boolean {
+  if (!property.list) return isWritableAs(property, value);
+  return Array.isArray(value) && value.every((item) => item === null || isWritableAs(property, item));
 }
 
-function isWritableAs(kind: PropertyKind, value: JsonValue): boolean {
+function isWritableAs(property: PropertyDeclaration, value: JsonValue): boolean {
+  const { kind } = property;
   if (kind === 'DateTime')
     return typeof value === 'string'
       ? timeBeginning.test(value)
       : typeof value === 'number' && value >= timeMsMin && value <= timeMsMax;
-  return isOfKind(kind, value) || isConvertible(kind, value);
+  return isOfKind(property, value) || isConvertible(kind, value);
 }
 
 /** Whether the scalar converts the value, such as the text "12" to a number. */

@@ -7,13 +7,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';
 import type { FieldResolvers, Resolver } from './resolver.ts';
-
-const calls = new WeakSet<Resolver>();
-
-/** Whether a function of the app answers the field. */
-export function isFunctionCall(resolver: Resolver | undefined): boolean {
-  return resolver !== undefined && calls.has(resolver);
-}
+import { withTraits } from './resolver.ts';
 
 /** The fields of Mutation that only functions can answer. `answered`: the resolvers of all others. */
 export function ownMutations(known: KnownDefinitions, answered: FieldResolvers): readonly FieldDefinitionNode[] {
@@ -82,6 +76,5 @@ function callOf(field: FieldDefinitionNode, known: KnownDefinitions): Resolver {
       });
     });
   };
-  calls.add(resolver);
-  return resolver;
+  return withTraits({ callsFunction: true }, resolver);
 }

@@ -6,35 +6,26 @@ import type {
   ChangeAssociationTypeInput,
   CreateEntityInput,
   DeleteInput,
-  FriendshipInput,
-  LikeInput,
   MutationStatus,
-  PostStatusInput,
   RemoveAssociationInput,
-  UnfriendInput,
-  UnlikeInput,
   UpdateEntityInput,
 } from '#schema/generated/server.ts';
 import type { Commit, MutationStatusAnswer } from '#server/cluster/node-service.ts';
-import { accountProperty } from '#server/graph/accounts/account.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
+import { credentialsProperty } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { asksForFriendships } from '#server/graph/evaluation/people-functions.ts';
-import { isCreation, withoutImports } from '#server/graph/evaluation/command.ts';
-import type { Command, EntityReference, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
+import { withoutImports, type OperationOf } from '#server/graph/evaluation/command.ts';
+import type { EntityReference, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
-import { isBlank } from '#server/graph/key-text.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
 import { declaredAssociation, idOfType } from './arguments.ts';
-import type { Resolver, ResolverMap } from './resolver.ts';
+import type { Resolver, ResolverMap, ReadInput, GraphMutation } from './resolver.ts';
+import { withTraits } from './resolver.ts';
 
-type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { readonly kind: Kind }>;
 type Json = Readonly<Record<string, unknown>> | null | undefined;
-
-const inputReaders = new WeakMap<Resolver, ReadInput>();
 
 /** Mutations of any declared entity and association type. */
 export const mutationResolvers: ResolverMap = {
@@ -61,7 +52,6 @@ export const mutationResolvers: ResolverMap = {
       const newType = declaredAssociation(declarations, input.newType).type;
       return changeOfEdge({ kind: 'change-association-type', ...edgeOf(input, declarations), newType });
     }),
-    batch: batchMutation(new Map()),
   },
   EntityPayload: { entity: payloadEntity('entity') },
   AssociationPayload: { association: payloadEdge },
@@ -114,74 +104,14 @@ function withPlaces(operation: Operation, starts: readonly number[]): Operation 
   return references.length === 0 ? operation : { ...operation, ...(Object.fromEntries(references) as object) };
 }
 
-/** Mutations for posts, friendships and likes. */
-export const socialMutationResolvers: ResolverMap = {
-  Mutation: {
-    postStatus: graphMutation((input: PostStatusInput) => {
-      const { author, inReplyTo = null, pictures, pictureTexts, properties, text } = input;
-      const shown = { text, pictures, pictureTexts };
-      const created = { created: 0 };
-      const posted = { from: idOfType(author, 'User', 'author'), type: 'posted', to: created };
-      const reply =
-        inReplyTo === null
-          ? []
-          : [addition({ from: created, type: 'repliesto', to: idOfType(inReplyTo, 'Status', 'inReplyTo') })];
-      return {
-        operations: [
-          { kind: 'create-entity', type: 'Status', properties: propertiesOf(shown, properties) },
-          addition(posted),
-          ...reply,
-        ],
-        payload: ([status]) => ({ status: status?.id ?? null }),
-      };
-    }),
-    befriend: graphMutation((input: FriendshipInput, declarations) => {
-      const friendship = friendshipOf(input);
-      const change = changeOfEdge(addition(friendship, input.properties));
-      if (!asksForFriendships(declarations)) return change;
-      const properties = propertiesOf({}, input.properties);
-      const hasProperties = Object.keys(properties).length > 0;
-      const asked = { user: idIn(friendship.from), friend: idIn(friendship.to), ...(hasProperties && { properties }) };
-      const operations = [{ kind: 'call', name: 'befriend', input: asked }] as const;
-      // For mixed nodes: a leader of 0.2.1 would drop the properties.
-      return { ...change, operations, ...(hasProperties && { needsUpgrade: true }) };
-    }),
-    unfriend: graphMutation((input: UnfriendInput) =>
-      changeOfEdge({ kind: 'remove-association', ...friendshipOf(input) }),
-    ),
-    likeStatus: graphMutation((input: LikeInput) => changeOfEdge(addition(likeOf(input), input.properties))),
-    unlikeStatus: graphMutation((input: UnlikeInput) => changeOfEdge({ kind: 'remove-association', ...likeOf(input) })),
-  },
-  FriendshipPayload: { user: payloadEntity('from'), friend: payloadEntity('to'), edge: payloadEdge },
-  LikePayload: { user: payloadEntity('from'), status: payloadEntity('to'), edge: payloadEdge },
-};
-
-/** The content of a mutation: the operations of its command, and the fields of its payload except `commit`. */
-interface GraphMutation extends Pick<Command, 'skipsFunctions' | 'needsUpgrade'> {
-  /** For a client that has sent the operations as a list: the place in it of each of the `operations`. Errors refer to them by it. */
-  readonly placeOf?: (operation: number) => number;
-  readonly operations: readonly Operation[];
-  readonly payload: (results: readonly OperationResult[]) => object;
-}
-
-type Input = { readonly idempotencyKey?: string | null };
-
-/** Declared as a method, like `Resolver`, so that TypeScript lets each mutation declare a narrower input type. */
-export type ReadInput = { read(input: Input, declarations: Declarations): GraphMutation }['read'];
-
-/** How the resolver of a mutation reads its input. Undefined: it was not made by `graphMutation`. */
-export function inputReaderOf(resolver: Resolver): ReadInput | undefined {
-  return inputReaders.get(resolver);
-}
-
 /** The resolver of a mutation of the graph. `read` turns the input into a command, and throws BAD_INPUT if it cannot. */
 export function graphMutation(read: ReadInput): Resolver {
-  const resolver: Resolver = (_, { input }: { readonly input: Input }, context, info) =>
+  const resolver: Resolver = (_, { input }: { readonly input: Parameters<ReadInput>[0] }, context, info) =>
     context.once(info, async () => {
       const { payload, placeOf, ...asked } = read(input, context.declarations);
       const command = context.isBound && context.declarations.rules?.subject ? withoutImports(asked) : asked;
       try {
-        refuseBlankTexts(command.operations, context.declarations);
+        for (const module of context.declarations.modules ?? []) module.checkMutation?.(command.operations);
         const { commit, results } = await context.mutate(info, command, input.idempotencyKey);
         return { ...payload(results), commit };
       } catch (error) {
@@ -192,8 +122,7 @@ export function graphMutation(read: ReadInput): Resolver {
           : error;
       }
     });
-  inputReaders.set(resolver, read);
-  return resolver;
+  return withTraits({ readInput: read }, resolver);
 }
 
 /** Names a property as the schema does, without its operation, for clients that did not send a list of operations. */
@@ -222,19 +151,19 @@ export function payloadEntity(field: string): Resolver {
 }
 
 /** An association, named by the ids of its entities. */
-interface Edge {
+export interface EdgeIds {
   readonly from: EntityId;
   readonly type: string;
   readonly to: EntityId;
 }
 
-function payloadEdge(edge: unknown, _args: unknown, { reader }: Parameters<Resolver>[2]): unknown {
-  const { from, type, to } = edge as Edge;
+export function payloadEdge(edge: unknown, _args: unknown, { reader }: Parameters<Resolver>[2]): unknown {
+  const { from, type, to } = edge as EdgeIds;
   return reader.association(from, type, to);
 }
 
 /** The payload holds the association as it is after the mutation. */
-function changeOfEdge(
+export function changeOfEdge(
   operation: Extract<Operation, { readonly from: EntityReference; readonly to: EntityReference }>,
 ): GraphMutation {
   const type = operation.kind === 'change-association-type' ? operation.newType : operation.type;
@@ -243,42 +172,18 @@ function changeOfEdge(
 }
 
 /** The id of an entity. Only the operations of a batch can refer to one that is created with them. */
-function idIn(reference: EntityReference): EntityId {
+export function idIn(reference: EntityReference): EntityId {
   if (typeof reference === 'number') return reference;
   throw new GraphError('BAD_INPUT', `#${reference.created} is only valid in a batch`);
-}
-
-function friendshipOf({ user, friend }: { readonly user: string; readonly friend: string }): Edge {
-  return { from: idOfType(user, 'User', 'user'), type: 'friend', to: idOfType(friend, 'User', 'friend') };
-}
-
-function likeOf({ user, status }: { readonly user: string; readonly status: string }): Edge {
-  return { from: idOfType(user, 'User', 'user'), type: 'likes', to: idOfType(status, 'Status', 'status') };
-}
-
-/** An association that exists already is not changed. */
-function addition(
-  { from, type, to }: Pick<OperationOf<'add-association'>, 'from' | 'type' | 'to'>,
-  given?: Json,
-): OperationOf<'add-association'> {
-  return {
-    kind: 'add-association',
-    from,
-    type,
-    to,
-    time: null,
-    properties: propertiesOf({}, given),
-    ifPresent: 'keep',
-  };
 }
 
 /** Merges the properties that an input has as separate `fields` with the `others`, in `properties`. None may be given twice. */
 export function propertiesOf(fields: Readonly<Record<string, unknown>>, others: Json): PropertyChanges {
   const properties: Record<string, unknown> = { ...others };
-  if (Object.hasOwn(properties, accountProperty))
+  if (Object.hasOwn(properties, credentialsProperty))
     throw new GraphError(
       'FORBIDDEN',
-      `${accountProperty} belongs to the cluster: change passwords with changePassword`,
+      `${credentialsProperty} belongs to the cluster: change passwords with changePassword`,
     );
   for (const [name, value] of Object.entries(fields)) {
     if (value === undefined) continue;
@@ -440,39 +345,4 @@ export function mutationOutcome({ status, recorded }: MutationStatusAnswer): {
 /** For each operation, the id of the entity that it created; otherwise null. */
 function createdIds(results: readonly OperationResult[]): readonly (string | null)[] {
   return results.map(({ id, type }) => (id === null || !type ? null : encodeGlobalId(type, id)));
-}
-
-/** The property that holds the visible text of each built-in type. */
-const seenBy: ReadonlyMap<string, string> = new Map([
-  ['User', 'name'],
-  ['Status', 'text'],
-]);
-
-/**
- * Rejects users without a visible name, and statuses without a visible text. Earlier versions accepted them, so imports still do, and
- * stored ones remain. This does not apply to apps that leave out the built-in types.
- */
-function refuseBlankTexts(operations: readonly Operation[], { associations }: Declarations): void {
-  // An app without the built-in types may define another User, but hardly one who posts statuses.
-  const posted = associations.get('posted');
-  if (posted?.fromType !== 'User' || posted.toType !== 'Status') return;
-  for (const [place, operation] of operations.entries()) {
-    if (!isCreation(operation) && operation.kind !== 'update-entity') continue;
-    if (operation.kind === 'create-entity' && operation.isIncomplete === true) continue;
-    const property = seenBy.get(typeOf(operation, operations) ?? '');
-    const value = property === undefined ? null : operation.properties[property];
-    if (typeof value === 'string' && isBlank(value))
-      throw new GraphError('BAD_INPUT', `operations[${place}].properties.${property} must not be blank`);
-  }
-}
-
-/** The type of the entity. Usually the id that the client sent contains it. Null: only the graph knows the type. */
-function typeOf(
-  operation: OperationOf<'create-entity' | 'put-entity' | 'update-entity'>,
-  operations: readonly Operation[],
-): string | null {
-  if (isCreation(operation)) return operation.type;
-  if (typeof operation.id === 'number') return operation.expectedType;
-  const created = operations[operation.id.created];
-  return isCreation(created) ? created.type : null;
 }

@@ -3,15 +3,10 @@ import type {
   QueryAssociationsArgs,
   QueryEntitiesArgs,
   QueryEntityArgs,
-  QueryMostConnectedArgs,
   QueryMutationStatusArgs,
   QueryNodeArgs,
   QueryNodesArgs,
-  QueryRandomStatusesArgs,
-  QueryRandomUsersArgs,
-  QuerySearchArgs,
 } from '#schema/generated/server.ts';
-import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -22,11 +17,11 @@ import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { mapKeepingErrors } from '../context/reader.ts';
 import { boundedList, cursorOf, declaredAssociation, declaredEntity, idOfType, pageLength } from './arguments.ts';
-import { allOfType, associationConnection, Connection, entitiesOf, isPartial } from './connections.ts';
+import { allOfType, associationConnection, Connection } from './connections.ts';
 import type { Edge } from './connections.ts';
 import { mutationOutcome } from './mutations.ts';
-import type { FieldInfo, FieldResolvers, ResolverMap } from './resolver.ts';
-import { searchUsers } from './search.ts';
+import type { FieldResolvers, ResolverMap } from './resolver.ts';
+import { withTraits } from './resolver.ts';
 
 /** For the edges of `associations`. Other lists know the type of their associations, whose fields have the resolvers of that type. */
 const associationEdgeResolvers: FieldResolvers = {
@@ -60,10 +55,11 @@ export const queryResolvers: ResolverMap = {
       const ids = new Set(boundedList(args.to, 'to').map((id) => idOfType(id, toType, 'to', declarations)));
       return chosenAssociations(context, { from, type, ids: [...ids] }, args);
     },
-    mutationStatus: (_, { idempotencyKey }: QueryMutationStatusArgs, context, info) =>
+    mutationStatus: withTraits({ readsGraph: false }, (_, { idempotencyKey }: QueryMutationStatusArgs, context, info) =>
       context.once(info, async () =>
         mutationOutcome(await context.service.mutationStatus(idempotencyKey, context.owner)),
       ),
+    ),
   },
   AssociationEdge: associationEdgeResolvers,
   Association: {
@@ -71,17 +67,6 @@ export const queryResolvers: ResolverMap = {
     type: ({ type }: Association, _args, { declarations }) => associationTypeName(declarations, type),
     from: ({ from }: Association, _args, { reader }) => reader.entity(from),
     to: ({ to }: Association, _args, { reader }) => reader.entity(to),
-  },
-};
-
-/** Queries for the built-in users and statuses, where only the database knows the matching entities. */
-export const socialQueryResolvers: ResolverMap = {
-  Query: {
-    mostConnected: (_, { first }: QueryMostConnectedArgs, context) =>
-      found(context, { kind: 'most-connected', type: 'friend', length: pageLength(first) }),
-    search: (_, args: QuerySearchArgs, context) => searchUsers(context, args),
-    randomUsers: (_, { count }: QueryRandomUsersArgs, context, info) => random(context, info, 'User', count),
-    randomStatuses: (_, { count }: QueryRandomStatusesArgs, context, info) => random(context, info, 'Status', count),
   },
 };
 
@@ -125,24 +110,4 @@ function chosenAssociations(
       }),
     count: () => reader.count(from, type),
   });
-}
-
-/** The entities that the database has found and that still exist. */
-function found(context: OperationContext, query: StoreQuery): MaybePromise<readonly Entity[]> {
-  const entities = andThen(context.reader.query(query), (result) => {
-    if (isPartial(result)) context.markPartial(query.kind);
-    return entitiesOf(context, idsIn(result));
-  });
-  return andThen(entities, (all) => all.filter((entity) => entity !== null));
-}
-
-/** Random entities. The number is drawn once per operation: else each run would send another query, and none could be the answer. */
-function random(
-  context: OperationContext,
-  info: FieldInfo,
-  type: string,
-  count: number,
-): MaybePromise<readonly Entity[]> {
-  const seed = context.remember(info, Math.random);
-  return found(context, { kind: 'random', type, length: pageLength(count, 'count'), seed });
 }

@@ -1,6 +1,10 @@
 import type { GraphQLResolveInfo } from 'graphql';
+import type { ClientRole } from '#server/config/config.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import type { Command, Operation } from '#server/graph/evaluation/command.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 
 /** What a resolver learns of its field. Compiled operations (`operation-program.ts`) give no more, a whole path only to root fields, and the variables
@@ -15,7 +19,40 @@ export type FieldInfo = Pick<GraphQLResolveInfo, 'schema' | 'path' | 'fieldNodes
  */
 export type Resolver = {
   resolve(parent: unknown, args: unknown, context: OperationContext, info: FieldInfo): unknown;
-}['resolve'];
+}['resolve'] &
+  FieldTraits;
+
+/** What the gateway must know of a field before it runs. */
+export interface FieldTraits {
+  /** The role that a mutation needs. Default: `write`. */
+  readonly role?: ClientRole;
+  /** False: the root field needs no read session, so it is answered whatever has failed. */
+  readonly readsGraph?: boolean;
+  /** For a mutation of the graph: turns its input into operations. The functions of an app call it too. */
+  readonly readInput?: ReadInput;
+  /** A function of the app answers the mutation. */
+  readonly callsFunction?: true;
+}
+
+/** The traits of a mutation that changes the cluster rather than the graph. */
+export const forOperators: FieldTraits = { role: 'operate', readsGraph: false };
+
+export function withTraits(traits: FieldTraits, resolver: Resolver): Resolver {
+  return Object.assign(resolver, traits);
+}
+
+/** The content of a mutation: the operations of its command, and the fields of its payload except `commit`. */
+export interface GraphMutation extends Pick<Command, 'skipsFunctions' | 'needsUpgrade'> {
+  /** For a client that has sent the operations as a list: the place in it of each of the `operations`. Errors refer to them by it. */
+  readonly placeOf?: (operation: number) => number;
+  readonly operations: readonly Operation[];
+  readonly payload: (results: readonly OperationResult[]) => object;
+}
+
+type Input = { readonly idempotencyKey?: string | null };
+
+/** Declared as a method, like `Resolver`, so that TypeScript lets each mutation declare a narrower input type. */
+export type ReadInput = { read(input: Input, declarations: Declarations): GraphMutation }['read'];
 
 export type FieldResolvers = Readonly<Record<string, Resolver>>;
 /** By the types of the schema. A field without a resolver is the member of its parent with the same name. */
@@ -29,3 +66,9 @@ export interface StreamEvent<Value> {
 
 /** Thrown by the source of a subscription to end the stream. The client receives this error. */
 export class StreamEnd extends GraphError {}
+
+/** The resolvers of all these maps. */
+export function joined(...maps: readonly ResolverMap[]): ResolverMap {
+  const types = new Set(maps.flatMap((map) => Object.keys(map)));
+  return Object.fromEntries([...types].map((type) => [type, Object.assign({}, ...maps.map((map) => map[type]))]));
+}

@@ -1,6 +1,5 @@
 /** Finding entities by the words of their properties. */
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
-import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Conditions } from '#server/graph/indexed-query.ts';
 import { sortForm } from '#server/graph/property-indexes.ts';
@@ -97,34 +96,6 @@ function countOf(context: OperationContext, sought: Sought): MaybePromise<number
   return andThen(allOf(counts), ([exact = 0, near = 0]) => (exact + near > foundCountMax ? null : exact + near));
 }
 
-/** The field `search`, without pages. While the index is built, it returns what it finds, marked as partial; other searches fail. */
-export function searchUsers(
-  context: OperationContext,
-  { text, first }: SearchArguments,
-): MaybePromise<readonly Entity[]> {
-  const type = 'User';
-  const length = pageLength(first);
-  const ids = andThen(context.reader.query({ kind: 'search', type, text, length }), (result) => {
-    if (result.kind !== 'ids') return [];
-    if (result.isPartial === true) {
-      context.markPartial('search');
-      return result.ids;
-    }
-    const missing = length - result.ids.length;
-    if (missing === 0) return result.ids;
-    const isAlone = result.ids.length === 0;
-    const sought = { type, text, where: [], asked: null };
-    return andThen(findNear(context, { ...sought, after: null, length: missing }, { isAlone }), (near) => {
-      if (near.isPartial) context.markPartial('search');
-      return [...result.ids, ...near.places.map(({ id }) => id)];
-    });
-  });
-  return andThen(
-    andThen(ids, (found) => entitiesOf(context, found)),
-    (all) => all.filter((entity) => entity !== null),
-  );
-}
-
 /** The next entities with these words. Matches with a typing error are looked up only if the exact matches do not fill the page. */
 function findPage(context: OperationContext, wanted: WantedPage): MaybePromise<FoundPage> {
   const { after, length } = wanted;
@@ -145,7 +116,7 @@ function findPage(context: OperationContext, wanted: WantedPage): MaybePromise<F
  * Matches with a typing error, for the rest of a page. If the client may read none of the many that were checked, the page is partial.
  * `isAlone`: the page has no other matches; then it fails with LIMIT_EXCEEDED.
  */
-function findNear(
+export function findNear(
   context: OperationContext,
   wanted: WantedPage,
   { isAlone }: { readonly isAlone: boolean },

@@ -2,9 +2,7 @@
  * The queries and mutations of each entity type, such as `photo`, `photos`, `createPhoto`, `updatePhoto` and `deletePhoto`. They are
  * derived from the schema. All changes of one mutation form one command, and so one commit.
  */
-import type { DocumentNode } from 'graphql';
 import type { DeleteInput, AssociationListChanges } from '#schema/generated/server.ts';
-import { byPresentName } from '#server/declarations/later-files.ts';
 import { aggregateOf } from '#server/declarations/typed/aggregates.ts';
 import { allOperations, searchFieldOf, type EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import { inputFields, type InputField } from '#server/declarations/typed/input-fields.ts';
@@ -23,8 +21,6 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { shownProperties, toStoredNames } from '#server/graph/schema-names.ts';
 import { declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
-import { accountResolvers } from './accounts.ts';
-import { functionCalls } from './function-calls.ts';
 import { searchQuery } from './search.ts';
 import { matchingMutation } from './matching.ts';
 import {
@@ -42,10 +38,8 @@ import type { FieldResolvers, Resolver, ResolverMap } from './resolver.ts';
 import { aggregateResolvers } from './aggregates.ts';
 import { listOfType, type ListArguments } from './filtered-list.ts';
 
-/** Returns `resolvers`, completed with derived resolvers for the operations of the entity types. */
-export function withTypedOperations(typeDefs: DocumentNode, resolvers: ResolverMap): ResolverMap {
-  const known = new KnownDefinitions(typeDefs.definitions);
-  const merged = new Map<string, FieldResolvers>(Object.entries(byPresentName(typeDefs, resolvers)));
+export function typedResolvers(known: KnownDefinitions): ResolverMap {
+  const merged = new Map<string, FieldResolvers>();
   const add = (type: string, fields: FieldResolvers): void => void merged.set(type, { ...fields, ...merged.get(type) });
   const typed = new Map<string, TypedOperations>();
   for (const operations of allOperations(known)) {
@@ -61,13 +55,7 @@ export function withTypedOperations(typeDefs: DocumentNode, resolvers: ResolverM
       add(type, fields);
     add(operations.payload, { [operations.payloadField]: payloadEntity(operations.payloadField) });
   }
-  const mutations = merged.get('Mutation');
-  if (mutations?.['batch'] !== undefined) merged.set('Mutation', { ...mutations, batch: batchMutation(typed) });
-  for (const [type, fields] of Object.entries(
-    byPresentName(typeDefs, accountResolvers(known, merged.get('Mutation') ?? {})),
-  ))
-    add(type, fields);
-  add('Mutation', functionCalls(known, merged.get('Mutation') ?? {}));
+  merged.set('Mutation', { ...merged.get('Mutation'), batch: batchMutation(typed) });
   return Object.fromEntries(merged);
 }
 

@@ -1,18 +1,15 @@
 import { GraphQLError, Kind, type DocumentNode, type FieldDefinitionNode } from 'graphql';
 import { directiveOf } from '#server/declarations/type-nodes.ts';
-import { isFunctionCall } from './function-calls.ts';
 import type { ResolverMap } from './resolver.ts';
-import { withTypedOperations } from './typed-operations.ts';
 
 const rootTypes: ReadonlySet<string> = new Set(['Query', 'Mutation', 'Subscription']);
 
 /** An error for each field that has no resolver, and none that follows from a declaration: queries for it could not be answered. */
 export function unansweredFields(
   typeDefs: DocumentNode,
-  own: ResolverMap,
+  resolvers: ResolverMap,
   hasFunctions = false,
 ): readonly GraphQLError[] {
-  const resolvers = withTypedOperations(typeDefs, own);
   return typeDefs.definitions.flatMap((definition) => {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) return [];
     const type = definition.name.value;
@@ -24,7 +21,7 @@ export function unansweredFields(
     return (definition.fields ?? [])
       .filter((field) => {
         const resolver = resolvers[type]?.[field.name.value];
-        return needsCode(field) && (resolver === undefined || (isFunctionCall(resolver) && !hasFunctions));
+        return needsCode(field) && (resolver === undefined || (resolver.callsFunction && !hasFunctions));
       })
       .map((field) => {
         const advice =

@@ -1,15 +1,15 @@
 import { hash } from 'node:crypto';
-import type { AccountSession } from '#server/graph/accounts/account.ts';
+import type { ClientRole } from '#server/config/config.ts';
 import type { AccessRules } from '#server/graph/declarations.ts';
+import type { Session } from '#server/graph/evaluation/command.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { keyCharactersMax } from '#server/graph/limits.ts';
-import type { Role } from '../documents/document-checks.ts';
 
 /** A client that is bound by rules. */
 export interface Actor {
   /** The subject of its token; null: the token names none. */
   readonly subject: string | null;
-  /** For a person with an account: their entity. It counts instead of the subject, which can pass to somebody else. */
+  /** For a person who has signed in: their entity. It counts instead of the subject, which can pass to somebody else. */
   readonly person?: EntityId;
   /** A short ASCII text. Clients with the same text and role get the same answers. Empty: everybody may read everything. */
   readonly audience: string;
@@ -31,9 +31,9 @@ export class Actors {
 
   /** Undefined: no rules bind the client, and it may do everything that its role allows. */
   of(client: {
-    readonly role: Role;
+    readonly role: ClientRole;
     readonly subject: string | null;
-    readonly session?: AccountSession;
+    readonly session?: Session;
   }): Actor | undefined {
     const { role, session, subject: named } = client;
     if (this.#rules === undefined || role === 'operate') return undefined;

@@ -1,6 +1,7 @@
 /** What the rules of a schema say about reading, whoever the client is. */
 import type { StoreQuery } from '#server/graph/cache-key.ts';
-import { oncePer, propertyOfSpace, typesIn } from '#server/graph/declarations.ts';
+import { propertyOfSpace, typesIn } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { AccessPath, Allowed, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';

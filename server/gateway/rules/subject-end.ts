@@ -5,7 +5,8 @@
 import { indexedSteps } from '#server/graph/answers/indexed-answer.ts';
 import { foundSteps } from '#server/graph/answers/found-answer.ts';
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
-import { oncePer, type AccessPath, type Declarations } from '#server/graph/declarations.ts';
+import { type AccessPath, type Declarations } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';

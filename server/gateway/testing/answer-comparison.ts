@@ -2,9 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { getNamedType, type ExecutionResult } from 'graphql';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { DocumentCache } from '../documents/document-cache.ts';
 import { KeptAnswers } from '../execution/kept-answers.ts';
-import { BotControl } from '../context/bot-control.ts';
-import { CompiledDocument, DocumentCache } from '../documents/compiled-document.ts';
+import { BotControl } from '#server/modules/bot/bot-control.ts';
+import { CompiledDocument } from '../documents/compiled-document.ts';
 import { OperationExecutor } from '../execution/operation-executor.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
 import { fieldDocuments } from './field-documents.ts';
@@ -97,7 +98,7 @@ export class AnswerComparison {
   again = 0;
 
   constructor(service: NodeService, answers: KeptAnswers) {
-    const options = { service, declarations, botControl: new BotControl(), readDeadlineMs: 10_000 };
+    const options = { service, declarations, moduleServices: [new BotControl()], readDeadlineMs: 10_000 };
     const more = { costMax: 1e12, log: recordingLog(), counters: noCounters };
     this.#kept = new OperationExecutor({ ...options, ...more, answers });
     this.#fresh = new OperationExecutor({ ...options, ...more, answers: new KeptAnswers(0) });

@@ -23,12 +23,8 @@ import type {
   OperationDefinitionNode,
 } from 'graphql';
 import { listLengthMax } from '#server/graph/limits.ts';
-import {
-  documentAliasesMax,
-  documentLimitErrors,
-  documentTokensMax,
-  estimateCost,
-} from '../documents/document-checks.ts';
+import { documentAliasesMax, documentLimitErrors, documentTokensMax } from '../documents/document-checks.ts';
+import { estimateCost } from '../documents/operation-cost.ts';
 import { fieldDocuments, objectTypesOf } from './field-documents.ts';
 
 export interface LargestQuery {

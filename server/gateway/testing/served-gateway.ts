@@ -3,13 +3,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
-import { PeopleFunctions } from '#server/graph/evaluation/people-functions.ts';
-import type { GatewayConfig } from '../gateway-options.ts';
+import type { OwnSchema } from '#server/config/config.ts';
+import { functionsOf } from '#server/modules/module.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
+import type { GatewayConfig } from '../gateway-config.ts';
 import { PublicPort, waitingHandlers, type PublicPortOptions } from '../http/public-port.ts';
 import { readWebClient, startGateway } from '../http-server.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { MemoryNode } from './memory-node.ts';
-import { noCounters, recordingLog, schemaFolder } from './test-gateway.ts';
+import { noCounters, recordingLog } from './test-gateway.ts';
 
 export const bodyBytesMax = 64 * 1024;
 
@@ -21,7 +22,7 @@ export const gatewayConfig: GatewayConfig = {
   tokenRoles: null,
   jsonWebTokens: null,
   trustedDocuments: null,
-  schema: { social: true },
+  schema: {},
   publicUrl: 'http://127.0.0.1:4000',
   publicUrls: new Map([['n2', 'http://n2.example:4001']]),
   timings: { readDeadlineMs: 1000, keepAliveMs: 65_000 },
@@ -41,7 +42,7 @@ export const gatewayConfig: GatewayConfig = {
 
 /** A gateway on a free port of this machine, over a node in memory, with a small web client. `types`: added to the built-in ones. */
 export async function serveGateway(
-  config: Partial<GatewayConfig> = {},
+  config: Partial<GatewayConfig & { readonly schema: Partial<OwnSchema> }> = {},
   patience: NonNullable<PublicPortOptions['patience']> = {},
   types: string | null = null,
 ) {
@@ -53,9 +54,9 @@ export async function serveGateway(
   writeFileSync(join(folder, 'assets', 'main-abc123.js.br'), brotliCompressSync(script));
   writeFileSync(join(folder, 'assets', 'main-abc123.js.gz'), gzipSync(script));
   writeFileSync(join(folder, 'secret.bin'), 'in the folder');
-  const read = readDeclarations(schemaFolder, { text: types, accounts: config.schema?.accounts === true });
+  const read = readNodeSchema(config.schema, types);
   const service = new MemoryNode(read.declarations);
-  if (config.schema?.accounts === true) service.functions = new PeopleFunctions(null);
+  service.functions = functionsOf(read.modules, null);
   const log = recordingLog();
   const errorCodes: string[] = [];
   const { listen } = { ...gatewayConfig, ...config };

@@ -2,12 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ExecutionResult, GraphQLError, GraphQLSchema } from 'graphql';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { DocumentCache } from '../documents/document-cache.ts';
 import { KeptAnswers } from '../execution/kept-answers.ts';
-import { BotControl } from '../context/bot-control.ts';
-import { CompiledDocument, DocumentCache } from '../documents/compiled-document.ts';
+import { BotControl } from '#server/modules/bot/bot-control.ts';
+import { CompiledDocument } from '../documents/compiled-document.ts';
 import { answerInParts, type IncrementalResult } from '../execution/deferral.ts';
 import { executableSchema } from '../execution/executable-schema.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
@@ -15,30 +17,22 @@ import { OperationExecutor } from '../execution/operation-executor.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
 import type { ResultStream } from '../execution/streams.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { resolvers } from '../resolvers/all-resolvers.ts';
 import { Actors } from '../rules/actors.ts';
 import { MemoryNode } from './memory-node.ts';
 
-export const schemaFolder = join(import.meta.dirname, '..', '..', '..', 'schema');
-import { unansweredFields } from '../resolvers/unanswered-fields.ts';
-const builtIn = readDeclarations(schemaFolder);
+const builtIn = readNodeSchema();
 export const { declarations } = builtIn;
 /** High enough for a test to exceed the limit on look-ups. */
 const costMax = 1e12;
-export const schema = executableSchema({ ...builtIn, resolvers });
+export const schema = executableSchema(builtIn);
 
 /** The built-in schema, with the types in a text added. */
 export function schemaWith(types: string): ServedSchema {
   const folder = mkdtempSync(join(tmpdir(), 'types-'));
   try {
     writeFileSync(join(folder, 'types.graphql'), types);
-    const read = readDeclarations(schemaFolder, {
-      path: folder,
-      workingFolder: folder,
-      check: (typeDefs) => unansweredFields(typeDefs, resolvers),
-    });
-    return { schema: executableSchema({ ...read, resolvers }), declarations: read.declarations };
+    const read = readNodeSchema({ path: folder, workingFolder: folder });
+    return { schema: executableSchema(read), declarations: read.declarations };
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -92,7 +86,7 @@ export class TestGateway {
     this.#executor = new OperationExecutor({
       ...served,
       service: this.node,
-      botControl: this.botControl,
+      moduleServices: [this.botControl],
       readDeadlineMs: 1000,
       costMax,
       log: this.log,

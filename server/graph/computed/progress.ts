@@ -3,7 +3,8 @@
  * The record of the schema holds its progress. A change of an association that the leader has passed changes the tally (`follow-changes.ts`). Any other
  * change is left out, because the leader will find it.
  */
-import { oncePer, type Computation, type Declarations } from '../declarations.ts';
+import { type Computation, type Declarations } from '../declarations.ts';
+import { oncePer } from '../once-per.ts';
 import type { Association } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import { comparePositions } from '../opaque-text.ts';

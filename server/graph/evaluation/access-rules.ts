@@ -27,8 +27,6 @@ interface JudgedEdge {
 
 /** By how much the clock of a client may be ahead. */
 const clockErrorMsMax = 60_000;
-/** The built-in associations that put something into the lists of other people, each by one of its two names. */
-const socialAssociations = ['posted', 'likes', 'repliesto', 'friend', 'asks'];
 
 export class CommandJudge {
   /** Entities that the command names and the subject may not read. For the subject they do not exist. */
@@ -93,13 +91,10 @@ export class CommandJudge {
     switch (operation.kind) {
       case 'create-entity':
       case 'put-entity':
-      case 'add-picture':
-      case 'expire-pictures':
-      case 'fold-names':
       case 'call':
         return;
-      case 'change-account':
-        return this.#refuse('change an account');
+      case 'module':
+        return this.#refuse('do this');
       case 'update-entity':
         // An update without properties names the entity only to change its associations.
         if (Object.keys(operation.properties).length === 0) return void this.#see(operation.id);
@@ -120,13 +115,11 @@ export class CommandJudge {
     }
   }
 
-  /** A time in the future would keep a status at the top of all feeds. The associations of an app may have one, such as the date of an event. */
+  /** Associations may have a time in the future, such as the date of an event, unless a module refuses that. */
   #judgeTime({ time, type }: Extract<Operation, { kind: 'add-association' }>): void {
     if (time === null || time <= this.#draft.now + clockErrorMsMax) return;
     const declaration = declaredAssociation(this.#draft.declarations, type);
-    const { fromType, inverse, toType } = declaration;
-    const isSocial = [fromType, toType].every((end) => end === 'User' || end === 'Status');
-    if (isSocial && socialAssociations.some((each) => each === type || each === inverse))
+    if (this.#draft.declarations.modules?.some((module) => module.refusesFutureTime?.(declaration)))
       this.#refuse(`give this ${associationName(declaration)} a time in the future`);
   }
 

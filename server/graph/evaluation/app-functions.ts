@@ -125,7 +125,7 @@ export class CalledFunctions {
       else if (effect.kind === 'entity-removed' && functions.judges(effect.type)) ids.add(effect.id);
       else if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
         const { from, type } = effect.kind === 'association-put' ? effect.association : effect;
-        // No schema declares those of pictures.
+        // No schema declares the hidden ones of modules.
         const { fromType = '' } = draft.declarations.associations.get(type) ?? {};
         if (typesIn(fromType).some((each) => functions.judges(each))) ids.add(from);
       }

@@ -1,5 +1,4 @@
 import { hash } from 'node:crypto';
-import type { AccountChange, AccountSession } from '../accounts/account.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
 import type { JsonValue } from '../entity.ts';
 import type { Conditions } from '../indexed-query.ts';
@@ -52,7 +51,7 @@ export type Operation =
        */
       readonly keepsProperties?: boolean;
       /**
-       * If the association exists already: replace its time and properties, leave it as it is (befriend, like), or give it the new time, if
+       * If the association exists already: replace its time and properties, leave it as it is (as a second like does), or give it the new time, if
        * there is one, and add the given properties to its own.
        */
       readonly ifPresent: 'replace' | 'keep' | 'merge';
@@ -87,14 +86,27 @@ export type Operation =
       /** The arguments of the mutation. */
       readonly input: PropertyChanges;
     }
-  /** Earlier versions know neither this operation nor the next one (`evaluate-pictures.ts`). `data`: the bytes in base64. */
-  | { readonly kind: 'add-picture'; readonly data: string }
-  /** Ends the leases of pictures that began before a time, so that those are removed that nothing refers to. */
-  | { readonly kind: 'expire-pictures'; readonly hashes: readonly string[]; readonly before: TimeMs }
-  /** 0.2.1 knows neither this operation nor the next one (`evaluate-accounts.ts`). */
-  | { readonly kind: 'change-account'; readonly id: EntityId; readonly change: AccountChange }
-  /** Gives people their keys in `foldedNames`. `upTo`: all people up to this one have theirs afterwards; null: that is not known. */
-  | { readonly kind: 'fold-names'; readonly ids: readonly EntityId[]; readonly upTo: EntityId | null };
+  /** An operation of a module (`GraphModule.operations`), as the only one of its command. */
+  | { readonly kind: 'module'; readonly name: string; readonly input: PropertyChanges };
+
+export type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { readonly kind: Kind }>;
+
+const operationKinds: Readonly<Record<Operation['kind'], true>> = {
+  'create-entity': true,
+  'put-entity': true,
+  'update-entity': true,
+  'delete-entity': true,
+  'add-association': true,
+  'set-association': true,
+  'remove-association': true,
+  'change-association-type': true,
+  call: true,
+  module: true,
+};
+
+export function isOperationKind(kind: string): boolean {
+  return Object.hasOwn(operationKinds, kind);
+}
 
 export function isCreation(
   operation: Operation | undefined,
@@ -108,7 +120,7 @@ export function isCall({ operations }: Command): boolean {
 
 /**
  * The operations that a client asks for. All of them take effect in one commit, or none does; there are at most `operationsMax`. A single
- * mutation has one operation. Posting a status has two: create it, and associate it with its author.
+ * mutation has one operation. Creating an entity with its owner has two: create it, and associate it.
  */
 export interface Command {
   readonly operations: readonly Operation[];
@@ -121,12 +133,21 @@ export interface Command {
   readonly matches?: Matches;
   /** The subject of the client's token, by which the rules of the schema judge; null: it has none. Absent: no rules bind the client. */
   readonly actor?: string | null;
-  /** That of a person with an account. The leader refuses the command if it has ended, and finds the actor by it. A leader of 0.2.1 ignores it. */
-  readonly session?: AccountSession;
+  /** That of a person who has signed in. The leader refuses the command if it has ended, and finds the actor by it. A leader of 0.2.1 ignores it. */
+  readonly session?: Session;
   /** For mixed nodes: a leader of 0.2.1 would misread the command, so it is sent in a form that such a leader refuses. */
   readonly needsUpgrade?: true;
   /** For the import of an export: the functions of entity types do not judge it, unless it has an actor. */
   readonly skipsFunctions?: boolean;
+}
+
+/** What the token of a person who has signed in says of them. */
+export interface Session {
+  readonly person: EntityId;
+  /** The session is valid while the person's credentials have this number. */
+  readonly number: number;
+  /** The name of the person when the token was issued. It may be that of another person by now. */
+  readonly name: string;
 }
 
 /** The entities of a type that met conditions at a log index. */
@@ -181,12 +202,6 @@ const identifies: Readonly<Record<Field, boolean>> = {
   newType: true,
   name: true,
   input: true,
-  data: true,
-  hashes: true,
-  before: true,
-  change: true,
-  ids: true,
-  upTo: true,
 };
 /** In the order of the canonical form. They are known in advance, so the names of an operation need not be sorted. */
 const fields = (Object.keys(identifies) as Field[])
@@ -195,12 +210,12 @@ const fields = (Object.keys(identifies) as Field[])
   .map((name) => ({ name, start: `${JSON.stringify(name)}:` }));
 
 function identityOf(operation: Operation): string {
-  // A validated command holds only JSON values, but the type of an operation does not express that.
-  const values = operation as unknown as Readonly<Partial<Record<Field, JsonValue>>>;
+  const values: Readonly<Partial<Record<Field, unknown>>> = operation;
   let text = '';
   for (const { name, start } of fields) {
     const value = values[name];
-    if (value !== undefined) text += (text === '' ? start : `,${start}`) + canonicalJson(value);
+    // A validated command holds only JSON values.
+    if (value !== undefined) text += (text === '' ? start : `,${start}`) + canonicalJson(value as JsonValue);
   }
   return `{${text}}`;
 }

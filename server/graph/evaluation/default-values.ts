@@ -2,7 +2,8 @@
  * A `@default` is stored in place of a missing value, so that a later change of the schema does not change what was written before. Readers still
  * fall back on the default, for data from before the property had one, and for stored data of 0.2.1 and earlier.
  */
-import { oncePer, type PropertyDeclaration } from '../declarations.ts';
+import { type PropertyDeclaration } from '../declarations.ts';
+import { oncePer } from '../once-per.ts';
 import type { PropertyChanges } from './command.ts';
 
 interface Declared {
@@ -32,10 +33,10 @@ function filled(
   return lacking.length === 0 ? given : { ...given, ...Object.fromEntries(lacking) };
 }
 
-/** Not that of a unique property, which only one entity could have, nor that of a picture, whose file the cluster need not have. */
+/** Not that of a unique property, which only one entity could have, nor a reference to something that the cluster need not have. */
 const storedDefaults = oncePer(({ properties, key, unique = [] }: Declared) =>
-  [...properties.values()].flatMap(({ name, kind, defaultValue = null, computed }) => {
-    const isStored = computed === undefined && kind !== 'Picture' && name !== key && !unique.includes(name);
+  [...properties.values()].flatMap(({ name, reference, defaultValue = null, computed }) => {
+    const isStored = computed === undefined && reference === undefined && name !== key && !unique.includes(name);
     return isStored && defaultValue !== null ? [[name, defaultValue] as const] : [];
   }),
 );

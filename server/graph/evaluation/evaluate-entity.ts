@@ -11,15 +11,13 @@ import type { OperationResult, Effect } from '../payload/log-payload.ts';
 import { replacingNewNames, entityTypeName } from '../schema-names.ts';
 import type { CacheKey } from '../cache-key.ts';
 import { smallDeletionEdgesMax, deletionStepEffectsMax } from '../limits.ts';
-import type { Operation } from './command.ts';
+import type { OperationOf } from './command.ts';
 import { withClearedDefaults, withDefaults } from './default-values.ts';
 import { keysBehind, GraphDraft, existingEntity, largeDeletion, nameOf, Refusal } from './graph-draft.ts';
 import type { OperationContext, GraphView } from './graph-draft.ts';
-import { followPictures } from './evaluate-pictures.ts';
+import { afterCommand } from './graph-module.ts';
 import { changeKeys, heldKeys, refuseTakenKeys, removeKeysOf, withStoredKeys } from './unique-keys.ts';
 import { checkEntityProperties, checkPropertiesSize } from './validate.ts';
-
-type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { kind: Kind }>;
 
 export function createEntity(
   operation: OperationOf<'create-entity' | 'put-entity'>,
@@ -325,7 +323,7 @@ export function deletionStep(options: {
   assert(length <= effectsMax, `${length} effects in one step of a deletion`);
   followComputed(draft, options.view);
   options.onChanged?.(draft);
-  followPictures(draft, options.view);
+  afterCommand(draft, options.view, null);
   return { effects: draft.takeEffects(), finished: !edgesLeft };
 }
 

@@ -1,4 +1,5 @@
-import { declaredAssociation, declaredInverse, isOneOf, associationsFrom, isBound, oncePer } from '../declarations.ts';
+import { declaredAssociation, declaredInverse, isOneOf, associationsFrom, isBound } from '../declarations.ts';
+import { oncePer } from '../once-per.ts';
 import type { Declarations, AssociationDeclaration } from '../declarations.ts';
 import type { Effect, OperationResult, Outcome } from '../payload/log-payload.ts';
 import { followComputed } from '../computed/follow-changes.ts';
@@ -8,15 +9,21 @@ import { smallDeletionEdgesMax } from '../limits.ts';
 import type { Association, Properties } from '../entity.ts';
 import { jsonEqual, mergeProperties } from '../json.ts';
 import { associationName, entityTypeName, inStoredNames, replacingNewNames } from '../schema-names.ts';
-import { isCall, type Command, type Operation, type EntityReference, type PropertyChanges } from './command.ts';
+import {
+  isCall,
+  type Command,
+  type Operation,
+  type EntityReference,
+  type PropertyChanges,
+  type OperationOf,
+} from './command.ts';
 import { withClearedDefaults, withDefaults } from './default-values.ts';
-import { changeAccount, foldNames, followAccounts, inSession, withNextAccountVersion } from './evaluate-accounts.ts';
 import { createEntity, deleteEntity, updateEntity } from './evaluate-entity.ts';
 import { KeysMissing, GraphDraft, largeDeletion, Refusal, existingEntity, nameOf } from './graph-draft.ts';
 import type { GraphView, OperationContext, EdgePlace } from './graph-draft.ts';
 import { CalledFunctions, FunctionFailed, type AppFunctions } from './app-functions.ts';
 import { CommandJudge } from './access-rules.ts';
-import { addPicture, expirePictures, followPictures } from './evaluate-pictures.ts';
+import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { settle, type SettledCommand } from './present-entities.ts';
 import { checkAssociationProperties, checkPropertiesSize } from './validate.ts';
@@ -57,7 +64,7 @@ export function evaluate(options: EvaluateOptions): Evaluation {
   const { view, declarations } = options;
   let { command } = options;
   try {
-    const settled = settle(inSession(command, view, declarations), view, declarations);
+    const settled = settle(beforeCommand(command, view, declarations), view, declarations);
     command = settled.command;
     return evaluateKnown(options, settled);
   } catch (error) {
@@ -106,8 +113,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     // Only operators import. Others could get around a function by claiming that they do.
     if (command.actor !== undefined) app?.judgeChanges(nothing);
     else if (command.skipsFunctions !== true) app?.judgeChanges(incompleteOf(command, results));
-    followAccounts(draft, view);
-    followPictures(draft, view);
+    afterCommand(draft, view, command);
     draft.refuseTooMany();
   } catch (error) {
     // Some checks depend on the type of an entity. If only the graph knows that type, they refuse here, with a GraphError.
@@ -156,7 +162,7 @@ function evaluateOperation(operation: Operation, context: OperationContext): Ope
     case 'put-entity':
       return createEntity(operation, context);
     case 'update-entity':
-      return updateEntity(withNextAccountVersion(operation, context), context);
+      return updateEntity(operation, context);
     case 'delete-entity':
       return deleteEntity(operation, context);
     case 'add-association':
@@ -167,20 +173,13 @@ function evaluateOperation(operation: Operation, context: OperationContext): Ope
       return removeAssociation(operation, context);
     case 'change-association-type':
       return changeAssociationType(operation, context);
-    case 'add-picture':
-      return addPicture(operation, context);
-    case 'expire-pictures':
-      return expirePictures(operation, context);
-    case 'change-account':
-      return changeAccount(operation, context);
-    case 'fold-names':
-      return foldNames(operation, context);
+    case 'module':
+      moduleOperation(context.draft.declarations, operation.name)?.evaluate(operation.input, context);
+      return changed;
     case 'call':
       throw new Refusal('BAD_INPUT', 'a function cannot be called together with other operations');
   }
 }
-
-type OperationOf<Kind extends Operation['kind']> = Extract<Operation, { kind: Kind }>;
 
 const unchanged: OperationResult = { id: null, changed: false, type: null };
 const changed: OperationResult = { id: null, changed: true, type: null };

@@ -49,13 +49,8 @@ class KeyCollector {
       case 'change-association-type':
         this.#addEdge(operation, operation.type);
         return this.#addEdge(operation, operation.newType);
-      case 'change-account':
-        return this.addEntity(operation.id);
-      case 'fold-names':
-        return operation.ids.forEach((id) => this.addEntity(id));
-      // Only the function knows what it reads, and the hash of a picture is computed when it is added.
-      case 'add-picture':
-      case 'expire-pictures':
+      // Only the function or the module knows what it reads.
+      case 'module':
       case 'call':
     }
   }

@@ -1,4 +1,3 @@
-import { withoutAccount } from '../accounts/account.ts';
 import { tallyPrefix } from '../computed/tally.ts';
 import { isOneOf, keySpaces } from '../declarations.ts';
 import type {
@@ -7,8 +6,8 @@ import type {
   EntityDeclaration,
   PropertyConstraint,
   PropertyDeclaration,
-  PropertyKind,
 } from '../declarations.ts';
+import { credentialsProperty } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
 import {
@@ -16,11 +15,9 @@ import {
   timeMsMax,
   timeMsMin,
   keyCharactersMax,
-  namedStringCharactersMax,
   propertiesBytesMax,
   propertyNameCharactersMax,
   propertyNamesMax,
-  stringCharactersMax,
 } from '../limits.ts';
 import { associationName, entityTypeName, propertyName, shownText } from '../schema-names.ts';
 import {
@@ -32,11 +29,12 @@ import {
   isSmallJson,
   jsonEqual,
   jsonBytes,
+  mergeProperties,
 } from '../json.ts';
 import type { JsonValue, Properties } from '../entity.ts';
 import { isKeyText } from '../key-text.ts';
-import { pictureBytesMax, pictureKey, pictureMediaType } from '../pictures.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type PropertyChanges } from './command.ts';
+import { moduleOperation } from './graph-module.ts';
 
 /** The operation that is being checked, with the rest of its command. */
 interface Check {
@@ -103,21 +101,8 @@ function checkOperation(check: Check): void {
       return checkTypeChange(check, operation);
     case 'call':
       return checkCall(check, operation);
-    case 'add-picture':
-      return checkPicture(operation.data);
-    case 'expire-pictures': {
-      const { before, hashes } = operation;
-      if (typeof before === 'number' && Array.isArray(hashes) && hashes.every((each) => typeof each === 'string'))
-        return;
-      throw badInput(check, 'must name pictures and a time');
-    }
-    case 'change-account':
-      checkPeople(check, [operation.id]);
-      return checkProperties(operation.change, path(check, 'change'));
-    case 'fold-names':
-      if (!Array.isArray(operation.ids) || operation.ids.length > operationsMax)
-        throw badInput(check, `must name at most ${operationsMax} people`);
-      return checkPeople(check, operation.upTo === null ? operation.ids : [...operation.ids, operation.upTo]);
+    case 'module':
+      return checkOfModule(check, operation);
     default:
       throw badInput(check, 'is of no known kind');
   }
@@ -146,20 +131,11 @@ function checkCall(check: Check, { name, input }: Extract<Operation, { kind: 'ca
   checkProperties(input, path(check, 'input'));
 }
 
-function checkPeople(check: Check, ids: readonly EntityReference[]): void {
-  if (!check.declarations.rules?.subject) throw badInput(check, 'needs a schema with a @subject');
-  for (const id of ids)
-    if (referencedType(check, id, 'id') !== null) throw badInput(check, 'must name people by their ids');
-}
-
-/** `data`: in base64. */
-function checkPicture(data: unknown): void {
-  if (typeof data !== 'string') throw new GraphError('BAD_INPUT', 'a picture must be sent as base64');
-  const bytes = Buffer.from(data, 'base64');
-  if (bytes.length > pictureBytesMax)
-    throw new GraphError('TOO_LARGE', `the picture has ${bytes.length} bytes; at most ${pictureBytesMax} are allowed`);
-  if (pictureMediaType(bytes) === null)
-    throw new GraphError('BAD_INPUT', 'this is no picture: it must be a JPEG, PNG, WebP, AVIF or GIF file');
+function checkOfModule(check: Check, { name, input }: Extract<Operation, { kind: 'module' }>): void {
+  const operation = moduleOperation(check.declarations, name);
+  if (operation === undefined || check.operations.length > 1) throw badInput(check, 'is of no known kind');
+  checkPlainObject(input, 'input');
+  operation.check(input, check.declarations);
 }
 
 function checkUpdate(check: Check, operation: Extract<Operation, { kind: 'update-entity' }>): void {
@@ -323,7 +299,7 @@ function badInput(check: Check, text: string): GraphError {
 }
 
 /** Checks properties with any names and any JSON. Edges need no more; for entities it is the first check. Null stands for removal. */
-function checkProperties(properties: PropertyChanges, path: string): void {
+export function checkProperties(properties: PropertyChanges, path: string): void {
   if (typeof properties !== 'object' || properties === null || Array.isArray(properties)) {
     throw new GraphError('BAD_INPUT', `${path} must be a JSON object`);
   }
@@ -338,9 +314,11 @@ function checkProperties(properties: PropertyChanges, path: string): void {
   checkPropertiesSize(properties, path);
 }
 
-/** TOO_LARGE if there are more properties than one entity or edge may hold. An account does not count. */
+/** TOO_LARGE if there are more properties than one entity or edge may hold. Credentials do not count. */
 export function checkPropertiesSize(all: Properties, path: string): void {
-  const properties = withoutAccount(all);
+  const properties = Object.hasOwn(all, credentialsProperty)
+    ? mergeProperties(all, { [credentialsProperty]: null })
+    : all;
   const names = Object.keys(properties).length;
   if (names > propertyNamesMax) {
     throw new GraphError('TOO_LARGE', `${path} has ${names} properties; at most ${propertyNamesMax} are allowed`);
@@ -378,7 +356,7 @@ export function checkEntityProperties(options: {
     if (before !== undefined && jsonEqual(before, value)) continue;
     checkDeclaredValue(property, value, place);
     if (property.name === declaration.key || declaration.unique?.includes(property.name) === true)
-      checkKey(property, value, place);
+      checkKey(value, place);
   }
 }
 
@@ -401,15 +379,13 @@ function checkDeclaredValue(property: PropertyDeclaration, value: JsonValue, pla
 }
 
 function checkScalar(property: PropertyDeclaration, value: JsonValue, place: string): void {
-  if (!isOfKind(property.kind, value)) {
+  if (!isOfKind(property, value)) {
     throw new GraphError('BAD_INPUT', `${place} must be ${property.kind}, not ${describe(value)}`);
   }
   if (property.values !== undefined && !property.values.some((allowed) => allowed === value)) {
     const allowed = property.values.map((each) => shownText(property, each)).join(', ');
     throw new GraphError('BAD_INPUT', `${place} must be one of ${allowed}, not ${describe(value)}`);
   }
-  const charactersMax = namedStringCharactersMax.get(property.name);
-  if (typeof value === 'string' && charactersMax !== undefined) checkString(value, place, charactersMax);
   if (property.constraint !== undefined) checkConstraint(property.constraint, value, place);
 }
 
@@ -417,9 +393,10 @@ function checkConstraint(constraint: PropertyConstraint, value: JsonValue, place
   const { min, max, minLength, maxLength } = constraint;
   if (typeof value === 'number' && !isWithin(value, min, max))
     throw new GraphError('BAD_INPUT', `${place} must be ${rangeText(min, max)}, not ${value}`);
-  // The length of any text is limited, so counting its characters takes little time.
-  const length = typeof value === 'string' ? Array.from(value).length : null;
-  if (length !== null && !isWithin(length, minLength, maxLength))
+  // A text has no more characters than UTF-16 units, so most need not be counted.
+  if (typeof value !== 'string' || (minLength === undefined && value.length <= (maxLength ?? Infinity))) return;
+  const { length } = Array.from(value);
+  if (!isWithin(length, minLength, maxLength))
     throw new GraphError(
       'BAD_INPUT',
       `${place} must have ${rangeText(minLength, maxLength)} characters, not ${length}`,
@@ -436,7 +413,7 @@ function rangeText(min: number | undefined, max: number | undefined): string {
   return min === max ? String(min) : `from ${min} to ${max}`;
 }
 
-export function isOfKind(kind: PropertyKind, value: JsonValue): boolean {
+export function isOfKind({ kind, reference }: PropertyDeclaration, value: JsonValue): boolean {
   switch (kind) {
     case 'String':
     case 'ID':
@@ -449,14 +426,14 @@ export function isOfKind(kind: PropertyKind, value: JsonValue): boolean {
       return typeof value === 'boolean';
     case 'DateTime':
       return typeof value === 'string' && isDateTime(value);
-    case 'Picture':
-      return pictureKey(value) !== null;
     case 'JSON':
       return value !== null;
+    default:
+      return reference?.isValid(value) === true;
   }
 }
 
-function checkKey(property: PropertyDeclaration, value: JsonValue, place: string): void {
+function checkKey(value: JsonValue, place: string): void {
   if (value === '') throw new GraphError('BAD_INPUT', `${place} must be unique and cannot be empty`);
   if (typeof value !== 'string' || !isKeyText(value)) {
     throw new GraphError(
@@ -464,11 +441,7 @@ function checkKey(property: PropertyDeclaration, value: JsonValue, place: string
       `${place} may only contain printable characters, without spaces and invisible characters`,
     );
   }
-  checkString(
-    value,
-    place,
-    namedStringCharactersMax.get(property.name) ?? Math.min(keyCharactersMax, stringCharactersMax),
-  );
+  checkString(value, place, keyCharactersMax);
 }
 
 function describe(value: JsonValue): string {

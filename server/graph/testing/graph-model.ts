@@ -99,10 +99,7 @@ export class GraphModel {
         return { id: null, type: null, changed: this.#remove(operation, results) };
       case 'change-association-type':
         return { id: null, type: null, changed: this.#changeType(operation, results, commit) };
-      case 'add-picture':
-      case 'expire-pictures':
-      case 'change-account':
-      case 'fold-names':
+      case 'module':
       case 'call':
         throw new Error('the model has no functions, pictures or accounts');
     }

@@ -13,8 +13,8 @@ import type {
 export const socialDeclarations: Declarations = {
   entities: byType([
     entity('User', 'handle', [
-      property('handle', 'String', { required: true }),
-      property('name', 'String', { required: true }),
+      property('handle', 'String', { required: true, constraint: { maxLength: 64 } }),
+      property('name', 'String', { required: true, constraint: { maxLength: 200 } }),
       property('bio', 'String'),
       property('age', 'Int'),
       property('height', 'Float'),
@@ -22,7 +22,10 @@ export const socialDeclarations: Declarations = {
       property('born', 'DateTime'),
       property('nicknames', 'String', { list: true }),
     ]),
-    entity('Status', null, [property('text', 'String', { required: true }), property('extra', 'JSON')]),
+    entity('Status', null, [
+      property('text', 'String', { required: true, constraint: { maxLength: 5_000 } }),
+      property('extra', 'JSON'),
+    ]),
     entity('Photo', 'url', [property('url', 'ID')]),
   ]),
   associations: byType([

@@ -7,7 +7,7 @@ import { isPassing, type GraphResult } from '#server/client/client.ts';
 import { reportOf } from '#server/client/connection.ts';
 import { healthAt } from '#server/client/node-health.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { operatorToken } from '#server/gateway/accounts/accounts.ts';
+import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import type { App } from '../model/app.ts';

@@ -2,14 +2,13 @@
  * Runs whole nodes with one seed at a time. Log, caches, leader queue and materializer are real; clock, network, disk
  * and database are simulated. The answers to clients are judged.
  */
-import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { keptSeeds } from '../kept-seeds.ts';
 import { clusterCoverageGaps } from './cluster-coverage.ts';
 import { runClusterSeed, type ClusterSeedResult } from './run-cluster-seed.ts';
 
-const { declarations } = readDeclarations(fileURLToPath(new URL('../../../schema', import.meta.url)));
+const { declarations } = readNodeSchema();
 const seedCount = 40;
 /** Time limit on two shared cores. Takes about ten seconds on an idle machine. */
 const runMsMax = 120_000;

@@ -1,8 +1,9 @@
 import type { ExecutionResult, GraphQLSchema } from 'graphql';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
+import { DocumentCache } from '#server/gateway/documents/document-cache.ts';
 import { KeptAnswers } from '#server/gateway/execution/kept-answers.ts';
-import { BotControl } from '#server/gateway/context/bot-control.ts';
-import { CompiledDocument, DocumentCache } from '#server/gateway/documents/compiled-document.ts';
+import { BotControl } from '#server/modules/bot/bot-control.ts';
+import { CompiledDocument } from '#server/gateway/documents/compiled-document.ts';
 import { OperationExecutor } from '#server/gateway/execution/operation-executor.ts';
 import { Actors } from '#server/gateway/rules/actors.ts';
 import { noCounters, recordingLog } from '#server/gateway/testing/test-gateway.ts';
@@ -22,7 +23,7 @@ export function gatewayOf(
   const executor = new OperationExecutor({
     ...served,
     service,
-    botControl: new BotControl(),
+    moduleServices: [new BotControl()],
     readDeadlineMs: 10_000,
     costMax: 1e12,
     log: recordingLog(),

@@ -1,20 +1,18 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { buildNode, type BuiltNode } from '#server/node/build-node.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { Config } from '#server/config/config.ts';
 import { readConfig } from '#server/config/read-config.ts';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { freePorts } from '../free-ports.ts';
 import { waitFor } from '../wait.ts';
 
-const schemaFolder = fileURLToPath(new URL('../../../schema', import.meta.url));
-export const { declarations: ownDeclarations } = readDeclarations(schemaFolder);
+export const { declarations: ownDeclarations } = readNodeSchema();
 
 /** Tests of other things than deadlines must not fail on a busy machine. */
 const patient = { mutationDeadlineMs: 15_000, readDeadlineMs: 15_000 };

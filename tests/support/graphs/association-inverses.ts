@@ -1,7 +1,6 @@
-import { join, resolve } from 'node:path';
-import { readDeclarations } from '#server/declarations/read-declarations.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 
-const { associations } = readDeclarations(join(resolve(import.meta.dirname, '../../..'), 'schema')).declarations;
+const { associations } = readNodeSchema().declarations;
 
 /** Maps each association type to its inverse, as declared in the schema. */
 export const associationInverses: ReadonlyMap<string, string> = new Map(

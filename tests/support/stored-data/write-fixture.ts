@@ -11,7 +11,7 @@ import { runBot } from '#bot/bot.ts';
 import { seedDemo } from '#bot/demo.ts';
 import { addNode } from '#server/command-line/cluster-commands.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { operatorToken } from '#server/gateway/accounts/accounts.ts';
+import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { ask, askForData, startCluster, type TestCluster } from '../cluster/cluster-process.ts';
 import { freePorts } from '../free-ports.ts';
 import { contentsQuery, photosQuery } from '../graphs/graph-contents.ts';

@@ -1,0 +1,105 @@
+/** The settings of the modules (`server/modules`). Every command reads them, so they are apart from the code of the modules. */
+
+export interface ModuleSwitches {
+  /** Whether the built-in users and statuses are part of the schema. */
+  readonly social: boolean;
+  /** Whether people have accounts with passwords. Absent: they do not. */
+  readonly accounts?: true;
+}
+
+export const switchVariables = { accounts: 'INSTAFACE_ACCOUNTS', social: 'INSTAFACE_SOCIAL' } as const;
+export type SwitchName = keyof typeof switchVariables;
+
+/** Each gives the text that its variable takes. */
+export const switchFlags = [
+  { flag: '--no-social', about: 'without the built-in users and statuses', text: '0' },
+  { flag: '--accounts', about: 'people create accounts, and sign in with a password', text: '1' },
+] as const;
+
+export const moduleLimits = {
+  signUpsPerHourMax: {
+    fallback: 30,
+    min: 0,
+    max: 1_000_000,
+    about: 'new accounts from one address; beyond it RATE_LIMITED; 0: no limit',
+  },
+  picturesPerHourMax: {
+    fallback: 60,
+    min: 0,
+    max: 1_000_000,
+    about: 'pictures from one person with an account; beyond it RATE_LIMITED; 0: no limit',
+  },
+} as const;
+
+export function readSwitches(source: {
+  isOn(name: SwitchName, fallback: boolean, allowed?: string): boolean;
+}): ModuleSwitches {
+  return {
+    ...(source.isOn('accounts', false) && { accounts: true }),
+    social: source.isOn('social', true, '1 or 0 (without users and statuses)'),
+  };
+}
+
+/** The switches among the flags of a command. */
+export function switchFlagsIn({ accounts, social }: Readonly<Record<SwitchName, string>>) {
+  return { accounts, social };
+}
+
+/** The variables that give another process the same switches. */
+export function variablesOfSwitches({ accounts, social }: Partial<ModuleSwitches>): Readonly<Record<string, string>> {
+  return { ...(social === false && { INSTAFACE_SOCIAL: '0' }), ...(accounts && { INSTAFACE_ACCOUNTS: '1' }) };
+}
+
+export function describeSwitches({ social }: ModuleSwitches): object {
+  return { social };
+}
+
+export function hasBuiltInUsers({ social }: ModuleSwitches): boolean {
+  return social;
+}
+
+export function peopleSignIn({ accounts }: ModuleSwitches): boolean {
+  return accounts === true;
+}
+
+export function peopleSignInWith(variables: Readonly<Record<string, string>>): boolean {
+  return variables[switchVariables.accounts] === '1';
+}
+
+export const signInSetting = '--accounts (INSTAFACE_ACCOUNTS=1)';
+export const noPeopleMessage =
+  '--accounts with --no-social needs a type for people: mark the property that names them with @subject.';
+
+/** Why the secret of the cluster cannot sign the tokens of people. Null: it can. `secret` null: none was given. */
+export function signingSecretProblem(
+  secret: string | null,
+  { isPublic }: { readonly isPublic: boolean },
+): string | null {
+  const name = 'INSTAFACE_CLUSTER_SECRET (or …_FILE)';
+  if (secret === null)
+    return `${name} is missing; needed for INSTAFACE_ACCOUNTS, since the nodes sign the tokens of people with it`;
+  const weakness = isPublic && secret !== '' ? weaknessOf(secret) : null;
+  return (
+    weakness &&
+    `${name} is too weak for INSTAFACE_ACCOUNTS beyond loopback: ${weakness}, and whoever guesses it can act as anybody; ` +
+      `allowed: a random text of at least ${signingSecretLengthMin} characters, as \`openssl rand -hex 16\` prints one`
+  );
+}
+
+/** 128 bits in hexadecimal digits. */
+const signingSecretLengthMin = 32;
+const distinctCharactersMin = 8;
+/** That of `server/operations/secrets`, with which `docker-compose.yml` starts. */
+const exampleSecret = 'of-this-machine-alone-cluster-secret';
+
+/**
+ * Why a secret is too weak to sign the tokens of accounts; null if it is not. Every visitor can get a signed challenge, and try secrets against it on their
+ * own machine.
+ */
+function weaknessOf(secret: string): string | null {
+  if (secret.includes(exampleSecret)) return 'it is the public example';
+  if (secret.length < signingSecretLengthMin) return `it has ${secret.length} characters`;
+  // A text that repeats itself is found again in two copies of it.
+  const isRepetition = `${secret}${secret}`.indexOf(secret, 1) < secret.length;
+  return isRepetition || new Set(secret).size < distinctCharactersMin ? 'it repeats itself' : null;
+}

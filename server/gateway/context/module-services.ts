@@ -1,0 +1,52 @@
+/** What a module keeps in a gateway while it serves, and what it gets for that. */
+import type { BroadcastChannel } from 'node:worker_threads';
+import type { NodeService } from '#server/cluster/node-service.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import type { Session } from '#server/graph/evaluation/command.ts';
+import type { GatewayConfig } from '../gateway-config.ts';
+import type { KnownClient } from '../http/client.ts';
+import type { RateLimit } from '../http/client-limits.ts';
+import type { Exchange } from '../http/reply.ts';
+import type { MaybePromise } from './maybe-promise.ts';
+
+export interface ModuleHost {
+  readonly service: NodeService;
+  readonly declarations: Declarations;
+  readonly config: GatewayConfig;
+  /** Makes a limit of `count` in `seconds`, all of which may come at once; 0: no limit. All threads of the node count together. */
+  readonly rateLimit: (count: number, seconds: number) => RateLimit;
+  /** Whether the configuration names the origin of a page. Null: the graph has no port. */
+  readonly isAllowedOrigin: ((origin: string) => boolean) | null;
+  /** Opens a channel to the same module in the other gateway threads of the node. Null: there are none. */
+  readonly threadChannel: ((name: string) => BroadcastChannel) | null;
+}
+
+export type ModuleService = object & { readonly routes?: readonly Route[]; readonly sessions?: SessionCheck };
+
+/** An address beside `/graphql`. The gateway checks the host and the client's rate first. */
+export type Route =
+  /** For everybody, without a token. */
+  | { readonly method: 'GET'; readonly prefix: string; serve(exchange: Exchange, path: string): Promise<void> }
+  /** For clients with the role `write`, from an allowed origin. `operations`: how many it counts for in their rate. */
+  | {
+      readonly method: 'POST';
+      readonly path: string;
+      readonly operations: number;
+      serve(exchange: Exchange, client: KnownClient, requestId: string): Promise<void>;
+    };
+
+/** Knows the tokens of people who have signed in. With it, a client without a token is a visitor with the role `read`. */
+export interface SessionCheck {
+  /** Added to the acknowledgement of each WebSocket. */
+  readonly greeting: object;
+  /** Null: the token is not one of a current session. Fails if that cannot be checked. */
+  clientOf(token: string): MaybePromise<KnownClient | null>;
+  /** Rejects with UNAUTHENTICATED if the last commit of the cluster has ended the session. */
+  confirm(session: Session): Promise<unknown>;
+  /** Calls back when the session may have ended. The returned function stops this. */
+  follow(session: Session, onChange: () => void): () => void;
+}
+
+export function sessionsOf(services: readonly ModuleService[]): SessionCheck | null {
+  return services.find(({ sessions }) => sessions !== undefined)?.sessions ?? null;
+}

@@ -1,0 +1,107 @@
+import { createHash } from 'node:crypto';
+import { GraphQLError } from 'graphql';
+import { LRUCache } from 'lru-cache';
+import { nodesQuery } from '#schema/nodes-query.ts';
+import type { ClientRole } from '#server/config/config.ts';
+import { badRequest } from '../execution/client-errors.ts';
+import type { GatewayConfig } from '../gateway-config.ts';
+
+/** How a request names its document: by its text, or by the id of one that the node knows. None of this has been checked. */
+export interface AskedDocument {
+  readonly query?: unknown;
+  /** As proposed for GraphQL over HTTP. */
+  readonly documentId?: unknown;
+  /** As Apollo's clients send it: `{ persistedQuery: { sha256Hash } }`. */
+  readonly extensions?: unknown;
+}
+
+/** Documents that clients may request by id. If the node accepts only these, operators may still send others. */
+export class TrustedDocuments {
+  readonly #texts: ReadonlyMap<string, string>;
+  readonly #only: boolean;
+  #trustedTexts: ReadonlySet<string> | null = null;
+  readonly #remembered = new RememberedDocuments();
+
+  constructor(trusted: GatewayConfig['trustedDocuments']) {
+    this.#texts = trusted?.texts ?? new Map<string, string>();
+    this.#only = trusted?.only ?? false;
+  }
+
+  /** The text of the document; undefined if the request names none. Throws GraphQLError if the document is unknown or not allowed. */
+  textOf(asked: AskedDocument, role: ClientRole): string | undefined {
+    const id = idOf(asked);
+    const hash = hashOf(asked.extensions);
+    const known = id === null ? undefined : this.#texts.get(id);
+    if (known !== undefined) return known;
+    const sent = typeof asked.query === 'string' && asked.query !== '' ? asked.query : undefined;
+    if (sent === undefined) {
+      if (id === null) return undefined;
+      const remembered = id === hash ? this.#remembered.get(id) : undefined;
+      if (remembered !== undefined) return remembered;
+      // Apollo's clients and urql recognize this message and then send the text. Some of them expect the status 200.
+      if (id === hash) throw unknownDocument('PersistedQueryNotFound', { status: 200 });
+      const message = `there is no trusted document with the id ${JSON.stringify(id.slice(0, 100))}`;
+      throw unknownDocument(message, { status: 400, spec: true });
+    }
+    if (!this.#only) {
+      if (typeof hash === 'string' && !this.#remembered.add(hash, sent))
+        throw badRequest('extensions.persistedQuery.sha256Hash is not the SHA-256 of the query');
+      return sent;
+    }
+    if (this.mayRun(sent, role)) return sent;
+    const message =
+      'this node accepts only trusted documents, by `documentId`; other documents need a token with the role operate';
+    throw new GraphQLError(message, { extensions: { code: 'FORBIDDEN', http: { status: 403 } } });
+  }
+
+  /** Whether clients with this role may execute the document with this text. All may ask for the nodes, to survive the loss of one. */
+  mayRun(text: string, role: ClientRole): boolean {
+    if (!this.#only || role === 'operate' || text === nodesQuery) return true;
+    this.#trustedTexts ??= new Set(this.#texts.values());
+    return this.#trustedTexts.has(text);
+  }
+}
+
+function unknownDocument(message: string, http: object): GraphQLError {
+  return new GraphQLError(message, { extensions: { code: 'PERSISTED_QUERY_NOT_FOUND', http } });
+}
+
+/** The id without its prefix `sha256:`, which the files of trusted documents leave out. */
+function idOf({ documentId, extensions }: AskedDocument): string | null {
+  const id = documentId ?? hashOf(extensions);
+  return typeof id === 'string' ? id.replace(/^sha256:/, '') : null;
+}
+
+function hashOf(extensions: unknown): unknown {
+  const { persistedQuery } = (extensions ?? {}) as {
+    readonly persistedQuery?: { readonly sha256Hash?: unknown } | null;
+  };
+  return persistedQuery?.sha256Hash;
+}
+
+const textsMax = 1_000;
+const charactersMax = 4 * 1024 * 1024;
+
+/**
+ * Texts that clients have sent with their SHA-256, as Apollo's «automatic persisted queries» do. Afterwards the client can send only the
+ * hash, until the text is evicted. The least recently used text is evicted first.
+ */
+export class RememberedDocuments {
+  readonly #texts = new LRUCache<string, string>({
+    max: textsMax,
+    maxSize: charactersMax,
+    sizeCalculation: ({ length }) => length,
+  });
+
+  get(hash: string): string | undefined {
+    return this.#texts.get(hash);
+  }
+
+  /** Returns false if the hash belongs to another text. */
+  add(hash: string, text: string): boolean {
+    if (this.#texts.get(hash) === text) return true;
+    if (createHash('sha256').update(text).digest('hex') !== hash) return false;
+    this.#texts.set(hash, text);
+    return true;
+  }
+}

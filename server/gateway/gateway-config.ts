@@ -1,0 +1,34 @@
+import type { Config } from '#server/config/config.ts';
+import { moduleLimits } from '#server/config/module-settings.ts';
+
+type Settings =
+  | 'listen'
+  | 'trustedNetwork'
+  | 'trustedProxies'
+  | 'allowedOrigins'
+  | 'tokenRoles'
+  | 'tokenNames'
+  | 'jsonWebTokens'
+  | 'trustedDocuments'
+  | 'publicUrl'
+  | 'publicUrls';
+
+type Limits =
+  | 'cacheBytesMax'
+  | 'requestBodyBytesMax'
+  | 'queryDepthMax'
+  | 'operationCostMax'
+  | 'subscriptionsPerConnectionMax'
+  | 'subscriptionsPerClientMax'
+  | 'connectionsPerClientMax'
+  | 'operationsPerSecondMax'
+  | keyof typeof moduleLimits;
+
+/** The part of the node's configuration that the gateway needs. */
+export interface GatewayConfig extends Pick<Config, Settings> {
+  /** Modules sign tokens with it. */
+  readonly clusterSecret?: string;
+  readonly schema: Pick<Config['schema'], 'functions'>;
+  readonly timings: Pick<Config['timings'], 'readDeadlineMs' | 'keepAliveMs'>;
+  readonly limits: Pick<Config['limits'], Limits>;
+}

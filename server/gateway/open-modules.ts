@@ -1,0 +1,24 @@
+import { BroadcastChannel } from 'node:worker_threads';
+import type { ModuleHost, ModuleService } from './context/module-services.ts';
+import type { GatewayOptions } from './gateway-options.ts';
+import { newClientFigures, rateLimitsOfModules } from './http/client-limits.ts';
+
+/** What the modules keep in one gateway. */
+export function openModules(
+  options: Pick<GatewayOptions, 'config' | 'declarations' | 'modules' | 'service' | 'thread'>,
+  isAllowedOrigin: ModuleHost['isAllowedOrigin'] = null,
+): readonly ModuleService[] {
+  const { config, declarations, modules, service, thread } = options;
+  const figures = thread?.clients ?? newClientFigures();
+  // A process may run several nodes. The threads of one share its seed.
+  const threadChannel = (name: string): BroadcastChannel => new BroadcastChannel(`${figures.seed} ${name}`).unref();
+  const host: ModuleHost = {
+    service,
+    declarations,
+    config,
+    rateLimit: rateLimitsOfModules(figures),
+    isAllowedOrigin,
+    threadChannel: thread === undefined ? null : threadChannel,
+  };
+  return modules.flatMap((module) => module.open?.(host) ?? []);
+}

@@ -1,0 +1,46 @@
+/** How modules take part in the evaluation of commands. The hooks are pure, like the evaluation itself. */
+import type { AssociationDeclaration, Declarations } from '../declarations.ts';
+import type { Command, Operation, PropertyChanges } from './command.ts';
+import type { GraphDraft, GraphView, OperationContext } from './graph-draft.ts';
+
+export interface GraphModule {
+  /** Operations that only the module sends, by their names. */
+  readonly operations?: Readonly<Record<string, ModuleOperation>>;
+  /** Checks the operations of a client's mutation, at the node that was asked. Functions do not pass it. Throws GraphError. */
+  checkMutation?(operations: readonly Operation[]): void;
+  /** Whether clients that rules bind must not give such an association a time in the future. */
+  refusesFutureTime?(association: AssociationDeclaration): boolean;
+  /** Returns the command that the leader evaluates. Throws KeysMissing, or a GraphError that is not recorded in the log. */
+  beforeCommand?(command: Command, view: GraphView, declarations: Declarations): Command;
+  /** Adds what follows from the changes of a command, or throws Refusal. `command` null: it is a step of a large deletion. */
+  afterCommand?(draft: GraphDraft, before: GraphView, command: Command | null): void;
+}
+
+/** The methods let each operation declare the type of the input that `check` accepts. */
+export interface ModuleOperation {
+  /** Throws GraphError. The input may have come over a link, so its members may hold anything. */
+  check(input: PropertyChanges, declarations: Declarations): void;
+  evaluate(input: PropertyChanges, context: OperationContext): void;
+}
+
+declare module '../declarations.ts' {
+  interface Declarations {
+    /** In the order in which their hooks run. Absent: there are none. Declared here, since the hooks refer to the declarations in turn. */
+    readonly modules?: readonly GraphModule[];
+  }
+}
+
+export function moduleOperation({ modules = [] }: Declarations, name: string): ModuleOperation | undefined {
+  return modules.find(({ operations = {} }) => Object.hasOwn(operations, name))?.operations?.[name];
+}
+
+export function beforeCommand(command: Command, view: GraphView, declarations: Declarations): Command {
+  let prepared = command;
+  for (const module of declarations.modules ?? [])
+    prepared = module.beforeCommand?.(prepared, view, declarations) ?? prepared;
+  return prepared;
+}
+
+export function afterCommand(draft: GraphDraft, before: GraphView, command: Command | null): void {
+  for (const module of draft.declarations.modules ?? []) module.afterCommand?.(draft, before, command);
+}

@@ -1,0 +1,47 @@
+import type { ModuleHost } from '#server/gateway/context/module-services.ts';
+import { foldedName } from './folded-names.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import { keyBytesMax } from '#server/graph/limits.ts';
+import type { GatewayConfig } from '#server/gateway/gateway-config.ts';
+import type { RateLimit } from '#server/gateway/http/client-limits.ts';
+
+export interface AccountLimitsOptions extends Pick<ModuleHost, 'rateLimit'> {
+  readonly limits: Pick<GatewayConfig['limits'], 'signUpsPerHourMax'>;
+}
+
+type Counted = 'attemptsFromAddress' | 'attemptsOfPair' | 'attemptsForAccount' | 'signUps';
+
+/** How often somebody may try a password or create an account. All threads of a node count together. */
+export class AccountLimits {
+  readonly #limits: Readonly<Record<Counted, RateLimit>>;
+
+  constructor({ limits, rateLimit }: AccountLimitsOptions) {
+    this.#limits = {
+      attemptsFromAddress: rateLimit(50, 250),
+      attemptsOfPair: rateLimit(10, 300),
+      attemptsForAccount: rateLimit(100, 300),
+      signUps: rateLimit(limits.signUpsPerHourMax, 3_600),
+    };
+  }
+
+  /** Throws RATE_LIMITED. The address counts first, so that one address cannot fill the other tables with invented names. */
+  countAttempt({ address, name }: { readonly address: string; readonly name: string }): void {
+    const account = foldedName(name.slice(0, keyBytesMax));
+    this.#count('attemptsFromAddress', address, 'attempts to sign in');
+    this.#count('attemptsOfPair', `${address} ${account}`, 'attempts to sign in');
+    this.#count('attemptsForAccount', account, 'attempts to sign in');
+  }
+
+  /** Throws RATE_LIMITED. */
+  countSignUp(address: string): void {
+    this.#count('signUps', address, 'new accounts from this address');
+  }
+
+  #count(counted: Counted, key: string, what: string): void {
+    const retryAfterSeconds = this.#limits[counted].take(key);
+    if (retryAfterSeconds > 0)
+      throw new GraphError('RATE_LIMITED', `too many ${what}: try again in ${retryAfterSeconds} s`, {
+        retryAfterSeconds,
+      });
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * The account of a person. It is a hidden property of their entity, so it is created, backed up and deleted with them, and versions that do not know
+ * a part of it keep that part. It shares neither the limits nor the version of the other properties. No query, rule, search or function sees it.
+ */
+import type { SubjectProperty } from '#server/graph/declarations.ts';
+import type { Entity } from '#server/graph/entity.ts';
+import { credentialsProperty } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { Session } from '#server/graph/evaluation/command.ts';
+import type { TimeMs } from '#server/graph/identifiers.ts';
+
+export type Account = {
+  /** The hash in the PHC format. */
+  readonly password: string;
+  /**
+   * The number that the valid tokens carry. It grows when all sessions end. It is taken from the clock, because a restored cluster gives the ids of
+   * lost entities out again. Accounts of 0.2.1 began with 1.
+   */
+  readonly session: number;
+  /** Whether the person is an operator. */
+  readonly operates: boolean;
+  readonly passkeys?: readonly Passkey[];
+  /** The challenges of passkeys that were answered and end last, in the order of their ends. */
+  readonly challenges?: readonly Challenge[];
+  /** For mixed nodes: it counts the changes, so that one which a node of 0.2.1 has computed from an earlier state is refused. */
+  readonly version?: number;
+  /**
+   * The idempotency keys of the person belong to their id. For stored data: with an account of 0.2.1 they belong to its name, until that changes. So
+   * a retry across the upgrade is recognised.
+   */
+  readonly ownsKeysById?: true;
+};
+
+/** A key with which a device signs a person in. */
+export type Passkey = {
+  readonly id: string;
+  /** In base64url. */
+  readonly publicKey: string;
+  /** The host name of the pages that can use it. */
+  readonly site: string;
+};
+
+export type Challenge = { readonly id: string; readonly untilMs: TimeMs };
+
+/** What is left out stays as it is. */
+export type AccountChange = {
+  readonly password?: string;
+  readonly operates?: boolean;
+  /** All sessions end. The next one has at least this number. */
+  readonly session?: number;
+  readonly removesPasskeys?: true;
+  readonly newPasskey?: Passkey;
+  /** The id of a passkey that the account must still have. */
+  readonly usedPasskey?: string;
+  /** A challenge that must not have been answered before. */
+  readonly challenge?: Challenge;
+};
+
+export const passkeysMax = 10;
+const challengesMax = 8;
+
+/** Null: there is no such person, they are being deleted, or they have no account. */
+export function accountOf(person: Entity | null): Account | null {
+  // Only this file makes its value.
+  return person?.deletingKey === null
+    ? ((person.properties[credentialsProperty] as Account | undefined) ?? null)
+    : null;
+}
+
+/** The value of the `@subject`. Null: the entity is no person, or has none. */
+export function nameOfPerson(entity: Entity | null, { property, type }: SubjectProperty): string | null {
+  const name = entity?.type === type ? entity.properties[property] : null;
+  return typeof name === 'string' ? name : null;
+}
+
+export function isCurrentSession({ number }: Session, person: Entity | null, subject: SubjectProperty): boolean {
+  return person?.type === subject.type && accountOf(person)?.session === number;
+}
+
+export function sessionEnded(): GraphError {
+  return new GraphError('UNAUTHENTICATED', 'you are no longer signed in');
+}
+
+/** `present` null: the change creates the account. Throws GraphError. */
+export function changedAccount(present: Account | null, change: AccountChange): Account {
+  const { challenge, operates = present?.operates ?? false, password = present?.password } = change;
+  if (password === undefined) throw new GraphError('BAD_INPUT', 'the person has no account yet: give it a password');
+  const { challenges = [], passkeys = [], session = 0, version = 0 } = present ?? {};
+  return {
+    ...(present ?? { ownsKeysById: true }),
+    password,
+    operates,
+    session: change.session === undefined ? session : Math.max(session + 1, change.session),
+    passkeys: changedPasskeys(passkeys, change),
+    ...(challenge && { challenges: withChallenge(challenges, challenge) }),
+    version: version + 1,
+  };
+}
+
+function changedPasskeys(present: readonly Passkey[], change: AccountChange): readonly Passkey[] {
+  const { newPasskey, removesPasskeys = false, usedPasskey } = change;
+  if (usedPasskey !== undefined && !present.some(({ id }) => id === usedPasskey))
+    throw new GraphError('UNAUTHENTICATED', 'the passkey was not accepted');
+  const kept = removesPasskeys ? [] : present.filter(({ id }) => id !== newPasskey?.id);
+  if (newPasskey === undefined) return kept;
+  if (kept.length >= passkeysMax) throw new GraphError('BAD_INPUT', `an account has at most ${passkeysMax} passkeys`);
+  return [...kept, newPasskey];
+}
+
+/** A challenge that ends no later than all of a full list may have dropped out of it, so it counts as answered. */
+function withChallenge(answered: readonly Challenge[], challenge: Challenge): readonly Challenge[] {
+  const mayBeDropped =
+    answered.length >= challengesMax && answered.every(({ untilMs }) => untilMs >= challenge.untilMs);
+  if (mayBeDropped || answered.some(({ id }) => id === challenge.id))
+    throw new GraphError('UNAUTHENTICATED', 'the passkey was not accepted: its challenge was answered before');
+  return [...answered, challenge].toSorted((one, other) => one.untilMs - other.untilMs).slice(-challengesMax);
+}

@@ -1,0 +1,149 @@
+// Goal: an account is independent of its profile, its name is that of one person, and nobody tries or sends more than their share. Method: a gateway
+// with accounts over a graph in memory.
+import { expect, test, vi } from 'vitest';
+import { credentialsProperty } from '#server/graph/entity.ts';
+import { accountOf } from './account.ts';
+import { propertiesBytesMax } from '#server/graph/limits.ts';
+import { password, serveWithAccounts } from './testing/gateway-with-accounts.ts';
+
+const signIn = (name: string, given = password): string => `signIn(name: "${name}", password: "${given}")`;
+const signUp = (handle: string): string =>
+  `mutation { signUp(input: { handle: "${handle}", name: "x" }, password: "battery staple") { name } }`;
+
+test('a password is changed while the profile changes, and the profile keeps its version', async () => {
+  const { begin, data, operator, service, signUp: join } = await serveWithAccounts();
+  const ada = await join('ada');
+  const profile = `{ user(id: "${ada.id}") { version updatedAt } }`;
+  let saved: unknown;
+  vi.spyOn(service, 'mutate').mockImplementationOnce(async (request) => {
+    await data(`mutation { updateUser(input: { id: "${ada.id}", bio: "draft" }) { user { id } } }`, ada);
+    saved = await data(profile);
+    return service.mutate(request);
+  });
+  await begin(`changePassword(password: "${password}", next: "battery staple")`, ada);
+  await data('mutation { setAccount(name: "ada", operates: true) }', operator);
+  expect(await data(profile)).toEqual(saved);
+  await begin(signIn('ada', 'battery staple'));
+});
+
+test('subscribers are not told of changes of an account', async () => {
+  const { data, signUp: join, url } = await serveWithAccounts();
+  const ada = await join('ada');
+  await data('mutation { removePasskeys }', ada);
+  await join('bob');
+  const query = 'subscription { entitiesChanged(types: ["User"], fromCommit: "2") { kind } }';
+  const { body } = await fetch(`${url}/graphql?query=${encodeURIComponent(query)}`, {
+    headers: { accept: 'text/event-stream' },
+  });
+  let text = '';
+  for await (const part of body ?? []) if ((text += Buffer.from(part).toString()).includes('"kind"')) break;
+  expect(/"kind":"(\w+)"/.exec(text)?.[1]).toBe('ADDED');
+});
+
+test('a profile may be as large as any entity, and its account can still be changed', async () => {
+  const { begin, codeOf, data, operator, signUp: join } = await serveWithAccounts();
+  const empty = { handle: 'ada', name: 'Ada', a: 'x'.repeat(8_192), b: '' };
+  const { a, b } = { ...empty, b: 'x'.repeat(propertiesBytesMax - JSON.stringify(empty).length) };
+  const { id } = await join('ada', `handle: "ada", name: "Ada", properties: { a: "${a}", b: "${b}" }`);
+  for (const operates of [true, false])
+    await data(`mutation { setAccount(name: "ada", operates: ${operates}) }`, operator);
+  const ada = await begin(signIn('ada'));
+  const rename = (name: string) =>
+    codeOf(`mutation { updateUser(input: { id: "${id}", name: "${name}" }) { user { id } } }`, ada);
+  expect([await rename('Eva'), await rename('Edda')]).toEqual(['done', 'TOO_LARGE']);
+});
+
+test('people change their password although no rule lets them change their entity', async () => {
+  const types = 'type Member @entity(key: "login") @access(create: ["self"], update: []) { login: String! @subject }';
+  const { begin, signUp: join } = await serveWithAccounts({ types });
+  const ada = await join('ada', 'login: "ada"');
+  expect((await begin(`changePassword(password: "${password}", next: "battery staple")`, ada)).id).toBe(ada.id);
+});
+
+test('an account that a node of 0.2.1 sends is refused if it undoes a later change', async () => {
+  const { data, operator, service, signUp: join } = await serveWithAccounts();
+  await join('ada');
+  const id = service.state.graph.unique('User', 'ada') ?? expect.fail();
+  const asFormerNode = () => {
+    const person = service.state.graph.entity(id) ?? expect.fail();
+    const account = accountOf(person) ?? expect.fail();
+    const properties = { [credentialsProperty]: { ...account, session: account.session + 1 } };
+    const operations = [
+      { kind: 'update-entity', id, expectedType: 'User', ifVersion: person.version, properties },
+    ] as const;
+    return { command: { operations, actor: 'ada' }, idempotencyKey: null, requestId: 'former', traceparent: null };
+  };
+  await service.mutate(asFormerNode());
+  const outdated = asFormerNode();
+  await data('mutation { setAccount(name: "ada", password: "battery staple") }', operator);
+  await expect(service.mutate(outdated)).rejects.toMatchObject({ code: 'CONFLICT' });
+});
+
+test.each([
+  ['mira', 'Mira'],
+  ['MiRa', 'mira'],
+  ['MiRa', 'MIRA'],
+  ['Strauß', 'STRAUSS'],
+  ['E\u0301mile', 'émile'],
+])('beside %s nobody signs up as %s, and both sign the first one in', async (first, second) => {
+  const { begin, codeOf, data, signUp: join } = await serveWithAccounts();
+  const person = await join(first);
+  expect(await codeOf(signUp(second))).toBe('CONFLICT');
+  expect([(await begin(signIn(first))).id, (await begin(signIn(second))).id]).toEqual([person.id, person.id]);
+  await data(`mutation { deleteUser(input: { id: "${person.id}" }) { deletedId } }`, person);
+  expect(await codeOf(signUp(second))).toBe('done');
+});
+
+test('a new name of an account must differ by more than case, and frees the former one', async () => {
+  const { codeOf, operator, signUp: join } = await serveWithAccounts();
+  const [mira, noor] = [await join('Mira'), await join('noor')];
+  const rename = (id: string, handle: string) =>
+    codeOf(`mutation { updateUser(input: { id: "${id}", handle: "${handle}" }) { user { id } } }`, operator);
+  expect(await rename(noor.id, 'MIRA')).toBe('CONFLICT');
+  expect([await rename(mira.id, 'MIRA'), await rename(mira.id, 'Kim')]).toEqual(['done', 'done']);
+  expect([await rename(noor.id, 'mira'), await codeOf(signUp('kim'))]).toEqual(['done', 'CONFLICT']);
+});
+
+test('people sign up and in after their @subject was renamed', async () => {
+  const types =
+    'type Member @entity(key: "login") @access(write: ["self"]) { login: String! @subject @was(name: "nick") }';
+  const { begin, data, signUp: join } = await serveWithAccounts({ types });
+  for (const ada of [await join('ada', 'login: "ada"'), await begin(signIn('ada'))])
+    expect(await data('{ me { login } }', ada)).toEqual({ me: { login: 'ada' } });
+});
+
+test('attempts count by the address, whichever token comes with them and however the name is spelt', async () => {
+  const { codeOf, signUp: join } = await serveWithAccounts();
+  const others = [await join('one'), await join('two')];
+  const codes: unknown[] = [];
+  for (let time = 0; time < 12; time++)
+    codes.push(await codeOf(`mutation { ${signIn(time % 3 ? 'ada' : 'Ada', '')} { name } }`, others[time % 2]));
+  expect(codes.slice(9)).toEqual(['UNAUTHENTICATED', 'RATE_LIMITED', 'RATE_LIMITED']);
+});
+
+test('an address creates only so many accounts, unless an operator does', async () => {
+  const { codeOf, operator, signUp: join } = await serveWithAccounts({ limits: { signUpsPerHourMax: 2 } });
+  const [ada] = [await join('ada'), await join('bob')];
+  expect([await codeOf(signUp('cyd')), await codeOf(signUp('cyd'), ada)]).toEqual(['RATE_LIMITED', 'RATE_LIMITED']);
+  expect(await codeOf(signUp('cyd'), operator)).toBe('done');
+});
+
+test('a person sends only so many pictures, with all of their tokens', async () => {
+  const { begin, fetch, operator, signUp: join } = await serveWithAccounts({ limits: { picturesPerHourMax: 2 } });
+  const [ada, bob] = [await join('ada'), await join('bob')];
+  const statuses: number[] = [];
+  for (const { token } of [ada, ada, await begin(signIn('ada')), bob, operator, operator, operator]) {
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'image/gif' };
+    statuses.push((await fetch('/pictures', { method: 'POST', headers, body: 'GIF89a' })).status);
+  }
+  expect(statuses).toEqual([201, 201, 429, 201, 201, 201, 201]);
+});
+
+test('a very long name is refused at once', async () => {
+  const { codeOf } = await serveWithAccounts();
+  const name = `a${'\u0323\u0301'.repeat(10_000)}`;
+  expect([await codeOf(signUp(name)), await codeOf(`mutation { ${signIn(name)} { name } }`)]).toEqual([
+    'TOO_LARGE',
+    'UNAUTHENTICATED',
+  ]);
+});

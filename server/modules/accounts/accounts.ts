@@ -1,0 +1,226 @@
+/** What people and operators do with accounts, in clusters that issue their own tokens. `account.ts` says what is stored. */
+import type { ModuleService } from '#server/gateway/context/module-services.ts';
+import { credentialsProperty } from '#server/graph/entity.ts';
+import { accountOf, changedAccount, sessionEnded } from './account.ts';
+import type { Account, AccountChange } from './account.ts';
+import type { Entity } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { Operation, PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { storedKey } from '#server/graph/key-text.ts';
+import { keyBytesMax } from '#server/graph/limits.ts';
+import { AccountLimits, type AccountLimitsOptions } from './account-limits.ts';
+import { AccountTokens } from './account-tokens.ts';
+import { Passkeys, personIn, type PasskeysOptions } from './passkeys.ts';
+import { checkNewPassword, hashPassword, verifyPassword } from './passwords.ts';
+import { People, type PeopleOptions } from './people.ts';
+import { Sessions, type SignedIn } from './sessions.ts';
+
+interface AccountsOptions extends PeopleOptions, AccountLimitsOptions, Pick<PasskeysOptions, 'isAllowedOrigin'> {
+  readonly clusterSecret: string;
+}
+
+/** The client that asks. */
+export interface Caller {
+  /** Its attempts are counted by this, whichever token it sends. */
+  readonly address: string;
+  /** The header `Origin` of its request. */
+  readonly origin: string | null;
+  /** Null: it has no token of an account. Its token may still have a subject. */
+  readonly session: Session | null;
+  readonly subject: string | null;
+  readonly isOperator: boolean;
+  readonly requestId: string;
+  readonly traceparent: string | null;
+}
+
+/** An import may take hours. */
+const operatorSeconds = 24 * 3_600;
+/** How often a change is sent to a leader of 0.2.1, which refuses it if the profile has changed in the meantime. */
+const formerAttemptsMax = 5;
+
+/** A token for commands on a machine with the secret of the cluster: whoever may read that may do everything. */
+export function operatorToken(clusterSecret: string): Promise<string> {
+  const untilSeconds = Math.floor(Date.now() / 1_000) + operatorSeconds;
+  return new AccountTokens(clusterSecret).sign('operator', { subject: 'operator', untilSeconds });
+}
+
+export class Accounts implements ModuleService {
+  readonly sessions: Sessions;
+  readonly #limits: AccountLimits;
+  readonly #options: AccountsOptions;
+  readonly #people: People;
+  readonly #passkeys: Passkeys;
+
+  constructor(options: AccountsOptions) {
+    const tokens = new AccountTokens(options.clusterSecret);
+    this.#options = options;
+    this.#people = new People(options);
+    this.#passkeys = new Passkeys({ ...options, tokens });
+    this.sessions = new Sessions({ ...options, people: this.#people, tokens });
+    this.#limits = new AccountLimits(options);
+  }
+
+  /** `properties`: those of the new person, by their stored names. `create` commits them with the account, acting under the name. */
+  async signUp(
+    caller: Caller,
+    { password, properties }: { readonly password: string; readonly properties: PropertyChanges },
+    create: (withAccount: PropertyChanges, name: string) => Promise<EntityId>,
+  ): Promise<SignedIn> {
+    const given = properties[this.#options.subject.property];
+    if (typeof given !== 'string') throw new GraphError('BAD_INPUT', 'the input lacks the name of the account');
+    if (given.length > keyBytesMax) throw new GraphError('TOO_LARGE', 'the name of the account is too long');
+    const name = storedKey(given);
+    await checkNewPassword(password, name);
+    if (!caller.isOperator) this.#limits.countSignUp(caller.address);
+    const account = changedAccount(null, { password: await hashPassword(password), session: Date.now() });
+    try {
+      const person = await create({ ...properties, [credentialsProperty]: account }, name);
+      return await this.sessions.begin({ person, number: account.session, name });
+    } catch (error) {
+      if (!(error instanceof GraphError) || !['CONFLICT', 'IDEMPOTENCY_MISMATCH'].includes(error.code)) throw error;
+      // The client may have sent this before, and lost the answer.
+      const find = (): Promise<Entity | null> => this.#people.named(name);
+      const known = await this.#verify(caller, { name, password, find }).catch(() => null);
+      if (known === null) throw error;
+      return this.sessions.begin(this.sessions.of(known));
+    }
+  }
+
+  async signIn(caller: Caller, name: string, password: string): Promise<SignedIn> {
+    const find = (): Promise<Entity | null> => this.#people.named(name, { isAnyCase: true });
+    return this.sessions.begin(this.sessions.of(await this.#verify(caller, { name, password, find })));
+  }
+
+  async changePassword(
+    caller: Caller,
+    { next, password }: { readonly next: string; readonly password: string },
+  ): Promise<SignedIn> {
+    const session = this.sessions.of(await this.#ownWith(caller, password));
+    await checkNewPassword(next, session.name);
+    // The leader takes the change only while the session goes on, so this is the number that the account gets.
+    const number = Math.max(session.number + 1, Date.now());
+    const change = { password: await hashPassword(next), session: number };
+    await this.#commit({ ...caller, session }, session.person, change);
+    return this.sessions.begin({ ...session, number });
+  }
+
+  async signOutEverywhere(caller: Caller): Promise<void> {
+    await this.#commit(caller, (await this.#own(caller)).id, { session: Date.now() });
+  }
+
+  /** For operators. All sessions of the person end. */
+  async setAccount(
+    caller: Caller,
+    {
+      name,
+      operates = null,
+      password = null,
+    }: { readonly name: string; readonly operates?: boolean | null; readonly password?: string | null },
+  ): Promise<void> {
+    const person = await this.#people.named(name);
+    if (person === null) throw new GraphError('NOT_FOUND', `there is no ${name.slice(0, keyBytesMax)}`);
+    if (password === null && accountOf(person) === null)
+      throw new GraphError('BAD_INPUT', `${name} has no account yet: give it a password`);
+    if (password !== null) await checkNewPassword(password, name);
+    await this.#commit(caller, person.id, {
+      // The passkeys may be those of somebody who has stolen the account.
+      ...(password !== null && { password: await hashPassword(password), removesPasskeys: true }),
+      ...(operates !== null && { operates }),
+      session: Date.now(),
+    });
+  }
+
+  /** What the browser needs to sign in with a passkey, or with a password, to create one: a passkey outlives the session. */
+  async passkeyOptions(caller: Caller, site: string, password: string | null): Promise<object> {
+    if (password === null) return this.#passkeys.optionsForKnown(site);
+    const person = await this.#ownWith(caller, password);
+    return this.#passkeys.optionsForNew(site, this.sessions.of(person), accountOf(person)?.passkeys ?? []);
+  }
+
+  async signInWithPasskey(caller: Caller, answer: unknown): Promise<SignedIn> {
+    const id = personIn(answer);
+    this.#limits.countAttempt({ address: caller.address, name: `passkeys of ${id}` });
+    const person = await this.#people.latest(id);
+    const change = await this.#passkeys.used(answer, { ...caller, passkeys: accountOf(person)?.passkeys ?? [] });
+    // The log records the challenge, so that no thread or node takes the answer again.
+    await this.#commit({ ...caller, session: null }, id, change);
+    return this.sessions.begin(this.sessions.of(person));
+  }
+
+  async addPasskey(caller: Caller, answer: unknown): Promise<void> {
+    const session = this.sessions.of(await this.#own(caller));
+    const change = await this.#passkeys.created(answer, { origin: caller.origin, session });
+    await this.#commit({ ...caller, session }, session.person, change);
+  }
+
+  async removePasskeys(caller: Caller): Promise<void> {
+    await this.#commit(caller, (await this.#own(caller)).id, { removesPasskeys: true });
+  }
+
+  /** The person as whom the client acts, as the last commit of the cluster left them. */
+  async #own({ session, subject }: Caller): Promise<Entity> {
+    if (session !== null) return this.sessions.confirm(session);
+    if (subject === null) throw new GraphError('UNAUTHENTICATED', 'sign in first');
+    const person = await this.#people.named(subject);
+    if (person === null || accountOf(person) === null) throw new GraphError('NOT_FOUND', `${subject} has no account`);
+    return person;
+  }
+
+  async #ownWith(caller: Caller, password: string): Promise<Entity> {
+    const person = await this.#own(caller);
+    return this.#verify(caller, { name: this.sessions.of(person).name, password, find: async () => person });
+  }
+
+  /** The person whom `find` returns, if this is their password. A wrong name and a wrong password give the same error, and take equally long. */
+  async #verify(
+    { address }: Caller,
+    attempt: { readonly name: string; readonly password: string; readonly find: () => Promise<Entity | null> },
+  ): Promise<Entity> {
+    this.#limits.countAttempt({ address, name: attempt.name });
+    const person = await attempt.find();
+    if ((await verifyPassword(attempt.password, accountOf(person)?.password ?? null)) && person !== null) return person;
+    throw new GraphError('UNAUTHENTICATED', 'the name or the password is wrong');
+  }
+
+  async #commit(caller: Caller, id: EntityId, change: AccountChange): Promise<void> {
+    try {
+      await this.#send(caller, { kind: 'module', name: 'change-account', input: { id, change } });
+    } catch (error) {
+      if (!(error instanceof GraphError) || error.code !== 'SCHEMA_DIFFERS') throw error;
+      await this.#commitAsUpdate(caller, id, change);
+    }
+  }
+
+  /** For mixed nodes of 0.2.1: such a leader takes an account only as a whole, in an update of the person, and does not check the session. */
+  async #commitAsUpdate(caller: Caller, id: EntityId, change: AccountChange): Promise<void> {
+    for (let attempt = 1; ; attempt++) {
+      const { session } = caller;
+      const own = session && (await this.sessions.confirm(session));
+      const person = own?.id === id ? own : await this.#people.latest(id);
+      if (person === null) throw sessionEnded();
+      const present = accountOf(person);
+      // The version that was read, as 0.2.1 sends it: the next leader may run this version.
+      const account: Account = { ...changedAccount(present, change), version: present?.version ?? 0 };
+      const update = { id, expectedType: person.type, ifVersion: person.version };
+      try {
+        return await this.#send(caller, {
+          kind: 'update-entity',
+          ...update,
+          properties: { [credentialsProperty]: account },
+        });
+      } catch (error) {
+        if (!(error instanceof GraphError) || error.code !== 'CONFLICT' || attempt === formerAttemptsMax) throw error;
+      }
+    }
+  }
+
+  /**
+   * Neither rules nor functions judge it: none may keep a person from changing their password. It is not sent under the idempotency key of the client,
+   * with which a replayed answer of a passkey would count as a success.
+   */
+  async #send({ requestId, session, traceparent }: Caller, operation: Operation): Promise<void> {
+    const command = { operations: [operation], skipsFunctions: true, ...(session && { session }) };
+    await this.#options.service.mutate({ command, idempotencyKey: null, requestId, traceparent });
+  }
+}

@@ -1,0 +1,30 @@
+import type { Module } from '../module.ts';
+import { Accounts } from './accounts.ts';
+import { accountOperations, followAccounts, inSession } from './evaluate-accounts.ts';
+import { FoldNamesTask } from './fold-names-task.ts';
+import { accountResolvers } from './resolvers.ts';
+import { withAccounts } from './schema.ts';
+
+/** Keeps stored accounts true, and checks the sessions of forwarded commands. So a node without `--accounts` can lead those with it. */
+export const storedAccounts: Module = {
+  operations: accountOperations,
+  beforeCommand: inSession,
+  afterCommand: followAccounts,
+};
+
+export const accounts: Module = {
+  ...storedAccounts,
+  extendSchema: withAccounts,
+  derivedResolvers: accountResolvers,
+  leaderTasks: (leader) => {
+    const subject = leader.declarations.rules?.subject;
+    return subject ? [new FoldNamesTask(leader, subject)] : [];
+  },
+  open: ({ config, declarations, isAllowedOrigin, rateLimit, service }) => {
+    const subject = declarations.rules?.subject;
+    if (!subject || isAllowedOrigin === null) return null;
+    const { clusterSecret = '', limits, timings } = config;
+    const { readDeadlineMs } = timings;
+    return new Accounts({ clusterSecret, subject, service, readDeadlineMs, rateLimit, limits, isAllowedOrigin });
+  },
+};

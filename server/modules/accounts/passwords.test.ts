@@ -1,0 +1,52 @@
+import { expect, test } from 'vitest';
+import { argon2id, argon2idInThread } from './argon2.ts';
+import { checkNewPassword, hashPassword, verifyPassword } from './passwords.ts';
+
+const long = `${'tree '.repeat(50)}🌳🌲🌴🌵`;
+
+test.each([
+  ['correct horse', 'tT6f0drFqfnQPJVG++3Q7Q$UMUO7IYIHm5l5ME5EFQu/iIpuVpz8XKq+nfoE/pzo3c'],
+  [long, 'tWWDagvb4Gi/cQL7FW7aeA$TX/37xqYwEpw2tOKlj4Zoz9ZPCxzfXSaNQc/KPJ2+hI'],
+  ['Crème brûlée', '5nuCvSaZ58zo93wEfznEQw$gwJAs4dBKwoikH43/5bJwYQJT6dUONb/EhLPO0y/raY'],
+])('a hash that 0.2.1 has stored is that of its whole password (%#)', async (password, end) => {
+  const stored = `$argon2id$v=19$m=19456,t=2,p=1$${end}`;
+  expect(await verifyPassword(password, stored)).toBe(true);
+  expect(await verifyPassword(password.normalize('NFD'), stored)).toBe(true);
+  for (const other of [`${password}x`, password.slice(0, -2), ''])
+    expect(await verifyPassword(other, stored)).toBe(false);
+});
+
+test('the thread for an older Node computes the same hash', async () => {
+  const cost = { memory: 19_456, passes: 2, parallelism: 1, tagLength: 32 };
+  const input = { ...cost, message: Buffer.from(long), nonce: Buffer.from('sixteen bytes ..') };
+  expect(await argon2idInThread(input)).toEqual(await argon2id(input));
+  await expect(argon2idInThread({ ...input, memory: 0 })).rejects.toThrow(/memory/i);
+});
+
+test('the longest password is checked to its end, in each spelling', async () => {
+  const password = `${long}ệệ`;
+  await checkNewPassword(password, 'kim');
+  const stored = await hashPassword(password);
+  expect(await verifyPassword(password.normalize('NFD'), stored)).toBe(true);
+  expect(await verifyPassword(`${long}ệe`, stored)).toBe(false);
+});
+
+test.each<readonly [string, RegExp]>([
+  ['shorter', /8 to 256/],
+  [`${long}abc`, /8 to 256/],
+  ['Ada.Lovelace', /name of the account/],
+  ...[
+    'password',
+    'PassWord',
+    ' iloveyou ',
+    'ｐａｓｓｗｏｒｄ',
+    '12345678',
+    'aaaaaaaa',
+    'xyxyxyxyxy',
+    'ponmlkji',
+    ' '.repeat(8),
+  ].map((common) => [common, /others would try/] as const),
+])('%j is refused as a new password', async (password, reason) => {
+  const error = { code: 'BAD_INPUT', message: expect.stringMatching(reason) };
+  await expect(checkNewPassword(password, 'ada.lovelace')).rejects.toMatchObject(error);
+});

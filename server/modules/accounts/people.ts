@@ -1,0 +1,63 @@
+import type { Consistency, NodeService } from '#server/cluster/node-service.ts';
+import { nameOfPerson } from './account.ts';
+import { foldedKey, foldedName, foldedNames } from './folded-names.ts';
+import type { SubjectProperty } from '#server/graph/declarations.ts';
+import type { Entity } from '#server/graph/entity.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { spellingsOf } from '#server/graph/key-text.ts';
+import { keyBytesMax } from '#server/graph/limits.ts';
+import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
+import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
+import type { Reader } from '#server/gateway/context/reader.ts';
+
+export interface PeopleOptions {
+  readonly subject: SubjectProperty;
+  readonly service: NodeService;
+  readonly readDeadlineMs: number;
+}
+
+/** Reads people with their accounts, whatever the rules hide. All methods fail with GraphError if the node cannot read. */
+export class People {
+  readonly #options: PeopleOptions;
+
+  constructor(options: PeopleOptions) {
+    this.#options = options;
+  }
+
+  /** As far as this node has applied the log. It waits only if the person is not in the cache. */
+  here(id: EntityId): MaybePromise<Entity | null> {
+    return this.#read('LOCAL', (reader) => reader.entity(id));
+  }
+
+  /** As the last commit of the cluster left them. */
+  async latest(id: EntityId): Promise<Entity | null> {
+    return this.#read('LINEARIZABLE', (reader) => reader.entity(id));
+  }
+
+  /** The same by the name. `isAnyCase`: if nobody has exactly this name, one that differs by case will do. */
+  async named(name: string, { isAnyCase = false } = {}): Promise<Entity | null> {
+    const { subject } = this.#options;
+    if (name.length > keyBytesMax) return null;
+    const exact = spellingsOf(name).map((key) => ({ space: subject.space, key }));
+    const folded = [
+      { space: subject.space, key: foldedName(name) },
+      { space: foldedNames, key: foldedKey(name) },
+    ];
+    return this.#read('LINEARIZABLE', async (reader) => {
+      // All keys are looked up, so that the time does not tell which of them is there.
+      const keys = isAnyCase ? [...exact, ...folded] : exact;
+      const ids = await Promise.all(keys.map(async ({ key, space }) => reader.unique(space, key)));
+      const id = ids.find((each) => each !== null) ?? null;
+      const person = id === null ? null : await reader.entity(id);
+      const found = nameOfPerson(person, subject);
+      return found !== null && foldedName(found) === foldedName(name) ? person : null;
+    });
+  }
+
+  #read<Value>(consistency: Consistency, read: (reader: Reader) => MaybePromise<Value>): MaybePromise<Value> {
+    const { readDeadlineMs: deadlineMs, service } = this.#options;
+    return andThen(service.openRead({ consistency, atLeast: 0 as LogIndex, deadlineMs }), (session) =>
+      readAtOneIndex(session, read),
+    );
+  }
+}

@@ -1,0 +1,134 @@
+/** The resolvers of accounts (`schema.ts`). */
+import { personOperations } from '#server/declarations/typed/entity-operations.ts';
+import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+import { withTraits, forOperators } from '#server/gateway/resolvers/resolver.ts';
+import { assert, GraphError } from '#server/graph/errors.ts';
+import { storedCommand, type OperationContext } from '#server/gateway/context/operation-context.ts';
+import { Accounts, type Caller } from './accounts.ts';
+import type { SignedIn } from './sessions.ts';
+import { entityByKey } from '#server/gateway/resolvers/queries.ts';
+import { payloadEntity } from '#server/gateway/resolvers/mutations.ts';
+import type { FieldResolvers, Resolver, ResolverMap, ReadInput } from '#server/gateway/resolvers/resolver.ts';
+
+interface Password {
+  readonly password: string;
+}
+
+interface PasskeyPlace {
+  readonly site: string;
+  readonly password?: string | null;
+}
+
+interface PasskeyAnswer {
+  readonly answer: unknown;
+}
+
+/** `mutations`: the resolvers of the other mutations. Empty if the schema has no accounts. */
+export function accountResolvers(known: KnownDefinitions, mutations: FieldResolvers): ResolverMap {
+  const person = personOperations(known);
+  const resolver = person && mutations[person.create];
+  const create = resolver?.readInput;
+  if (create === undefined || known.field('Mutation', 'signUp') === undefined) return {};
+  return {
+    Query: { me: (_, _args, context) => personOf(context) },
+    Mutation: {
+      signUp: forVisitors(signUpWith(create)),
+      signIn: forVisitors(
+        accountMutation((accounts, caller, { name, password }: Password & { readonly name: string }) =>
+          accounts.signIn(caller, name, password),
+        ),
+      ),
+      renewSession: forVisitors(
+        accountMutation(({ sessions }, _caller, { renewal }: { readonly renewal: string }) => sessions.renew(renewal)),
+      ),
+      changePassword: accountMutation((accounts, caller, args: Password & { readonly next: string }) =>
+        accounts.changePassword(caller, args),
+      ),
+      signOutEverywhere: accountMutation((accounts, caller) => accounts.signOutEverywhere(caller)),
+      passkeyOptions: forVisitors(
+        accountMutation((accounts, caller, { password = null, site }: PasskeyPlace) =>
+          accounts.passkeyOptions(caller, site, password),
+        ),
+      ),
+      signInWithPasskey: forVisitors(
+        accountMutation((accounts, caller, { answer }: PasskeyAnswer) => accounts.signInWithPasskey(caller, answer)),
+      ),
+      addPasskey: accountMutation((accounts, caller, { answer }: PasskeyAnswer) => accounts.addPasskey(caller, answer)),
+      removePasskeys: accountMutation((accounts, caller) => accounts.removePasskeys(caller)),
+      setAccount: withTraits(
+        forOperators,
+        accountMutation((accounts, caller, args: Parameters<Accounts['setAccount']>[1]) =>
+          accounts.setAccount(caller, args),
+        ),
+      ),
+    },
+    AccountSession: {
+      person: (session: SignedIn, args, context, info) => {
+        context.readAs(session);
+        return payloadEntity('person')(session, args, context, info);
+      },
+    },
+  };
+}
+
+/** Declared as a method, like `Resolver`, so that TypeScript lets each mutation declare its arguments. */
+type Act = { act(accounts: Accounts, caller: Caller, args: unknown): Promise<object | void> }['act'];
+
+/** A mutation without a result answers true. */
+function accountMutation(act: Act): Resolver {
+  return (_, args, context, info) =>
+    context.once(info, async () => (await act(accountsOf(context), callerOf(context), args)) ?? true);
+}
+
+/** `read`: reads the input of the mutation that creates a person. */
+function signUpWith(read: ReadInput): Resolver {
+  return (_, { input, password }: Password & { readonly input: object }, context, info) =>
+    context.once(info, async () => {
+      const { declarations } = context;
+      const { operations } = read(input, declarations);
+      const [first, ...others] = storedCommand({ operations }, declarations).operations;
+      if (first?.kind !== 'create-entity') throw new GraphError('BAD_INPUT', 'the input creates nobody');
+      return accountsOf(context).signUp(
+        callerOf(context),
+        { password, properties: first.properties },
+        async (properties, actor) => {
+          const command = { operations: [{ ...first, properties }, ...others], actor };
+          const id = (await context.mutate(info, command, null)).results[0]?.id ?? null;
+          assert(id !== null, 'the result of a creation has an id');
+          return id;
+        },
+      );
+    });
+}
+
+/** A mutation with which a client begins or goes on to act as a person. */
+function forVisitors(resolver: Resolver): Resolver {
+  return withTraits({ role: 'read' }, resolver);
+}
+
+function accountsOf(context: OperationContext): Accounts {
+  const accounts = context.moduleService(Accounts);
+  if (accounts !== null) return accounts;
+  throw new GraphError('BAD_INPUT', 'this graph has no port, so nobody can sign in: act as a person instead');
+}
+
+function callerOf({ request }: OperationContext): Caller {
+  const {
+    actor,
+    address = 'unknown',
+    origin = null,
+    requestId,
+    session = null,
+    subject = null,
+    traceparent = null,
+  } = request;
+  return { address, origin, session, subject, isOperator: actor === undefined, requestId, traceparent };
+}
+
+function personOf(context: OperationContext) {
+  const { declarations, reader } = context;
+  const caller = callerOf(context);
+  if (caller.session !== null) return reader.entity(caller.session.person);
+  const property = declarations.rules?.subject ?? null;
+  return caller.subject === null || property === null ? null : entityByKey(context, property.space, caller.subject);
+}

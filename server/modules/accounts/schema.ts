@@ -1,0 +1,101 @@
+/** The queries and mutations of accounts, for clusters that sign people in themselves. */
+import { Kind, parse, type DocumentNode } from 'graphql';
+import { personOperations } from '#server/declarations/typed/entity-operations.ts';
+import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+
+type PersonOperations = NonNullable<ReturnType<typeof personOperations>>;
+
+/** Adds them to a schema in its expanded form. An app that has declared the same names keeps its own. */
+export function withAccounts(schema: DocumentNode): DocumentNode {
+  const known = new KnownDefinitions(schema.definitions);
+  const person = personOperations(known);
+  if (person === undefined) return schema;
+  const session = known.has('AccountSession') ? 'InstafaceAccountSession' : 'AccountSession';
+  const text = operationsText(person, session) + sessionText(person.type, session);
+  for (const definition of parse(text, { noLocation: true }).definitions)
+    if (definition.kind === Kind.OBJECT_TYPE_DEFINITION) known.extend(definition);
+  return { ...schema, definitions: known.all };
+}
+
+function operationsText(person: PersonOperations, session: string): string {
+  return `
+    type Query {
+      "The ${person.type} as whom the client acts. Null if it has not signed in."
+      me: ${person.type}
+    }
+    type Mutation {
+      "Creates a ${person.type} with an account, and signs in. CONFLICT: the name is taken, in whichever case."
+      signUp(
+        "The new ${person.type}."
+        input: ${person.createInput}!
+        "8 to 256 characters, and not a common password."
+        password: String!
+      ): ${session}
+      "Signs in. After too many attempts it fails with RATE_LIMITED for a while."
+      signIn(
+        "The name of the account."
+        name: String!
+        "Its password."
+        password: String!
+      ): ${session}
+      "Goes on with new tokens. People who do not open the page for 30 days have to sign in again."
+      renewSession(
+        "The renewal of the last session."
+        renewal: String!
+      ): ${session}
+      "Changes one's own password. All sessions end, and the answer has a new one."
+      changePassword(
+        "The present password."
+        password: String!
+        "The new one, with 8 to 256 characters."
+        next: String!
+      ): ${session}
+      "Ends all of one's own sessions, also this one, on all nodes."
+      signOutEverywhere: Boolean
+      "What \`navigator.credentials\` needs: to sign in with a passkey, or, with the own password, to create one."
+      passkeyOptions(
+        "The host name of the page, or a domain above it. The passkey works on the allowed origins there, by HTTPS."
+        site: String!
+        "The own password."
+        password: String
+      ): JSON
+      "Signs in with what \`navigator.credentials.get\` has returned."
+      signInWithPasskey(
+        "The credential as JSON."
+        answer: JSON!
+      ): ${session}
+      "Lets one's own account be used with the passkey that \`navigator.credentials.create\` has returned."
+      addPasskey(
+        "The credential as JSON."
+        answer: JSON!
+      ): Boolean
+      "Ends the use of all of one's own passkeys."
+      removePasskeys: Boolean
+      "For operators: changes an account, or creates one for a ${person.type} without. All sessions of the person end."
+      setAccount(
+        "The name of the account."
+        name: String!
+        "The new password, with 8 to 256 characters. A new account needs one. It ends the use of all passkeys."
+        password: String
+        "Whether the person is an operator, to whom no rules apply."
+        operates: Boolean
+      ): Boolean
+    }`;
+}
+
+function sessionText(person: string, session: string): string {
+  return `
+    "What a client needs to act as a person."
+    type ${session} {
+      "Sent with each request, as \`Authorization: Bearer …\`."
+      token: String!
+      "When the token ends."
+      expiresAt: DateTime!
+      "The argument of \`renewSession\`, for the next token."
+      renewal: String!
+      "The name of the account."
+      name: String!
+      "Who has signed in, as they see themselves."
+      person: ${person}
+    }`;
+}

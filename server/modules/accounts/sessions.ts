@@ -1,0 +1,151 @@
+/**
+ * The sessions of people. A token names its person by their id, because a name can pass to somebody else, and carries the number of their sessions. Nodes
+ * store nothing about tokens: one is valid while the account has its number.
+ */
+import { hash } from 'node:crypto';
+import { LRUCache } from 'lru-cache';
+import type { SessionCheck } from '#server/gateway/context/module-services.ts';
+import type { Session } from '#server/graph/evaluation/command.ts';
+import { accountOf, isCurrentSession, nameOfPerson, sessionEnded } from './account.ts';
+import type { Entity } from '#server/graph/entity.ts';
+import { createdIn, type EntityId } from '#server/graph/identifiers.ts';
+import { subjectOfKey } from '#server/graph/subjects.ts';
+import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
+import type { KnownClient } from '#server/gateway/http/client.ts';
+import type { AccountTokens, TokenUse } from './account-tokens.ts';
+import type { People, PeopleOptions } from './people.ts';
+
+/** What a client needs to act as a person. */
+export interface SignedIn {
+  readonly token: string;
+  readonly expiresAt: number;
+  readonly renewal: string;
+  readonly name: string;
+  readonly person: EntityId;
+}
+
+interface SessionToken {
+  readonly session: Session;
+  readonly expiresAtMs: number;
+}
+
+interface SessionsOptions extends Pick<PeopleOptions, 'service' | 'subject'> {
+  readonly people: People;
+  readonly tokens: AccountTokens;
+}
+
+const tokenSeconds = 10 * 60;
+/** How long a person stays signed in without opening the page. */
+const renewalSeconds = 30 * 24 * 3_600;
+const tokensMax = 10_000;
+
+const operator: KnownClient = {
+  name: 'operator',
+  owner: 'operator',
+  subject: null,
+  role: 'operate',
+  problem: null,
+  expiresAtMs: null,
+};
+
+export class Sessions implements SessionCheck {
+  readonly greeting = { accounts: true };
+  readonly #options: SessionsOptions;
+  /** Tokens whose signature was verified, which takes longer than a query. */
+  readonly #known = new LRUCache<string, SessionToken>({ max: tokensMax });
+
+  constructor(options: SessionsOptions) {
+    this.#options = options;
+  }
+
+  async begin({ name, number, person }: Session): Promise<SignedIn> {
+    const nowSeconds = Math.floor(Date.now() / 1_000);
+    const claims = { person, session: number };
+    const sign = (use: TokenUse, seconds: number): Promise<string> =>
+      this.#options.tokens.sign(use, { claims, subject: name, untilSeconds: nowSeconds + seconds });
+    return {
+      token: await sign('requests', tokenSeconds),
+      expiresAt: (nowSeconds + tokenSeconds) * 1_000,
+      renewal: await sign('renewal', renewalSeconds),
+      name,
+      person,
+    };
+  }
+
+  /** The session that a person has in this state. Throws UNAUTHENTICATED if they cannot have one. */
+  of(person: Entity | null): Session {
+    const [account, name] = [accountOf(person), nameOfPerson(person, this.#options.subject)];
+    if (person === null || account === null || name === null) throw sessionEnded();
+    return { person: person.id, number: account.session, name };
+  }
+
+  async renew(renewal: string): Promise<SignedIn> {
+    const token = await this.#read(renewal, 'renewal');
+    if (token === null) throw sessionEnded();
+    return this.begin(this.of(await this.confirm(token.session)));
+  }
+
+  /** The person as the last commit of the cluster left them. Rejects with UNAUTHENTICATED if the session has ended. */
+  async confirm(session: Session): Promise<Entity> {
+    const person = await this.#options.people.latest(session.person);
+    if (person === null || !isCurrentSession(session, person, this.#options.subject)) throw sessionEnded();
+    return person;
+  }
+
+  /** The client that a token stands for. Null: it is none of an account, or has expired, or its session has ended. Fails if the person cannot be read. */
+  clientOf(token: string): MaybePromise<KnownClient | null> {
+    const known = this.#known.get(token);
+    if (known !== undefined && known.expiresAtMs > Date.now()) return this.#currentClient(known);
+    return this.#read(token, 'requests').then(async (read) => {
+      if (read === null) return (await this.#options.tokens.read(token, 'operator')) && operator;
+      this.#known.set(token, read);
+      return this.#currentClient(read);
+    });
+  }
+
+  /** Calls back when the person or their account may have changed. The returned function ends this. */
+  follow({ person }: Session, onChange: () => void): () => void {
+    const { service } = this.#options;
+    const over = new AbortController();
+    const { signal } = over;
+    const wait = async (): Promise<void> => {
+      const subjects = new Set([subjectOfKey({ kind: 'entity', id: person })]);
+      for (let after = service.raftStatus().appliedIndex; ; after = service.raftStatus().appliedIndex) {
+        await service.untilTouched({ subjects, after, signal });
+        if (signal.aborted) return;
+        onChange();
+      }
+    };
+    // Without the connection to the member, the thread ends anyway.
+    wait().catch(onChange);
+    return () => over.abort();
+  }
+
+  #currentClient(token: SessionToken): MaybePromise<KnownClient | null> {
+    const { people, service } = this.#options;
+    const { number, person: id } = token.session;
+    const { appliedIndex } = service.raftStatus();
+    return andThen(people.here(id), (person) => {
+      // Another node may have issued the token after a commit that has not arrived here.
+      const isBehind = person === null ? appliedIndex < createdIn(id) : (accountOf(person)?.session ?? 0) < number;
+      return andThen(isBehind ? people.latest(id) : person, (known) => this.#clientAs(token, known));
+    });
+  }
+
+  #clientAs({ expiresAtMs, session }: SessionToken, person: Entity | null): KnownClient | null {
+    const account = accountOf(person);
+    if (account === null || !isCurrentSession(session, person, this.#options.subject)) return null;
+    const subject = nameOfPerson(person, this.#options.subject);
+    const name = `person ${session.person}`;
+    const owner = account.ownsKeysById === true ? name : `account ${hash('sha256', subject ?? name, 'base64url')}`;
+    return { name, owner, subject, session, role: account.operates ? 'operate' : 'write', problem: null, expiresAtMs };
+  }
+
+  async #read(token: string, use: TokenUse): Promise<SessionToken | null> {
+    const claims = await this.#options.tokens.read(token, use);
+    if (claims === null) return null;
+    // `begin` has signed these claims.
+    const { exp = 0, person, session, sub = '' } = claims;
+    return { session: { person: person as EntityId, number: Number(session), name: sub }, expiresAtMs: exp * 1_000 };
+  }
+}

@@ -1,0 +1,54 @@
+import { expect, onTestFinished } from 'vitest';
+import { operatorToken } from '../accounts.ts';
+import type { GatewayConfig } from '#server/gateway/gateway-config.ts';
+import { gatewayConfig, serveGateway, type Answered } from '#server/gateway/testing/served-gateway.ts';
+import { textAt, type Data } from '#server/gateway/testing/test-gateway.ts';
+
+export const password = 'correct horse';
+const clusterSecret = 'a secret of this test';
+
+export interface Person {
+  readonly id: string;
+  readonly token: string;
+  readonly renewal: string;
+}
+
+interface Options {
+  /** Added to the built-in types. */
+  readonly types?: string;
+  readonly limits?: Partial<GatewayConfig['limits']>;
+}
+
+/** A gateway with accounts over a graph in memory. It ends with the test. */
+export async function serveWithAccounts({ limits, types }: Options = {}) {
+  const config = { schema: { social: true, accounts: true as const }, clusterSecret };
+  const gateway = await serveGateway({ ...config, limits: { ...gatewayConfig.limits, ...limits } }, {}, types);
+  onTestFinished(() => gateway.close());
+  /** `who` absent: a visitor. */
+  const ask = async (query: string, who?: Pick<Person, 'token'>, variables: object = {}): Promise<Answered> =>
+    (await gateway.post(query, { variables }, who ? { authorization: `Bearer ${who.token}` } : {})).json();
+  const data = async (...asked: Parameters<typeof ask>): Promise<Data> => {
+    const answer = await ask(...asked);
+    expect(answer.errors).toBeUndefined();
+    return answer.data as Data;
+  };
+  /** `mutation`: a field that returns a session, with its arguments. */
+  const begin = async (mutation: string, who?: Person): Promise<Person> => {
+    const made = await data(`mutation { made: ${mutation} { token renewal person { id } } }`, who);
+    const text = (...path: readonly string[]): string => textAt(made, 'made', ...path);
+    return { id: text('person', 'id'), token: text('token'), renewal: text('renewal') };
+  };
+  return {
+    ...gateway,
+    operator: { token: await operatorToken(clusterSecret) },
+    ask,
+    data,
+    begin,
+    /** The code of the first error, or `done`. */
+    codeOf: async (...asked: Parameters<typeof ask>) => (await ask(...asked)).errors?.[0]?.extensions['code'] ?? 'done',
+    signUp: (handle: string, input = `handle: "${handle}", name: "${handle}"`) =>
+      begin(`signUp(input: { ${input} }, password: "${password}")`),
+  };
+}
+
+export type GatewayWithAccounts = Awaited<ReturnType<typeof serveWithAccounts>>;

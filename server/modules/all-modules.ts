@@ -1,0 +1,20 @@
+import type { ModuleSwitches } from '#server/config/module-settings.ts';
+import { accounts, storedAccounts } from './accounts/module.ts';
+import { bot } from './bot/module.ts';
+import type { Module } from './module.ts';
+import { pictures } from './pictures/module.ts';
+import { noSocialGraph, socialGraph } from './social/module.ts';
+
+/** The files that an export carries beside the graph. */
+export { exportedPictures as attachments } from './pictures/exported-pictures.ts';
+
+/** The modules of a node, in the order in which their hooks run. */
+export function modulesOf(switches: Partial<ModuleSwitches> = {}): readonly Module[] {
+  const peopleSignIn = switches.accounts === true;
+  return [
+    switches.social === false ? noSocialGraph : socialGraph({ peopleSignIn }),
+    peopleSignIn ? accounts : storedAccounts,
+    pictures,
+    bot,
+  ];
+}

@@ -1,0 +1,72 @@
+import { expect, test } from 'vitest';
+import { BackgroundWork } from '#server/cluster/leader/background-work.ts';
+import type { NodeId } from '#server/graph/identifiers.ts';
+import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
+import { unusedPictureMs } from './stored-pictures.ts';
+import { RaftStatusWatch } from '#server/cluster/raft-status.ts';
+import { ManualClock } from '#server/cluster/testing/manual-clock.ts';
+import { RaftDouble } from '#server/cluster/testing/raft-double.ts';
+import { pictureExpiry } from './picture-expiry.ts';
+
+const hourMs = 3_600_000;
+
+/** A node whose database has `ended` leases that have ended. */
+function bench(ended: number) {
+  const clock = new ManualClock();
+  const raft = new RaftDouble();
+  const raftStatus = new RaftStatusWatch(clock, { ...raft.status(), role: 'follower', leader: null });
+  const state = { ended, isAway: false };
+  const expired: { readonly hashes: readonly string[]; readonly before: number }[] = [];
+  const task = pictureExpiry({
+    clock,
+    declarations: socialDeclarations,
+    read: async () => [],
+    query: async (asked) => {
+      if (state.isAway) throw new Error('away');
+      const length = asked.kind === 'page' ? Math.min(state.ended, asked.length) : 0;
+      const edge = { from: 1, type: '__PictureLease', time: 0, version: 1 };
+      const edges = Array.from({ length }, (_, to) => ({ ...edge, to, properties: { hash: `h${to}` } }));
+      return { kind: 'page', edges, complete: true } as never;
+    },
+    commit: async (name, input) => {
+      expect(name).toBe('expire-pictures');
+      const expiry = input as (typeof expired)[number];
+      expired.push(expiry);
+      state.ended -= expiry.hashes.length;
+    },
+  });
+  const expiry = new BackgroundWork([task], { clock, raftStatus, log: { debug: () => undefined } });
+  const lead = (isLeading: boolean): void =>
+    raftStatus.update({ ...raft.status(), ...(isLeading ? {} : { role: 'follower', leader: 'n2' as NodeId }) });
+  return { clock, expired, expiry, lead, state };
+}
+
+test('the leader ends all leases of a day ago, in bounded parts, and looks again each hour', async () => {
+  const { clock, expired, lead, state } = bench(250);
+  await clock.advance(hourMs);
+  expect(expired, 'a follower leaves that to the leader').toEqual([]);
+  lead(true);
+  await clock.advance(hourMs / 2);
+  expect(expired.map(({ hashes }) => hashes.length)).toEqual([100, 100, 50]);
+  expect(clock.nowMs() - (expired[0]?.before ?? 0)).toBeGreaterThan(unusedPictureMs);
+  state.ended = 1;
+  await clock.advance(hourMs / 4);
+  expect(expired).toHaveLength(3);
+  await clock.advance(hourMs);
+  expect(expired).toHaveLength(4);
+});
+
+test('it goes on when the database answers again, and ends with the leadership', async () => {
+  const { clock, expired, expiry, lead, state } = bench(1);
+  state.isAway = true;
+  lead(true);
+  await clock.advance(hourMs / 10);
+  state.isAway = false;
+  await clock.advance(hourMs / 10);
+  expect(expired).toHaveLength(1);
+  lead(false);
+  state.ended = 1;
+  await clock.advance(3 * hourMs);
+  expect(expired).toHaveLength(1);
+  expiry.stop();
+});

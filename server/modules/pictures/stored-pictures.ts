@@ -1,0 +1,84 @@
+/**
+ * Pictures. An entity refers to one by its address, `pictures/HASH`, as the value of a property. The hash is that of the bytes, so the same picture
+ * is stored once, and an address always leads to the same bytes.
+ *
+ * A picture is itself an entity that no schema declares, with its hash as the key. So the log, the caches, the database and backups hold it like any
+ * other, and versions that do not know of it keep it.
+ */
+import { hash } from 'node:crypto';
+import type { AssociationDeclaration } from '#server/graph/declarations.ts';
+import type { JsonValue, Properties } from '#server/graph/entity.ts';
+import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
+
+/** The largest picture. Each one passes through the log, where other changes wait behind it. */
+export const pictureBytesMax = 300_000;
+/** How long a picture is kept to which nothing refers yet, or any more. */
+export const unusedPictureMs = 24 * 3_600_000;
+
+/** No type that begins with `__` can be declared. Its property `data` has the bytes in base64. */
+export const pictureType: EntityType = '__Picture';
+/** From a picture to each entity that refers to it. */
+export const pictureUse = hidden('__PictureUse');
+/**
+ * From `leasesId` to each picture that was sent lately, or to which nothing refers any more, at the time when that happened. Its property `hash` is
+ * the key of the picture.
+ */
+export const pictureLease = hidden('__PictureLease');
+/** No entity has this id: the first entry creates larger ones. */
+export const leasesId = 1 as EntityId;
+
+function hidden(type: string): AssociationDeclaration {
+  return { type, inverse: null, fromType: pictureType, toType: '', single: false };
+}
+
+const addressForm = /^pictures\/([\w-]{43})$/;
+const addressLength = 'pictures/'.length + 43;
+
+export function pictureAddress(key: string): string {
+  return `pictures/${key}`;
+}
+
+/** The hash in the address of a picture. Null: the value is no such address. */
+export function pictureKey(value: unknown): string | null {
+  if (typeof value !== 'string' || value.length !== addressLength) return null;
+  return addressForm.exec(value)?.[1] ?? null;
+}
+
+export function keyOfPicture(bytes: Uint8Array): string {
+  return hash('sha256', bytes, 'base64url');
+}
+
+/**
+ * The hashes of all pictures that the properties refer to, whatever the schema declares them as: it may change, and be missing on some
+ * nodes.
+ */
+export function picturesIn(properties: Properties): ReadonlySet<string> {
+  let found = none;
+  const look = (value: JsonValue): void => {
+    if (typeof value === 'object' && value !== null) return Object.values(value).forEach(look);
+    const key = pictureKey(value);
+    if (key !== null) found = new Set([...found, key]);
+  };
+  for (const name in properties) look(properties[name] ?? null);
+  return found;
+}
+
+const none: ReadonlySet<string> = new Set();
+
+/** How files of each type begin (WHATWG MIME Sniffing, 6.1, and for AVIF its brand in the first box). The first byte is at place `at`. */
+const signatures = [
+  { type: 'image/jpeg', at: 0, begin: '\xFF\xD8\xFF' },
+  { type: 'image/png', at: 0, begin: '\x89PNG\r\n\x1A\n' },
+  { type: 'image/gif', at: 0, begin: 'GIF87a' },
+  { type: 'image/gif', at: 0, begin: 'GIF89a' },
+  { type: 'image/webp', at: 8, begin: 'WEBPVP' },
+  { type: 'image/avif', at: 4, begin: 'ftypavif' },
+  { type: 'image/avif', at: 4, begin: 'ftypavis' },
+] as const;
+const headLength = 16;
+
+/** The media type of a picture, by its first bytes. Null: it is none that browsers show as an image and as nothing else. */
+export function pictureMediaType(bytes: Uint8Array): (typeof signatures)[number]['type'] | null {
+  const head = Buffer.from(bytes.subarray(0, headLength)).toString('latin1');
+  return signatures.find(({ at, begin }) => head.startsWith(begin, at))?.type ?? null;
+}

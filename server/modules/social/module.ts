@@ -1,0 +1,37 @@
+import { joined } from '#server/gateway/resolvers/resolver.ts';
+import type { Module } from '../module.ts';
+import { refuseBlankTexts } from './blank-texts.ts';
+import { friendPathResolvers } from './friend-path.ts';
+import { PeopleFunctions } from './friend-requests.ts';
+import { socialMutations } from './mutations.ts';
+import { socialQueries } from './queries.ts';
+import { userResolvers } from './user-fields.ts';
+
+const file = (name: string): string => `server/modules/social/${name}.graphql`;
+
+/** The associations that put something into the lists of other people, each by one of its two names. */
+const shownToOthers: ReadonlySet<string | null> = new Set(['posted', 'likes', 'repliesto', 'friend', 'asks']);
+
+/** Tells clients that the schema has no built-in users and statuses. */
+export const noSocialGraph: Module = {
+  laterFiles: [file('declared')],
+  resolvers: { Declared: { social: () => false } },
+};
+
+/** `peopleSignIn`: it then has rules, friend requests and blocks. */
+export function socialGraph({ peopleSignIn }: { readonly peopleSignIn: boolean }): Module {
+  return {
+    files: [file('social'), ...(peopleSignIn ? [file('people')] : [])],
+    laterFiles: [file('declared'), file('replies')],
+    howToLeaveOut: 'leave out the built-in users and statuses with --no-social',
+    resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
+      Declared: { social: () => true },
+    }),
+    checkMutation: refuseBlankTexts,
+    // Such a time would keep a status at the top of all feeds.
+    refusesFutureTime: ({ fromType, inverse, toType, type }) =>
+      [fromType, toType].every((end) => end === 'User' || end === 'Status') &&
+      (shownToOthers.has(type) || shownToOthers.has(inverse)),
+    functions: (ofApp) => (peopleSignIn ? new PeopleFunctions(ofApp) : ofApp),
+  };
+}

@@ -1,0 +1,113 @@
+// Goal: the rules of the built-in people hold by every mutation that leads to the same change. Method: a gateway with accounts over a graph in memory.
+import { expect, test } from 'vitest';
+import { serveWithAccounts, type Person } from '#server/modules/accounts/testing/gateway-with-accounts.ts';
+import { textAt } from '#server/gateway/testing/test-gateway.ts';
+
+async function serve() {
+  const served = await serveWithAccounts();
+  const post = async (author: Person, more = ''): Promise<string> => {
+    const mutation = `mutation { postStatus(input: { author: "${author.id}", text: "x" ${more} }) { status { id } } }`;
+    return textAt(await served.data(mutation, author), 'postStatus', 'status', 'id');
+  };
+  return { ...served, post, ada: await served.signUp('ada'), eve: await served.signUp('eve') };
+}
+
+/** The mutations that add an association. */
+function additions(from: string, type: string, to: string, more = ''): readonly string[] {
+  const input = `{ from: "${from}", type: "${type}", to: "${to}" ${more} }`;
+  return [
+    `mutation { addAssociation(input: ${input}) { changed } }`,
+    `mutation { batch(input: { operations: [{ addAssociation: ${input} }], mergeAssociations: true }) { ids } }`,
+  ];
+}
+
+test('a friendship has the properties of the request and of the acceptance', async () => {
+  const { ada, data, eve } = await serve();
+  const befriend = (user: Person, friend: Person, properties: string) =>
+    data(
+      `mutation { befriend(input: { user: "${user.id}", friend: "${friend.id}", properties: ${properties} }) { edge { properties } } }`,
+      user,
+    );
+  await befriend(ada, eve, '{ met: "Paris", year: 1 }');
+  expect(await befriend(eve, ada, '{ year: 2 }')).toEqual({
+    befriend: { edge: { properties: { met: 'Paris', year: 2 } } },
+  });
+});
+
+test('a request is declined and withdrawn as the manual says', async () => {
+  const { ada, data, eve } = await serve();
+  for (const [who, list, other] of [
+    [eve, 'friendRequests', ada],
+    [ada, 'askedFriends', eve],
+  ] as const) {
+    await data(`mutation { befriend(input: { user: "${ada.id}", friend: "${eve.id}" }) { changed } }`, ada);
+    const remove = `mutation { updateUser(input: { id: "${who.id}", ${list}: { disconnect: ["${other.id}"] } }) { user { ${list} { totalCount } } } }`;
+    expect(await data(remove, who)).toEqual({ updateUser: { user: { [list]: { totalCount: 0 } } } });
+  }
+});
+
+test('whoever is blocked makes no status a reply, and does not rewrite an earlier one', async () => {
+  const { ada, codeOf, data, eve, operator, post } = await serve();
+  const asked = await post(ada);
+  const [own, earlier] = [await post(eve), await post(eve, `, inReplyTo: "${asked}"`)];
+  await data(additions(ada.id, 'blocks', eve.id)[0] ?? '', ada);
+  const attempts = [
+    `mutation { postStatus(input: { author: "${eve.id}", text: "x", inReplyTo: "${asked}" }) { commit { index } } }`,
+    `mutation { updateStatus(input: { id: "${own}", inReplyTo: "${asked}" }) { commit { index } } }`,
+    `mutation { updateStatuses(input: { where: { id: { eq: "${own}" } }, set: { inReplyTo: "${asked}" } }) { count } }`,
+    `mutation { updateStatus(input: { id: "${earlier}", text: "y" }) { commit { index } } }`,
+    ...additions(own, 'repliesto', asked),
+    ...additions(asked, 'repliedby', own),
+    ...additions(earlier, 'repliesto', asked, ', time: "2026-01-01T00:00:00Z"'),
+  ];
+  for (const attempt of attempts) expect([attempt, await codeOf(attempt, eve)]).toEqual([attempt, 'FORBIDDEN']);
+  await data(`mutation { likeStatus(input: { user: "${ada.id}", status: "${earlier}" }) { changed } }`, ada);
+  await data(`mutation { deleteStatus(input: { id: "${earlier}" }) { deletedId } }`, eve);
+  // As an import does.
+  await data(additions(own, 'repliesto', asked)[0] ?? '', operator);
+});
+
+test('people cannot stay at the top of feeds or of the lists of others by a time in the future', async () => {
+  const { ada, codeOf, eve, operator, post } = await serve();
+  const [asked, own] = [await post(ada), await post(eve)];
+  const at = (year: number): readonly string[] => {
+    const time = `, time: "${year}-01-01T00:00:00Z"`;
+    const posted = `{ addAssociation: { from: "${eve.id}", type: "posted", to: "#0" ${time} } }`;
+    return [
+      ...additions(eve.id, 'posted', own, time),
+      ...additions(own, 'postedby', eve.id, time),
+      ...additions(eve.id, 'likes', asked, time),
+      ...additions(asked, 'likedby', eve.id, time),
+      ...additions(own, 'repliesto', asked, time),
+      `mutation { batch(input: { operations: [{ createEntity: { type: "Status", properties: { text: "x" } } }, ${posted}] }) { ids } }`,
+    ];
+  };
+  for (const attempt of at(9999)) expect([attempt, await codeOf(attempt, eve)]).toEqual([attempt, 'FORBIDDEN']);
+  for (const attempt of at(2020)) expect([attempt, await codeOf(attempt, eve)]).toEqual([attempt, 'done']);
+  for (const attempt of at(9999)) expect([attempt, await codeOf(attempt, operator)]).toEqual([attempt, 'done']);
+});
+
+test('people give any time to an association of an app', async () => {
+  const types = `
+    type Member @entity(key: "login") @access(write: ["self"]) { login: String! @subject, tasks: [Task!]! @association(type: "plans", inverse: "of") }
+    type Task @entity @access(write: ["owner"]) { text: String, owner: Member @association(type: "of", inverse: "plans")
+      helpers: [Member!]! @association(type: "helpedby", inverse: "helps") @access(add: ["target"]) }`;
+  const { codeOf, data, signUp } = await serveWithAccounts({ types });
+  const ada = await signUp('ada', 'login: "ada"');
+  const task = await data(`mutation { createTask(input: { owner: "${ada.id}" }) { task { id } } }`, ada);
+  for (const attempt of additions(
+    ada.id,
+    'plans',
+    textAt(task, 'createTask', 'task', 'id'),
+    ', time: "2999-01-01T00:00:00Z"',
+  ))
+    expect(await codeOf(attempt, ada)).toBe('done');
+  const bob = await signUp('bob', 'login: "bob"');
+  for (const attempt of additions(
+    bob.id,
+    'helps',
+    textAt(task, 'createTask', 'task', 'id'),
+    ', time: "2999-01-01T00:00:00Z"',
+  ))
+    expect(await codeOf(attempt, bob)).toBe('done');
+});

@@ -1,0 +1,78 @@
+import type {
+  QueryMostConnectedArgs,
+  QueryRandomStatusesArgs,
+  QueryRandomUsersArgs,
+  QuerySearchArgs,
+  SubscriptionStatusPostedArgs,
+} from '#schema/generated/server.ts';
+import type { MaybePromise } from '#server/gateway/context/maybe-promise.ts';
+import { andThen } from '#server/gateway/context/maybe-promise.ts';
+import type { OperationContext } from '#server/gateway/context/operation-context.ts';
+import { pageLength } from '#server/gateway/resolvers/arguments.ts';
+import { followEntities } from '#server/gateway/resolvers/changes.ts';
+import { isPartial, entitiesOf } from '#server/gateway/resolvers/connections.ts';
+import type { ResolverMap, FieldInfo } from '#server/gateway/resolvers/resolver.ts';
+import { findNear } from '#server/gateway/resolvers/search.ts';
+import type { StoreQuery } from '#server/graph/cache-key.ts';
+import { idsIn } from '#server/graph/cache-key.ts';
+import type { Entity } from '#server/graph/entity.ts';
+
+/** The root fields that read users and statuses, beside those that every entity type has. */
+export const socialQueries: ResolverMap = {
+  Query: {
+    mostConnected: (_, { first }: QueryMostConnectedArgs, context) =>
+      found(context, { kind: 'most-connected', type: 'friend', length: pageLength(first) }),
+    search: (_, args: QuerySearchArgs, context) => searchUsers(context, args),
+    randomUsers: (_, { count }: QueryRandomUsersArgs, context, info) => random(context, info, 'User', count),
+    randomStatuses: (_, { count }: QueryRandomStatusesArgs, context, info) => random(context, info, 'Status', count),
+  },
+  Subscription: {
+    statusPosted: (_, args: SubscriptionStatusPostedArgs, context) =>
+      followEntities(context, args, ({ kind, type }) => kind === 'ADDED' && type === 'Status'),
+  },
+};
+
+/** The entities that the database has found and that still exist. */
+function found(context: OperationContext, query: StoreQuery): MaybePromise<readonly Entity[]> {
+  const entities = andThen(context.reader.query(query), (result) => {
+    if (isPartial(result)) context.markPartial(query.kind);
+    return entitiesOf(context, idsIn(result));
+  });
+  return andThen(entities, (all) => all.filter((entity) => entity !== null));
+}
+
+/** Random entities. The number is drawn once per operation: else each run would send another query, and none could be the answer. */
+function random(
+  context: OperationContext,
+  info: FieldInfo,
+  type: string,
+  count: number,
+): MaybePromise<readonly Entity[]> {
+  const seed = context.remember(info, Math.random);
+  return found(context, { kind: 'random', type, length: pageLength(count, 'count'), seed });
+}
+
+/** The field `search`, without pages. While the index is built, it returns what it finds, marked as partial; other searches fail. */
+function searchUsers(context: OperationContext, { text, first }: QuerySearchArgs): MaybePromise<readonly Entity[]> {
+  const type = 'User';
+  const length = pageLength(first);
+  const ids = andThen(context.reader.query({ kind: 'search', type, text, length }), (result) => {
+    if (result.kind !== 'ids') return [];
+    if (result.isPartial === true) {
+      context.markPartial('search');
+      return result.ids;
+    }
+    const missing = length - result.ids.length;
+    if (missing === 0) return result.ids;
+    const isAlone = result.ids.length === 0;
+    const sought = { type, text, where: [], asked: null };
+    return andThen(findNear(context, { ...sought, after: null, length: missing }, { isAlone }), (near) => {
+      if (near.isPartial) context.markPartial('search');
+      return [...result.ids, ...near.places.map(({ id }) => id)];
+    });
+  });
+  return andThen(
+    andThen(ids, (found) => entitiesOf(context, found)),
+    (all) => all.filter((entity) => entity !== null),
+  );
+}
