@@ -19,7 +19,7 @@ export const giveBack: Functions['giveBack'] = ({ loan: id }, graph) => {
   return graph.updateLoan({ id, end: graph.now });
 };
 
-/** Judges each change of a loan, whoever makes it. */
+/** A trigger: checks every change of a loan. */
 export const Loan: Functions['Loan'] = (loan, before, graph) => {
   if (loan !== null && loan.end <= loan.start) throw new Error('a loan ends after its start');
   if (loan !== null && before === null) graph.later(tellOwner, { loan: loan.id });

@@ -96,18 +96,18 @@ describePage('docs/types.md', (page) => {
     for (const [part, data] of Object.entries(answers))
       expect(await machine.data(page.take(part), { ...ids, photo })).toMatchObject(data);
 
-    await machine.create('Report', { reason: 'dull', subject: photo });
+    await machine.create('Report', { reason: 'dull', content: photo });
     await machine.create('Album', { title: 'Sea', owner: ids.ada });
     const selections = `{
       ${page.take('user(handle: "ada") { photos', { '…': 'totalCount' })}
       club(slug: "chess") { ${page.take('members { edges')} }
-      reports { nodes { ${page.take('subject { __typename')} } }
+      reports { nodes { ${page.take('content { __typename')} } }
       albums { nodes { owner { name albums { totalCount } } } }
     }`;
     expect(await machine.data(selections)).toEqual({
       user: { photos: { totalCount: 1 } },
       club: { members: { edges: expect.arrayContaining([{ node: { name: 'Ada' }, properties: { role: 'ADMIN' } }]) } },
-      reports: { nodes: [{ subject: { __typename: 'Photo', url: 'x' } }] },
+      reports: { nodes: [{ content: { __typename: 'Photo', url: 'x' } }] },
       albums: { nodes: [{ owner: { name: 'Ada', albums: { totalCount: 1 } } }] },
     });
 
@@ -118,8 +118,8 @@ describePage('docs/types.md', (page) => {
     machine.write('instaface.graphql', `${page.take('@was(name: "Photo")')}\n${person}`);
     expect(await machine.run(page.take('instaface check --url'))).toContain('can be used');
     await up.prints('All nodes use instaface.graphql');
-    expect(await machine.data('{ picture(url: "x") { title audience people { nodes { name } } } }')).toEqual({
-      picture: { title: 'x', audience: 'CIRCLE', people: { nodes: names('Ada') } },
+    expect(await machine.data('{ image(url: "x") { title audience people { nodes { name } } } }')).toEqual({
+      image: { title: 'x', audience: 'CIRCLE', people: { nodes: names('Ada') } },
     });
     await machine.create('Person', { owner: { id: ids.bob, since: 7 } });
     expect(await machine.data(`{ people { nodes { ${page.take('ownerProperties')} } } }`)).toEqual({
@@ -146,7 +146,7 @@ describePage('docs/computed.md', (page) => {
 });
 
 describePage('docs/rules.md', (page) => {
-  test('lets the admins of a club delete its photos, but not change them', async () => {
+  test('lets the admins of a club delete its photos, but not change them, and counts only visible photos', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.take('type Club'));
     machine.write('try.ts', page.take("graph.as('ada')"));
@@ -159,6 +159,10 @@ describePage('docs/rules.md', (page) => {
     const bob = await machine.create('User', { handle: 'bob', name: 'Bob' }, asBob);
     const club = await machine.create('Club', { slug: 'chess', admins: [ada], members: [ada, bob] });
     const id = await machine.create('Photo', { url: 'x', owner: bob, club }, asBob);
+    await machine.create('Photo', { url: 'private', owner: bob }, asBob);
+    const count = `{ ${page.take('photosAggregate')} }`;
+    expect(await machine.data(count, {}, asAda)).toEqual({ photosAggregate: { count: 1 } });
+    expect(await machine.data(count, {}, asBob)).toEqual({ photosAggregate: { count: 2 } });
     const change = 'mutation ($id: ID!) { updatePhoto(input: { id: $id, url: "y" }) { commit { index } } }';
     expect(await machine.ask(change, { id }, asAda)).toMatchObject({ errors: [{ extensions: { code: 'FORBIDDEN' } }] });
     await machine.data('mutation ($id: ID!) { deletePhoto(input: { id: $id }) { commit { index } } }', { id }, asAda);

@@ -24,6 +24,7 @@ const types = `
   extend type User @subject { clubs: [Club!]! @association(type: "in", inverse: "has"), led: [Club!]! @association(type: "leads", inverse: "ledby") }
   type Club @entity { admin: User @association(type: "ledby", inverse: "leads") }
   type Diary @entity @access(read: ["owner.clubs.admin"]) { owner: User @association(type: "of", inverse: "keeps") }
+  type Letter @entity @access(read: ["reader"]) { reader: User @association(type: "readby") }
   type Note @entity { code: String @unique, words: String @search, batch: Int @index }
   type Grain @entity { kind: String @index @search }
   extend type Mutation { run(code: String!, padding: [String!]): [Note!] }`;
@@ -126,6 +127,15 @@ async function readsThroughClubs(count: number): Promise<void> {
   expect(await graph.as(`admin${count}`).query(`{ diary(id: "${id}") { id } }`), 'hidden').toEqual({ diary: { id } });
 }
 
+/** The rule has no inverse, so the hidden letters are candidates too. */
+async function countsAmongLetters(count: number): Promise<void> {
+  const [reader] = await write([{ createUser: { handle: `reader${count}`, name: 'Reader' } }]);
+  await write([{ createLetter: { reader } }]);
+  await write(times(count - (await countOf('letters')), () => ({ createLetter: {} })));
+  const answer = await graph.as(`reader${count}`).query('{ lettersAggregate { count } }');
+  expect(answer).toEqual({ lettersAggregate: { count: 1 } });
+}
+
 async function checksGrains(count: number): Promise<void> {
   await fillGrains(count);
   await graph.query('{ grains(where: { not: { kind: { eq: "rye" } } }) { nodes { id } } }');
@@ -176,6 +186,20 @@ const withAccounts = {
 
 /** The page, the phrase, something that goes up to the figure, and its error beyond it. With -1, the figure is a minimum. */
 const tried: readonly (readonly [string, string, (figure: number) => unknown, string, -1?])[] = [
+  ['types', '`User.handle` | #,', (n) => write([{ createStatus: { text: 'x'.repeat(n) } }]), 'must have at most'],
+  [
+    'types',
+    '# and 64 characters',
+    (n) => write([{ createUser: { handle: `long${n}`, name: 'x'.repeat(n) } }]),
+    'must have at most',
+  ],
+  [
+    'types',
+    '200 and # characters',
+    (n) => write([{ createUser: { handle: 'x'.repeat(n), name: 'X' } }]),
+    'must have at most',
+  ],
+  ['types', 'a text | # characters', (n) => write([{ createNote: { words: 'x'.repeat(n) } }]), 'must have at most'],
   ['types', '`@unique` | # characters', (n) => write([{ createNote: { code: 'x'.repeat(n) } }]), '512'],
   [
     'types',
@@ -194,7 +218,7 @@ const tried: readonly (readonly [string, string, (figure: number) => unknown, st
     (n) => fillGrains(n).then(() => countOf('searchGrains(text: "rye")')),
     'no count',
   ],
-  ['queries', 'it checks # entities', checksGrains, 'LIMIT_EXCEEDED'],
+  ['queries', 'scans up to # entities', checksGrains, 'LIMIT_EXCEEDED'],
   ['queries', 'orders), at most #,', deletesNotes, 'LIMIT_EXCEEDED'],
   ['queries', '`first` | …; # if left out', hasPageOf, 'length'],
   [
@@ -205,6 +229,7 @@ const tried: readonly (readonly [string, string, (figure: number) => unknown, st
   ],
   ['queries', 'lines of a document | #', (n) => graph.mutate(withTokens(n)), 'tokens'],
   ['rules', 'follows the newest #', readsThroughClubs, 'hidden'],
+  ['rules', 'at most # candidates', countsAmongLetters, 'LIMIT_EXCEEDED'],
   ['functions', 'and a result | #', (n) => run(`return Array(${n}).fill(graph.createNote({}))`), 'has failed'],
   ['functions', '# lines of log', logsLines, 'left out'],
   ['accounts', 'account from one address | # at once, then one every 30 s', attemptsOf('same', 'same'), 'in 30 s'],

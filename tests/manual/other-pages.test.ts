@@ -40,6 +40,13 @@ test('the scripts, test files and benchmarks that the manual names exist', () =>
   expect(wrong).toEqual([]);
 });
 
+test('the headline figures of README.md are those of docs/performance.md', () => {
+  const figuresIn = (text: string): readonly string[] => text.match(/\d+(?:[.,]\d+)*/g) ?? [];
+  const headlines = figuresIn(/^\[Measured\][^]*?^## /m.exec(read('README.md'))?.[0] ?? '');
+  expect(headlines).not.toEqual([]);
+  expect(figuresIn(read('docs/performance.md'))).toEqual(expect.arrayContaining([...headlines]));
+});
+
 describePage('docs/configuration.md', (page) => {
   test('refuses a file with the message that it shows', async () => {
     const machine = await newMachine();

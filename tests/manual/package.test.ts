@@ -54,6 +54,18 @@ describePage('README.md', (page) => {
     page.notRun('scripts of a clone: `npm start` is `up`, and CI runs the others', 'npm start', 'npm test', 'npm pack');
   });
 
+  test('runs the app of its first screen', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Tool'));
+    machine.write('app.js', page.take("from 'instaface/client'"));
+    await machine.up();
+    const app = machine.start('node app.js');
+    await app.prints("[ { name: 'Saw', owner: null } ]");
+    const owner = await machine.create('User', { handle: 'ada', name: 'Ada' });
+    await machine.create('Tool', { name: 'Drill', owner });
+    await app.prints(/name: 'Drill', owner: \{ name: 'Ada' \} \},\s+\{ name: 'Saw'/);
+  });
+
   test('runs a node and a graph on the oldest Node for the program, beside a node on a newer one', async () => {
     const machine = await newMachine();
     const old = join(installNode(machine, 'docs/operating.md', 'It needs Node'), 'node');

@@ -1,5 +1,7 @@
 // Goal: the programs of the manual work as written. Method: each one is a file in the folder of an app, which Node runs.
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { jwtVerify } from 'jose';
 import { expect, test } from 'vitest';
 import { waitFor } from '#tests/support/wait.ts';
 import { root } from './examples.ts';
@@ -122,5 +124,38 @@ describePage('docs/functions.md', (page) => {
     await expect
       .poll(() => machine.data(page.take('{ jobs { nodes { function')))
       .toMatchObject({ jobs: { nodes: [{ function: 'forgetLoans', error: null }] } });
+  });
+
+  test('lists every member of the graph of a function', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', 'type Tool @entity { name: String }');
+    machine.write('instaface.functions.ts', 'export {};');
+    await machine.run('instaface types --no-social');
+    const interfaces = machine
+      .read('instaface.types.ts')
+      .match(/^export interface (Look|Graph|List|Client)\b[^]*?^\}/gm);
+    const members = interfaces?.join('').match(/(?<=^ {2}(?:readonly )?)\w+(?=[:(<])/gm) ?? [];
+    expect(members).toContain('propertiesOf');
+    const text = readFileSync(join(root, 'docs/functions.md'), 'utf8');
+    expect(members.filter((name) => !new RegExp(`\`(graph|client|tool\\.loans)\\.${name}\\b`).test(text))).toEqual([]);
+  });
+
+  test('a job uses an npm package and a secret from the environment of `up`', async () => {
+    const machine = await newMachine();
+    page.split('npm install jose');
+    page.notRun('the machine has no network, so the package is copied from the clone', 'npm install jose');
+    await machine.run(`cp -rL ${join(root, 'node_modules', 'jose')} node_modules`);
+    machine.write('instaface.graphql', 'type Loan @entity { days: Int }');
+    const job = page.take('callWebhook', { 'https://hooks.example': 'http://127.0.0.1:8025' });
+    const trigger = 'export const Loan = (loan, _, graph) => graph.later(callWebhook, { loan });';
+    machine.write('instaface.functions.ts', `${job}${trigger}`);
+    const service = `http.createServer((request, response) => request.on('data', (body) => response.end(console.log(String(body)))))`;
+    const hook = machine.start(`node -e "${service}.listen(8025, () => console.error('open'))"`);
+    await hook.prints('open');
+    const secret = 'a-secret-of-this-test';
+    await machine.up(`${page.take('npx instaface up', { '…': secret })} --nodes 1 --no-demo --no-bot`);
+    const loan = await machine.create('Loan', { days: 1 });
+    await hook.prints(/^ey.*\n/);
+    expect((await jwtVerify(hook.stdout.trim(), new TextEncoder().encode(secret))).payload).toEqual({ loan });
   });
 });
