@@ -184,7 +184,8 @@ describePage('docs/rules.md', (page) => {
 describePage('docs/accounts.md', (page) => {
   test('signs people in, who ask each other for friendship, and makes one an operator', async () => {
     const machine = await newMachine();
-    await machine.up(page.take('npm start -- --accounts'));
+    // The bot could delete the people of this test.
+    await machine.up(`${page.take('npm start -- --accounts').trim()} --no-bot`);
     const signUp = async (handle: string) => {
       const mutation = `mutation { signUp(input: { handle: "${handle}", name: "${handle}" }, password: "a first password") { token person { id } } }`;
       const { token, person } = (await machine.data<{ signUp: Session }>(mutation)).signUp;
