@@ -1,5 +1,5 @@
-import { isAtLeast, plus } from './state/raft-log.ts';
-import { tally } from './state/configuration.ts';
+import { isAtLeast, plus } from './state/log-index.ts';
+import { tally } from './state/quorum.ts';
 import type { MessageOf, Message, NodeId, Term } from './types.ts';
 import type { RaftState } from './state/raft-state.ts';
 import { failReads } from './reads.ts';

@@ -1,6 +1,6 @@
 import { impossible } from './assert.ts';
 import { commitAsTold } from './replication.ts';
-import { greater, lesser, plus } from './state/raft-log.ts';
+import { greater, lesser, plus } from './state/log-index.ts';
 import { configurationChanged } from './membership.ts';
 import type { MessageOf, LogIndex, NodeId } from './types.ts';
 import type { RaftState } from './state/raft-state.ts';

@@ -2,15 +2,9 @@ import { impossible } from './assert.ts';
 import { commitByCounting } from './replication.ts';
 import * as elections from './elections.ts';
 import * as follower from './follower.ts';
-import { lesser, plus } from './state/raft-log.ts';
-import {
-  configurationChanged,
-  configurationRefusal,
-  tellOfRemoval,
-  beginTransfer,
-  leaveIfRemoved,
-  onTimeoutNow,
-} from './membership.ts';
+import { lesser, plus } from './state/log-index.ts';
+import { configurationChanged, configurationRefusal, tellOfRemoval } from './membership.ts';
+import { beginTransfer, leaveIfRemoved, onTimeoutNow } from './transfer.ts';
 import {
   assertOptions,
   type RaftOptions,

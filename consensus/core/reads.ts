@@ -1,6 +1,6 @@
 import type { MessageOf, LogIndex } from './types.ts';
 import type { RaftState, AskedRead } from './state/raft-state.ts';
-import { lesser } from './state/raft-log.ts';
+import { lesser } from './state/log-index.ts';
 
 /**
  * Linearizable reads without a log entry (thesis 6.4). The leader notes its commit index, gives the read a number, and

@@ -1,4 +1,4 @@
-import { greater, isAtLeast } from './state/raft-log.ts';
+import { greater, isAtLeast } from './state/log-index.ts';
 import type { MessageOf, LogIndex, LogPlace } from './types.ts';
 import type { RaftState } from './state/raft-state.ts';
 

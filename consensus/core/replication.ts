@@ -1,7 +1,9 @@
 import { impossible } from './assert.ts';
 import { broadcastHeartbeat, confirmReads, numberEarlyReads } from './reads.ts';
-import { entryBytes, lesser, plus, isAtLeast } from './state/raft-log.ts';
-import { forgetThoseWhoLeft, abortOverdueTransfer, continueTransfer, leaveHungDisk } from './membership.ts';
+import { entryBytes } from './state/raft-log.ts';
+import { lesser, plus, isAtLeast } from './state/log-index.ts';
+import { forgetThoseWhoLeft } from './membership.ts';
+import { abortOverdueTransfer, continueTransfer, leaveHungDisk } from './transfer.ts';
 import type { MessageOf, LogIndex, LogPlace, Term } from './types.ts';
 import type { Progress } from './state/progress.ts';
 import type { RaftState } from './state/raft-state.ts';

@@ -1,5 +1,5 @@
 import { isAddresses, readConfiguration } from '#consensus/core/state/configuration.ts';
-import { isAtLeast } from '#consensus/core/state/raft-log.ts';
+import { isAtLeast } from '#consensus/core/state/log-index.ts';
 import * as is from '../collections/checks.ts';
 import type { Configuration, LogIndex, MemberAddress, NodeId, Term } from '../core/types.ts';
 import type { RecoveredLog } from '../storage/log-storage.ts';

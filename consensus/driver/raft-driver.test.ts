@@ -4,7 +4,8 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { LogIndex, NodeId, Term } from '../core/types.ts';
 import type { LogStorage } from '../storage/log-storage.ts';
-import { RaftDriver, waitingReadsMax } from './raft-driver.ts';
+import { RaftDriver } from './raft-driver.ts';
+import { waitingReadsMax } from './waiting-reads.ts';
 import { entry, followerStatus, message, persist, ScriptedCore } from './testing/scripted-core.ts';
 
 const n2 = 'n2' as NodeId;

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { crc32c } from './log-format.ts';
+import { crc32c } from './crc32c.ts';
 
 test('the published check values of CRC32C are computed correctly', () => {
   expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);

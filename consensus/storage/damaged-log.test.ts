@@ -6,9 +6,10 @@
 import { Buffer } from 'node:buffer';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { isAtLeast } from '#consensus/core/state/raft-log.ts';
+import { isAtLeast } from '#consensus/core/state/log-index.ts';
 import type { LogIndex, LogPlace, NodeId, Persist, Term } from '../core/types.ts';
-import { crc32c, newSegment, segmentHeaderLength, segmentName } from './log-format.ts';
+import { newSegment, segmentHeaderLength, segmentName } from './log-format.ts';
+import { crc32c } from './crc32c.ts';
 import { openFileLog } from './file-log.ts';
 import { LogDamaged, LogFormatUnknown, type LogStorage, type RecoveredLog } from './log-storage.ts';
 import { emptyLog, naiveApply, type NaiveState } from './testing/naive-log.ts';

@@ -4,14 +4,8 @@ import type { HardState, LogPlace, Persist, SnapshotMark, Entry, LogIndex, Term 
 import type { Disk } from './disk.ts';
 import type { LogStorage, RecoveredLog } from './log-storage.ts';
 import { recoverLog, type OpenedLog } from './recovery.ts';
-import {
-  recordLength,
-  writeRecord,
-  newSegment,
-  segmentName,
-  type LogRecord,
-  type SegmentLedger,
-} from './log-format.ts';
+import { recordLength, writeRecord, newSegment, segmentName, type LogRecord } from './log-format.ts';
+import { type SegmentLedger } from './segment-ledger.ts';
 
 interface FileLogOptions {
   readonly disk: Disk;

@@ -1,4 +1,4 @@
-import { isAtLeast } from '#consensus/core/state/raft-log.ts';
+import { isAtLeast } from '#consensus/core/state/log-index.ts';
 import type { Entry, HardState, LogIndex, LogPlace, SnapshotMark, Term } from '../core/types.ts';
 import type { LogRecord } from './log-format.ts';
 

@@ -2,7 +2,8 @@ import type { Entry } from '../core/types.ts';
 import type { Disk } from './disk.ts';
 import { LogDamaged, type LogDamage, type RecoveredLog } from './log-storage.ts';
 import { LogReplay } from './log-replay.ts';
-import { SegmentLedger, newSegment, segmentName, segmentNumber, type LogRecord } from './log-format.ts';
+import { newSegment, segmentName, segmentNumber, type LogRecord } from './log-format.ts';
+import { SegmentLedger } from './segment-ledger.ts';
 import { isDamaged, scanLog, type ScannedLog, type ScannedPart } from './segment-scan.ts';
 
 export interface OpenedLog {

@@ -1,6 +1,7 @@
 import { Writable } from 'node:stream';
 import { expect, it } from 'vitest';
-import { FrameReader, FlushQueue, FrameWriter, decodePayload, type Frame } from './frame.ts';
+import { FrameReader, decodePayload, type Frame } from './frame.ts';
+import { FlushQueue, FrameWriter } from './frame-writer.ts';
 
 const head = { kind: 'message', channel: 'raft', correlation: 0 } as const;
 const frameBytesMax = 1_000_000;

@@ -3,16 +3,8 @@ import type { Socket } from 'node:net';
 import type { NodeId } from '../core/types.ts';
 import { type LinkTls, channelBindingOf } from './sockets.ts';
 import type { LinkLog, Payload } from './links.ts';
-import {
-  FrameError,
-  FrameReader,
-  frameOf,
-  FrameWriter,
-  type Frame,
-  type FrameHead,
-  type FlushQueue,
-  type WriteOutcome,
-} from './frame.ts';
+import { FrameError, FrameReader, frameOf, type Frame, type FrameHead } from './frame.ts';
+import { FrameWriter, type FlushQueue, type WriteOutcome } from './frame-writer.ts';
 import {
   AcceptorHandshake,
   DiallerHandshake,

@@ -1,7 +1,8 @@
 import type { Server } from 'node:net';
 import type { NodeId } from '../core/types.ts';
 import type { LinkParts, CloseReason, Connection, Self } from './peer-connection.ts';
-import { frameOf, FlushQueue, decodePayload, type Frame, type FrameHead, type WriteOutcome } from './frame.ts';
+import { frameOf, decodePayload, type Frame, type FrameHead } from './frame.ts';
+import { FlushQueue, type WriteOutcome } from './frame-writer.ts';
 import { isForeignCluster } from './handshake.ts';
 import { InboundLinks } from './inbound-links.ts';
 import { requestFailed, type LinkLog, type Channel, type Links, type LinkState, type Payload } from './links.ts';

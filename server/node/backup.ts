@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
-import { backUpStore, checkNoSessions, markAt, markOfBackup, restoreStore } from '#server/store/backup-store.ts';
+import { backUpStore, markAt, markOfBackup, restoreStore } from '#server/store/backup-store.ts';
+import { checkNoSessions } from '#server/store/recovered-store.ts';
 import { StoreError, type GraphMark } from '#server/graph/store-port.ts';
 import { refused, whileStopped } from './recover.ts';
 

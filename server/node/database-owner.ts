@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { sqliteFileOf } from '#server/store/open-store.ts';
-import { parseMysqlUrl, errorNumberOf, errorNumbers, storeErrorOf } from '#server/store/mysql/mysql-errors.ts';
+import { errorNumberOf, errorNumbers, storeErrorOf } from '#server/store/mysql/mysql-errors.ts';
+import { parseMysqlUrl } from '#server/store/mysql/mysql-address.ts';
 import { MysqlSession } from '#server/store/mysql/mysql-session.ts';
 
 const timeoutMs = 5_000;

@@ -12,7 +12,7 @@ import { openFileLog } from '#consensus/storage/file-log.ts';
 import { NodeDisk } from '#consensus/storage/disk.ts';
 import { recoveredIdentity, recoveredStart } from '#server/graph/cluster-identity.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
-import { checkNoSessions, openRecoveredStore } from '#server/store/backup-store.ts';
+import { checkNoSessions, openRecoveredStore } from '#server/store/recovered-store.ts';
 import { FolderRefused, lockFolder, lockNodeFolders, refuseHalfRemoved } from './data-folder.ts';
 import type { FolderLock, FolderUser } from './data-folder.ts';
 

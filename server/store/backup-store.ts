@@ -4,19 +4,18 @@
  */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { backup, DatabaseSync } from 'node:sqlite';
 import { sql } from 'kysely';
-import { StoreError, type GraphMark, type MaterializedMark } from '#server/graph/store-port.ts';
+import { StoreError, type GraphMark } from '#server/graph/store-port.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { sqliteFileOf, engineAt, storeProbe, type OpenStoreOptions } from './open-store.ts';
+import { sqliteFileOf, engineAt, type OpenStoreOptions } from './open-store.ts';
 import { FileHolders } from './sqlite/file-holders.ts';
 import { createTables, ensureTables, presentTables, allTables, type Table } from './tables.ts';
-import { kyselyOn, LockWait, type SqlRow, type SqlValue, type Engine } from './engine.ts';
-import { parseMysqlUrl, errorNumberOf, errorNumbers, storeErrorOf } from './mysql/mysql-errors.ts';
+import { kyselyOn, type SqlRow, type SqlValue } from './engine.ts';
+import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql/mysql-errors.ts';
+import { parseMysqlUrl } from './mysql/mysql-address.ts';
 import { loadedDriver, MysqlSession } from './mysql/mysql-session.ts';
-import { listSessions, multiRowTexts, serverKind } from './mysql/mysql-engine.ts';
-import { readMark, replaceMark } from './sql-graph-store.ts';
+import { multiRowTexts } from './mysql/multi-row.ts';
 
 /** Null if the database is missing, or if no cluster has written to it. Changes nothing. */
 export async function markAt(url: string, options: OpenStoreOptions): Promise<GraphMark | null> {
@@ -307,7 +306,7 @@ function* insertsOf(source: DatabaseSync, name: string, { columns }: Table): Gen
  * A session that only reads. It has no schema of its own, since a new leader ends all other sessions of its user in its schema
  * (`killOthers`). `act` gets the name of the schema as SQL.
  */
-async function withSession<Result>(
+export async function withSession<Result>(
   url: string,
   timeoutMs: number,
   act: (session: MysqlSession, schema: string) => Promise<Result>,
@@ -319,98 +318,4 @@ async function withSession<Result>(
       throw storeErrorOf(error, address);
     },
   );
-}
-
-/**
- * A database without a cluster, to be given to a new one. Every call rejects with a StoreError and is bounded in time. Does not create a missing
- * database, and ends no other session. Rejects if a process has the file open or has locked the database.
- */
-export async function openRecoveredStore(url: string, options: OpenStoreOptions) {
-  await checkPresent(url, options);
-  const engine = engineAt(url, options);
-  try {
-    const mark: MaterializedMark = await withoutLocks(async () => {
-      await engine.open();
-      await ensureTables(engine.db, engine.flavour);
-      return readMark(engine.db);
-    });
-    return {
-      mark,
-      /** If the database was written to since it was opened, this rejects with `fenced` and changes nothing. */
-      giveTo: (next: Omit<MaterializedMark, 'owner'>) => giveTo(engine, mark, next),
-      close: () => engine.close(),
-    };
-  } catch (error) {
-    await engine.close();
-    throw error;
-  }
-}
-
-/** Rejects if the database is missing, or if a process has its file open. */
-export async function checkPresent(url: string, { timeoutMs }: OpenStoreOptions): Promise<void> {
-  const file = sqliteFileOf(url);
-  if (file !== null) {
-    if (!existsSync(file)) throw new StoreError('refused', `there is no database at ${file}`);
-    const [holder] = new FileHolders(file).others();
-    if (holder === undefined) return;
-    throw new StoreError('refused', `process ${holder.pid} has ${file} open: stop the cluster first`);
-  }
-  const probe = storeProbe(url, timeoutMs);
-  if (probe === null) return;
-  await probe().catch((error: unknown) => {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new StoreError('refused', `the database holds no graph that could be read: ${reason}`, { cause: error });
-  });
-}
-
-/** A server notices a moment later that a node has closed its connections. */
-const sessionsEndMsMax = 3_000;
-const sessionsPollMs = 100;
-
-/**
- * Rejects with `fenced` while others have sessions in the schema of a MySQL database. A leader keeps its sessions open even if it has nothing to
- * write, so this finds a running cluster wherever its nodes are. It sees the sessions of other users only with the right PROCESS.
- */
-export async function checkNoSessions(url: string, { timeoutMs }: OpenStoreOptions): Promise<void> {
-  if (sqliteFileOf(url) !== null) return;
-  const { schema } = parseMysqlUrl(url);
-  await withSession(url, timeoutMs, async (session) => {
-    const [[version, foldsNames] = []] = await session.rows('select version(), @@lower_case_table_names', []);
-    const folded = (name: string | null) => (Number(foldsNames) === 0 ? name : name?.toLowerCase());
-    for (let waitedMs = 0; ; waitedMs += sessionsPollMs) {
-      const sessions = (await listSessions(session, serverKind(String(version)))) ?? [];
-      const other = sessions.find(({ db }) => folded(db) === folded(schema));
-      if (other === undefined) return;
-      if (waitedMs >= sessionsEndMsMax)
-        throw new StoreError(
-          'fenced',
-          `the database ${schema} is in use, by session ${other.Id} of ${other.User} from ${other.Host}. Stop its cluster, or name another ` +
-            'database with --database. If the session is not that of a running node, add --ignore-sessions',
-        );
-      await pause(sessionsPollMs);
-    }
-  });
-}
-
-async function giveTo(engine: Engine, old: MaterializedMark, next: Omit<MaterializedMark, 'owner'>): Promise<void> {
-  if (await withoutLocks(() => replaceMark(engine.db, old, next))) return;
-  throw new StoreError(
-    'fenced',
-    `the database has changed since ${old.index} of term ${old.epoch}: a node is writing to it; stop the cluster first`,
-  );
-}
-
-async function withoutLocks<Result>(act: () => Promise<Result>): Promise<Result> {
-  try {
-    return await act();
-  } catch (error) {
-    if (!(error instanceof LockWait)) throw error;
-    throw new StoreError(
-      'refused',
-      `another process has locked the database (${error.message}): stop the cluster first`,
-      {
-        cause: error,
-      },
-    );
-  }
 }

@@ -10,7 +10,7 @@ import { indexMigration, partsMigration, searchMigration, storedIndexes, tagsMig
 import { Migrations, type Migration } from './migrations.ts';
 import { SqlGraphStore } from './sql-graph-store.ts';
 import { MemoryEngine, SqliteEngine } from './sqlite/sqlite-engine.ts';
-import { parseMysqlUrl } from './mysql/mysql-errors.ts';
+import { parseMysqlUrl } from './mysql/mysql-address.ts';
 
 /** The URL of a database that ends with its store. No setting accepts it: the nodes of a cluster need one that all can read. */
 export const memoryDatabaseUrl = 'memory:';

@@ -17,7 +17,8 @@ import { EntityIndexes, usesIndex, EntitySearch } from './schema-indexes.ts';
 import { conditionCounts, pageBranches } from './index-branches.ts';
 import type { Migrations } from './migrations.ts';
 import { ReadPlan, type ListKey, type ReadParts, type RowCounts } from './read-plan.ts';
-import { deleteExpired, compareAndSetOf, rowChangesOf, RowWrites } from './write-rows.ts';
+import { deleteExpired, compareAndSetOf, RowWrites } from './write-rows.ts';
+import { rowChangesOf } from './row-changes.ts';
 import { searchOf, wordCounts } from './find-branches.ts';
 import { isOutdated, splitPage, type SplitPage } from './several-orders.ts';
 

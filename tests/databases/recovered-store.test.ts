@@ -13,7 +13,8 @@ import { gapEntries } from '#server/graph/cluster-identity.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
 import { recoverCommand, restoreCommand } from '#server/command-line/database-commands.ts';
 import { recover, type RecoverOptions } from '#server/node/recover.ts';
-import { backUpStore, markAt, openRecoveredStore } from '#server/store/backup-store.ts';
+import { backUpStore, markAt } from '#server/store/backup-store.ts';
+import { openRecoveredStore } from '#server/store/recovered-store.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
 

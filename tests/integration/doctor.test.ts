@@ -9,7 +9,7 @@ import type { NodeId } from '#consensus/core/types.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { examine, checkDatabase, checkDatabaseHolder, checkDisk, type Finding } from '#server/command-line/doctor.ts';
 import { MysqlSession } from '#server/store/mysql/mysql-session.ts';
-import { parseMysqlUrl } from '#server/store/mysql/mysql-errors.ts';
+import { parseMysqlUrl } from '#server/store/mysql/mysql-address.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
 

@@ -18,7 +18,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { unknownVariables } from '#server/config/config-source.ts';
 import { readConfig } from '#server/config/read-config.ts';
-import { parseMysqlUrl } from '#server/store/mysql/mysql-errors.ts';
+import { parseMysqlUrl } from '#server/store/mysql/mysql-address.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const folder = join(root, 'server', 'kubernetes');

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { AssertionFailed } from '../assert.ts';
 import type { LogIndex } from '../types.ts';
-import { Durability } from './raft-log.ts';
+import { Durability } from './durability.ts';
 
 const index = (value: number) => value as LogIndex;
 const upTo = (value: number) => ({ lastIndex: index(value), hasHardState: false, bytes: 10 });

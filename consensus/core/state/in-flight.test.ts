@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { LogIndex } from '../types.ts';
-import { InFlight } from './progress.ts';
+import { InFlight } from './in-flight.ts';
 
 const index = (value: number) => value as LogIndex;
 

@@ -2,7 +2,8 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { logOf, nodeId } from '../testing/network.ts';
 import type { LogIndex, SnapshotMark, Term } from '../types.ts';
-import { Log, lesser, plus } from './raft-log.ts';
+import { Log } from './raft-log.ts';
+import { lesser, plus } from './log-index.ts';
 import { Progress } from './progress.ts';
 
 const index = (value: number) => value as LogIndex;

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../testing/network.ts';
-import { majorityOf, quorumReached, tally } from './configuration.ts';
+import { majorityOf, quorumReached, tally } from './quorum.ts';
 
 /** Method: each function is compared with a naive version. */
 const voters = fc

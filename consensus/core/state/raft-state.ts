@@ -15,8 +15,11 @@ import type {
   ReadReady,
 } from '../types.ts';
 import { electionTicks, LeaderPauses } from './election-timer.ts';
-import { isVoter, quorumReached, majorityOf } from './configuration.ts';
-import { Durability, entryBytes, Log, plus, PendingWrite } from './raft-log.ts';
+import { isVoter } from './configuration.ts';
+import { quorumReached, majorityOf } from './quorum.ts';
+import { entryBytes, Log } from './raft-log.ts';
+import { Durability, PendingWrite } from './durability.ts';
+import { plus } from './log-index.ts';
 import { Progress } from './progress.ts';
 
 /** Leaves at least 2^52 numbers to count upwards before doubles lose precision. */

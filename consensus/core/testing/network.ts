@@ -1,5 +1,5 @@
 import { assert, impossible } from '../assert.ts';
-import { beforeFirst, plus } from '../state/raft-log.ts';
+import { beforeFirst, plus } from '../state/log-index.ts';
 import { Raft } from '../raft.ts';
 import type {
   RaftOptions,

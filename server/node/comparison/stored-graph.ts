@@ -6,7 +6,7 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { defaultName, schemaEntityId, storedSchemaOf, type PropertyOwner } from '#server/graph/stored-schema.ts';
 import { StoreError, type GraphStore } from '#server/graph/store-port.ts';
 import { openStore } from '#server/store/open-store.ts';
-import { checkPresent } from '#server/store/backup-store.ts';
+import { checkPresent } from '#server/store/recovered-store.ts';
 
 /** The content of a graph, as needed to compare it with a schema. Types have the names under which they are stored. */
 export interface StoredGraph extends GraphPages {

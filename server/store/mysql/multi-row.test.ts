@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { escape, format } from 'mysql2';
 import { expect, it } from 'vitest';
 import type { RowWrite } from '../engine.ts';
-import { multiRowTexts, knowsRowAlias, withRowAlias } from './mysql-engine.ts';
+import { multiRowTexts, knowsRowAlias, withRowAlias } from './multi-row.ts';
 
 it('joins rows up to the bound of rows', () => {
   expect(textsOf([1, 'a', 2, null, 3, "it's ?"])).toEqual([

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeAddress, parseMysqlUrl } from './mysql-errors.ts';
+import { describeAddress, parseMysqlUrl } from './mysql-address.ts';
 
 it('reads every part of a URL, decoded', () => {
   expect(parseMysqlUrl('mysql://me:p%40ss%2F%3A@db.example:3307/my%20graph?tls=on')).toEqual({

@@ -1,7 +1,6 @@
 import type { Kysely } from 'kysely';
 import { StoreError } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
-import { assert } from '#server/graph/errors.ts';
 import { CommitUnanswered, kyselyOn } from '../engine.ts';
 import type {
   Engine,
@@ -16,8 +15,10 @@ import type {
 } from '../engine.ts';
 import { checkOwned, readMark } from '../sql-graph-store.ts';
 import type { Tables } from '../tables.ts';
-import { parseMysqlUrl, errorNumberOf, errorNumbers, storeErrorOf, type MysqlAddress } from './mysql-errors.ts';
+import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql-errors.ts';
+import { parseMysqlUrl, type MysqlAddress } from './mysql-address.ts';
 import { loadedDriver, MysqlLane, MysqlSession } from './mysql-session.ts';
+import { multiRowTexts, withRowAlias, knowsRowAlias } from './multi-row.ts';
 
 /** The number of sessions that read. Reads hardly wait for each other; more sessions would only slow the server down. */
 const readingLanes = 2;
@@ -306,59 +307,4 @@ async function listOfTidb(session: MysqlSession): Promise<readonly unknown[] | n
     if (errorNumberOf(error) === null) throw error;
     return null;
   }
-}
-
-/** A statement stays below 1 MiB, which many servers have as their `max_allowed_packet`. */
-const textBytesMax = 1_000_000;
-
-/**
- * Joins many rows into few statements and writes their values into the texts, one statement at a time. The driver would do that too, but it
- * scans each text for placeholders. `escape`: that of the driver, for texts.
- */
-export function* multiRowTexts(write: RowWrite, escape: (text: string) => string): Generator<string> {
-  const { head, row, joiner, tail, width, values, rowsMax } = write;
-  const [before = '', ...between] = row.split('?');
-  assert(between.length === width, `${width} values in ${row}`);
-  let text = '';
-  let bytes = 0;
-  let rows = 0;
-  for (let at = 0; at < values.length; at += width) {
-    let written = before;
-    for (let place = 0; place < width; place++) written += literal(values[at + place], escape) + between[place];
-    const writtenBytes = Buffer.byteLength(written) + joiner.length;
-    if (rows === rowsMax || (rows > 0 && bytes + writtenBytes > textBytesMax)) {
-      yield head + text + tail;
-      text = '';
-      bytes = 0;
-      rows = 0;
-    }
-    text += rows === 0 ? written : joiner + written;
-    bytes += writtenBytes;
-    rows += 1;
-  }
-  if (rows > 0) yield head + text + tail;
-}
-
-function literal(value: SqlValue | undefined, escape: (text: string) => string): string {
-  if (typeof value === 'string') return escape(value);
-  return typeof value === 'number' ? String(value) : 'NULL';
-}
-
-/** In `on duplicate key update`, `values(column)` is the value that the insert offered. */
-const offered = /\bvalues\((`\w+`)\)/gi;
-const clause = ' on duplicate key update ';
-
-/**
- * Rewrites the end of an insert for MySQL. From 8.0.20 on, MySQL deprecates `values(column)` and leaves a warning for each statement that
- * uses it. Its replacement, an alias for the offered row, is unknown to MariaDB and TiDB.
- */
-export function withRowAlias(tail: string): string {
-  return tail.replace(clause, ` as offered${clause}`).replaceAll(offered, 'offered.$1');
-}
-
-/** Whether a server knows the alias. `version`: its answer to `select version()`. */
-export function knowsRowAlias(version: string): boolean {
-  if (/mariadb|tidb/i.test(version)) return false;
-  const [major = 0, minor = 0, patch = 0] = version.split(/[.-]/).map(Number);
-  return major > 8 || (major === 8 && (minor > 0 || patch >= 20));
 }

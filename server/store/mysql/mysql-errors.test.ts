@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { StoreError } from '#server/graph/store-port.ts';
 import { LockWait } from '../engine.ts';
-import { parseMysqlUrl, storeErrorOf } from './mysql-errors.ts';
+import { storeErrorOf } from './mysql-errors.ts';
+import { parseMysqlUrl } from './mysql-address.ts';
 import { checkVersion, serverKind } from './mysql-engine.ts';
 
 const address = parseMysqlUrl('mysql://me:secret@db:3306/graph');

@@ -3,7 +3,7 @@ import type * as Driver from 'mysql2';
 import { afterRunning } from '#consensus/collections/waiting.ts';
 import { StoreError } from '#server/graph/store-port.ts';
 import type { SqlRow, SqlValue } from '../engine.ts';
-import { describeAddress, type MysqlAddress } from './mysql-errors.ts';
+import { describeAddress, type MysqlAddress } from './mysql-address.ts';
 
 /** How long the server waits for a lock. MySQL accepts only whole seconds. */
 const lockWaitSeconds = 1;

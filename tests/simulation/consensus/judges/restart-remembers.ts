@@ -1,4 +1,4 @@
-import { isAtLeast } from '#consensus/core/state/raft-log.ts';
+import { isAtLeast } from '#consensus/core/state/log-index.ts';
 import type { RecoveredLog } from '#consensus/storage/log-storage.ts';
 import { Violation, type Hearing, type Judge } from '../evidence.ts';
 import { ShadowLog } from '../shadow-log.ts';

@@ -66,7 +66,7 @@ export const snapshotMutants: readonly Mutant[] = [
     name: 'durability survives a snapshot',
     judge: 'durable before acknowledged',
     source: 'https://github.com/etcd-io/raft/pull/31',
-    file: 'consensus/core/state/raft-log.ts',
+    file: 'consensus/core/state/durability.ts',
     find: '    this.#durability.reset();\n',
     replace: '',
   }),

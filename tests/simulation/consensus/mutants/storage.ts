@@ -50,7 +50,7 @@ export const storageMutants: readonly Mutant[] = [
     name: 'segment removed while an entry in it is needed',
     judge,
     source: 'https://github.com/redpanda-data/redpanda/issues/3377',
-    file: 'consensus/storage/log-format.ts',
+    file: 'consensus/storage/segment-ledger.ts',
     find: 'oldest.lastIndex > markIndex',
     replace: 'oldest.lastIndex > markIndex + 1',
   }),

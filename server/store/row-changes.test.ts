@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Effect, AppliedEntry, LogPayload, Outcome } from '#server/graph/payload/log-payload.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
-import { rowChangesOf } from './write-rows.ts';
+import { rowChangesOf } from './row-changes.ts';
 
 const done: Outcome = { kind: 'done', results: [] };
 const leader = 'n1' as NodeId;

@@ -1,0 +1,22 @@
+import type { LogIndex, LogPlace } from '../types.ts';
+
+/** Arithmetic that keeps the branded type. Only these functions turn a plain number into a log index. */
+
+export const beforeFirst = 0 as LogIndex;
+
+export function plus(index: LogIndex, count: number): LogIndex {
+  return (index + count) as LogIndex;
+}
+
+export function lesser(a: LogIndex, b: LogIndex): LogIndex {
+  return a < b ? a : b;
+}
+
+export function greater(a: LogIndex, b: LogIndex): LogIndex {
+  return a > b ? a : b;
+}
+
+/** Whether a log that ends at `place` is at least as up to date as one that ends at `other` (Raft paper 5.4.1). */
+export function isAtLeast(place: LogPlace, other: LogPlace): boolean {
+  return place.term > other.term || (place.term === other.term && place.index >= other.index);
+}
