@@ -17,7 +17,7 @@ test('an unchanged message is logged at once, and then after pauses that double 
 
 test('another message is logged too, but no two within a second', () => {
   const pauses = new LogPauses();
-  const due = [0, 400, 1_000, 1_400, 2_000, 2_400].filter((nowMs, place) => pauses.isDue(`m${place % 2}`, nowMs));
+  const due = [0, 400, 1_000, 1_400, 2_000, 2_400].filter((nowMs, nth) => pauses.isDue(`m${nth % 2}`, nowMs));
   expect(due).toEqual([0, 1_400]);
 });
 
@@ -29,7 +29,7 @@ test('a cause that comes back after a while is logged at once', () => {
 
 test('it remembers a bounded number of messages', () => {
   const pauses = new LogPauses();
-  for (let place = 0; place <= 64; place += 1) pauses.isDue(`m${place}`, place * 1_000);
+  for (let nth = 0; nth <= 64; nth += 1) pauses.isDue(`m${nth}`, nth * 1_000);
   expect(pauses.isDue('m64', 65_000)).toBe(false);
   expect(pauses.isDue('m0', 65_000)).toBe(true);
 });

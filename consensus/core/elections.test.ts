@@ -353,7 +353,9 @@ describe('pre-vote and stickiness (thesis 9.6, 4.2.3)', () => {
 
 describe('half-broken links', () => {
   const links = three.flatMap((from) => three.filter((to) => to !== from).map((to) => [from, to] as const));
-  const cases = Array.from({ length: 64 }, (_, bits) => links.filter((_link, place) => (bits >> place) % 2 === 1));
+  const cases = Array.from({ length: 64 }, (_, bits) =>
+    links.filter((_link, position) => (bits >> position) % 2 === 1),
+  );
 
   test.each(three)(
     'with %s as the first leader, any majority connected in both directions has a working leader, in all 64 states of the links',

@@ -1,5 +1,5 @@
 import { isAtLeast, plus } from './state/log-index.ts';
-import { tally } from './state/quorum.ts';
+import { voteResult } from './state/quorum.ts';
 import type { MessageOf, Message, NodeId, Term } from './types.ts';
 import type { RaftState } from './state/raft-state.ts';
 import { failReads } from './reads.ts';
@@ -10,11 +10,11 @@ import { impossible } from './assert.ts';
  *
  * Fast failover: a closed connection reveals a dead leader long before the election timeout does. A follower whose link
  * to the leader closes forgets the leader and grants pre-votes. This is safe, because nodes that still hear the leader
- * refuse. If two survivors campaigned at once, they would split the vote and wait for a whole timeout, so the voters
- * take turns in the order of their ids: the first one campaigns at once, the others a few ticks later. If the first one
+ * refuse. If two survivors campaigned at once, they would split the vote and wait for a whole timeout, so their campaigns
+ * are staggered in the order of their ids: the first one campaigns at once, the others a few ticks later. If the first one
  * has the shorter log, the voter that refuses it campaigns soon itself.
  */
-const campaignTurnTicks = 2;
+const staggerTicks = 2;
 const overtakeTicksMax = 2;
 
 export function tickElection(raft: RaftState): void {
@@ -32,7 +32,7 @@ function isVoteOnItsWay(raft: RaftState): boolean {
 }
 
 /**
- * Who may campaign: voters, and nodes whose removal may not be committed. Their log may be the only complete one; `tally`
+ * Who may campaign: voters, and nodes whose removal may not be committed. Their log may be the only complete one; `voteResult`
  * ignores their own vote (thesis 4.2.2, figure 4.6). No node campaigns while its log lacks entries that it lost
  * (`repair.ts`), or while its disk hangs: the campaign would disturb the others and could not be won.
  */
@@ -91,7 +91,7 @@ function isUpToDate(raft: RaftState, message: MessageOf<'pre-vote-request' | 'vo
  */
 export function hearsLeader(raft: RaftState): boolean {
   if (raft.isLeader) return true;
-  return raft.leader !== null && raft.nowTick - raft.leaderHeardTick < raft.options.electionTimeoutTicks;
+  return raft.leader !== null && raft.nowTick - raft.leaderContactTick < raft.options.electionTimeoutTicks;
 }
 
 /** While this node hears a leader, it ignores vote requests, unless that leader is handing over its leadership. */
@@ -163,7 +163,7 @@ export function countOwnVote(raft: RaftState): void {
 }
 
 function decidePreVote(raft: RaftState): boolean {
-  const result = tally(raft.configuration.voters, raft.votes);
+  const result = voteResult(raft.configuration.voters, raft.votes);
   if (result === 'won') campaign(raft, { transfer: false });
   else if (result === 'lost') becomeFollower(raft, raft.term, null);
   return result !== 'open';
@@ -179,7 +179,7 @@ function decidePreVote(raft: RaftState): boolean {
  * them.
  */
 function decideVote(raft: RaftState): void {
-  const result = tally(raft.configuration.voters, raft.votes);
+  const result = voteResult(raft.configuration.voters, raft.votes);
   if (result === 'won' && raft.votes.has(raft.id)) becomeLeader(raft);
   else if (result === 'lost') becomeFollower(raft, raft.term, null);
 }
@@ -192,10 +192,10 @@ export function onLeaderLost(raft: RaftState): void {
   // Another follower may have noticed first, and have asked while this node still seemed to hear the leader.
   const refused = raft.refusedPreVote;
   if (refused !== null && raft.nowTick - refused.atTick <= 1) onPreVoteRequest(raft, refused.message);
-  const turn = others.filter((id) => id < raft.id).length;
+  const rank = others.filter((id) => id < raft.id).length;
   if (!mayCampaign(raft)) return;
-  if (turn === 0 && !isVoteOnItsWay(raft)) beginCampaign(raft);
-  else campaignWithin(raft, 1 + turn * campaignTurnTicks);
+  if (rank === 0 && !isVoteOnItsWay(raft)) beginCampaign(raft);
+  else campaignWithin(raft, 1 + rank * staggerTicks);
 }
 
 function campaignWithin(raft: RaftState, ticks: number): void {
@@ -209,7 +209,7 @@ function campaignWithin(raft: RaftState, ticks: number): void {
 export function becomeFollower(raft: RaftState, term: Term, leader: NodeId | null): void {
   if (term < raft.term) impossible(`term ${raft.term} would fall to ${term}`);
   if (term > raft.term) raft.advanceTerm(term);
-  leaveOffice(raft);
+  clearLeadership(raft);
   raft.settleRole();
   raft.leader = leader;
   raft.resetElectionTimer();
@@ -217,7 +217,7 @@ export function becomeFollower(raft: RaftState, term: Term, leader: NodeId | nul
 
 /** Asks whether a campaign would succeed, without raising the term (thesis 9.6). */
 export function becomePreCandidate(raft: RaftState): void {
-  leaveOffice(raft);
+  clearLeadership(raft);
   raft.role = 'pre-candidate';
   raft.leader = null;
   raft.resetElectionTimer();
@@ -225,7 +225,7 @@ export function becomePreCandidate(raft: RaftState): void {
 
 /** The candidate's own vote counts only once it is on disk, see `countOwnVote`. */
 export function becomeCandidate(raft: RaftState): void {
-  leaveOffice(raft);
+  clearLeadership(raft);
   raft.advanceTerm((raft.term + 1) as Term);
   raft.vote(raft.id);
   raft.role = 'candidate';
@@ -236,7 +236,7 @@ export function becomeCandidate(raft: RaftState): void {
 export function becomeLeader(raft: RaftState): void {
   // A leader sends its messages without waiting for the disk, so its term must already be durable.
   if (!raft.write.isHardStateDurable) impossible(`elected in term ${raft.term}, which is not on disk yet`);
-  leaveOffice(raft);
+  clearLeadership(raft);
   raft.role = 'leader';
   raft.leader = raft.id;
   raft.heartbeatAtTick = raft.nowTick + raft.options.heartbeatTicks;
@@ -248,7 +248,7 @@ export function becomeLeader(raft: RaftState): void {
   raft.termStartIndex = raft.appendOwn('leader-start', new Uint8Array(0)).index;
 }
 
-function leaveOffice(raft: RaftState): void {
+function clearLeadership(raft: RaftState): void {
   failReads(raft);
   raft.votes.clear();
   raft.progress.clear();

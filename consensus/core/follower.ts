@@ -1,5 +1,5 @@
 import { impossible } from './assert.ts';
-import { commitAsTold } from './replication.ts';
+import { followCommit } from './replication.ts';
 import { greater, lesser, plus } from './state/log-index.ts';
 import { configurationChanged } from './membership.ts';
 import type { MessageOf, LogIndex, NodeId } from './types.ts';
@@ -14,10 +14,10 @@ function hearLeader(raft: RaftState, leader: NodeId): void {
   if (raft.isLeader) impossible(`${leader} claims to lead term ${raft.term}, which this node leads`);
   if (raft.leader !== null && raft.leader !== leader)
     impossible(`${leader} claims to lead term ${raft.term}, which ${raft.leader} leads`);
-  if (raft.leader === leader) raft.leaderPauses.onHeard(raft.nowTick - raft.leaderHeardTick, raft.nowTick);
+  if (raft.leader === leader) raft.leaderPauses.onMessage(raft.nowTick - raft.leaderContactTick, raft.nowTick);
   if (raft.role === 'follower' || raft.role === 'learner') raft.leader = leader;
   else becomeFollower(raft, raft.term, leader);
-  raft.leaderHeardTick = raft.nowTick;
+  raft.leaderContactTick = raft.nowTick;
   raft.resetElectionTimer();
 }
 
@@ -32,7 +32,7 @@ export function onAppendRequest(raft: RaftState, message: MessageOf<'append-requ
   }
   appendMissing(raft, message);
   const provedIndex = plus(previousIndex, entries.length);
-  commitAsTold(raft, message.commit, provedIndex);
+  followCommit(raft, message.commit, provedIndex);
   endRepair(raft, provedIndex);
   raft.sendAfterPersist.push({
     kind: 'append-response',
@@ -52,9 +52,9 @@ export function onAppendRequest(raft: RaftState, message: MessageOf<'append-requ
  */
 function appendMissing(raft: RaftState, message: MessageOf<'append-request'>): void {
   const { entries } = message;
-  let place = 0;
-  for (; place < entries.length; place++) {
-    const entry = entries[place];
+  let position = 0;
+  for (; position < entries.length; position++) {
+    const entry = entries[position];
     if (entry === undefined || entry.index > raft.log.lastIndex) break;
     if (entry.index > raft.commitIndex && raft.log.termAt(entry.index) !== entry.term) {
       truncate(raft, entry.index);
@@ -62,8 +62,8 @@ function appendMissing(raft: RaftState, message: MessageOf<'append-request'>): v
     }
   }
   let hasConfiguration = false;
-  for (; place < entries.length; place++) {
-    const entry = entries[place];
+  for (; position < entries.length; position++) {
+    const entry = entries[position];
     if (entry === undefined) break;
     raft.log.append(entry);
     if (entry.kind === 'configuration') hasConfiguration = true;
@@ -112,7 +112,7 @@ export function onHeartbeatRequest(raft: RaftState, message: MessageOf<'heartbea
   // The leader sends no commit index beyond what this node acknowledged in this term, so the logs are equal up to
   // there, unless this node has lost entries since.
   if (message.commit > raft.log.lastIndex) noteForgottenCommit(raft, message.commit);
-  if (raft.lost === null) commitAsTold(raft, message.commit, message.commit);
+  if (raft.lost === null) followCommit(raft, message.commit, message.commit);
   const { readNumber } = message;
   const { lastIndex } = raft.log;
   const answer = { from: raft.id, to: message.from, term: raft.term, readNumber, lastIndex } as const;
@@ -123,7 +123,7 @@ export function onSnapshotRequest(raft: RaftState, message: MessageOf<'snapshot-
   hearLeader(raft, message.from);
   const { mark } = message;
   if (mark.index > raft.commitIndex) {
-    if (raft.log.termAt(mark.index) === mark.term) commitAsTold(raft, mark.index, mark.index);
+    if (raft.log.termAt(mark.index) === mark.term) followCommit(raft, mark.index, mark.index);
     else restartFrom(raft, message);
   }
   const index = raft.commitIndex;

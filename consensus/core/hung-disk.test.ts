@@ -4,7 +4,7 @@ import { TestNetwork } from './testing/network.ts';
 const three = ['n1', 'n2', 'n3'];
 const electionTimeoutTicks = 10;
 /** The time after which a disk counts as hung: three election timeouts. */
-const patienceTicks = 30;
+const graceTicks = 30;
 
 /** n1 leads, and its disk hangs with a write under way. */
 function withHungLeader(): TestNetwork {
@@ -18,7 +18,7 @@ function withHungLeader(): TestNetwork {
 
 test('a leader with a hung disk hands over to a voter with a working disk, and nothing is lost', () => {
   const network = withHungLeader();
-  network.pass(patienceTicks);
+  network.pass(graceTicks);
   expect(network.node('n1').status.role).toBe('leader');
   network.pass(6);
   expect(network.node('n1').status.role).toBe('follower');
@@ -35,7 +35,7 @@ test('a leader with a hung disk hands over to a voter with a working disk, and n
 
 test('a follower does not campaign while its disk hangs', () => {
   const network = withHungLeader();
-  network.pass(patienceTicks + 6);
+  network.pass(graceTicks + 6);
   const at = network.sent.length;
   network.isolate('n1');
   network.tick('n1', 10 * electionTimeoutTicks);

@@ -8,7 +8,7 @@ import type { Configuration, LogIndex, SnapshotMark, Term } from './types.ts';
 /**
  * Goal: the configuration in force is that of the last configuration entry, whatever was appended, truncated, compacted
  * or replaced; `isVoterSince` looks at the configuration in force at an index and at all later ones (thesis 4.1).
- * Method: a plain array keeps every configuration and is searched for each question.
+ * Method: a plain array keeps every configuration and is searched for each query.
  */
 const index = (value: number) => value as LogIndex;
 const names = ['n1', 'n2', 'n3', 'n4'].map(nodeId);
@@ -25,7 +25,7 @@ class NaiveLog {
   }
 
   inForceAt(at: number): { readonly index: number; readonly configuration: Configuration } {
-    const found = this.all.filter((placed) => placed.index <= at).toSorted((a, b) => b.index - a.index)[0];
+    const found = this.all.filter((each) => each.index <= at).toSorted((a, b) => b.index - a.index)[0];
     if (found === undefined) throw new Error(`no configuration in force at ${at}`);
     return found;
   }
@@ -54,7 +54,7 @@ test('the configuration in force, its index, and the voters since an index equal
         } else if (drawn.kind === 'cut') {
           const from = Math.max(log.firstIndex, last + 1 - drawn.back);
           log.truncateFrom(index(from));
-          naive.all = naive.all.filter((placed) => placed.index < from);
+          naive.all = naive.all.filter((each) => each.index < from);
         } else if (drawn.kind === 'compact') {
           const upTo = Math.max(log.mark.index, last - drawn.back);
           expect(log.compactTo(index(upTo)).configuration).toEqual(naive.inForceAt(upTo).configuration);
@@ -69,7 +69,7 @@ test('the configuration in force, its index, and the voters since an index equal
         for (let since = log.mark.index as number; since <= log.lastIndex; since++) {
           const from = naive.inForceAt(since).index;
           for (const id of names) {
-            const votes = naive.all.some((placed) => placed.index >= from && placed.configuration.voters.includes(id));
+            const votes = naive.all.some((each) => each.index >= from && each.configuration.voters.includes(id));
             expect(log.isVoterSince(index(since), id), `${id} since ${since}`).toBe(votes);
           }
         }

@@ -186,8 +186,8 @@ describe('5.2, leader election', () => {
   ] as const)('with %i voters, the responses %j make a candidate a %s', (size, answers, role) => {
     const { network, node } = alone({ voters: five.slice(0, size) });
     campaign(network);
-    for (const [place, granted] of answers.entries())
-      send(network, `vote-response ${five[place + 1]}>n1 term=1 granted=${granted}`);
+    for (const [position, granted] of answers.entries())
+      send(network, `vote-response ${five[position + 1]}>n1 term=1 granted=${granted}`);
     expect(node.status).toMatchObject({ role, term: 1 });
   });
 

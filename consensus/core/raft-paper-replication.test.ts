@@ -158,9 +158,9 @@ describe('5.3, the follower', () => {
     ['1,1', 1, 1],
     ['1,1', 2, 2],
     ['1,1', 9, 2],
-  ])('an append with terms %s and commit %i commits up to %i', (entries, told, commitIndex) => {
+  ])('an append with terms %s and commit %i commits up to %i', (entries, leaderCommit, commitIndex) => {
     const { network, node } = alone();
-    send(network, `append-request n2>n1 term=1 previous=0@0 entries=${entries} commit=${told}`);
+    send(network, `append-request n2>n1 term=1 previous=0@0 entries=${entries} commit=${leaderCommit}`);
     expect(node.status.commitIndex).toBe(commitIndex);
   });
 

@@ -117,7 +117,7 @@ export class Raft implements RaftCore {
   persisted(sequence: number): void {
     const raft = this.#raft;
     raft.durability.acknowledge(sequence);
-    raft.diskHeardTick = raft.nowTick;
+    raft.diskProgressTick = raft.nowTick;
     if (raft.isLeader) commitByCounting(raft);
     else elections.countOwnVote(raft);
     this.#settle();
@@ -131,7 +131,7 @@ export class Raft implements RaftCore {
       leaveIfRemoved(raft);
     }
     const { term, votedFor, lost, sendNow, sendAfterPersist, restart } = raft;
-    if (raft.durability.isIdle) raft.diskHeardTick = raft.nowTick;
+    if (raft.durability.isIdle) raft.diskProgressTick = raft.nowTick;
     const persist = raft.write.take({ term, votedFor, lost });
     const apply =
       raft.appliedIndex < raft.commitIndex ? raft.log.between(plus(raft.appliedIndex, 1), raft.commitIndex) : none;
@@ -276,7 +276,7 @@ function dispatch(raft: RaftState, message: Message): void {
 
 function statusOf(raft: RaftState): RaftStatus {
   const { id, role, term, votedFor, leader, commitIndex, configuration, log } = raft;
-  const ticksSinceLeader = raft.isLeader ? 0 : raft.nowTick - raft.leaderHeardTick;
+  const ticksSinceLeader = raft.isLeader ? 0 : raft.nowTick - raft.leaderContactTick;
   const progress: PeerProgress[] = [];
   for (const peer of raft.progress.values()) {
     if (peer.leftAtIndex !== null) continue;

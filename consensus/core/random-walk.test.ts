@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { judgeLogMatching } from './testing/judge.ts';
+import { checkLogMatching } from './testing/safety-checker.ts';
 import { TestNetwork, type TestNode } from './testing/network.ts';
 import { encodeConfiguration } from './state/configuration.ts';
 import type { LogIndex } from './types.ts';
 
 /**
  * Goal: whatever the order of events, the safety properties of figure 3 of the Raft paper hold, and a repaired cluster
- * works again. Method: events are drawn from a seed, and judges check the state after each one. A failure prints its
+ * works again. Method: events are drawn from a seed, and checkers check the state after each one. A failure prints its
  * seed, which replays the run.
  */
 const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -53,7 +53,7 @@ class Walk {
     else if (draw < 0.982) network.cut(node.id, this.#pick(this.#nodes)?.id ?? node.id);
     else if (draw < 0.986) network.isolate(this.#pick(this.#leaders())?.id ?? node.id);
     else if (draw < 0.99) network.heal();
-    this.#judgeReads();
+    this.#checkReads();
   }
 
   #deliverSome(): void {
@@ -61,8 +61,8 @@ class Walk {
     for (let count = 0; count < 4 && network.messages.length > 0; count++) {
       // Usually in order, as on real links. Sometimes any message is delivered, duplicated or lost.
       const isOrderly = network.dice() < 0.85;
-      const place = isOrderly ? 0 : Math.floor(network.dice() * network.messages.length);
-      const [message] = network.messages.splice(place, 1);
+      const position = isOrderly ? 0 : Math.floor(network.dice() * network.messages.length);
+      const [message] = network.messages.splice(position, 1);
       if (message === undefined) return;
       const fate = network.dice();
       if (fate < 0.02) continue;
@@ -97,16 +97,16 @@ class Walk {
   #read(node: TestNode): void {
     if (!node.isUp) return;
     const request = ++this.#request;
-    this.#acknowledged.push({ request, node, atLeast: this.network.judge.lastCommitted });
+    this.#acknowledged.push({ request, node, atLeast: this.network.checker.lastCommitted });
     this.network.act(node, (core) => core.readIndex(request));
   }
 
   /** A read index covers everything that any node applied before the read was requested. */
-  #judgeReads(): void {
-    for (const [place, { request, node, atLeast }] of this.#acknowledged.entries()) {
+  #checkReads(): void {
+    for (const [position, { request, node, atLeast }] of this.#acknowledged.entries()) {
       const answer = node.reads.find((ready) => ready.request === request);
       if (answer === undefined) continue;
-      this.#acknowledged.splice(place, 1);
+      this.#acknowledged.splice(position, 1);
       if (answer.index === null) return;
       this.counts.reads++;
       expect(answer.index, `read ${request} at ${node.id}`).toBeGreaterThanOrEqual(atLeast);
@@ -191,7 +191,7 @@ test(`every safety property holds in ${seeds} seeds of ${steps} random events, a
     try {
       for (let step = 0; step < steps; step++) {
         walk.step();
-        if (step % 20 === 0) judgeLogMatching([...walk.network.nodes.values()].filter((node) => node.isUp));
+        if (step % 20 === 0) checkLogMatching([...walk.network.nodes.values()].filter((node) => node.isUp));
       }
       walk.settle();
     } catch (error) {

@@ -62,7 +62,7 @@ export function numberEarlyReads(raft: RaftState): void {
   raft.reads.early = [];
 }
 
-/** Called at the end of a turn, so that all reads of the turn share one round. */
+/** Called at the end of a cycle, so that all reads of the cycle share one round. */
 export function startReadRound(raft: RaftState): void {
   const { reads } = raft;
   if (!reads.wantsRound || reads.confirmedNumber < reads.newestNumber) return;

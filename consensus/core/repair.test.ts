@@ -154,7 +154,7 @@ test('whatever logs are damaged at whatever time, committed entries are never co
   for (let seed = from; seed < from + seeds; seed++) walk(seed);
 });
 
-/** Draws damage, crashes and message loss. The judge of the network checks after every event. */
+/** Draws damage, crashes and message loss. The checker of the network checks after every event. */
 function walk(seed: number): void {
   const dice = diceOf(seed);
   const names = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, dice() < 0.5 ? 3 : 5);

@@ -20,7 +20,7 @@ import type { RaftState } from './state/raft-state.ts';
  */
 
 /**
- * Records that the log once ended at least at this place and no longer does. This must be durable before any other
+ * Records that the log once ended at least at this entry and no longer does. This must be durable before any other
  * message leaves.
  */
 export function noteLoss(raft: RaftState, lost: LogPlace): void {

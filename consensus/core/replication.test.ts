@@ -60,7 +60,7 @@ describe('appending (Raft paper 5.3)', () => {
     for (const node of network.nodes.values()) expect(node.status.commitIndex).toBe(5);
   });
 
-  test('all proposals of a turn share one message', () => {
+  test('all proposals of a cycle share one message', () => {
     const network = served({ voters: ['n1', 'n2'] });
     const from = network.sent.length;
     const { core } = network.node('n1');

@@ -29,7 +29,7 @@ export function tickLeader(raft: RaftState): void {
 }
 
 /**
- * Called at the end of a turn, so that all entries of the turn share a message. Sends each peer what it lacks, as far
+ * Called at the end of a cycle, so that all entries of the cycle share a message. Sends each peer what it lacks, as far
  * as its window allows.
  */
 export function replicate(raft: RaftState): void {
@@ -95,17 +95,17 @@ export function onPeerResponse(
   peer: Progress,
   message: MessageOf<'append-response'> | MessageOf<'heartbeat-response'> | MessageOf<'snapshot-response'>,
 ): void {
-  peer.lastHeardTick = raft.nowTick;
+  peer.lastContactTick = raft.nowTick;
   raft.isReplicationDue = true;
   if (message.kind === 'append-response') onAppendResponse(raft, peer, message);
   else if (message.kind === 'heartbeat-response') onHeartbeatResponse(raft, peer, message);
-  else onHeld(raft, peer, message.index);
+  else onAcknowledged(raft, peer, message.index);
   continueTransfer(raft, peer);
 }
 
 function onAppendResponse(raft: RaftState, peer: Progress, message: MessageOf<'append-response'>): void {
   if (message.success) {
-    onHeld(raft, peer, message.index);
+    onAcknowledged(raft, peer, message.index);
     return;
   }
   const mayAgreeAt = raft.log.lastAtMostTerm(lesser(message.hintIndex, raft.log.lastIndex), message.hintTerm);
@@ -138,7 +138,7 @@ function termOfMatch({ log }: RaftState, { matchIndex }: Progress): Term {
 }
 
 /** The peer's disk holds the leader's log up to `index`. */
-function onHeld(raft: RaftState, peer: Progress, index: LogIndex): void {
+function onAcknowledged(raft: RaftState, peer: Progress, index: LogIndex): void {
   if (index > raft.log.lastIndex) impossible(`${peer.id} holds ${index}, beyond the leader's log`);
   peer.acknowledge(index);
   commitByCounting(raft);
@@ -184,8 +184,8 @@ export function commitByCounting(raft: RaftState): void {
  * Advances a follower's commit index to what the leader sent, but not beyond `provedIndex`, up to which the two logs
  * are known to be equal.
  */
-export function commitAsTold(raft: RaftState, told: LogIndex, provedIndex: LogIndex): void {
-  const commit = lesser(told, provedIndex);
+export function followCommit(raft: RaftState, leaderCommit: LogIndex, provedIndex: LogIndex): void {
+  const commit = lesser(leaderCommit, provedIndex);
   if (commit > raft.log.lastIndex)
     impossible(`commit ${commit} beyond the last entry ${raft.log.lastIndex}: this log has lost entries`);
   if (commit > raft.commitIndex) raft.commitIndex = commit;

@@ -4,7 +4,7 @@ import { bytesOf, diceOf, nodeId } from './testing/network.ts';
 import type { LogIndex, Message, NodeId, Term } from './types.ts';
 
 /**
- * Goal: no step of the core takes longer on a longer log. Method: three cores run in one thread without judges.
+ * Goal: no step of the core takes longer on a longer log. Method: three cores run in one thread without checkers.
  * Processor time is measured, since others may use the machine. The bound is far below what a slow machine reaches.
  */
 const batches = 2000;

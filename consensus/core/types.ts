@@ -155,7 +155,7 @@ export interface Persist {
   /** Entries up to this mark may be deleted from the disk at any later time. */
   readonly compactTo: SnapshotMark | null;
   /**
-   * The place up to which the log lacks entries that it had acknowledged, or null if it is complete again. Absent: no
+   * The last entry that the log had acknowledged and now lacks, or null if it is complete again. Absent: no
    * change.
    */
   readonly lost?: LogPlace | null;
@@ -169,12 +169,12 @@ export interface ReadReady {
 
 /** The work that the core requests from its driver. `consensus/README.md` defines its order. */
 export interface Outbox {
-  /** At most one per turn. Give it to the log, and call `persisted(sequence)` when it is durable. */
+  /** At most one per cycle. Give it to the log, and call `persisted(sequence)` when it is durable. */
   readonly persist: Persist | null;
   /** May be sent at once. */
   readonly sendNow: readonly Message[];
   /**
-   * May be sent only when `persist` of this turn and of all earlier turns is durable, even if this turn has none. A
+   * May be sent only when `persist` of this cycle and of all earlier cycles is durable, even if this cycle has none. A
    * repeated response may refer to a write that is still under way.
    */
   readonly sendAfterPersist: readonly Message[];
@@ -289,12 +289,12 @@ export interface RaftOptions {
   readonly mark: SnapshotMark;
   readonly entries: readonly Entry[];
   /**
-   * Set if the log has lost entries: the last place that it may have held before. The node does not vote until the log
+   * Set if the log has lost entries: the last entry that it may have held before. The node does not vote until the log
    * is repaired. Default null: nothing is missing.
    */
   readonly lost?: LogPlace | null;
   /**
-   * After this many ticks without a message from a leader, a follower waits for its turn, which begins within the same
+   * After this many ticks without a message from a leader, a follower waits for its slot, which begins within the same
    * time again. Then it campaigns (`election-timer.ts`).
    */
   readonly electionTimeoutTicks: number;

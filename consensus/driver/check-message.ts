@@ -6,7 +6,7 @@ export const isName: is.Check<string> = (value): value is string => is.string(va
 export const isNode = is.branded<NodeId>(isName);
 export const isIndex = is.branded<LogIndex>(is.count);
 const isTerm = is.branded<Term>(is.count);
-const isPlace = is.fields({ index: isIndex, term: isTerm });
+const isEntryId = is.fields({ index: isIndex, term: isTerm });
 const isEntry = is.fields({
   index: isIndex,
   term: isTerm,
@@ -40,7 +40,7 @@ const isMessage: is.Check<Message> = is.variants('kind', {
     index: isIndex,
     hintIndex: isIndex,
     hintTerm: isTerm,
-    lost: is.optional(isPlace),
+    lost: is.optional(isEntryId),
   },
   'heartbeat-request': { ...envelope, commit: isIndex, readNumber: is.count },
   'heartbeat-response': {

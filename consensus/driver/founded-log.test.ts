@@ -17,7 +17,7 @@ const emptyLog: RecoveredLog = {
   entries: [],
   tornBytes: 0,
 };
-const place = (index: number, term: number): LogPlace => ({ index: index as LogIndex, term: term as Term });
+const entryId = (index: number, term: number): LogPlace => ({ index: index as LogIndex, term: term as Term });
 const joined: Joining = {
   clusterId: 'c',
   term: 3 as Term,
@@ -39,16 +39,16 @@ describe('the log of a node that joined', () => {
   });
 
   test('counts as incomplete until it reaches the end of that leader’s log, also after restarts', () => {
-    expect(lostOf({})).toEqual(place(4, 3));
-    expect(lostOf({ entries: logOf(1, 2, 3) })).toEqual(place(4, 3));
+    expect(lostOf({})).toEqual(entryId(4, 3));
+    expect(lostOf({ entries: logOf(1, 2, 3) })).toEqual(entryId(4, 3));
     expect(lostOf({ entries: logOf(1, 2, 3, 3) })).toBeUndefined();
     expect(lostOf({ entries: logOf(1, 2, 4) })).toBeUndefined();
-    expect(lostOf({ mark: { ...unnamed, ...place(9, 3) } })).toBeUndefined();
+    expect(lostOf({ mark: { ...unnamed, ...entryId(9, 3) } })).toBeUndefined();
   });
 
   test('counts as incomplete up to later damage, if that reaches further', () => {
-    expect(lostOf({ entries: logOf(1), lost: place(2, 2) })).toEqual(place(4, 3));
-    expect(lostOf({ entries: logOf(1), lost: place(8, 3) })).toEqual(place(8, 3));
+    expect(lostOf({ entries: logOf(1), lost: entryId(2, 2) })).toEqual(entryId(4, 3));
+    expect(lostOf({ entries: logOf(1), lost: entryId(8, 3) })).toEqual(entryId(8, 3));
   });
 });
 

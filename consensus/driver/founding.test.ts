@@ -176,8 +176,8 @@ class Simulation {
   constructor(count: number, seed: number, decideOne: Decide) {
     this.#random = diceOf(seed);
     this.#decide = decideOne;
-    this.members = Array.from({ length: count }, (_, place) => ({
-      id: `n${place + 1}` as NodeId,
+    this.members = Array.from({ length: count }, (_, position) => ({
+      id: `n${position + 1}` as NodeId,
       state: empty,
       heard: new Map(),
       forgotVotes: false,
@@ -191,7 +191,7 @@ class Simulation {
     else if (dice < 0.94) this.decide(member, this.#random() < 0.1);
     else if (dice < 0.985 || this.wipes > 0) this.#restart(member);
     else this.#wipe(member);
-    this.#judge();
+    this.#check();
   }
 
   /** Runs rounds in which all members are up and every answer arrives. */
@@ -203,7 +203,7 @@ class Simulation {
         for (const other of this.members) this.ask(member, other);
         return this.decide(member, false);
       });
-      this.#judge();
+      this.#check();
     }
     return decisions;
   }
@@ -241,7 +241,7 @@ class Simulation {
     this.#restart(member);
   }
 
-  #judge(): void {
+  #check(): void {
     const clusters = new Set(this.#founded().map(({ state }) => (state.kind === 'empty' ? '' : state.clusterId)));
     if (clusters.size > 1) throw new Error(`two clusters were founded: ${[...clusters].join(', ')}`);
     const zombie = this.members.find(({ forgotVotes, state }) => forgotVotes && state.kind === 'founded');

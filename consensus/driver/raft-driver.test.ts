@@ -78,7 +78,7 @@ describe('an outbox', () => {
       { persist: persist(2) },
       { sendAfterPersist: [message('vote-response')] },
     );
-    for (let turn = 0; turn < 3; turn++) driver.tick();
+    for (let tick = 0; tick < 3; tick++) driver.tick();
     disk.get(1)?.();
     expect(done).toEqual(['persist 1', 'persist 2']);
     disk.get(2)?.();
@@ -92,7 +92,7 @@ describe('an outbox', () => {
     expect(done).toEqual(['send vote-response']);
   });
 
-  test('that is created while another is carried out waits for its turn', () => {
+  test('that is created while another is carried out is queued', () => {
     const made = bench();
     const { core, driver, done } = made;
     core.outboxes.push({ apply: [entry(1)], persist: persist(1) }, { persist: persist(2), apply: [entry(2)] });

@@ -40,11 +40,11 @@ export class RaftDriver implements RaftNode {
   readonly #reads: WaitingReads;
   readonly #transfers = new Set<PendingTransfer>();
   /**
-   * Outboxes that are not yet carried out. Bounded, because the loop ends only when the list is empty and a turn adds
+   * Outboxes that are not yet carried out. Bounded, because the loop ends only when the list is empty and a cycle adds
    * few.
    */
   readonly #outboxes: Outbox[] = [];
-  #turning = false;
+  #isInCycle = false;
   /** Sequence of the last persist given to the log, and of the last durable one. Invariant: durable <= handed. */
   #handedSequence = 0;
   #durableSequence = 0;
@@ -63,7 +63,7 @@ export class RaftDriver implements RaftNode {
     this.#send = options.send;
     this.#events = options.events;
     this.#tickMs = options.tickMs;
-    this.#reads = new WaitingReads((request) => this.#turn(() => this.#core.readIndex(request)));
+    this.#reads = new WaitingReads((request) => this.#cycle(() => this.#core.readIndex(request)));
     this.#reported = options.core.status();
   }
 
@@ -77,7 +77,7 @@ export class RaftDriver implements RaftNode {
   tick(): void {
     if (this.#stopped) return;
     this.#nowTick += 1;
-    this.#turn(() => this.#core.tick());
+    this.#cycle(() => this.#core.tick());
     this.#reads.tick(this.#nowTick);
     for (const { deadlineTick, end } of this.#transfers)
       if (this.#nowTick >= deadlineTick) end('no new leader is known');
@@ -85,11 +85,11 @@ export class RaftDriver implements RaftNode {
 
   /** Handles a message from another node. Payloads from a link go through `checkMessage` first. */
   deliver(message: Message): void {
-    if (!this.#stopped) this.#turn(() => this.#core.step(message));
+    if (!this.#stopped) this.#cycle(() => this.#core.step(message));
   }
 
   peerClosed(id: NodeId): void {
-    if (!this.#stopped) this.#turn(() => this.#core.peerClosed(id));
+    if (!this.#stopped) this.#cycle(() => this.#core.peerClosed(id));
   }
 
   status(): RaftStatus {
@@ -98,7 +98,7 @@ export class RaftDriver implements RaftNode {
 
   propose(proposal: Proposal): ReturnType<RaftCore['propose']> {
     if (this.#stopped) return { refused: 'not-leader' };
-    return this.#turn(() => this.#core.propose(proposal));
+    return this.#cycle(() => this.#core.propose(proposal));
   }
 
   readIndex(options: { readonly timeoutMs: number }): Promise<LogIndex> {
@@ -111,7 +111,7 @@ export class RaftDriver implements RaftNode {
   transferLeadership(to: NodeId): Promise<void> {
     if (this.#stopped) return Promise.reject(new TransferFailed('the node is stopping'));
     return new Promise((resolve, reject) => {
-      // This comes before the status of the turn is checked, so that a second transfer fails the first one there.
+      // This comes before the status of the cycle is checked, so that a second transfer fails the first one there.
       if (!this.#core.transferLeadership(to))
         return reject(new TransferFailed(`this node does not lead, or ${to} is not another voter`));
       const end = (failure: string | null): void => {
@@ -121,12 +121,12 @@ export class RaftDriver implements RaftNode {
       };
       const transfer: PendingTransfer = { to, deadlineTick: this.#nowTick + transferTicksMax, end };
       this.#transfers.add(transfer);
-      this.#turn(() => undefined);
+      this.#cycle(() => undefined);
     });
   }
 
   compact(upTo: LogIndex): void {
-    if (!this.#stopped) this.#turn(() => this.#core.compact(upTo));
+    if (!this.#stopped) this.#cycle(() => this.#core.compact(upTo));
   }
 
   entries(from: LogIndex, count: number): readonly Entry[] {
@@ -145,11 +145,11 @@ export class RaftDriver implements RaftNode {
   }
 
   /** Makes one call to the core and carries out the outbox, unless an outer call of this method will do that. */
-  #turn<Result>(step: () => Result): Result {
+  #cycle<Result>(step: () => Result): Result {
     const result = step();
     this.#outboxes.push(this.#core.takeOutbox());
-    if (this.#turning) return result;
-    this.#turning = true;
+    if (this.#isInCycle) return result;
+    this.#isInCycle = true;
     try {
       for (
         let outbox = this.#outboxes.shift();
@@ -160,7 +160,7 @@ export class RaftDriver implements RaftNode {
         if (this.#outboxes.length === 0) this.#reportStatus();
       }
     } finally {
-      this.#turning = false;
+      this.#isInCycle = false;
     }
     return result;
   }
@@ -187,10 +187,10 @@ export class RaftDriver implements RaftNode {
     while (this.#held[0] !== undefined && this.#held[0].sequence <= sequence) {
       for (const message of this.#held.shift()?.messages ?? []) this.#send(message);
     }
-    this.#turn(() => this.#core.persisted(sequence));
+    this.#cycle(() => this.#core.persisted(sequence));
   }
 
-  /** Waits for writes of earlier turns too, because the reply may depend on one that is still under way. */
+  /** Waits for writes of earlier cycles too, because the reply may depend on one that is still under way. */
   #sendWhenDurable(messages: readonly Message[]): void {
     if (this.#durableSequence === this.#handedSequence) for (const message of messages) this.#send(message);
     else this.#held.push({ sequence: this.#handedSequence, messages });
@@ -225,7 +225,7 @@ function outcomeOfTransfer({ leader, role, transferringTo }: RaftStatus, to: Nod
 }
 
 /**
- * Whether two statuses are equal in everything that `onStatus` reports. Called after every turn, so it compares and
+ * Whether two statuses are equal in everything that `onStatus` reports. Called after every cycle, so it compares and
  * does not copy.
  */
 function isSameStatus(a: RaftStatus, b: RaftStatus): boolean {

@@ -1,7 +1,7 @@
 /**
  * Tests what the log does if the disk damages data that was durable. Goal: nothing is lost silently, and term and vote
  * never go back. A log that lost entries reports up to which one, and repeats that after each restart until it is
- * repaired. Method: damage to each byte in turn, then random runs with random bit flips.
+ * repaired. Method: damage to each byte, then random runs with random bit flips.
  */
 import { Buffer } from 'node:buffer';
 import * as fc from 'fast-check';
@@ -92,7 +92,7 @@ describe('damage to what was durable', () => {
     storage.persist(write(4, { compactTo: { ...mark(6), term: 2 as Term } }), () => undefined);
     storage.persist(write(5, { entries: [entry(7, 'later', 2)] }), () => undefined);
     closed(disk, storage);
-    disk.flip(first, placeOf(disk, 'entry 2'), 1);
+    disk.flip(first, offsetOf(disk, 'entry 2'), 1);
     const { recovered } = open(disk);
     expect(recovered.damages).toHaveLength(1);
     expect(recovered.lost).toBeUndefined();
@@ -119,7 +119,7 @@ describe('a repair', () => {
 
   test('stays pending after crashes, new segments, further damage and a torn tail, until it is done', () => {
     const { disk } = written();
-    disk.flip(first, placeOf(disk, 'entry 2'), 1);
+    disk.flip(first, offsetOf(disk, 'entry 2'), 1);
     const { storage, recovered } = open(disk, 300);
     expect(recovered.lost).toEqual(lost);
     const last = recovered.entries.at(-1)?.index ?? 0;
@@ -162,7 +162,7 @@ describe('a repair', () => {
 
   test('starts again if the process ends after writing the new segment and before renaming the damaged one', () => {
     const { disk } = written();
-    disk.flip(first, placeOf(disk, 'entry 2'), 1);
+    disk.flip(first, offsetOf(disk, 'entry 2'), 1);
     const copy = disk.readNow(first);
     const { recovered } = open(disk);
     disk.installNow(first, copy);
@@ -245,7 +245,7 @@ function expectNoSilentLoss(recovered: RecoveredLog, state: NaiveState): void {
   expect(isAtLeast(recovered.entries.at(-1) ?? recovered.mark, recovered.lost)).toBe(false);
 }
 
-function placeOf(disk: SteppedDisk, text: string): number {
+function offsetOf(disk: SteppedDisk, text: string): number {
   const at = Buffer.from(disk.readNow(first)).indexOf(text);
   expect(at).toBeGreaterThan(0);
   return at;

@@ -72,7 +72,7 @@ it('a file grows by many appends at once, and has its exact length when it is cl
   expect(readFileSync(join(calls.folder, 'log', '1'), 'utf8')).toBe('content'.repeat(101));
 });
 
-it('data is written without a reserve if the disk has no room for one', async () => {
+it('data is written without a reserve if the disk has no space for one', async () => {
   const { calls, disk } = await watched();
   disk.installNow('1', content);
   vi.spyOn(fs, 'write').mockImplementation((...call: unknown[]) => {

@@ -37,7 +37,7 @@ const unfinished = '.new';
 const damaged = '.damaged';
 /**
  * Zeros that are written ahead of the data. Syncing data that replaces them takes about 40 % less time than syncing a
- * file that grows, because the length of the file and the places of its blocks on the disk do not change.
+ * file that grows, because the length of the file and the locations of its blocks on the disk do not change.
  */
 const reserve = Buffer.alloc(256 * 1024);
 /**

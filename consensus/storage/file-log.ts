@@ -22,7 +22,7 @@ interface FileLogOptions {
 
 /**
  * Opens the log in this folder, or creates an empty one. Blocks until the log is read. If durable entries cannot be
- * read, the earlier ones are kept, and `recovered.lost` is the place up to which the rest must come from other nodes.
+ * read, the earlier ones are kept, and `recovered.lost` is the last of those that must come from other nodes.
  * Throws `LogDamaged` if term and vote cannot be read, and `LogFormatUnknown` for a log of a newer version.
  */
 export function openFileLog(options: FileLogOptions): {
@@ -170,8 +170,8 @@ class FileLog implements LogStorage {
     const content = Buffer.allocUnsafe(records.reduce((sum, record) => sum + recordLength(record), 0));
     let offset = 0;
     for (const record of records) {
-      const place = { position: this.#position + offset, synced: this.#durable };
-      offset = writeRecord(content, offset, record, place);
+      const location = { position: this.#position + offset, synced: this.#durable };
+      offset = writeRecord(content, offset, record, location);
     }
     assert(offset === content.length, `a batch of ${content.length} bytes was encoded as ${offset}`);
     this.#segmentBytes += offset;

@@ -35,18 +35,18 @@ export type LogRecord =
       readonly promised: LogPlace;
       readonly isWhole: boolean;
     }
-  /** Entries up to this place were lost, and must be restored from other nodes before this node votes. */
+  /** Entries up to this one were lost, and must be restored from other nodes before this node votes. */
   | { readonly kind: 'repair'; readonly lost: LogPlace }
   | { readonly kind: 'repaired' };
 
 /** The position of a record. Positions count the bytes of the whole log since its beginning, across all segments. */
-interface RecordPlace {
+interface RecordPosition {
   readonly position: number;
   /** The log was durable up to this position when the record was written. Invariant: synced <= position. */
   readonly synced: number;
 }
 
-export interface PlacedRecord extends RecordPlace {
+export interface StoredRecord extends RecordPosition {
   readonly record: LogRecord;
   /** Bytes on disk, including the header. */
   readonly length: number;
@@ -84,8 +84,8 @@ interface Fields {
   readonly data: Uint8Array;
 }
 
-/** Writes a record into a buffer that must have room for `recordLength` bytes. Returns the offset after it. */
-export function writeRecord(target: Buffer, offset: number, record: LogRecord, place: RecordPlace): number {
+/** Writes a record into a buffer that must have space for `recordLength` bytes. Returns the offset after it. */
+export function writeRecord(target: Buffer, offset: number, record: LogRecord, location: RecordPosition): number {
   const { term, index, entryKind, data } = fieldsOf(record);
   const end = offset + recordHeaderLength + data.length;
   target.writeUInt32BE(recordMagicNumber, offset);
@@ -95,8 +95,8 @@ export function writeRecord(target: Buffer, offset: number, record: LogRecord, p
   target.writeUInt16BE(0, offset + 14);
   target.writeUIntBE(term, offset + 16, 6);
   target.writeUIntBE(index, offset + 22, 6);
-  target.writeUIntBE(place.position, offset + 28, 6);
-  target.writeUIntBE(place.synced, offset + 34, 6);
+  target.writeUIntBE(location.position, offset + 28, 6);
+  target.writeUIntBE(location.synced, offset + 34, 6);
   target.set(data, offset + recordHeaderLength);
   target.writeUInt32BE(checksum(target, offset, end), offset + 8);
   return end;
@@ -116,7 +116,7 @@ export function positionOfRecord(source: Buffer, offset: number): number | null 
  * Null if there is no complete, valid record with this position at `offset`. The data of an entry is not copied: it
  * stays a part of `source`.
  */
-export function readRecord(source: Buffer, offset: number, position: number): PlacedRecord | null {
+export function readRecord(source: Buffer, offset: number, position: number): StoredRecord | null {
   if (offset + recordHeaderLength > source.length || source.readUInt32BE(offset) !== recordMagicNumber) return null;
   // Compare the position before the checksum, which makes the search through a damaged part cheap.
   if (source.readUIntBE(offset + 28, 6) !== position) return null;

@@ -38,7 +38,7 @@ export class LogReplay {
     return this.lost ?? this.#after?.end ?? this.#last;
   }
 
-  /** Marks a place with an unknown number of unreadable records. */
+  /** Marks a gap with an unknown number of unreadable records. */
   gap(): void {
     this.isVoteKnown = false;
     this.#after = { entries: [], end: null };
@@ -94,8 +94,8 @@ export class LogReplay {
     return this.entries.at(-1) ?? this.mark;
   }
 
-  #lose(place: LogPlace): void {
-    if (this.lost === null || !isAtLeast(this.lost, place)) this.lost = { index: place.index, term: place.term };
+  #lose(end: LogPlace): void {
+    if (this.lost === null || !isAtLeast(this.lost, end)) this.lost = { index: end.index, term: end.term };
   }
 
   /**
@@ -164,9 +164,9 @@ export class LogReplay {
   }
 
   /** If the log holds the entry at which it should end, it holds all earlier ones, and none follows. */
-  #healAt(place: LogPlace): void {
-    if (this.#after === null || this.#after.entries.length > 0 || this.#termAt(place.index) !== place.term) return;
-    this.entries = kept(this.entries, (entry) => entry.index <= place.index);
+  #healAt(end: LogPlace): void {
+    if (this.#after === null || this.#after.entries.length > 0 || this.#termAt(end.index) !== end.term) return;
+    this.entries = kept(this.entries, (entry) => entry.index <= end.index);
     this.#after = null;
   }
 

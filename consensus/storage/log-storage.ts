@@ -8,7 +8,7 @@ export interface RecoveredLog {
   /** Size of the torn tail that was removed. It was written but never acknowledged. */
   readonly tornBytes: number;
   /**
-   * Entries up to this place were lost, at this start or an earlier one, and are not yet restored. Absent: nothing is
+   * Entries up to this one were lost, at this start or an earlier one, and are not yet restored. Absent: nothing is
    * missing.
    */
   readonly lost?: LogPlace;

@@ -34,11 +34,11 @@ function goOn(disk: Disk, scanned: ScannedLog): OpenedLog {
     if (name !== file) ledger.begin(name);
     file = name;
   };
-  const synced = (part: ScannedPart): boolean => part.kind === 'gap' || part.placed.position < scanned.synced;
+  const synced = (part: ScannedPart): boolean => part.kind === 'gap' || part.stored.position < scanned.synced;
   for (const part of scanned.parts) {
     if (part.kind === 'gap') continue;
     begin(part.file);
-    if (!synced(part)) tail.push(part.placed.record);
+    if (!synced(part)) tail.push(part.stored.record);
     else apply(replay, ledger, part);
   }
   const { hardState, mark, promised, lost } = replay;
@@ -48,10 +48,10 @@ function goOn(disk: Disk, scanned: ScannedLog): OpenedLog {
   const { content, header } = newSegment(options);
   begin(segmentName(number));
   for (const part of scanned.parts) if (part.kind === 'record' && !synced(part)) apply(replay, ledger, part);
-  const told = replay.lost;
+  const lostBefore = replay.lost;
   replay.finish();
   // No mark explains why the oldest segments are gone, so they are missing.
-  if (replay.lost !== told) return beginAnew(disk, beheaded(scanned));
+  if (replay.lost !== lostBefore) return beginAnew(disk, beheaded(scanned));
   disk.installNow(segmentName(number), content);
   return opened({ replay, ledger, scanned }, { number, position: header.synced, length: content.length });
 }
@@ -107,11 +107,11 @@ function setAside(
 }
 
 function apply(replay: LogReplay, ledger: SegmentLedger | null, part: Extract<ScannedPart, { kind: 'record' }>): void {
-  const { placed, file } = part;
-  const wrong = replay.apply(placed.record);
-  const { position: offset, length } = placed;
+  const { stored, file } = part;
+  const wrong = replay.apply(stored.record);
+  const { position: offset, length } = stored;
   if (wrong !== null) throw new LogDamaged({ file, offset, durableTo: offset + length, reason: wrong });
-  ledger?.note(placed.record);
+  ledger?.note(stored.record);
 }
 
 function opened(

@@ -10,11 +10,11 @@ import {
   segmentName,
   segmentNumber,
 } from './log-format.ts';
-import type { PlacedRecord, SegmentHeader } from './log-format.ts';
+import type { StoredRecord, SegmentHeader } from './log-format.ts';
 
 /** Valid records in order. A gap stands for any number of unreadable ones. */
 export type ScannedPart =
-  | { readonly kind: 'record'; readonly file: string; readonly placed: PlacedRecord }
+  | { readonly kind: 'record'; readonly file: string; readonly stored: StoredRecord }
   | { readonly kind: 'gap' };
 
 export interface ScannedLog {
@@ -132,7 +132,7 @@ class Scan {
     for (const piece of pieces) {
       if (piece.from > end && !this.#skip({ name, from: end, to: piece.from, vouched }))
         return this.#tear(content.subarray(end));
-      for (const placed of piece.records) this.parts.push({ kind: 'record', file: name, placed });
+      for (const stored of piece.records) this.parts.push({ kind: 'record', file: name, stored });
       end = piece.to;
     }
     const readable = Math.max(limit, vouched);
@@ -140,13 +140,13 @@ class Scan {
   }
 
   /** Returns false if nothing shows that this part was ever durable. */
-  #skip(place: {
+  #skip(location: {
     readonly name: string;
     readonly from: number;
     readonly to: number;
     readonly vouched: number;
   }): boolean {
-    const { name, from, to, vouched } = place;
+    const { name, from, to, vouched } = location;
     if (from >= vouched) return false;
     this.#damaged({ file: name, offset: from, durableTo: Math.min(to, vouched) }, 'no valid record begins there');
     return true;
@@ -164,8 +164,8 @@ class Scan {
       this.#damaged({ file: segmentName(expected), offset: 0, durableTo: 0 }, 'the file is missing');
   }
 
-  #damaged(place: Pick<LogDamage, 'file' | 'offset' | 'durableTo'>, reason: string): void {
-    this.damages.push({ ...place, reason });
+  #damaged(location: Pick<LogDamage, 'file' | 'offset' | 'durableTo'>, reason: string): void {
+    this.damages.push({ ...location, reason });
     this.parts.push({ kind: 'gap' });
   }
 }
@@ -173,7 +173,7 @@ class Scan {
 interface Piece {
   readonly from: number;
   readonly to: number;
-  readonly records: readonly PlacedRecord[];
+  readonly records: readonly StoredRecord[];
 }
 
 /** The readable parts of a segment. */
@@ -182,7 +182,7 @@ function readPieces({ base, content }: Segment, limit: number): readonly Piece[]
   const pieces: Piece[] = [];
   let from = segmentHeaderLength;
   while (from < limit) {
-    const records: PlacedRecord[] = [];
+    const records: StoredRecord[] = [];
     let to = from;
     for (let next = readRecord(readable, to, base + to); next !== null; next = readRecord(readable, to, base + to)) {
       records.push(next);

@@ -1,6 +1,6 @@
 /**
  * Tests what the log does if the disk loses data, writes it partly, or fails. Goal: everything acknowledged is there
- * after a restart. Method: cut or damage at each byte in turn, then random crashes. Damage to durable data is tested in
+ * after a restart. Method: cut or damage at each byte, then random crashes. Damage to durable data is tested in
  * `damaged-log.test.ts`.
  */
 import * as fc from 'fast-check';

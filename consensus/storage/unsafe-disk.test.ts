@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 import { openFileLog } from './file-log.ts';
 import { NodeDisk } from './disk.ts';
@@ -44,11 +44,11 @@ test('a disk whose syncs are blocked by a file continues when the file is remove
   try {
     const synced: string[] = [];
     disk.sync('a', () => synced.push('a'));
-    while (vi.getTimerCount() === 0) await nextTurn();
+    while (vi.getTimerCount() === 0) await nextTick();
     expect(synced).toEqual([]);
     fs.rmSync(file);
     vi.runOnlyPendingTimers();
-    while (synced.length === 0) await nextTurn();
+    while (synced.length === 0) await nextTick();
   } finally {
     vi.useRealTimers();
   }

@@ -40,10 +40,10 @@ it('data that a slow peer has not read yet is not changed by later writes', asyn
   const socket = new HoldingSocket();
   const { queue, writer } = writerTo(socket);
   const sent: string[] = [];
-  // Frames within one turn, over several turns, and larger than the buffer for one turn.
-  for (let turn = 0; turn < 200; turn++) {
-    for (let frame = 0; frame < turn % 4; frame++) {
-      const text = `${turn}/${frame} `.repeat(turn % 50 === 7 ? 20_000 : 1 + ((turn * 7) % 300));
+  // Frames within one tick, over several ticks, and larger than the buffer for one tick.
+  for (let tick = 0; tick < 200; tick++) {
+    for (let frame = 0; frame < tick % 4; frame++) {
+      const text = `${tick}/${frame} `.repeat(tick % 50 === 7 ? 20_000 : 1 + ((tick * 7) % 300));
       expect(writer.write(head, text)).toBe('queued');
       sent.push(text);
     }

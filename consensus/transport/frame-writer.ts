@@ -12,14 +12,14 @@ const slabBytes = 64 * 1024;
 export type WriteOutcome = 'queued' | 'full' | 'too-large';
 
 /**
- * After how many turns of the event loop messages are sent. A leader tells its followers of a commit, applies the entry
- * and answers its commands, and appends the next entry, each in the turn after the last step. All of this is sent with
- * one write call, and wakes each follower once. That saves 3 % of the processor time of a mutation. A turn of an idle
+ * After how many ticks of the event loop messages are sent. A leader tells its followers of a commit, applies the entry
+ * and answers its commands, and appends the next entry, each in the tick after the last step. All of this is sent with
+ * one write call, and wakes each follower once. That saves 3 % of the processor time of a mutation. A tick of an idle
  * node takes some 10 µs.
  */
-const gatheredTurns = 3;
+const gatheredTicks = 3;
 
-/** Calls `flush` of every writer with new data, a few turns of the event loop after the first data. */
+/** Calls `flush` of every writer with new data, a few ticks of the event loop after the first data. */
 export class FlushQueue {
   #writers: FrameWriter[] = [];
   #scheduled = false;
@@ -28,7 +28,7 @@ export class FlushQueue {
     this.#writers.push(writer);
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#flushAfter(gatheredTurns);
+    this.#flushAfter(gatheredTicks);
   }
 
   flush(): void {
@@ -38,8 +38,8 @@ export class FlushQueue {
     for (const writer of writers) writer.flush();
   }
 
-  #flushAfter(turns: number): void {
-    setImmediate(() => (turns === 1 ? this.flush() : this.#flushAfter(turns - 1)));
+  #flushAfter(ticks: number): void {
+    setImmediate(() => (ticks === 1 ? this.flush() : this.#flushAfter(ticks - 1)));
   }
 }
 

@@ -95,9 +95,9 @@ export class FrameReader {
   /** The longest frame that is accepted. Raised once, after the peer has authenticated. */
   frameBytesMax: number;
   readonly #onFrame: (frame: Frame) => void;
-  /** A frame that began in an earlier chunk. Its first `#heldBytes` bytes are present. */
-  #held: Buffer | null = null;
-  #heldBytes = 0;
+  /** A frame that began in an earlier chunk. Its first `#partialBytes` bytes are present. */
+  #partial: Buffer | null = null;
+  #partialBytes = 0;
   #stopped = false;
 
   constructor(options: { readonly frameBytesMax: number; readonly onFrame: (frame: Frame) => void }) {
@@ -108,12 +108,12 @@ export class FrameReader {
   /** Stops delivering frames, including those in the current chunk. */
   stop(): void {
     this.#stopped = true;
-    this.#held = null;
+    this.#partial = null;
   }
 
   /** Throws `FrameError` if the bytes are not valid frames. */
   push(chunk: Buffer): void {
-    let offset = this.#held === null ? 0 : this.#fillHeld(chunk);
+    let offset = this.#partial === null ? 0 : this.#continuePartial(chunk);
     while (!this.#stopped && chunk.length - offset >= lengthBytes) {
       const end = offset + lengthBytes + this.#checkedLength(chunk, offset);
       if (end > chunk.length) break;
@@ -123,20 +123,20 @@ export class FrameReader {
     if (!this.#stopped && offset < chunk.length) this.#hold(chunk, offset);
   }
 
-  /** Completes the held frame from the chunk, and returns the number of bytes used. */
-  #fillHeld(chunk: Buffer): number {
+  /** Completes the partial frame from the chunk, and returns the number of bytes used. */
+  #continuePartial(chunk: Buffer): number {
     let offset = 0;
-    while (this.#held !== null && offset < chunk.length) {
-      const held = this.#held;
-      const taken = Math.min(held.length - this.#heldBytes, chunk.length - offset);
-      chunk.copy(held, this.#heldBytes, offset, offset + taken);
-      this.#heldBytes += taken;
+    while (this.#partial !== null && offset < chunk.length) {
+      const partial = this.#partial;
+      const taken = Math.min(partial.length - this.#partialBytes, chunk.length - offset);
+      chunk.copy(partial, this.#partialBytes, offset, offset + taken);
+      this.#partialBytes += taken;
       offset += taken;
-      if (this.#heldBytes < held.length) break;
-      if (held.length === lengthBytes) this.#growHeld(held);
+      if (this.#partialBytes < partial.length) break;
+      if (partial.length === lengthBytes) this.#growPartial(partial);
       else {
-        this.#held = null;
-        this.#hand(held, 0, held.length);
+        this.#partial = null;
+        this.#hand(partial, 0, partial.length);
         break;
       }
     }
@@ -147,15 +147,15 @@ export class FrameReader {
     const known = chunk.length - offset >= lengthBytes;
     const size = known ? lengthBytes + this.#checkedLength(chunk, offset) : lengthBytes;
     // Not allocated from Node's buffer pool, where a large frame would keep other data in memory.
-    this.#held = Buffer.allocUnsafeSlow(size);
-    this.#heldBytes = chunk.copy(this.#held, 0, offset);
+    this.#partial = Buffer.allocUnsafeSlow(size);
+    this.#partialBytes = chunk.copy(this.#partial, 0, offset);
   }
 
   /** The length field is complete: allocates the buffer for the whole frame. */
-  #growHeld(head: Buffer): void {
+  #growPartial(head: Buffer): void {
     const whole = Buffer.allocUnsafeSlow(lengthBytes + this.#checkedLength(head, 0));
     head.copy(whole);
-    this.#held = whole;
+    this.#partial = whole;
   }
 
   #checkedLength(bytes: Buffer, offset: number): number {

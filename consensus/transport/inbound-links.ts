@@ -96,7 +96,7 @@ export class InboundLinks {
 
   #admit(raw: Socket): void {
     const { handshakesMax, handshakeTimeoutMs } = this.#options.limits;
-    if (this.#strangers.size >= handshakesMax) this.#makeRoom();
+    if (this.#strangers.size >= handshakesMax) this.#evictStranger();
     this.#strangers.set(
       raw,
       setTimeout(() => this.#dismiss(raw), handshakeTimeoutMs),
@@ -108,7 +108,7 @@ export class InboundLinks {
    * Drops the oldest socket of the address with the most sockets. So a host that connects again and again only blocks
    * itself.
    */
-  #makeRoom(): void {
+  #evictStranger(): void {
     const crowds = [...Map.groupBy(this.#strangers.keys(), ({ remoteAddress }) => remoteAddress).values()];
     const [oldest] = crowds.reduce((largest, crowd) => (crowd.length > largest.length ? crowd : largest), []);
     if (oldest !== undefined) this.#dismiss(oldest);

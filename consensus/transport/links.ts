@@ -1,6 +1,6 @@
 import type { NodeId } from '../core/types.ts';
 
-/** The subject of a frame. Unplugged nodes and cut links drop all channels except `monitor`. */
+/** The kind of traffic that a frame belongs to. Unplugged nodes and cut links drop all channels except `monitor`. */
 export const channels = ['raft', 'forward', 'fill', 'monitor'] as const;
 export type Channel = (typeof channels)[number];
 

@@ -63,7 +63,7 @@ describe('a peer that does not read', () => {
     const before = arrayBufferBytes();
     let taken = 0;
     let dropped = 0;
-    for (let turn = 0; turn < 300; turn += 1) {
+    for (let tick = 0; tick < 300; tick += 1) {
       for (let count = 0; count < 10; count += 1) {
         if (links.send(n2, 'raft', new Uint8Array(frameBytes))) taken += 1;
         else dropped += 1;

@@ -202,7 +202,7 @@ export class Connection {
     this.#options.events.onOpen(this, step.peer);
   }
 
-  /** Frames of the handshake are sent without waiting for the end of the turn. */
+  /** Frames of the handshake are sent without waiting for the end of the tick. */
   #sendNow(frame: HandshakeFrame): void {
     this.#writer.writeFrame(frameOf({ kind: frame.kind, ...emptyHead }, frame.body));
     this.#writer.flush();

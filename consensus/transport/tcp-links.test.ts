@@ -28,14 +28,14 @@ describe('messages', () => {
 
   it('are passed to the handler of their channel, with the id of the sender', async () => {
     const { a, b } = await openPair();
-    const heard: unknown[] = [];
+    const received: unknown[] = [];
     for (const channel of ['raft', 'forward', 'fill', 'monitor'] as const) {
-      b.onMessage(channel, (from, payload) => heard.push([channel, from, payload]));
+      b.onMessage(channel, (from, payload) => received.push([channel, from, payload]));
     }
     a.send(n2, 'fill', 'x');
     a.send(n2, 'monitor', 'y');
-    await until(() => heard.length === 2, 'both arrived');
-    expect(heard).toEqual([
+    await until(() => received.length === 2, 'both arrived');
+    expect(received).toEqual([
       ['fill', n1, 'x'],
       ['monitor', n1, 'y'],
     ]);
@@ -134,17 +134,17 @@ describe('cutting and unplugging', () => {
 
   it('a cut drops everything except monitoring, only in its direction', async () => {
     const { a, b } = await openPair();
-    const heard: string[] = [];
+    const received: string[] = [];
     for (const channel of [...payloadChannels, 'monitor'] as const) {
-      a.onMessage(channel, (from) => heard.push(`${from}>n1 ${channel}`));
-      b.onMessage(channel, (from) => heard.push(`${from}>n2 ${channel}`));
+      a.onMessage(channel, (from) => received.push(`${from}>n1 ${channel}`));
+      b.onMessage(channel, (from) => received.push(`${from}>n2 ${channel}`));
     }
     a.setCut(n2, true);
     for (const channel of payloadChannels) expect(a.send(n2, channel, 1)).toBe(false);
     for (const channel of payloadChannels) expect(b.send(n1, channel, 1)).toBe(true);
     expect(a.send(n2, 'monitor', 1)).toBe(true);
-    await until(() => heard.length === 4, 'all allowed messages arrived');
-    expect(heard.toSorted()).toEqual(['n1>n2 monitor', 'n2>n1 fill', 'n2>n1 forward', 'n2>n1 raft']);
+    await until(() => received.length === 4, 'all allowed messages arrived');
+    expect(received.toSorted()).toEqual(['n1>n2 monitor', 'n2>n1 fill', 'n2>n1 forward', 'n2>n1 raft']);
     expect(a.states()).toMatchObject([{ to: n2, open: true, cut: true }]);
     a.setCut(n2, false);
     expect(a.send(n2, 'raft', 1)).toBe(true);
@@ -152,9 +152,9 @@ describe('cutting and unplugging', () => {
 
   it('an unplugged node neither sends nor receives, but can be monitored', async () => {
     const { a, b } = await openPair();
-    const heard: string[] = [];
-    b.onMessage('raft', () => heard.push('raft'));
-    b.onMessage('monitor', () => heard.push('monitor'));
+    const received: string[] = [];
+    b.onMessage('raft', () => received.push('raft'));
+    b.onMessage('monitor', () => received.push('monitor'));
     b.setPlugged(false);
     expect(b.isPlugged()).toBe(false);
     expect(b.send(n1, 'raft', 1)).toBe(false);
@@ -162,16 +162,16 @@ describe('cutting and unplugging', () => {
     // The sender does not know that the node is unplugged. Its messages are lost on receipt.
     expect(a.send(n2, 'raft', 1)).toBe(true);
     expect(a.send(n2, 'monitor', 1)).toBe(true);
-    await until(() => heard.length > 0, 'something arrived');
-    expect(heard).toEqual(['monitor']);
+    await until(() => received.length > 0, 'something arrived');
+    expect(received).toEqual(['monitor']);
     b.setPlugged(true);
     a.send(n2, 'raft', 1);
-    await until(() => heard.includes('raft'), 'the node is plugged in again');
+    await until(() => received.includes('raft'), 'the node is plugged in again');
   });
 
   it('an answer on a cut link is lost, like on a broken one', async () => {
     const { a, b } = await openPair();
-    b.onRequest('forward', async () => 'heard');
+    b.onRequest('forward', async () => 'received');
     b.setCut(n1, true);
     expect(await failureOf(a.request(n2, 'forward', 1, { timeoutMs: 50 }))).toMatchObject({ kind: 'timeout' });
     expect(await b.request(n1, 'monitor', 1, { timeoutMs: 5_000 }).catch((error: LinkError) => error.code)).toBe(
@@ -189,23 +189,23 @@ describe('nodes that are not founded', () => {
     b.setPeer(n1, a.address());
     await untilOpen(a, n2);
     await untilOpen(b, n1);
-    const heard: string[] = [];
+    const received: string[] = [];
     for (const links of [a, b]) {
       for (const channel of ['raft', 'monitor'] as const) {
-        links.onMessage(channel, (from) => heard.push(`${from}>${links.self} ${channel}`));
+        links.onMessage(channel, (from) => received.push(`${from}>${links.self} ${channel}`));
       }
     }
     expect(b.send(n1, 'raft', 1)).toBe(false);
     a.send(n2, 'raft', 1);
     a.send(n2, 'monitor', 1);
     b.send(n1, 'monitor', 1);
-    await until(() => heard.length === 2, 'both monitoring messages arrived');
-    expect(heard.toSorted()).toEqual(['n1>n2 monitor', 'n2>n1 monitor']);
-    heard.length = 0;
+    await until(() => received.length === 2, 'both monitoring messages arrived');
+    expect(received.toSorted()).toEqual(['n1>n2 monitor', 'n2>n1 monitor']);
+    received.length = 0;
     clusterOfB = 'cluster-a';
     expect(b.send(n1, 'raft', 1)).toBe(true);
     a.send(n2, 'raft', 1);
-    await until(() => heard.length === 2, 'both are members now');
+    await until(() => received.length === 2, 'both are members now');
     expect(a.logged.filter((line) => line.message.includes('closed'))).toEqual([]);
   });
 
@@ -216,7 +216,7 @@ describe('nodes that are not founded', () => {
     await untilOpen(b, n1);
     clusterOfB = 'cluster-b';
     b.send(n1, 'raft', 1);
-    await until(() => b.logged.some((line) => line.code === 'WRONG_CLUSTER'), 'b was told');
+    await until(() => b.logged.some((line) => line.code === 'WRONG_CLUSTER'), 'b logged the refusal');
     expect(isOpen(b, n1)).toBe(false);
   });
 });
@@ -233,19 +233,19 @@ describe('connections', () => {
     const elsewhere = await openTestLinks(n2, { peers: new Map([[n1, a.address()]]) });
     a.setPeer(n2, elsewhere.address());
     await untilOpen(a, n2);
-    const heard: unknown[] = [];
-    elsewhere.onMessage('raft', (_from, payload) => heard.push(payload));
+    const received: unknown[] = [];
+    elsewhere.onMessage('raft', (_from, payload) => received.push(payload));
     a.send(n2, 'raft', 'hello again');
-    await until(() => heard.length === 1, 'the message arrived');
+    await until(() => received.length === 1, 'the message arrived');
   });
 
-  it('still deliver messages that were sent in the same turn in which the peer is removed', async () => {
+  it('still deliver messages that were sent in the same tick in which the peer is removed', async () => {
     const { a, b } = await openPair();
-    const heard: unknown[] = [];
-    b.onMessage('raft', (_from, payload) => heard.push(payload));
+    const received: unknown[] = [];
+    b.onMessage('raft', (_from, payload) => received.push(payload));
     a.send(n2, 'raft', 'the last word');
     a.setPeer(n2, null);
-    await until(() => heard.length === 1, 'the message arrived');
+    await until(() => received.length === 1, 'the message arrived');
   });
 
   it('report at once that the peer is gone', async () => {

@@ -227,7 +227,7 @@ export class TcpLinks implements Links {
     this.#inbound.countSilence();
   }
 
-  /** All frames leave through this method, so it is the place where cuts and unplugging are applied. */
+  /** All frames leave through this method, so cuts and unplugging are applied here. */
   #write(to: NodeId, head: FrameHead, payload: Payload): WriteOutcome | 'down' | 'cut' | 'not-founded' {
     const clusterId = this.#options.clusterId();
     if (head.channel !== 'monitor') {
@@ -237,7 +237,7 @@ export class TcpLinks implements Links {
     const connection = this.#outbound.get(to)?.open ?? null;
     if (connection === null || connection.isClosed) return 'down';
     if (clusterId !== null && connection.announcedClusterId === null) {
-      // The handshake took place before this node was founded. The peer must learn the cluster id before it receives
+      // The handshake happened before this node was founded. The peer must learn the cluster id before it receives
       // such a frame.
       const announcement = frameOf({ kind: 'founded', channel: 'monitor', correlation: 0 }, Buffer.from(clusterId));
       if (connection.writeFrame(announcement) !== 'queued') return 'full';

@@ -45,16 +45,16 @@ describe('who may connect', () => {
     onTestFinished(() => void proxy.close());
     const address = proxy.address();
     if (address === null || typeof address === 'string') throw new Error('the proxy has no port');
-    const heard: unknown[] = [];
-    b.onMessage('raft', (_from, payload) => heard.push(payload));
+    const received: unknown[] = [];
+    b.onMessage('raft', (_from, payload) => received.push(payload));
     const a = await openTestLinks(n1, { peers: new Map([[n2, { host: '127.0.0.1', port: address.port }]]) });
     await untilOpen(a, n2);
     a.send(n2, 'raft', 'once');
-    await until(() => heard.length === 1, 'the message arrived');
+    await until(() => received.length === 1, 'the message arrived');
     const thief = await stranger(b.address());
     thief.socket.write(Buffer.concat(recorded));
     await until(thief.closed, 'the replayed connection was closed');
-    expect(heard).toEqual(['once']);
+    expect(received).toEqual(['once']);
     expect(b.logged.at(-1)).toMatchObject({ code: 'WRONG_SECRET' });
   });
 

@@ -200,16 +200,16 @@ export function addInBranches(
     const some = values.slice(at, at + valuesPerBranchMax);
     const padding = 2 ** Math.ceil(Math.log2(some.length)) - some.length;
     const padded = [...some, ...Array.from({ length: padding }, () => some.at(-1) ?? null)];
-    const places = Array.from(padded, () => '?').join(', ');
-    add({ sql: template.replace('in (?)', `in (${places})`), parameters: [...before, ...padded] }, take);
+    const placeholders = Array.from(padded, () => '?').join(', ');
+    add({ sql: template.replace('in (?)', `in (${placeholders})`), parameters: [...before, ...padded] }, take);
   }
 }
 
-/** Places of the columns n1… and t1… in a row. */
+/** Positions of the columns n1… and t1… in a row. */
 export const at = { n1: 1, n2: 2, n3: 3, n4: 4, t1: 5, t2: 6, t3: 7, t4: 8 } as const;
 
-export function numberAt(row: SqlRow, place: number): number {
-  const value = row[place];
+export function numberAt(row: SqlRow, column: number): number {
+  const value = row[column];
   // MySQL may return a sum or a column of a union as text, even if it is a whole number.
   const number = typeof value === 'string' ? Number(value) : value;
   if (typeof number !== 'number' || !Number.isSafeInteger(number))
@@ -217,14 +217,14 @@ export function numberAt(row: SqlRow, place: number): number {
   return number;
 }
 
-export function textAt(row: SqlRow, place: number): string {
-  const value = row[place];
+export function textAt(row: SqlRow, column: number): string {
+  const value = row[column];
   if (typeof value !== 'string') throw corrupt(`a text, not ${String(value)}`);
   return value;
 }
 
-export function idAt(row: SqlRow, place: number): EntityId {
-  return numberAt(row, place) as EntityId;
+export function idAt(row: SqlRow, column: number): EntityId {
+  return numberAt(row, column) as EntityId;
 }
 
 export function entityOf(row: SqlRow): Entity {
@@ -265,8 +265,8 @@ export function mutationOf(row: SqlRow): RecordedMutation {
 /** Databases keep the order of a derived table, though SQL does not promise it. So usually this only checks the order. */
 export function newestFirst(edges: Association[]): Association[] {
   const before = (a: Association, b: Association) => b.time - a.time || b.to - a.to;
-  const ordered = edges.every((edge, place) => {
-    const previous = edges[place - 1];
+  const ordered = edges.every((edge, index) => {
+    const previous = edges[index - 1];
     return previous === undefined || before(previous, edge) <= 0;
   });
   return ordered ? edges : edges.sort(before);
@@ -283,8 +283,8 @@ function withPropertiesOf<Made extends Entity | Association>(row: SqlRow, made: 
 }
 
 /** Only this program writes these columns, and it always writes objects. Anything else is damage. */
-function jsonAt(row: SqlRow, place: number): object {
-  const json = textAt(row, place);
+function jsonAt(row: SqlRow, column: number): object {
+  const json = textAt(row, column);
   try {
     const value: unknown = JSON.parse(json);
     if (typeof value === 'object' && value !== null) return value;

@@ -34,14 +34,14 @@ export interface AssociatedCriterion {
   readonly criteria: Criteria;
 }
 
-/** The entities that are judged. */
-export interface Subject {
+/** The row of an entity on which criteria are checked. */
+export interface EntityRow {
   readonly id: Expression;
   /** The list in which they are. */
   readonly list: { readonly from: Expression; readonly association: AssociationType } | null;
 }
 
-export function subjectOf({ within }: Pick<AnyIndexedQuery, 'within'>, id: Expression): Subject {
+export function entityRowOf({ within }: Pick<AnyIndexedQuery, 'within'>, id: Expression): EntityRow {
   return { id, list: within && { from: sql`${within.from}`, association: within.association } };
 }
 
@@ -98,24 +98,24 @@ export function isOn(
 }
 
 /**
- * Whether a subject meets all criteria. `depth`: how many associations away it is from the entities of the query. Planners turn `exists` into
+ * Whether a row meets all criteria. `depth`: how many associations away it is from the entities of the query. Planners turn `exists` into
  * joins, which may begin with all entities that have a value. They leave a select with a limit as it is.
  */
-export function meetsAll(criteria: Criteria, subject: Subject, depth = 0): Expression {
+export function meetsAll(criteria: Criteria, entity: EntityRow, depth = 0): Expression {
   if (criteria.length === 0) return sql`1 = 1`;
   return sql`(${sql.join(
-    criteria.map((each) => meets(each, subject, depth)),
+    criteria.map((each) => meets(each, entity, depth)),
     sql` and `,
   )})`;
 }
 
-export function meets(criterion: Criterion, subject: Subject, depth = 0): Expression {
-  const { id, list } = subject;
+export function meets(criterion: Criterion, entity: EntityRow, depth = 0): Expression {
+  const { id, list } = entity;
   switch (criterion.kind) {
     case 'value': {
       const conditions = [...listOf(criterion, list, sql`o`), sql`o.id = ${id}`, ...rowOf(criterion, sql`o`)];
       const isMet = isAny(sql`${tableOf(criterion)} as o`, conditions);
-      return isRange(criterion) ? isMet : sql`(${isMet} or ${isInPieces(criterion, subject)})`;
+      return isRange(criterion) ? isMet : sql`(${isMet} or ${isInPieces(criterion, entity)})`;
     }
     case 'listed':
       return list === null
@@ -128,11 +128,11 @@ export function meets(criterion: Criterion, subject: Subject, depth = 0): Expres
     case 'ids':
       return criterion.ids.length === 0 ? sql`1 = 0` : sql`${id} in (${sql.join(criterion.ids)})`;
     case 'any': {
-      const alternatives = criterion.of.map((each) => meetsAll(each, subject, depth));
+      const alternatives = criterion.of.map((each) => meetsAll(each, entity, depth));
       return alternatives.length === 0 ? sql`1 = 0` : sql`(${sql.join(alternatives, sql` or `)})`;
     }
     case 'not':
-      return sql`not ${meetsAll(criterion.criteria, subject, depth)}`;
+      return sql`not ${meetsAll(criterion.criteria, entity, depth)}`;
     case 'associated':
       return isAssociated(criterion, id, depth + 1);
   }
@@ -144,7 +144,7 @@ export function piecesKey(order: string): string {
 }
 
 /** Whether a long text contains what the criterion asks for. It may begin in one piece and end in the next. */
-function isInPieces(criterion: ValueCriterion, { id, list }: Subject): Expression {
+function isInPieces(criterion: ValueCriterion, { id, list }: EntityRow): Expression {
   const [sought = ''] = criterion.conditions[0]?.values ?? [];
   const table = tableOf(criterion);
   const isPiece = (row: Expression): readonly Expression[] => [
@@ -181,7 +181,7 @@ export function tableOf({ isOfAssociation }: Pick<ValueCriterion, 'isOfAssociati
 /** The conditions by which a row belongs to the list, if the property is that of its associations. */
 export function listOf(
   { isOfAssociation }: Pick<ValueCriterion, 'isOfAssociation'>,
-  list: Subject['list'],
+  list: EntityRow['list'],
   row: Expression,
 ): readonly Expression[] {
   if (!isOfAssociation) return [];

@@ -102,10 +102,10 @@ export function findBranches(
 ) {
   const { after, length } = query;
   return sourcesOf(on.flavour, query, counts, after).flatMap((source) => {
-    const places = isAt(source, after) && after !== null ? placesAfter(after, source) : [sql`v.id > 0`];
-    return places.map((place) => {
+    const ranges = isAt(source, after) && after !== null ? rangesAfter(after, source) : [sql`v.id > 0`];
+    return ranges.map((range) => {
       const page = sql`select ${sql.join(columns({ n1: 'v.id', t1: sql`cast(v.word as char)` }))}
-        ${rowsOf(on.flavour, query.type, source, place)} limit ${length}`;
+        ${rowsOf(on.flavour, query.type, source, range)} limit ${length}`;
       return { ...branchOf(on, page), stage: source.stage, by: source.by };
     });
   });
@@ -119,7 +119,7 @@ export function countBranches(on: SqlTarget, query: Search, counts: readonly num
   });
 }
 
-/** The sources from the place `after` on. It names the word by which the index is read: the frequencies may have changed since. */
+/** The sources from the position `after` on. It names the word by which the index is read: the frequencies may have changed since. */
 function sourcesOf(
   flavour: Flavour,
   search: Search,
@@ -135,12 +135,12 @@ function sourcesOf(
   const word = words[by];
   if (word === undefined) return [];
   const has = hasWord(flavour, type);
-  const places = words.map((_, place) => place);
+  const positions = words.map((_, position) => position);
   const found = isNear
-    ? places.flatMap((place) => nearSource(flavour, has, words, { place, hasParts }))
+    ? positions.flatMap((position) => nearSource(flavour, has, words, { position, hasParts }))
     : [
         ...exactSources(has, words, { word, by, ofPosts }),
-        ...(hasParts ? places.flatMap((place) => partSource(has, words, place)) : []),
+        ...(hasParts ? positions.flatMap((position) => partSource(has, words, position)) : []),
       ];
   const checks = among === null ? [] : planOf(among).criteria.map((each) => meets(each, { id: sql`v.id`, list: null }));
   const sources = found.map((source): Source => {
@@ -184,19 +184,19 @@ function exactSources(
   ];
 }
 
-/** Entities with a word like the one at `place`. The words before it must match without an error, so that an entity is listed once. */
+/** Entities with a word like the one at `position`. The words before it must match without an error, so that an entity is listed once. */
 function nearSource(
   flavour: Flavour,
   has: HasWord,
   words: readonly QueryWord[],
-  { place, hasParts }: { readonly place: number; readonly hasParts: boolean },
+  { position, hasParts }: { readonly position: number; readonly hasParts: boolean },
 ): readonly Found[] {
-  const word = words[place];
+  const word = words[position];
   const near = word === undefined ? [] : nearWords(word);
   if (word === undefined || near.length === 0) return [];
   const others = words.flatMap(({ text, otherSpelling }, at) => {
-    if (at === place) return [];
-    const other = at < place ? null : otherSpelling;
+    if (at === position) return [];
+    const other = at < position ? null : otherSpelling;
     return [has((row) => beginsWithEither(row, text, other))];
   });
   const part = hasParts ? partBeginning(word) : null;
@@ -205,28 +205,28 @@ function nearSource(
   return [
     {
       stage: 'near',
-      by: place,
+      by: position,
       rows: isOneOf(sql`v`, near),
       others: [...others, sql`not ${isExact}`, sql`not ${isLater}`],
     },
   ];
 }
 
-/** Entities that have the word at `place` only as a part of a longer one. The words before it must begin a word, so that an entity is listed once. */
-function partSource(has: HasWord, words: readonly QueryWord[], place: number): readonly Found[] {
-  const word = words[place];
+/** Entities that have the word at `position` only as a part of a longer one. The words before it must begin a word, so that an entity is listed once. */
+function partSource(has: HasWord, words: readonly QueryWord[], position: number): readonly Found[] {
+  const word = words[position];
   const part = word === undefined ? null : partBeginning(word);
   if (word === undefined || part === null) return [];
   const others = words.flatMap((other, at) => {
-    if (at === place) return [];
-    const within = at < place ? null : partBeginning(other);
+    if (at === position) return [];
+    const within = at < position ? null : partBeginning(other);
     return [has((row) => beginsWithEither(row, other.text, within))];
   });
   const isBeginning = has((row) => beginsWith(row, word.text));
   return [
     {
       stage: 'parts',
-      by: place,
+      by: position,
       rows: beginsWith(sql`v`, part),
       others: [...others, sql`not ${isBeginning}`, isFirst(has, part)],
     },
@@ -259,19 +259,19 @@ function rowsOf(
   flavour: Flavour,
   type: string,
   { rows, others, isFrequent, isNewestFirst = false, few }: Source,
-  place: Expression,
+  range: Expression,
 ): Expression {
   const among = few === null ? sql`` : sql`and v.id in (${few})`;
   const hint = few === null ? sql`` : byId(flavour);
-  const found = sql`from entity_word as v ${hint} where v.type = ${type} and ${rows} and ${place} ${among}`;
+  const found = sql`from entity_word as v ${hint} where v.type = ${type} and ${rows} and ${range} ${among}`;
   const conditions = others.length === 0 ? sql`1 = 1` : sql.join(others, sql` and `);
   const order = isNewestFirst ? sql`order by v.word desc, v.id desc` : sql`order by v.word, v.id`;
   if (!isFrequent) return sql`${found} and ${conditions} ${order}`;
   return sql`from (select v.id, v.word ${found} ${order} limit ${candidatesMax}) as v where ${conditions}`;
 }
 
-/** After the place: entities with the same word, then those with later words. Each is one range of the index. */
-function placesAfter({ word, id }: FindPlace, { isNewestFirst = false }: Source): readonly Expression[] {
+/** After the position: entities with the same word, then those with later words. Each is one range of the index. */
+function rangesAfter({ word, id }: FindPlace, { isNewestFirst = false }: Source): readonly Expression[] {
   if (isNewestFirst) return [sql`v.id < ${id}`];
   return [sql`v.word = ${word} and v.id > ${id}`, sql`v.word > ${word}`];
 }

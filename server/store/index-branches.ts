@@ -17,7 +17,7 @@ import type {
 } from '#server/graph/indexed-query.ts';
 import { absentValue } from '#server/graph/property-indexes.ts';
 import { branchOf, columns } from './branch-templates.ts';
-import { isOn, isRange, listOf, meets, rowOf, subjectOf, tableOf } from './criteria.ts';
+import { isOn, isRange, listOf, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, ValueCriterion } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
 import { fewest, idsOf, isUnindexed, planOf } from './index-starts.ts';
@@ -100,8 +100,8 @@ export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readon
   const sorted = sql.join([...byFirst, byId]);
   const value = first === null ? {} : { t1: sql`cast(v.value as char)` };
   const rowsMax = on.isShort === true ? length + checkedAtFirstMax : checkedMax;
-  return placesAfter(after, isDescending).map((place): BoundedBranch => {
-    const { rows, conditions, beyond } = boundedRows(source, { place, sorted, hasValue: first !== null, rowsMax });
+  return rangesAfter(after, isDescending).map((pageRange): BoundedBranch => {
+    const { rows, conditions, beyond } = boundedRows(source, { pageRange, sorted, hasValue: first !== null, rowsMax });
     // Bounded rows are in this order. To sort them again, the database would have to check all of them.
     const isSorted = beyond !== null && others.length === 0;
     const order = isSorted ? sql`` : sql`order by ${sql.join([...byFirst, ...byOthers, byId])}`;
@@ -130,7 +130,7 @@ function idsInOrder(flavour: Flavour, query: IndexedCountQuery | GroupsQuery, co
   const covered = coveredBy(chosen);
   const others = planOf(query).criteria.filter((criterion) => criterion !== covered);
   const isBounded = !isFew(chosen) && others.some((criterion) => isUnindexed(criterion, query));
-  const checks = others.map((criterion) => meets(criterion, subjectOf(query, sql`v.id`)));
+  const checks = others.map((criterion) => meets(criterion, entityRowOf(query, sql`v.id`)));
   // Planners would also take the index of the shuffled order.
   const byType = flavour === 'sqlite' ? sql`indexed by entity_by_type` : sql`force index (entity_by_type)`;
   if (chosen === null)
@@ -244,18 +244,18 @@ interface Source {
 function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number[]): Source {
   const { type } = query;
   const { criteria } = planOf(query);
-  const subject = subjectOf(query, sql`v.id`);
+  const entity = entityRowOf(query, sql`v.id`);
   const order = firstOrder(query);
   const own = order === null ? null : ownCriterion(criteria, order);
   const chosen = fewest(query, counts);
   const covered = coveredBy(chosen);
   const source = (rows: Expression, range: readonly Expression[], covers: readonly (Criterion | null)[]): Source => {
     const others = criteria.filter((criterion) => !covers.includes(criterion));
-    const checks = others.map((criterion) => meets(criterion, subject));
+    const checks = others.map((criterion) => meets(criterion, entity));
     return { rows, range, checks, isBounded: !isFew(chosen) && others.some((each) => isUnindexed(each, query)) };
   };
   const rangeOf = (criterion: ValueCriterion): readonly Expression[] => [
-    ...(criterion.isOfAssociation ? listOf(criterion, subject.list, sql`v`) : [sql`v.type = ${type}`]),
+    ...(criterion.isOfAssociation ? listOf(criterion, entity.list, sql`v`) : [sql`v.type = ${type}`]),
     ...rowOf(criterion, sql`v`),
   ];
   if (own === null) {
@@ -269,7 +269,7 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
   }
   if (chosen === null || !isFew(chosen) || covered === own)
     return source(sql`${tableOf(own)} as v`, rangeOf(own), [own]);
-  const range = [...listOf(own, subject.list, sql`v`), ...rowOf(own, sql`v`)];
+  const range = [...listOf(own, entity.list, sql`v`), ...rowOf(own, sql`v`)];
   // The values of one list are one range, and databases tend to read all of it first. This makes them begin with the few entities.
   const joined = own.isOfAssociation ? joinInOrder(flavour) : sql`inner join`;
   const rows = sql`(${idsOf(chosen)}) as few ${joined} ${tableOf(own)} as v on v.id = few.id`;
@@ -291,18 +291,18 @@ function ownCriterion(
 function boundedRows(
   { rows, range, checks, isBounded }: Source,
   {
-    place,
+    pageRange,
     sorted,
     hasValue,
     rowsMax,
   }: {
-    readonly place: readonly Expression[];
+    readonly pageRange: readonly Expression[];
     readonly sorted: Expression;
     readonly hasValue: boolean;
     readonly rowsMax: number;
   },
 ) {
-  const first = [...range, ...place];
+  const first = [...range, ...pageRange];
   if (!isBounded) return { rows, conditions: [...first, ...checks], beyond: null };
   const found = sql`from ${rows} where ${sql.join(first, sql` and `)} order by ${sorted}`;
   const selected = hasValue ? sql`v.id, v.value` : sql`v.id`;
@@ -320,7 +320,11 @@ function joinedValue(
   row: Expression,
 ): Expression {
   const own = ownCriterion([], order);
-  const conditions = [...listOf(own, subjectOf(query, sql`v.id`).list, row), sql`${row}.id = v.id`, ...rowOf(own, row)];
+  const conditions = [
+    ...listOf(own, entityRowOf(query, sql`v.id`).list, row),
+    sql`${row}.id = v.id`,
+    ...rowOf(own, row),
+  ];
   return sql`inner join ${tableOf(own)} as ${row} on ${sql.join(conditions, sql` and `)}`;
 }
 
@@ -329,7 +333,7 @@ function inOrder(value: Expression, { isDescending }: Pick<IndexOrder, 'isDescen
 }
 
 /** The conditions of each branch: first the entities with the value of the position, then those after it. */
-function placesAfter(after: IndexPosition | null, isDescending: boolean): readonly (readonly Expression[])[] {
+function rangesAfter(after: IndexPosition | null, isDescending: boolean): readonly (readonly Expression[])[] {
   if (after === null) return [[]];
   const beyond = isDescending ? sql`<` : sql`>`;
   const { value, id } = after;

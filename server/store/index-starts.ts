@@ -2,8 +2,8 @@
 import { sql } from 'kysely';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery } from '#server/graph/indexed-query.ts';
-import { criteriaOf, isRange, listOf, rowOf, subjectOf, tableOf } from './criteria.ts';
-import type { Criteria, Criterion, Expression, Subject } from './criteria.ts';
+import { criteriaOf, isRange, listOf, rowOf, entityRowOf, tableOf } from './criteria.ts';
+import type { Criteria, Criterion, Expression, EntityRow } from './criteria.ts';
 
 export interface Start {
   /** Selects their ids. `limit`: the most rows of each step; null: all. An id may come several times. */
@@ -27,27 +27,27 @@ export const planOf = oncePer((query: AnyIndexedQuery) => {
     own.some((criterion) => criterion.kind === 'value' && criterion.isOfAssociation) ||
     orders.some(({ isOfAssociation }) => isOfAssociation === true);
   const criteria: Criteria = within === null || isInList ? own : [{ kind: 'listed' }, ...own];
-  const choices = choicesIn(criteria, { type, list: subjectOf(query, sql`v.id`).list });
+  const choices = choicesIn(criteria, { type, list: entityRowOf(query, sql`v.id`).list });
   return { criteria, choices, starts: startsIn(choices) };
 });
 
-interface Place {
+interface Scope {
   readonly type: string;
   /** Null for entities at the other end of an association: there, a range would belong to one of many lists. */
-  readonly list: Subject['list'];
+  readonly list: EntityRow['list'];
 }
 
-function choicesIn(criteria: Criteria, place: Place): readonly Choice[] {
+function choicesIn(criteria: Criteria, scope: Scope): readonly Choice[] {
   return criteria.flatMap((criterion): readonly Choice[] => {
     switch (criterion.kind) {
       case 'value': {
-        if (!isRange(criterion) || (criterion.isOfAssociation && place.list === null)) return [];
-        const kind = criterion.isOfAssociation ? listOf(criterion, place.list, sql`i`) : [sql`i.type = ${place.type}`];
+        if (!isRange(criterion) || (criterion.isOfAssociation && scope.list === null)) return [];
+        const kind = criterion.isOfAssociation ? listOf(criterion, scope.list, sql`i`) : [sql`i.type = ${scope.type}`];
         const conditions = sql.join([...kind, ...rowOf(criterion, sql`i`)], sql` and `);
         return [startAt(sql`select i.id from ${tableOf(criterion)} as i where ${conditions}`, criterion)];
       }
       case 'listed': {
-        const { from, association } = place.list ?? { from: sql`0`, association: '' };
+        const { from, association } = scope.list ?? { from: sql`0`, association: '' };
         const edges = sql`from association as i where i.from_id = ${from} and i.type = ${association}`;
         return [startAt(sql`select i.to_id as id ${edges}`, criterion)];
       }
@@ -56,7 +56,7 @@ function choicesIn(criteria: Criteria, place: Place): readonly Choice[] {
         return [startAt(sql`select i.id from entity as i where ${ids}`, criterion)];
       }
       case 'any': {
-        const each = criterion.of.map((alternative) => choicesIn(alternative, place));
+        const each = criterion.of.map((alternative) => choicesIn(alternative, scope));
         return each.some((choices) => choices.length === 0) ? [] : [{ each }];
       }
       case 'associated': {
@@ -99,7 +99,7 @@ interface Chosen {
 /** The choice with the fewest entities. `counts`: those of the starts, in order; a missing one counts as infinite. Null: no index finds them. */
 export function fewest(query: AnyIndexedQuery, counts: readonly number[]): Chosen | null {
   const { choices, starts } = planOf(query);
-  const countOf = new Map(starts.map((start, place) => [start, counts[place] ?? Number.POSITIVE_INFINITY]));
+  const countOf = new Map(starts.map((start, index) => [start, counts[index] ?? Number.POSITIVE_INFINITY]));
   const best = (from: readonly Choice[]): Chosen | null =>
     from
       .map((choice): Chosen => {
@@ -128,5 +128,5 @@ export function idsOf({ starts }: Chosen): Expression {
 /** Whether some entity may have to be checked for this although no index says how many meet it. */
 export function isUnindexed(criterion: Criterion, query: AnyIndexedQuery): boolean {
   const { type } = query;
-  return choicesIn([criterion], { type, list: subjectOf(query, sql`v.id`).list }).length === 0;
+  return choicesIn([criterion], { type, list: entityRowOf(query, sql`v.id`).list }).length === 0;
 }

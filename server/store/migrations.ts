@@ -14,19 +14,19 @@ export interface Migration {
   /** Recorded in the database, so it must never change. */
   readonly name: string;
   readonly tables: NamedTables;
-  /** Called after each claim and each failed step: what `fill` remembers of earlier steps may not be in the database. */
+  /** Called after each claim and each failed step: what `backfill` remembers of earlier steps may not be in the database. */
   readonly begin?: () => void;
-  /** Statements for the next rows after a place (0: all), and the place that they reach; null: none are left. They can be repeated. */
-  readonly fill: (
+  /** Statements for the next rows after a position (0: all), and the position that they reach; null: none are left. They can be repeated. */
+  readonly backfill: (
     db: Kysely<Tables>,
     options: { readonly after: number; readonly flavour: Flavour },
-  ) => Promise<{ readonly statements: readonly Statement[]; readonly place: number | null }>;
+  ) => Promise<{ readonly statements: readonly Statement[]; readonly position: number | null }>;
 }
 
 /**
  * Carries out migrations for the owner of the database, while it serves. MySQL commits each change of a table separately, so every step can
  * be repeated, after a kill and by another node. Rows that an older version has written since lack the additions. If there may be any,
- * everything is filled in again from the start.
+ * the backfill starts again.
  */
 export class Migrations {
   readonly #engine: Engine;
@@ -108,31 +108,31 @@ export class Migrations {
     ];
   }
 
-  /** Fills in some rows. Only the owner can. False: nothing is left, or another node owns the database. A failed step can be repeated. */
+  /** Backfills some rows. Only the owner can. False: nothing is left, or another node owns the database. A failed step can be repeated. */
   async step(guard: Guard): Promise<boolean> {
     if (this.#added.size === 0) return false;
     const { db } = this.#engine;
     const rows = await db.selectFrom('migration').selectAll().where('place', '>=', 0).execute();
-    const places = new Map(rows.map(({ name, place }) => [name, place]));
-    const next = this.#all.find(({ name }) => places.has(name));
+    const positions = new Map(rows.map(({ name, place }) => [name, place]));
+    const next = this.#all.find(({ name }) => positions.has(name));
     if (next === undefined) return false;
     try {
-      return await this.#fill(guard, next, places.get(next.name) ?? 0);
+      return await this.#backfill(guard, next, positions.get(next.name) ?? 0);
     } catch (error) {
       next.begin?.();
       throw error;
     }
   }
 
-  async #fill(guard: Guard, { name, fill }: Migration, after: number): Promise<boolean> {
+  async #backfill(guard: Guard, { name, backfill }: Migration, after: number): Promise<boolean> {
     const { db, flavour } = this.#engine;
-    const { statements, place } = await fill(db, { after, flavour });
+    const { statements, position } = await backfill(db, { after, flavour });
     const owned = sql`update materialized set epoch = epoch
       where id = 1 and cluster = ${guard.cluster} and epoch = ${guard.epoch} and owner = ${guard.owner}`;
-    const record = sql`update migration set place = ${place ?? -1} where name = ${name} and place = ${after}`;
+    const record = sql`update migration set place = ${position ?? -1} where name = ${name} and place = ${after}`;
     const last = [...statements, statementOf(db, record)];
     const changed = await this.#engine.write({ first: statementOf(db, owned), rows: [], last });
-    if (changed !== null && place === null) {
+    if (changed !== null && position === null) {
       this.#done.add(name);
       this.#log.info({ migration: name }, 'the tables of the database were migrated');
     }
@@ -148,8 +148,8 @@ export class Migrations {
     const { db, flavour } = this.#engine;
     await createTables(db, flavour, tables);
     const ignore = sql.raw(flavour === 'sqlite' ? 'insert or ignore into' : 'insert ignore into');
-    // A database that holds nothing yet needs no filling in.
-    const place = index === 0 ? -1 : 0;
-    await sql`${ignore} migration (name, place, log_index) values (${name}, ${place}, ${index})`.execute(db);
+    // A database that holds nothing yet needs no backfill.
+    const position = index === 0 ? -1 : 0;
+    await sql`${ignore} migration (name, place, log_index) values (${name}, ${position}, ${index})`.execute(db);
   }
 }

@@ -124,21 +124,21 @@ class KeyBranches {
   want(key: CacheKey): () => CacheValue {
     switch (key.kind) {
       case 'entity': {
-        const entity = this.#share('entities', [], { value: key.id, place: at.n1, read: entityOf });
+        const entity = this.#share('entities', [], { value: key.id, column: at.n1, read: entityOf });
         return () => ({ kind: 'entity', entity: entity() });
       }
       case 'unique': {
         const read = (row: SqlRow): EntityId => idAt(row, at.n1);
-        const id = this.#share('keys', [key.type], { value: key.key, place: at.t2, read });
+        const id = this.#share('keys', [key.type], { value: key.key, column: at.t2, read });
         return () => ({ kind: 'unique', id: id() });
       }
       case 'count': {
         const read = (row: SqlRow): number => numberAt(row, at.n2);
-        const count = this.#share('counts', [key.type], { value: key.from, place: at.n1, read });
+        const count = this.#share('counts', [key.type], { value: key.from, column: at.n1, read });
         return () => ({ kind: 'count', count: count() ?? 0 });
       }
       case 'association': {
-        const edge = this.#share('edges', [key.from, key.type], { value: key.to, place: at.n2, read: associationOf });
+        const edge = this.#share('edges', [key.from, key.type], { value: key.to, column: at.n2, read: associationOf });
         return () => ({ kind: 'association', association: edge() });
       }
       case 'list':
@@ -147,7 +147,7 @@ class KeyBranches {
   }
 
   wantMutation(key: string): () => RecordedMutation | null {
-    return this.#share('mutations', [], { value: key, place: at.t1, read: mutationOf });
+    return this.#share('mutations', [], { value: key, column: at.t1, read: mutationOf });
   }
 
   /** Adds the shared branches. To be called after the last `want`. */
@@ -160,19 +160,19 @@ class KeyBranches {
       );
   }
 
-  /** `place`: the column in which a row has the value that is wanted. */
+  /** `column`: where a row has the value that is wanted. */
   #share<Read>(
     name: 'entities' | 'keys' | 'counts' | 'edges' | 'mutations',
     before: readonly SqlValue[],
-    of: { readonly value: string | EntityId; readonly place: number; readonly read: (row: SqlRow) => Read },
+    of: { readonly value: string | EntityId; readonly column: number; readonly read: (row: SqlRow) => Read },
   ): () => Read | null {
-    const { value, place, read } = of;
+    const { value, column, read } = of;
     const key = [name, ...before].join(' ');
     let shared = this.#shared.get(key);
     if (shared === undefined) {
       const found = new Map<string, Read>();
       // A server may return a number as a text.
-      const take = (row: SqlRow): void => void found.set(String(row[place]), read(row));
+      const take = (row: SqlRow): void => void found.set(String(row[column]), read(row));
       shared = { template: this.#templates[name], before, wanted: new Set(), take, found };
       this.#shared.set(key, shared);
     }
@@ -318,7 +318,7 @@ class QueryBranches {
         return { ids, ...this.#addBounded(branch, (row) => ids.push(idAt(row, at.n1))) };
       });
     return () => {
-      // After a place from which on entities were not checked, nothing is known.
+      // After a position from which on entities were not checked, nothing is known.
       const end = found.findIndex(({ ids, isBeyond }) => isBeyond() && ids.length < query.length);
       const known = end < 0 ? found : found.slice(0, end + 1);
       const ids = [...new Set(known.flatMap((each) => each.ids))].slice(0, query.length);
@@ -357,14 +357,14 @@ class QueryBranches {
     if (property !== null) return () => ({ kind: 'index-missing', property });
     const counts = this.#countsOf(query);
     return 'length' in query
-      ? this.#wantPlaces({ ...search, after: query.after, length: query.length }, counts)
+      ? this.#wantPositions({ ...search, after: query.after, length: query.length }, counts)
       : this.#wantNumber(countBranches(this.#parts, search, counts));
   }
 
   /** While the index is not complete, the result has what the index holds, and is marked as partial. */
   #wantSearch(query: QueryOf<'search'>): () => StoreResult {
     const search = { type: query.type, text: query.text, isNear: false, among: null };
-    const page = this.#wantPlaces({ ...search, after: null, length: query.length }, this.#countsOf(query));
+    const page = this.#wantPositions({ ...search, after: null, length: query.length }, this.#countsOf(query));
     return () => {
       const { places, isPartial } = page();
       const ids = places.map(({ id }) => id);
@@ -372,7 +372,7 @@ class QueryBranches {
     };
   }
 
-  #wantPlaces(
+  #wantPositions(
     query: Search & { readonly after: FindPlace | null; readonly length: number },
     counts: RowCounts,
   ): () => ResultOf<'found'> {
@@ -434,7 +434,7 @@ class QueryBranches {
 }
 
 function groupOf(row: SqlRow, { by }: QueryOf<'groups'>): Group {
-  const text = (place: number): string | null => (row[place] === null ? null : textAt(row, place));
+  const text = (column: number): string | null => (row[column] === null ? null : textAt(row, column));
   const [present, least, greatest] = [numberAt(row, at.n3), text(at.t3), text(at.t4)];
   // MySQL answers 0 for a sum beyond the range of a double.
   const mayOverflow = [least, greatest].some((bound) => bound !== null && !Number.isFinite(present * numberOf(bound)));

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 
 const sliceMs = 5;
 
@@ -12,7 +12,7 @@ export async function rowsInSlices<Item, Row>(
   for (const item of items) {
     rows.push(...rowsOf(item));
     if (performance.now() < sliceEndMs) continue;
-    await nextTurn();
+    await nextTick();
     sliceEndMs = performance.now() + sliceMs;
   }
   return rows;

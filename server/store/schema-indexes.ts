@@ -160,7 +160,7 @@ function entityValues(index: StoredIndex, entity: StoredEntity): readonly Tables
 
 function associationValues(
   index: StoredIndex,
-  { from, to, properties }: Place & Pick<Association, 'properties'>,
+  { from, to, properties }: EdgePosition & Pick<Association, 'properties'>,
 ): readonly Tables['association_value'][] {
   const row = { from_id: from, type: index.type, property: index.form.key, id: to };
   return valuesOf(index, valueIn(index.property, properties)).map((value) => ({ ...row, value }));
@@ -174,11 +174,11 @@ export function indexMigration(index: StoredIndex): Migration {
   const { type, from } = index;
   const name = indexName(index);
   if (from !== undefined)
-    return { name, tables: { association_value: addedTables.association_value }, ...fillAssociations(index, from) };
+    return { name, tables: { association_value: addedTables.association_value }, ...backfillAssociations(index, from) };
   return {
     name,
     tables: { entity_value: addedTables.entity_value },
-    fill: fillTable({
+    backfill: backfillTable({
       table: 'entity_value',
       type,
       replaced: isOfIndex(index),
@@ -189,27 +189,30 @@ export function indexMigration(index: StoredIndex): Migration {
 }
 
 /** An association, in the order of this migration. */
-interface Place {
+interface EdgePosition {
   readonly from: number;
   readonly to: number;
 }
 
-/** Goes from entity to entity. The place within a long list is only in memory: after an interruption the list is written again. */
-function fillAssociations(index: StoredIndex, startTypes: readonly string[]): Pick<Migration, 'begin' | 'fill'> {
+/** Goes from entity to entity. The position within a long list is only in memory: after an interruption the list is written again. */
+function backfillAssociations(
+  index: StoredIndex,
+  startTypes: readonly string[],
+): Pick<Migration, 'begin' | 'backfill'> {
   const { type } = index;
-  let within: Place | null = null;
+  let within: EdgePosition | null = null;
   return {
     begin: () => {
       within = null;
     },
-    fill: async (db, { after }) => {
+    backfill: async (db, { after }) => {
       const starts = await startsAfter(db, startTypes, after);
       const last = starts.length < startsPerStep ? end : (starts.at(-1) ?? end);
-      const begin: Place = within ?? { from: after, to: end };
+      const begin: EdgePosition = within ?? { from: after, to: end };
       const edges = await edgesAfter(db, { type, starts, begin });
       const cut = edges.length < associationsPerStep ? undefined : edges.at(-1);
       within = cut === undefined ? null : { from: cut.from_id, to: cut.to_id };
-      const reached: Place = within ?? { from: last, to: end };
+      const reached: EdgePosition = within ?? { from: last, to: end };
       // Associations may have been changed and removed by a version that does not know the index.
       const gone = sql`delete from association_value where type = ${type} and ${isOfIndex(index)}
         and from_id >= ${begin.from} and (from_id > ${begin.from} or id > ${begin.to})
@@ -218,11 +221,11 @@ function fillAssociations(index: StoredIndex, startTypes: readonly string[]): Pi
         associationValues(index, { from, to, properties: JSON.parse(properties) as Properties }),
       );
       const added = inStatements(rows).map((some) => db.insertInto('association_value').values(some));
-      // An unfinished list comes after this place, so that it is written again after an interruption.
-      const place = within === null ? last : within.from - 1;
+      // An unfinished list comes after this position, so that it is written again after an interruption.
+      const position = within === null ? last : within.from - 1;
       return {
         statements: [gone, ...added].map((query) => statementOf(db, query)),
-        place: place === end ? null : place,
+        position: position === end ? null : position,
       };
     },
   };
@@ -242,7 +245,7 @@ async function startsAfter(db: Kysely<Tables>, types: readonly string[], after: 
 
 async function edgesAfter(
   db: Kysely<Tables>,
-  wanted: { readonly type: string; readonly starts: readonly number[]; readonly begin: Place },
+  wanted: { readonly type: string; readonly starts: readonly number[]; readonly begin: EdgePosition },
 ) {
   const { type, starts, begin } = wanted;
   if (starts.length === 0) return [];
@@ -289,7 +292,7 @@ export function partsMigration(searched: SearchedType): Migration {
   return {
     name: partsName(searched),
     tables: {},
-    fill: fillTable({
+    backfill: backfillTable({
       table: 'entity_word',
       type,
       replaced: sql`word >= ${partSign} and word < ${`${partSign}\u{10ffff}`}`,
@@ -309,7 +312,7 @@ export function tagsMigration(searched: SearchedType): Migration {
   return {
     name: searchName(searched).replace('search', `tags ${tagsVersion}`),
     tables: {},
-    fill: fillTable({
+    backfill: backfillTable({
       table: 'entity_word',
       type,
       replaced: sql`(word >= ${'#'} and word < ${'$'} or word >= ${'@'} and word < ${'A'})`,
@@ -327,7 +330,7 @@ export function searchMigration(searched: SearchedType): Migration {
     name: searchName(searched),
     // The table is there in every version.
     tables: {},
-    fill: fillTable({
+    backfill: backfillTable({
       table: 'entity_word',
       type,
       replaced: sql`1 = 1`,
@@ -349,14 +352,14 @@ function inStatements<Row>(rows: readonly Row[]): readonly (readonly Row[])[] {
 }
 
 /** Writes the rows that a table has for the entities of one type, for those that were there before, while the database serves. */
-function fillTable<Row>(options: {
+function backfillTable<Row>(options: {
   readonly table: 'entity_word' | 'entity_value';
   readonly type: string;
   /** Which rows of the type are replaced. */
   readonly replaced: RawBuilder<unknown>;
   readonly rowsOf: (entity: StoredEntity) => readonly Row[];
   readonly insert: (db: Kysely<Tables>, rows: readonly Row[]) => Query;
-}): Migration['fill'] {
+}): Migration['backfill'] {
   const { table, type, replaced, rowsOf, insert } = options;
   return async (db, { after }) => {
     const page = await db
@@ -367,7 +370,7 @@ function fillTable<Row>(options: {
       .orderBy('id')
       .limit(entitiesPerStep)
       .execute();
-    let [place, rowsSoFar] = [after, 0];
+    let [position, rowsSoFar] = [after, 0];
     const rows = await rowsInSlices(page, ({ id, properties, created_at: createdAt, updated_at: updatedAt }) => {
       if (rowsSoFar >= rowsPerStep) return [];
       const own = rowsOf({
@@ -377,15 +380,15 @@ function fillTable<Row>(options: {
         createdAt,
         updatedAt,
       });
-      place = id;
+      position = id;
       rowsSoFar += own.length;
       return own;
     });
-    const isLast = page.length < entitiesPerStep && place === (page.at(-1)?.id ?? after);
+    const isLast = page.length < entitiesPerStep && position === (page.at(-1)?.id ?? after);
     // Entities may have been changed and removed by a version that does not write these rows.
     const gone = sql`delete from ${sql.table(table)}
-      where type = ${type} and ${replaced} and id > ${after} and id <= ${isLast ? Number.MAX_SAFE_INTEGER : place}`;
+      where type = ${type} and ${replaced} and id > ${after} and id <= ${isLast ? Number.MAX_SAFE_INTEGER : position}`;
     const added = inStatements(rows).map((some) => insert(db, some));
-    return { statements: [gone, ...added].map((query) => statementOf(db, query)), place: isLast ? null : place };
+    return { statements: [gone, ...added].map((query) => statementOf(db, query)), position: isLast ? null : position };
   };
 }

@@ -56,8 +56,8 @@ export class SqlGraphStore implements GraphStore {
   readonly #migrations: Migrations;
   readonly #indexes: EntityIndexes;
   readonly #search: EntitySearch;
-  /** Writes take turns, so that steps of migrations run between the transactions of the log. */
-  #turn: Promise<unknown> = Promise.resolve();
+  /** Writes are queued, so that steps of migrations run between the transactions of the log. */
+  #lastWrite: Promise<unknown> = Promise.resolve();
   /** The last claim, as long as its migrations may go on. */
   #migrating: Guard | null = null;
 
@@ -99,7 +99,7 @@ export class SqlGraphStore implements GraphStore {
 
   async claim(claim: Guard): Promise<MaterializedMark> {
     this.#migrating = null;
-    const mark = await this.#inTurn(() => this.#claim(claim));
+    const mark = await this.#enqueue(() => this.#claim(claim));
     this.#migrating = claim;
     void this.#migrate(claim);
     return mark;
@@ -136,14 +136,14 @@ export class SqlGraphStore implements GraphStore {
   }
 
   materialize(write: Materialization): Promise<void> {
-    return this.#inTurn(() => this.#materialize(write));
+    return this.#enqueue(() => this.#materialize(write));
   }
 
   /** Runs the migrations of a claim. A failed step is repeated: without writes, nobody else notices that the database was away. */
   async #migrate(claim: Guard): Promise<void> {
     const step = async (): Promise<boolean> => this.#migrating === claim && (await this.#migrations.step(claim));
     const steps = async (): Promise<void> => {
-      while (await this.#inTurn(step));
+      while (await this.#enqueue(step));
     };
     // The next transaction of the log meets the same problem and reports it.
     await retry(steps, {
@@ -153,10 +153,10 @@ export class SqlGraphStore implements GraphStore {
     }).catch(() => undefined);
   }
 
-  async #inTurn<Result>(act: () => Promise<Result>): Promise<Result> {
-    const turn = this.#turn.then(act);
-    this.#turn = turn.catch(() => undefined);
-    return turn;
+  async #enqueue<Result>(act: () => Promise<Result>): Promise<Result> {
+    const write = this.#lastWrite.then(act);
+    this.#lastWrite = write.catch(() => undefined);
+    return write;
   }
 
   async #materialize(write: Materialization): Promise<void> {
@@ -176,7 +176,8 @@ export class SqlGraphStore implements GraphStore {
     for (let attempt = 0; attempt < splitsMax; attempt++) {
       const split = await this.#splitPages(queries);
       const answer = await this.#read(request, split);
-      if (!queries.some((query, place) => isOutdated(query, split.get(query), answer.results[place]))) return answer;
+      if (!queries.some((query, position) => isOutdated(query, split.get(query), answer.results[position])))
+        return answer;
     }
     return this.#read(request, new Map());
   }
@@ -214,7 +215,7 @@ export class SqlGraphStore implements GraphStore {
     if (wanted.length === 0) return new Map();
     this.statements += wanted.length;
     const counted = await this.#engine.read(wanted.map(({ statement }) => [statement]));
-    return new Map(wanted.map(({ query }, place) => [query, (counted[place]?.[0] ?? []).map(Number)]));
+    return new Map(wanted.map(({ query }, position) => [query, (counted[position]?.[0] ?? []).map(Number)]));
   }
 
   /**
@@ -230,7 +231,7 @@ export class SqlGraphStore implements GraphStore {
     const { values } = await this.#read({ keys: counts, queries: [], mutations: [] }, new Map());
     const isShort = ({ length }: ListKey, value: CacheValue | undefined): boolean =>
       value?.kind === 'count' && value.count <= length + spareEdgesMax;
-    return new Set([...known, ...lists.filter((key, place) => isShort(key, values[place]))]);
+    return new Set([...known, ...lists.filter((key, position) => isShort(key, values[position]))]);
   }
 
   /** Only queries with several orders are split. */
@@ -261,7 +262,7 @@ export class SqlGraphStore implements GraphStore {
     return usesIndex(query) && this.#indexes.missing(query) === null ? conditionCounts(db, query) : null;
   }
 
-  /** Creates the tables at the first call, and again if an empty database has taken the place of the old one. */
+  /** Creates the tables at the first call, and again if an empty database has replaced the old one. */
   async #ensureTables(): Promise<void> {
     const { db, flavour } = this.#engine;
     if (this.#tablesEnsured && (await hasTables(db, flavour))) return;

@@ -4,8 +4,8 @@ import { shuffleOf, shuffleRange } from './tables.ts';
 it('spreads ids that follow each other evenly', () => {
   const buckets = Array.from({ length: 16 }, () => 0);
   for (let index = 1; index <= 40; index++) {
-    for (let place = 0; place < 100; place++) {
-      const bucket = Math.floor((shuffleOf(index * 4_096 + place) / shuffleRange) * 16);
+    for (let offset = 0; offset < 100; offset++) {
+      const bucket = Math.floor((shuffleOf(index * 4_096 + offset) / shuffleRange) * 16);
       buckets[bucket] = (buckets[bucket] ?? 0) + 1;
     }
   }

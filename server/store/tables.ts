@@ -100,7 +100,7 @@ const tables = {
 
 /** Tables that are added to a database when they are first needed (`migrations.ts`). */
 export const addedTables = {
-  // `place`: how far the rows are filled in; -1: all of them are. `log_index`: up to this index, versions that know the migration wrote the
+  // `place`: the position that the backfill has reached; -1: it is complete. `log_index`: up to this index, versions that know the migration wrote the
   // database.
   migration: {
     columns: { name: 'name', place: 'number', log_index: 'number' },
@@ -220,12 +220,12 @@ export async function createTables(db: Kysely<Tables>, flavour: Flavour, wanted:
  */
 export async function widenNames(db: Kysely<Tables>, flavour: Flavour): Promise<void> {
   if (flavour === 'sqlite') return;
-  const narrow = sql<{ place: string; name: string }>`select table_name as place, column_name as name
+  const narrow = sql<{ tableName: string; name: string }>`select table_name as tableName, column_name as name
     from information_schema.columns where table_schema = database() and table_name in (${sql.join(Object.keys(tables))})
       and data_type = 'varchar' and character_maximum_length = ${formerNameCharactersMax}`;
   try {
-    for (const { place, name } of (await narrow.execute(db)).rows)
-      await sql`alter table ${sql.table(place)} modify ${sql.ref(name)} ${sql.raw(mysqlTypes.name)} not null`.execute(
+    for (const { tableName, name } of (await narrow.execute(db)).rows)
+      await sql`alter table ${sql.table(tableName)} modify ${sql.ref(name)} ${sql.raw(mysqlTypes.name)} not null`.execute(
         db,
       );
   } catch (error) {

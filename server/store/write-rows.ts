@@ -140,8 +140,8 @@ function associationRow(association: Association): Tables['association'] {
 }
 
 function mutationRow({ key, hash, index, term, leader, time, outcome }: RecordedMutation): Tables['applied_mutation'] {
-  const place = { log_index: index, log_term: term };
-  return { idempotency_key: key, hash, ...place, leader, time, outcome: JSON.stringify(outcome) };
+  const entry = { log_index: index, log_term: term };
+  return { idempotency_key: key, hash, ...entry, leader, time, outcome: JSON.stringify(outcome) };
 }
 
 type MarkWrite = { readonly cluster: string; readonly epoch: Term; readonly after: LogIndex };

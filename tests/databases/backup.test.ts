@@ -57,9 +57,9 @@ function rowsOf(backup: string): Readonly<Record<string, unknown>> {
   return Object.fromEntries(rows);
 }
 
-await describeEveryStore('a backup', (place) => {
+await describeEveryStore('a backup', (databases) => {
   it('holds the graph of one moment while it is written to, and can be restored into this database and into SQLite', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     const backup = newFile();
     await withStore(
       url,
@@ -82,7 +82,7 @@ await describeEveryStore('a backup', (place) => {
       },
       { indexes },
     );
-    for (const target of [place.freshUrl(), `sqlite:${newFile()}`, url]) {
+    for (const target of [databases.freshUrl(), `sqlite:${newFile()}`, url]) {
       await restoreStore(backup, target, options);
       const again = newFile();
       expect(await backUpStore(target, again, options)).toEqual(await markAt(target, options));
@@ -95,8 +95,8 @@ await describeEveryStore('a backup', (place) => {
     });
   });
 
-  it('of more pictures than the heap has room for is written and restored', { timeout: 180_000 }, async () => {
-    const url = place.freshUrl();
+  it('of more pictures than the heap has space for is written and restored', { timeout: 180_000 }, async () => {
+    const url = databases.freshUrl();
     const [pictures, heapMegabytes] = [250, 64];
     await withStore(url, async (store) => {
       await store.claim(owner);
@@ -106,7 +106,7 @@ await describeEveryStore('a backup', (place) => {
       }
     });
     const nowhere = `http://127.0.0.1:${(await freePorts(1))[0]}`;
-    const [backup, copy] = [newFile(), place.freshUrl()];
+    const [backup, copy] = [newFile(), databases.freshUrl()];
     const run = (...words: readonly string[]) =>
       promisify(execFile)(process.execPath, [
         `--max-old-space-size=${heapMegabytes}`,
@@ -124,7 +124,7 @@ await describeEveryStore('a backup', (place) => {
   });
 
   it('that is incomplete is refused, and the database stays as it is', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await withStore(url, async (store) => {
       await store.claim(owner);
       await writeEntry(store, 1);

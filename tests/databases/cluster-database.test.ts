@@ -244,7 +244,7 @@ test('idempotency keys that are not UUIDv7 are found in the database when memory
   const faults = new Faults();
   const { cluster, leader } = await start(faults, { limits: { retainedEntries: 1 } });
   const keys = [v4(), 'invoice 7', v7()];
-  const first = await Promise.all(keys.map((key, place) => createUser(leader, `user-${place}`, key)));
+  const first = await Promise.all(keys.map((key, position) => createUser(leader, `user-${position}`, key)));
   const { index } = (await createUser(leader, 'later')).commit;
   await waitFor('the log to be dropped', () => {
     const reports = leader.clusterState().members.map(({ report }) => report);
@@ -254,7 +254,7 @@ test('idempotency keys that are not UUIDv7 are found in the database when memory
   await Promise.all(cluster.ids.map((id) => cluster.startNode(id)));
   const [node] = await cluster.followers();
   if (node === undefined) throw new Error('there is no follower');
-  const again = await Promise.all(keys.map((key, place) => createUser(node, `user-${place}`, key)));
+  const again = await Promise.all(keys.map((key, position) => createUser(node, `user-${position}`, key)));
   expect(again.map(idOf)).toEqual(first.map(idOf));
   expect(again.every(({ commit }) => commit.replayed)).toBe(true);
   expect(await node.mutationStatus('invoice 7')).toMatchObject({ status: 'COMMITTED' });

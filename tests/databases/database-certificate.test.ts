@@ -54,24 +54,24 @@ async function logsInAt(files: CertificateFiles, tls = 'on'): Promise<boolean> {
 
 describe.skipIf(!hasOpenssl())('a database with a certificate (made with openssl)', () => {
   test.each([
-    { place: 'DNS:localhost', isHeard: true },
-    { place: 'DNS:elsewhere.example', isHeard: false },
-  ])('for $place receives the password for localhost: $isHeard', async ({ place, isHeard }) => {
+    { altName: 'DNS:localhost', isReceived: true },
+    { altName: 'DNS:elsewhere.example', isReceived: false },
+  ])('for $altName receives the password for localhost: $isReceived', async ({ altName, isReceived }) => {
     const folder = mkdtempSync(join(tmpdir(), 'database-certificate-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    const files = authorityIn(folder, place)('database');
+    const files = authorityIn(folder, altName)('database');
     const known = getCACertificates();
     setDefaultCACertificates([readFileSync(files.ca, 'utf8')]);
     onTestFinished(() => setDefaultCACertificates(known));
-    expect(await logsInAt(files)).toBe(isHeard);
+    expect(await logsInAt(files)).toBe(isReceived);
   });
 
   test.each([
-    { tls: 'unverified', isHeard: true },
-    { tls: 'authority', isHeard: false },
-  ])('of an unknown authority receives the password with tls=$tls: $isHeard', async ({ tls, isHeard }) => {
+    { tls: 'unverified', isReceived: true },
+    { tls: 'authority', isReceived: false },
+  ])('of an unknown authority receives the password with tls=$tls: $isReceived', async ({ tls, isReceived }) => {
     const folder = mkdtempSync(join(tmpdir(), 'database-certificate-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    expect(await logsInAt(authorityIn(folder, 'DNS:localhost')('database'), tls)).toBe(isHeard);
+    expect(await logsInAt(authorityIn(folder, 'DNS:localhost')('database'), tls)).toBe(isReceived);
   });
 });

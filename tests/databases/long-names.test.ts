@@ -46,9 +46,11 @@ describeWithService('names in MySQL', database, (service) => {
     });
     const later = await createConnection(url);
     const [rows] = await later.query(
-      "select table_name as place, character_maximum_length as length from information_schema.columns where table_schema = database() and column_name in ('type', 'name') and data_type = 'varchar'",
+      "select table_name as tableName, character_maximum_length as length from information_schema.columns where table_schema = database() and column_name in ('type', 'name') and data_type = 'varchar'",
     );
-    const lengths = new Map((rows as { place: string; length: number }[]).map((row) => [row.place, row.length]));
+    const lengths = new Map(
+      (rows as { tableName: string; length: number }[]).map((row) => [row.tableName, row.length]),
+    );
     expect([...tables, 'of_another_app'].map((table) => lengths.get(table))).toEqual([191, 191, 191, 64]);
     await later.end();
   });

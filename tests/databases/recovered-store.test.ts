@@ -48,9 +48,9 @@ const idleLeader = `
   console.log('open');
   process.stdin.resume();`;
 
-await describeEveryStore('a recovered database', (place) => {
+await describeEveryStore('a recovered database', (databases) => {
   it('belongs to the new cluster, and the old one cannot claim it', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await writeGraph(url);
     const plan = (await recover(recovery(url))) ?? expect.fail('it was confirmed');
     expect(plan).toMatchObject({
@@ -67,7 +67,7 @@ await describeEveryStore('a recovered database', (place) => {
   });
 
   it('cannot be taken over while its owner writes', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await writeGraph(url);
     const found = await openRecoveredStore(url, options);
     await withStore(url, async (store) => {
@@ -84,7 +84,7 @@ await describeEveryStore('a recovered database', (place) => {
   });
 
   it('gives each member an identity and an empty log that begins after a gap', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await writeGraph(url);
     const wanted = recovery(url);
     const plan = (await recover(wanted)) ?? expect.fail('it was confirmed');
@@ -104,7 +104,7 @@ await describeEveryStore('a recovered database', (place) => {
   });
 
   it('is not changed if a log still exists, or if the operator declines', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await writeGraph(url);
     const own = recovery(url);
     mkdirSync(join(own.dataFolder, 'log'), { recursive: true });
@@ -121,7 +121,7 @@ await describeEveryStore('a recovered database', (place) => {
   });
 
   it('can be recovered again, even if no node was started in between', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await writeGraph(url);
     await recover(recovery(url));
     const plan = (await recover(recovery(url))) ?? expect.fail('it was confirmed');
@@ -130,7 +130,7 @@ await describeEveryStore('a recovered database', (place) => {
   });
 
   it('is not changed while a node of its cluster answers, or if the operator cannot be asked', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await writeGraph(url);
     const node = createServer((_, response) =>
       response.writeHead(503).end(JSON.stringify({ cluster: 'test-cluster' })),
@@ -150,7 +150,7 @@ await describeEveryStore('a recovered database', (place) => {
   });
 
   it('is not taken from a leader that is idle, and whose address is not known', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await writeGraph(url);
     const file = join(mkdtempSync(join(root, 'backup-')), 'backup.db');
     await backUpStore(url, file, options);
@@ -175,7 +175,7 @@ await describeEveryStore('a recovered database', (place) => {
   });
 
   it('is not taken for a folder whose backup was restored into another database', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await writeGraph(url);
     const folder = mkdtempSync(join(root, 'copy-'));
     const [file, data, database] = [join(folder, 'backup.db'), join(folder, 'copy'), `sqlite:${folder}/copy.db`];
@@ -190,7 +190,7 @@ await describeEveryStore('a recovered database', (place) => {
   });
 
   it('must contain a graph', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await expect(recover(recovery(url))).rejects.toMatchObject({ code: 'DATABASE_REFUSED' });
     await withStore(url, () => Promise.resolve());
     await expect(recover(recovery(url))).rejects.toMatchObject({ code: 'NOTHING_TO_RECOVER' });

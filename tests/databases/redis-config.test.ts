@@ -20,7 +20,7 @@ const redisUrl = isMissing(service) ? '' : service.url;
 const mayBreak = !isMissing(service) && service.kill !== null;
 
 interface Opened extends OpenedConfig {
-  readonly heard: MemberAddress[];
+  readonly received: MemberAddress[];
   readonly logged: string[];
 }
 
@@ -38,14 +38,14 @@ async function open(
   const all = { redis: redisUrl, cluster, ...flags };
   const opened = await openConfig({ flags: all, env: {}, log, patienceMs: 2_000, renewMs, ...options });
   onTestFinished(() => opened.directory?.close());
-  return { ...opened, heard: [], logged };
+  return { ...opened, received: [], logged };
 }
 
 /** Registers the node. `cluster`: the identity of the cluster to which its data belongs. */
 async function start(node: Opened, cluster: string | null = null): Promise<void> {
   await node.directory?.start(
     () => cluster,
-    (address) => node.heard.push(address),
+    (address) => node.received.push(address),
   );
 }
 
@@ -80,11 +80,11 @@ describeWithService('configuration in Redis', service, () => {
     const cluster = randomUUID();
     const first = await open(cluster, { ...node('n1', 4_000), members });
     expect(first.config.members).toEqual(['n1', 'n2', 'n3']);
-    const told = await open(cluster, { ...node('n4', 4_003), members: 'n4,n5' });
-    expect(told.config.members).toEqual(['n1', 'n2', 'n3']);
-    expect(told.logged.join()).toContain('Redis has another list of founding members');
-    const untold = await open(cluster, node('n2', 4_001));
-    expect(untold.config.members).toEqual(['n1', 'n2', 'n3']);
+    const withList = await open(cluster, { ...node('n4', 4_003), members: 'n4,n5' });
+    expect(withList.config.members).toEqual(['n1', 'n2', 'n3']);
+    expect(withList.logged.join()).toContain('Redis has another list of founding members');
+    const withoutList = await open(cluster, node('n2', 4_001));
+    expect(withoutList.config.members).toEqual(['n1', 'n2', 'n3']);
   });
 
   it('lets a node without a list of members wait until another node has stored one, up to a limit', async () => {
@@ -122,15 +122,15 @@ describeWithService('configuration in Redis', service, () => {
     expect(n2.config.peers.get('n1')).toEqual({ host: '127.0.0.1', port: 4_100 });
     expect(n2.config.publicUrls.get('n1')).toBe('http://127.0.0.1:4000');
     await start(n2);
-    await waitFor('n1 to hear of n2', () => n1.heard.length === 1);
-    expect(n1.heard).toEqual([
+    await waitFor('n1 to hear of n2', () => n1.received.length === 1);
+    expect(n1.received).toEqual([
       { id: 'n2', peer: { host: '127.0.0.1', port: 4_101 }, publicUrl: 'http://127.0.0.1:4001' },
     ]);
     n2.directory?.close();
     await start(await open(cluster, node('n2', 5_001)));
-    await waitFor('n1 to hear that n2 moved', () => n1.heard.length === 2);
-    expect(n1.heard[1]).toMatchObject({ id: 'n2', peer: { port: 5_101 } });
-    expect(n2.heard).toEqual([]);
+    await waitFor('n1 to hear that n2 moved', () => n1.received.length === 2);
+    expect(n1.received[1]).toMatchObject({ id: 'n2', peer: { port: 5_101 } });
+    expect(n2.received).toEqual([]);
   });
 
   it('refuses a node with the id or address of a running node, but not of a stopped one', async () => {
@@ -193,8 +193,8 @@ describeWithService('configuration in Redis', service, () => {
     const publicUrls = `n1=http://127.0.0.1:${port}`;
     const databaseUrl = `sqlite:${join(dataFolder, 'graph.db')}`;
     const env = { INSTAFACE_CLUSTER: randomUUID() };
-    const place = { id: 'n1', port, peerPort, peers, publicUrls, dataFolder };
-    const process = new NodeProcess({ ...place, databaseUrl, redisUrl, secret: 'a secret of this test alone', env });
+    const settings = { id: 'n1', port, peerPort, peers, publicUrls, dataFolder };
+    const process = new NodeProcess({ ...settings, databaseUrl, redisUrl, secret: 'a secret of this test alone', env });
     onTestFinished(async () => {
       taken.close();
       await process.stop(10_000);
@@ -211,7 +211,7 @@ describeWithService('configuration in Redis', service, () => {
     await start(other);
     await start(n1);
     expect([...n1.config.peers.keys()]).toEqual(['n1']);
-    expect(n1.heard).toEqual([]);
+    expect(n1.received).toEqual([]);
   });
 
   it('gives all nodes the same settings, names an invalid one, and reports a change while they run', async () => {
@@ -238,7 +238,7 @@ describeWithService('configuration in Redis', service, () => {
     await start(n1);
     const n2 = await open(cluster, node('n2', 4_001));
     await start(n2);
-    await waitFor('n1 to hear of n2', () => n1.heard.length === 1);
+    await waitFor('n1 to hear of n2', () => n1.received.length === 1);
     n2.directory?.close();
     const redis = client();
     await waitFor(
@@ -247,7 +247,7 @@ describeWithService('configuration in Redis', service, () => {
     );
     // n1 is running; its renewal may only be late.
     await waitFor('n1 to stay', async () => (await redis.exists(`instaface:${cluster}:address:n1`)) === 1);
-    expect(n1.heard).toHaveLength(1);
+    expect(n1.received).toHaveLength(1);
   });
 
   it('ignores invalid addresses', async () => {
@@ -261,7 +261,7 @@ describeWithService('configuration in Redis', service, () => {
     await waitFor('the bad address to be reported', () =>
       n1.logged.some((line) => line.includes('is not a valid address')),
     );
-    expect(n1.heard).toEqual([]);
+    expect(n1.received).toEqual([]);
   });
 });
 
@@ -274,7 +274,7 @@ describeWithService('a Redis that goes away', service, ({ kill, restart }) => {
       const n2 = await open(cluster, node('n2', 4_001));
       await start(n1);
       await start(n2);
-      await waitFor('n1 to hear of n2', () => n1.heard.length === 1);
+      await waitFor('n1 to hear of n2', () => n1.received.length === 1);
       await kill?.();
       await waitFor('the loss to be reported', () => n1.logged.some((line) => line.includes('Redis is unavailable')));
       await restart?.();
@@ -286,7 +286,7 @@ describeWithService('a Redis that goes away', service, ({ kill, restart }) => {
           async () => (await redis.exists(`instaface:${cluster}:address:${id}`)) === 1,
         );
       }
-      expect(n1.heard).toHaveLength(1);
+      expect(n1.received).toHaveLength(1);
       expect(n1.logged.filter((line) => line.includes('Redis is unavailable'))).toHaveLength(1);
     },
   );

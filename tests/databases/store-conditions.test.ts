@@ -108,7 +108,7 @@ const orders = fc.uniqueArray(
   }),
   { maxLength: 3, selector: (order) => order.property },
 );
-const questions = fc.array(
+const queries = fc.array(
   fc.record({
     where: conditions,
     orders,
@@ -138,14 +138,14 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
     };
   };
   const owners = citiesOfPeople.map((value, number) => entityOf(personId(number), 'Person', { city: value }));
-  const tools = made.map(({ updatedAt, ...given }, place) => {
+  const tools = made.map(({ updatedAt, ...given }, position) => {
     const properties = { name: given.name, state: given.state, price: given.price };
-    return entityOf(((place + 1) * 10) as EntityId, 'Tool', properties, updatedAt);
+    return entityOf(((position + 1) * 10) as EntityId, 'Tool', properties, updatedAt);
   });
-  const edges = made.flatMap(({ owner }, place): Association[] => {
-    const id = tools[place]?.id;
+  const edges = made.flatMap(({ owner }, position): Association[] => {
+    const id = tools[position]?.id;
     if (owner === null || id === undefined) return [];
-    const rest = { time: place, properties: {}, version };
+    const rest = { time: position, properties: {}, version };
     const [from, to] = [id, personId(owner)];
     return [
       { from, type: 'ownedby', to, ...rest },
@@ -170,12 +170,12 @@ async function ask(store: GraphStore, query: StoreQuery): Promise<StoreResult | 
   return (await store.read({ keys: [], queries: [query], mutations: [] })).results[0];
 }
 
-await describeEveryPrivateStore('a store', (place) => {
-  it('answers questions like a scan of all entities', { timeout: 240_000 }, async () => {
+await describeEveryPrivateStore('a store', (databases) => {
+  it('answers queries like a scan of all entities', { timeout: 240_000 }, async () => {
     await fc.assert(
-      fc.asyncProperty(toolsMade, citiesMade, questions, async (made, citiesOfPeople, asked) => {
+      fc.asyncProperty(toolsMade, citiesMade, queries, async (made, citiesOfPeople, asked) => {
         const { entities, graph, listOf, entry } = play(made, citiesOfPeople);
-        const store = openStore(place.freshUrl(), { timeoutMs: 10_000, log, indexes, searched });
+        const store = openStore(databases.freshUrl(), { timeoutMs: 10_000, log, indexes, searched });
         onTestFinished(() => store.close());
         await store.open();
         await store.claim(claimOf(1));
@@ -191,7 +191,7 @@ await describeEveryPrivateStore('a store', (place) => {
           const page: IndexedQuery = { kind: 'indexed', type, within, where, order, after: null, length: 5 };
           expect(await ask(store, page), JSON.stringify(page)).toEqual(expected(page));
           for (const entity of entities.filter((each) => each.type === type).slice(0, 4)) {
-            const next = { ...page, after: placeOf(entity, ordersOf(page)) };
+            const next = { ...page, after: positionOf(entity, ordersOf(page)) };
             expect(await ask(store, next), JSON.stringify(next)).toEqual(expected(next));
           }
           const count = { kind: 'count-indexed', type, within, where } as const;
@@ -222,10 +222,10 @@ await describeEveryPrivateStore('a store', (place) => {
   });
 
   it(
-    'answers questions about many entities in a long read, and in a short one either alike or not at all',
+    'answers queries about many entities in a long read, and in a short one either alike or not at all',
     { timeout: 240_000 },
     async () => {
-      const [drawn] = fc.sample(fc.tuple(toolsMade, citiesMade, questions), { seed, numRuns: 1 });
+      const [drawn] = fc.sample(fc.tuple(toolsMade, citiesMade, queries), { seed, numRuns: 1 });
       const [kinds = [], citiesOfPeople = [], asked = []] = drawn ?? [];
       // More than the database checks one by one. Only the oldest ones are new, so a page of these is at the end of the list.
       const made = Array.from({ length: 6_000 }, (_, nth) => kinds[nth % kinds.length] ?? [])
@@ -241,7 +241,7 @@ await describeEveryPrivateStore('a store', (place) => {
         [{ kind: 'not', where: [used] }],
       ];
       await withStore(
-        place.freshUrl(),
+        databases.freshUrl(),
         async (store) => {
           await store.claim(claimOf(1));
           await store.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: [entry] });
@@ -278,7 +278,7 @@ await describeEveryPrivateStore('a store', (place) => {
       updatedAt: 1,
     }));
     await withStore(
-      place.freshUrl(),
+      databases.freshUrl(),
       async (store) => {
         await store.claim(claimOf(1));
         await store.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: [play(made, []).entry] });
@@ -313,7 +313,7 @@ it.each([1, 2, 3, 4])(
     const { entities, entry } = play(made, []);
     const order = [state, price, name].map((each) => ({ property: sortForm(each).key, isDescending: false }));
     const first = entities.find(({ type }) => type === 'Tool');
-    const after = first === undefined ? null : placeOf(first, order);
+    const after = first === undefined ? null : positionOf(first, order);
     const query = { kind: 'indexed', type: 'Tool', within: null, where: [], order, after, length: 3 } as const;
     const leaving = entities.filter(({ properties }) => properties['price'] === 2);
     const removal = entryWith(
@@ -350,7 +350,7 @@ it.each([1, 2, 3, 4])(
   },
 );
 
-function placeOf(entity: Entity, sorted: readonly IndexOrder[]): IndexedQuery['after'] {
+function positionOf(entity: Entity, sorted: readonly IndexOrder[]): IndexedQuery['after'] {
   const [first = null, ...others] = sorted.map(
     (order) => indexedValue(declarations, { entity, edge: null }, order) ?? '',
   );

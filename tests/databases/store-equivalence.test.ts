@@ -17,22 +17,22 @@ import { claimOf, describeEveryStore, withStore } from '#tests/support/services/
 const claim = claimOf(1);
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`STORE_SEED=${seed}`);
-type JudgedQuery = Extract<
+type CheckedQuery = Extract<
   StoreQuery,
   { kind: 'page' | 'entities-of-type' | 'most-connected' | 'count-of-type' | 'deleting' }
 >;
 
-await describeEveryStore('a store', (place) => {
+await describeEveryStore('a store', (databases) => {
   it('gives the same answers as a naive replay of the log', async () => {
     const changes = fc.array(graphChange, { minLength: 1, maxLength: 60, size: 'max' });
     const cuts = fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
       fc.asyncProperty(changes, cuts, async (made, sizes) => {
         const { entries, graph } = entriesOf(made);
-        await withStore(place.freshUrl(), async (store) => {
+        await withStore(databases.freshUrl(), async (store) => {
           await store.claim(claim);
           await materializeInPieces(store, entries, sizes);
-          await judge(store, graph, entries.length);
+          await check(store, graph, entries.length);
         });
       }),
       // Making a counterexample smaller would take many databases, and longer than the test may.
@@ -49,7 +49,7 @@ async function materializeInPieces(store: GraphStore, entries: readonly AppliedE
   }
 }
 
-async function judge(store: GraphStore, graph: NaiveGraph, last: number): Promise<void> {
+async function check(store: GraphStore, graph: NaiveGraph, last: number): Promise<void> {
   const users = graph.idsOfType('User');
   const keys = users.flatMap((id) => keysOf(graph, id, users)).concat(absentKeys);
   const queries = [...generalQueries, ...users.flatMap((id) => pagesOf(graph, id))];
@@ -62,11 +62,11 @@ async function judge(store: GraphStore, graph: NaiveGraph, last: number): Promis
   // Many lists share a branch, and a single one has its own.
   for (const key of keys.filter(({ kind }) => kind === 'list').slice(0, 6))
     expect((await store.read({ keys: [key], queries: [], mutations: [] })).values).toEqual([graph.value(key)]);
-  for (const table of pagedTables) await judgePages(store, table, graph.rowsOf(table));
+  for (const table of pagedTables) await checkPages(store, table, graph.rowsOf(table));
 }
 
 /** The page at the start, and that after every row. */
-async function judgePages(store: GraphStore, table: PagedTable, rows: readonly TableRow[]): Promise<void> {
+async function checkPages(store: GraphStore, table: PagedTable, rows: readonly TableRow[]): Promise<void> {
   const queries = [null, ...rows].map((after) => ({ kind: 'table-page', table, after, length: 3 }) as const);
   const { results } = await store.read({ keys: [], queries, mutations: [] });
   expect(results).toEqual(queries.map((query) => tablePage(rows, query)));
@@ -82,7 +82,7 @@ const absentKeys: readonly CacheKey[] = [
   { kind: 'association', from: noId, type: 'friend', to: noId },
 ];
 
-const generalQueries: readonly JudgedQuery[] = [
+const generalQueries: readonly CheckedQuery[] = [
   { kind: 'entities-of-type', type: 'User', before: null, length: 4 },
   { kind: 'entities-of-type', type: 'Status', before: (20 * 4096) as EntityId, length: 100 },
   { kind: 'most-connected', type: 'friend', length: 5 },
@@ -108,10 +108,10 @@ function keysOf(graph: NaiveGraph, id: EntityId, users: readonly EntityId[]): re
 }
 
 /** Pages that begin at the start and after every edge, in several ranges of time, with a length of one and that of the whole list. */
-function pagesOf(graph: NaiveGraph, from: EntityId): readonly JudgedQuery[] {
+function pagesOf(graph: NaiveGraph, from: EntityId): readonly CheckedQuery[] {
   const edges = graph.list(from, 'friend');
-  const places = [null, { time: 2, to: noId }, ...edges.map(({ time, to }) => ({ time, to }))];
-  return places.flatMap((after) =>
+  const positions = [null, { time: 2, to: noId }, ...edges.map(({ time, to }) => ({ time, to }))];
+  return positions.flatMap((after) =>
     [1, edges.length].flatMap((length) =>
       [null, 1, 2].map((since, nth) => {
         const until = [3, null, 3][nth] ?? null;

@@ -74,9 +74,9 @@ const photos = fc.array(fc.record({ title: text, tags: fc.array(text, { maxLengt
   size: 'max',
 });
 
-function entityOf(properties: Entity['properties'], place: number): Entity {
+function entityOf(properties: Entity['properties'], position: number): Entity {
   const dates = { createdAt: 1, updatedAt: 1, version: 1 as LogIndex, deletingKey: null };
-  return { id: (place + 1) as EntityId, type: 'Photo', properties, ...dates };
+  return { id: (position + 1) as EntityId, type: 'Photo', properties, ...dates };
 }
 
 async function ask(store: GraphStore, query: FindQuery | FindCountQuery) {
@@ -84,7 +84,7 @@ async function ask(store: GraphStore, query: FindQuery | FindCountQuery) {
 }
 
 /** Compares the whole list, its length, and its pages. */
-async function judge(
+async function check(
   store: GraphStore,
   { entities, searched, asked }: { entities: readonly Entity[]; searched: readonly SearchedType[]; asked: string },
 ): Promise<void> {
@@ -103,7 +103,7 @@ async function judge(
   }
 }
 
-await describeEveryStore('a search by words', (place) => {
+await describeEveryStore('a search by words', (databases) => {
   const open = async (url: string, options: object): Promise<GraphStore> => {
     const store = openStore(url, { timeoutMs: 10_000, log, ...options });
     onTestFinished(() => store.close());
@@ -112,7 +112,7 @@ await describeEveryStore('a search by words', (place) => {
   };
 
   it('finds a mention that version 0.2.1 has stored with its apostrophe', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     const searched = [{ type: 'Photo', properties, ofPosts: true }];
     const entity = entityOf({ title: 'By @ada’s #boat' }, 0);
     const older = await open(url, { searched });
@@ -150,7 +150,7 @@ await describeEveryStore('a search by words', (place) => {
             const effect: Effect = { kind: 'entity-put', created: true, entity };
             return entryWith(nth + 1, [effect]);
           });
-          const url = place.freshUrl();
+          const url = databases.freshUrl();
           // The first entries are written by a node without searchable properties in its schema.
           const older = await open(url, {});
           await older.claim(claimOf(1));
@@ -164,7 +164,7 @@ await describeEveryStore('a search by words', (place) => {
             await store.materialize({ ...claimOf(2), after: before.length as LogIndex, entries: rest });
           const probe: FindCountQuery = { kind: 'count-found', type: 'Photo', text: 'a', isNear: false };
           await waitFor('the words of all entities', async () => (await ask(store, probe))?.kind === 'number');
-          for (const each of asked) await judge(store, { entities, searched, asked: each });
+          for (const each of asked) await check(store, { entities, searched, asked: each });
           await store.close();
         }),
         // Failing examples are not reduced. That would take minutes, since each example creates a database.

@@ -95,10 +95,10 @@ function play(
   const associations = new Map<EntityId, Association>();
   /** How many entities of each number were removed. No id is used twice. */
   const removed = new Map<number, number>();
-  const entries = changes.map(({ number, properties, owning }, place) => {
+  const entries = changes.map(({ number, properties, owning }, position) => {
     const id = (number * 4096 + (removed.get(number) ?? 0)) as EntityId;
-    const version = (place + 1) as LogIndex;
-    const effects: Effect[] = place > 0 ? [] : [{ kind: 'entity-put', created: true, entity: ownerEntity }];
+    const version = (position + 1) as LogIndex;
+    const effects: Effect[] = position > 0 ? [] : [{ kind: 'entity-put', created: true, entity: ownerEntity }];
     if (properties === null) {
       associations.delete(id);
       if (entities.delete(id)) {
@@ -118,7 +118,7 @@ function play(
         effects.push({ kind: 'association-put', association });
       }
     }
-    return entryWith(place + 1, effects);
+    return entryWith(position + 1, effects);
   });
   const associationTo = (_list: IndexedList, id: EntityId): Association | null => associations.get(id) ?? null;
   return { graph: { entities: [...entities.values()], associationTo }, entries };
@@ -182,7 +182,7 @@ function single(where: readonly IndexCondition[]): readonly IndexCondition[] {
 }
 
 /** Compares the list, its pages and its length with a scan of all entities. */
-async function judge(
+async function check(
   store: GraphStore,
   { entities, associationTo }: Graph,
   wanted: Pick<IndexedQuery, 'within'> & {
@@ -211,7 +211,7 @@ async function judge(
   }
 }
 
-await describeEveryStore('the indexes of a store', (place) => {
+await describeEveryStore('the indexes of a store', (databases) => {
   it('give the same answers as a scan of all entities', { timeout: 120_000 }, async () => {
     const changes = fc.array(change, { minLength: 1, maxLength: 40, size: 'max' });
     await fc.assert(
@@ -222,7 +222,7 @@ await describeEveryStore('the indexes of a store', (place) => {
         fc.boolean(),
         async (made, asked, cut, had) => {
           const { graph, entries } = play(made);
-          const url = place.freshUrl();
+          const url = databases.freshUrl();
           const open = async (options: object): Promise<GraphStore> => {
             const store = openStore(url, { timeoutMs: 10_000, log, ...options });
             onTestFinished(() => store.close());
@@ -251,7 +251,7 @@ await describeEveryStore('the indexes of a store', (place) => {
             const { results } = await store.read({ keys: [], queries: probes, mutations: [] });
             return results.every(({ kind }) => kind === 'ids');
           });
-          for (const wanted of asked) await judge(store, graph, wanted);
+          for (const wanted of asked) await check(store, graph, wanted);
           await store.close();
         },
       ),
@@ -261,7 +261,7 @@ await describeEveryStore('the indexes of a store', (place) => {
   });
 
   it('are also built for lists that take more than one step', { timeout: 120_000 }, async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     const older = openStore(url, { timeoutMs: 10_000, log });
     onTestFinished(() => older.close());
     await older.open();
@@ -311,7 +311,7 @@ await describeEveryStore('the indexes of a store', (place) => {
         { kind: 'association-put', association },
       ];
     });
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     const write = async (epoch: number, options: object, some: readonly Effect[]): Promise<GraphStore> => {
       const store = openStore(url, { timeoutMs: 10_000, log, ...options });
       onTestFinished(() => store.close());
@@ -342,7 +342,7 @@ await describeEveryStore('the indexes of a store', (place) => {
   });
 
   it('report which index is missing if the schema declares none', async () => {
-    const store = openStore(place.freshUrl(), { timeoutMs: 10_000, log });
+    const store = openStore(databases.freshUrl(), { timeoutMs: 10_000, log });
     onTestFinished(() => store.close());
     await store.open();
     await store.claim(claimOf(1));

@@ -20,7 +20,7 @@ function titles(stepsMax = Number.POSITIVE_INFINITY): Migration & { steps: numbe
     steps: 0,
     name: 'titles',
     tables: { entity_title: { columns: { id: 'number', title: 'json' }, primaryKey: ['id'], indexes: {} } },
-    fill: async (db, { after, flavour }) => {
+    backfill: async (db, { after, flavour }) => {
       if (migration.steps === stepsMax) throw new Error('killed');
       const page = await db
         .selectFrom('entity')
@@ -29,13 +29,13 @@ function titles(stepsMax = Number.POSITIVE_INFINITY): Migration & { steps: numbe
         .orderBy('id')
         .limit(rowsPerStep)
         .execute();
-      const place = page.at(-1)?.id;
-      if (place === undefined) return { statements: [], place: null };
+      const position = page.at(-1)?.id;
+      if (position === undefined) return { statements: [], position: null };
       migration.steps += 1;
       const replace = sql.raw(flavour === 'sqlite' ? 'insert or replace into' : 'replace into');
       const query = sql`${replace} entity_title (id, title)
-        select id, properties from entity where id > ${after} and id <= ${place}`.compile(db);
-      return { statements: [{ sql: query.sql, parameters: query.parameters as Statement['parameters'] }], place };
+        select id, properties from entity where id > ${after} and id <= ${position}`.compile(db);
+      return { statements: [{ sql: query.sql, parameters: query.parameters as Statement['parameters'] }], position };
     },
   };
   return migration;
@@ -45,7 +45,7 @@ function userEntry(index: number): ReturnType<typeof entryWith> {
   return entryWith(index, [userPut(index, { handle: `u${index}`, name: 'A name' })]);
 }
 
-await describeEveryStore('migrations of a store', (place) => {
+await describeEveryStore('migrations of a store', (position) => {
   const open = async (url: string, migrations: readonly Migration[]) => {
     const store = openStore(url, { timeoutMs: 10_000, log, migrations });
     onTestFinished(() => store.close());
@@ -68,7 +68,7 @@ await describeEveryStore('migrations of a store', (place) => {
   };
 
   it('include rows that an older version wrote before them or between them', async () => {
-    const url = place.freshUrl();
+    const url = position.freshUrl();
     const old = await open(url, []);
     await old.claim(claimOf(1));
     await old.materialize({ ...claimOf(1), ...write(0, 5) });
@@ -109,20 +109,20 @@ await describeEveryStore('migrations of a store', (place) => {
   });
 
   it('go on after a step that failed, also if nothing is written', async () => {
-    const url = place.freshUrl();
+    const url = position.freshUrl();
     const old = await open(url, []);
     await old.claim(claimOf(1));
     await old.materialize({ ...claimOf(1), ...write(0, 5) });
     await old.close();
 
     let failures = 0;
-    const { fill, ...rest } = titles();
+    const { backfill, ...rest } = titles();
     const failing: Migration = {
       ...rest,
-      fill: async (...step) => {
+      backfill: async (...step) => {
         failures += 1;
         if (failures % 2 === 1) throw new StoreError('unavailable', 'the database restarts');
-        return fill(...step);
+        return backfill(...step);
       },
     };
     const store = await open(url, [failing]);
@@ -131,7 +131,7 @@ await describeEveryStore('migrations of a store', (place) => {
   });
 
   it('run once if two nodes begin them at the same time', async () => {
-    const url = place.freshUrl();
+    const url = position.freshUrl();
     const [one, other] = [await open(url, [titles()]), await open(url, [titles()])];
     await Promise.allSettled([one.claim(claimOf(1, 'n1')), other.claim(claimOf(2, 'n2'))]);
     await waitFor('the later claim', () => other.claim(claimOf(2, 'n2')).then(() => true));

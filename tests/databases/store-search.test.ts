@@ -19,8 +19,8 @@ function nameOf(person: number): string {
 async function fill(store: GraphStore): Promise<void> {
   await store.claim(claim);
   for (let entry = 0; entry < people / perEntry; entry++) {
-    const effects = Array.from({ length: perEntry }, (_, place) => {
-      const person = entry * perEntry + place + 1;
+    const effects = Array.from({ length: perEntry }, (_, position) => {
+      const person = entry * perEntry + position + 1;
       return userPut(person, { handle: `h${person}`, name: nameOf(person) });
     });
     await store.materialize({ ...claim, after: entry as LogIndex, entries: [entryWith(entry + 1, effects)] });
@@ -34,10 +34,10 @@ async function search(store: GraphStore, text: string, length: number) {
   return result;
 }
 
-await describeEveryPrivateStore('a search among many', (place) => {
+await describeEveryPrivateStore('a search among many', (databases) => {
   it('finds people by all words of their names in any order, and lists exact matches first', async () => {
     await withStore(
-      place.freshUrl(),
+      databases.freshUrl(),
       async (store) => {
         await fill(store);
         for (const person of [1, people / 2, people - 1, people]) {

@@ -71,8 +71,8 @@ it('does not take the owners of a folder for those of its copy', async () => {
   const { process: owner } = await holdLock(join(original, 'graph.db'));
   cpSync(original, copy, { recursive: true });
   expect(readdirSync(copy)).toContain(`graph.db.holder-${owner.pid}`);
-  const found = (place: string): readonly number[] =>
-    new FileHolders(join(place, 'graph.db')).others().map(({ pid }) => pid);
+  const found = (folder: string): readonly number[] =>
+    new FileHolders(join(folder, 'graph.db')).others().map(({ pid }) => pid);
   expect(found(original)).toEqual([owner.pid]);
   expect(found(copy)).toEqual([]);
 });

@@ -13,9 +13,9 @@ import { claimOf, describeEveryStore, withStore } from '#tests/support/services/
 const first = claimOf(1);
 const labelsWanted = 8;
 
-await describeEveryStore('a store', (place) => {
+await describeEveryStore('a store', (databases) => {
   it('creates its tables, and finds its data when it is opened again', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await withStore(url, async (store) => {
       expect(await store.claim(first)).toEqual({ ...first, index: 0, term: 0 });
       await store.materialize({ ...first, after: at(0), entries: [entryWith(1, [friendPut(1, 2, 5)])] });
@@ -28,7 +28,7 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('refuses a cluster to which it does not belong', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await withStore(url, async (store) => {
       await store.claim(first);
       const stranger = store.claim({ ...claimOf(9), cluster: 'another' });
@@ -41,7 +41,7 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('refuses writes and claims of a former owner', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await withStore(url, async (old) => {
       await old.claim(first);
       await old.materialize({ ...first, after: at(0), entries: [entryWith(1, [friendPut(1, 2, 1)])] });
@@ -58,7 +58,7 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('lets only one of two simultaneous claimants write', async () => {
-    const url = place.freshUrl();
+    const url = databases.freshUrl();
     await withStore(url, (one) =>
       withStore(url, async (other) => {
         const claims = [claimOf(5, 'n1'), claimOf(6, 'n2')] as const;
@@ -72,7 +72,7 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('skips entries that it already has, and writes the rest', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       const entries = [1, 2, 3].map((index) => entryWith(index, [userPut(index, { handle: `h${index}`, name: '' })]));
       await store.materialize({ ...first, after: at(0), entries: entries.slice(0, 2) });
@@ -86,7 +86,7 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('rolls back a write that fails halfway, and accepts the next one', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       // NaN is not a valid time: every database refuses the row.
       const entries = [entryWith(1, [userPut(7, { handle: 'a', name: 'A' }), friendPut(1, 2, Number.NaN)])];
@@ -99,7 +99,7 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('reads all keys in one statement, up to a limit', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       const lists = (count: number): StoreRead => ({
         ...nothing,
@@ -121,7 +121,7 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('pages through ten thousand edges once and in order, although many have the same time', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       const edges = Array.from({ length: 10_000 }, (_, to) => friendPut(1, to + 10, Math.floor(to / 700)));
       await store.materialize({ ...first, after: at(0), entries: [entryWith(1, [...edges, countPut(1, 10_000)])] });
@@ -142,12 +142,12 @@ await describeEveryStore('a store', (place) => {
         met.push(...page.edges);
         complete = page.complete;
       }
-      expect(met.map(({ to }) => to)).toEqual(Array.from({ length: 10_000 }, (_, place) => 10_009 - place));
+      expect(met.map(({ to }) => to)).toEqual(Array.from({ length: 10_000 }, (_, position) => 10_009 - position));
     });
   }, 60_000);
 
   it('labels each read with the log index at which it is true, even during writes', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       const readers = [new Set<number>(), new Set<number>()] as const;
       const goesOn = () => readers.some((labels) => labels.size < labelsWanted);
@@ -176,7 +176,7 @@ await describeEveryStore('a store', (place) => {
   }, 60_000);
 
   it('forgets expired mutations at once, although their rows are deleted in batches', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       const outcome = { kind: 'done', results: [] } as const;
       const records = Array.from({ length: 4_500 }, (_, number) => ({
@@ -204,10 +204,10 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('finds people by the beginnings of words in their names and handles', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       const people = ['José Ann Lee', 'joann', 'Ann_Lee', '100%', 'a_b', 'ÅSA öberg', '李小龙'];
-      const effects = people.map((name, place) => userPut(place + 1, { handle: `h${place + 1}`, name }));
+      const effects = people.map((name, position) => userPut(position + 1, { handle: `h${position + 1}`, name }));
       await store.materialize({ ...first, after: at(0), entries: [entryWith(1, effects)] });
       const search = async (text: string) => {
         const [result] = (
@@ -227,9 +227,11 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('returns random entities, and over many queries all of them', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
-      const effects = Array.from({ length: 40 }, (_, place) => userPut(place + 1, { handle: `h${place}`, name: '' }));
+      const effects = Array.from({ length: 40 }, (_, position) =>
+        userPut(position + 1, { handle: `h${position}`, name: '' }),
+      );
       await store.materialize({ ...first, after: at(0), entries: [entryWith(1, effects)] });
       const random = async (seed: number, length: number) => {
         const [result] = (await store.read({ ...nothing, queries: [{ kind: 'random', type: 'User', seed, length }] }))
@@ -247,11 +249,13 @@ await describeEveryStore('a store', (place) => {
   });
 
   it('stores long and unusual keys, names and properties unchanged', async () => {
-    await withStore(place.freshUrl(), async (store) => {
+    await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       const properties = { handle: `x'"\\;--?😀`, name: '\u0000\n`?`', text: 'é'.repeat(8_192) };
       const keys = ['k', 'K', 'é', 'e\u0301', '😀'.repeat(255), 'x'.repeat(512)];
-      const effects = keys.map((key, place) => ({ kind: 'key-put', type: 'User', key, id: id(place + 1) }) as const);
+      const effects = keys.map(
+        (key, position) => ({ kind: 'key-put', type: 'User', key, id: id(position + 1) }) as const,
+      );
       await store.materialize({
         ...first,
         after: at(0),
@@ -259,7 +263,7 @@ await describeEveryStore('a store', (place) => {
       });
       const wanted = keys.map((key) => ({ kind: 'unique', type: 'User', key }) as const);
       const { values } = await store.read({ ...nothing, keys: [...wanted, { kind: 'entity', id: id(1) }] });
-      expect(values.slice(0, -1)).toEqual(keys.map((_, place) => ({ kind: 'unique', id: place + 1 })));
+      expect(values.slice(0, -1)).toEqual(keys.map((_, position) => ({ kind: 'unique', id: position + 1 })));
       expect(values.at(-1)).toMatchObject({ entity: { properties } });
     });
   });

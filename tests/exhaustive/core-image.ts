@@ -136,7 +136,7 @@ class CoreText {
     const { isLeader, leader } = this.#state;
     if (leaderFields.has(name)) return !isLeader;
     if (name === 'campaignAtTick') return isLeader;
-    return name === 'leaderHeardTick' && (isLeader || leader === null);
+    return name === 'leaderContactTick' && (isLeader || leader === null);
   }
 }
 

@@ -121,7 +121,7 @@ class Explorer {
         if (!world.happen(now, length, action)) return;
       } catch (error) {
         if (!(error instanceof Violation)) throw error;
-        violation = { property: error.property, what: error.message, path: this.#pathTo(parent, action).told() };
+        violation = { property: error.property, what: error.message, path: this.#pathTo(parent, action).lines() };
         return;
       }
       this.#transitions++;

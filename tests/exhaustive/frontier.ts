@@ -3,8 +3,8 @@ const chunkNumbers = 1 << 20;
 /** A queue of number lists, stored in chunks without one object per list. A chunk is freed once it is read. */
 export class Frontier {
   readonly #chunks: Int32Array[] = [];
-  #writePlace = chunkNumbers;
-  #readPlace = 0;
+  #writeOffset = chunkNumbers;
+  #readOffset = 0;
   #size = 0;
 
   get size(): number {
@@ -16,16 +16,17 @@ export class Frontier {
   }
 
   push(numbers: Int32Array, length: number): void {
-    if (this.#writePlace + length + 1 > chunkNumbers) {
+    if (this.#writeOffset + length + 1 > chunkNumbers) {
       // A length of 0 ends a chunk. The next list begins in the next chunk.
       this.#chunks.push(new Int32Array(chunkNumbers));
-      this.#writePlace = 0;
+      this.#writeOffset = 0;
     }
     const chunk = this.#chunks.at(-1);
     if (chunk === undefined) throw new Error('a frontier without a chunk');
-    chunk[this.#writePlace] = length;
-    for (let place = 0; place < length; place++) chunk[this.#writePlace + 1 + place] = numbers[place] ?? 0;
-    this.#writePlace += length + 1;
+    chunk[this.#writeOffset] = length;
+    for (let position = 0; position < length; position++)
+      chunk[this.#writeOffset + 1 + position] = numbers[position] ?? 0;
+    this.#writeOffset += length + 1;
     this.#size++;
   }
 
@@ -34,15 +35,16 @@ export class Frontier {
     if (this.#size === 0) return 0;
     let chunk = this.#chunks[0];
     if (chunk === undefined) throw new Error('a frontier without a chunk');
-    if (this.#readPlace >= chunkNumbers || chunk[this.#readPlace] === 0) {
+    if (this.#readOffset >= chunkNumbers || chunk[this.#readOffset] === 0) {
       this.#chunks.shift();
-      this.#readPlace = 0;
+      this.#readOffset = 0;
       chunk = this.#chunks[0];
       if (chunk === undefined) throw new Error('a frontier without a chunk');
     }
-    const length = chunk[this.#readPlace] ?? 0;
-    for (let place = 0; place < length; place++) numbers[place] = chunk[this.#readPlace + 1 + place] ?? 0;
-    this.#readPlace += length + 1;
+    const length = chunk[this.#readOffset] ?? 0;
+    for (let position = 0; position < length; position++)
+      numbers[position] = chunk[this.#readOffset + 1 + position] ?? 0;
+    this.#readOffset += length + 1;
     this.#size--;
     return length;
   }

@@ -22,7 +22,7 @@ export interface Input {
 }
 
 /** A write under way, and the messages that may be sent after it. */
-interface Held {
+interface PendingWrite {
   readonly persist: Persist;
   readonly messages: readonly number[];
 }
@@ -38,7 +38,7 @@ export interface NodeState {
   readonly node: number;
   readonly core: Raft;
   readonly disk: Disk;
-  readonly held: readonly Held[];
+  readonly pending: readonly PendingWrite[];
   readonly term: number;
   readonly isLeader: boolean;
   readonly commit: number;
@@ -90,7 +90,7 @@ export class NodeStates {
   /** A node with an empty disk. */
   root(node: number): NodeState {
     const disk: Disk = { hardState: { term: 0 as Term, votedFor: null }, entries: [] };
-    const made = this.#state({ node, core: this.#start(node, disk), disk, held: [] });
+    const made = this.#state({ node, core: this.#start(node, disk), disk, pending: [] });
     return this.#of(made);
   }
 
@@ -107,17 +107,17 @@ export class NodeStates {
 
   /** Computes the result without looking it up. */
   happen(state: NodeState, input: Input): Outcome {
-    const turn = new Turn(this, state);
+    const cycle = new Cycle(this, state);
     try {
-      this.#carryOut(turn, input);
+      this.#carryOut(cycle, input);
     } catch (error) {
       if (!(error instanceof AssertionFailed)) throw error;
       return { kind: 'broken', next: state, sent: none, votes: none, applied: none, what: error.message };
     }
-    const next = this.#of(this.#state(turn));
-    const isOutside = next.term > this.#bounds.terms || turn.isBeyond(this.#bounds.terms);
-    const sent = [...turn.sent].sort((a, b) => a - b);
-    const { votes, applied } = turn;
+    const next = this.#of(this.#state(cycle));
+    const isOutside = next.term > this.#bounds.terms || cycle.isBeyond(this.#bounds.terms);
+    const sent = [...cycle.sent].sort((a, b) => a - b);
+    const { votes, applied } = cycle;
     return { kind: isOutside ? 'out-of-bounds' : 'changed', next, sent, votes, applied, what: '' };
   }
 
@@ -128,45 +128,45 @@ export class NodeStates {
   }
 
   /** The complete state as text. Two states of a node are the same if and only if their texts are equal. */
-  textOf({ node, core, disk, held }: Omit<NodeState, 'number'>): string {
+  textOf({ node, core, disk, pending }: Omit<NodeState, 'number'>): string {
     const { acknowledgedSequence } = stateOf(core).durability;
     const diskText = `${disk.hardState.term} ${disk.hardState.votedFor} ${disk.entries.map(textOfEntry).join()}`;
-    const heldText = held.map(({ persist, messages }) => {
+    const pendingText = pending.map(({ persist, messages }) => {
       const { sequence, hardState, truncateFrom, entries } = persist;
       const writes = `${hardState?.term} ${hardState?.votedFor} ${truncateFrom} ${entries.map(textOfEntry).join()}`;
       const sends = messages.map((number) => this.#messageNumbers.textOf(number)).sort();
       return `${sequence - acknowledgedSequence} ${writes} ${sends.join()}`;
     });
-    return `${node}|${textOfCore(core)}|${diskText}|${heldText.join('|')}`;
+    return `${node}|${textOfCore(core)}|${diskText}|${pendingText.join('|')}`;
   }
 
-  #carryOut(turn: Turn, input: Input): void {
+  #carryOut(cycle: Cycle, input: Input): void {
     this.calls++;
     switch (input.kind) {
       case 'deliver': {
         const message = this.messages[input.argument];
         assert(message !== undefined, `message ${input.argument} is known`);
-        turn.core.step(message);
-        turn.end();
+        cycle.core.step(message);
+        cycle.end();
         break;
       }
       case 'wait':
-        wait(turn);
+        wait(cycle);
         break;
       case 'propose': {
-        const answer = turn.core.propose({ kind: 'command', data: Uint8Array.of(input.argument) });
+        const answer = cycle.core.propose({ kind: 'command', data: Uint8Array.of(input.argument) });
         assert('index' in answer, 'a leader accepts proposals');
-        turn.end();
+        cycle.end();
         break;
       }
       case 'written':
-        turn.finishWrite();
+        cycle.finishWrite();
         break;
       case 'crash':
-        for (let done = 0; done < input.argument; done++) turn.writeWithoutAnswer();
-        turn.held = [];
-        turn.core = this.#start(turn.node, turn.disk);
-        turn.end();
+        for (let done = 0; done < input.argument; done++) cycle.writeWithoutAnswer();
+        cycle.pending = [];
+        cycle.core = this.#start(cycle.node, cycle.disk);
+        cycle.end();
         break;
       default:
         input.kind satisfies never;
@@ -195,14 +195,19 @@ export class NodeStates {
     });
   }
 
-  #state({ node, core, disk, held }: Pick<NodeState, 'node' | 'core' | 'disk' | 'held'>): Omit<NodeState, 'number'> {
-    const { term, isLeader, commitIndex: commit, log: held_ } = stateOf(core);
-    const log = core.entries(held_.firstIndex, Infinity).map((entry) => this.#entryNumber(entry));
+  #state({
+    node,
+    core,
+    disk,
+    pending,
+  }: Pick<NodeState, 'node' | 'core' | 'disk' | 'pending'>): Omit<NodeState, 'number'> {
+    const { term, isLeader, commitIndex: commit, log: raftLog } = stateOf(core);
+    const log = core.entries(raftLog.firstIndex, Infinity).map((entry) => this.#entryNumber(entry));
     const diskLog = disk.entries.map((entry) => this.#entryNumber(entry));
     const logNumber = this.logs.numberOf(log.join());
     const diskLogNumber = this.logs.numberOf(diskLog.join());
     const outcomes = new Map<number, Outcome>();
-    return { node, core, disk, held, term, isLeader, commit, log, logNumber, diskLog, diskLogNumber, outcomes };
+    return { node, core, disk, pending, term, isLeader, commit, log, logNumber, diskLog, diskLogNumber, outcomes };
   }
 
   #entryNumber(entry: Entry): number {
@@ -223,39 +228,39 @@ export class NodeStates {
 
 function isPossible(state: NodeState, input: Input): boolean {
   if (input.kind === 'propose') return state.isLeader && !stateOf(state.core).isTransferring;
-  if (input.kind === 'written') return state.held.length > 0;
-  return input.kind !== 'crash' || input.argument <= state.held.length;
+  if (input.kind === 'written') return state.pending.length > 0;
+  return input.kind !== 'crash' || input.argument <= state.pending.length;
 }
 
 /**
  * Advances time to the next tick that has an effect. On a leader this is every tick. On another node, first the time
  * since its leader exceeds the timeout, and later it campaigns. Other ticks change nothing observable.
  */
-function wait(turn: Turn): void {
-  const state = stateOf(turn.core);
-  const isPatient = (): boolean =>
-    state.leader !== null && state.nowTick - state.leaderHeardTick < electionTimeoutTicks;
+function wait(cycle: Cycle): void {
+  const state = stateOf(cycle.core);
+  const hasLeader = (): boolean =>
+    state.leader !== null && state.nowTick - state.leaderContactTick < electionTimeoutTicks;
   if (state.isLeader) {
-    turn.core.tick();
-    turn.end();
+    cycle.core.tick();
+    cycle.end();
     return;
   }
-  const wasPatient = isPatient();
+  const hadLeader = hasLeader();
   for (let ticks = 0; ticks < 3 * electionTimeoutTicks; ticks++) {
     const isDue = state.nowTick + 1 >= state.campaignAtTick;
-    turn.core.tick();
-    turn.end();
-    if (isDue || isPatient() !== wasPatient) return;
+    cycle.core.tick();
+    cycle.end();
+    if (isDue || hasLeader() !== hadLeader) return;
   }
   assert.fail('a node that waits campaigns');
 }
 
 /** Applies one event to one node, and carries out its outbox in the order that `consensus/README.md` describes. */
-class Turn {
+class Cycle {
   readonly node: number;
   core: Raft;
   disk: Disk;
-  held: readonly Held[];
+  pending: readonly PendingWrite[];
   readonly sent = new Set<number>();
   readonly votes: number[] = [];
   readonly applied: number[] = [];
@@ -266,10 +271,10 @@ class Turn {
     this.node = from.node;
     this.core = copyOf(from.core);
     this.disk = from.disk;
-    this.held = from.held;
+    this.pending = from.pending;
   }
 
-  /** Carries out the outbox. Messages that wait for the disk stay held. */
+  /** Carries out the outbox. Messages that wait for the disk stay with their write. */
   end(): void {
     const outbox = this.core.takeOutbox();
     this.#send(outbox.sendNow.map((message) => this.#states.numberOf(message)));
@@ -286,10 +291,10 @@ class Turn {
   }
 
   /** Finishes the oldest write without informing the node. */
-  writeWithoutAnswer(): Held {
-    const [done, ...rest] = this.held;
+  writeWithoutAnswer(): PendingWrite {
+    const [done, ...rest] = this.pending;
     assert(done !== undefined, 'a write is under way');
-    this.held = rest;
+    this.pending = rest;
     this.disk = written(this.disk, done.persist);
     return done;
   }
@@ -297,19 +302,19 @@ class Turn {
   /** Whether the node sent a message of a term beyond the bounds. */
   isBeyond(terms: number): boolean {
     for (const number of this.sent) if ((this.#states.messages[number]?.term ?? 0) > terms) return true;
-    return this.held.some(({ messages }) =>
+    return this.pending.some(({ messages }) =>
       messages.some((number) => (this.#states.messages[number]?.term ?? 0) > terms),
     );
   }
 
   #hold({ persist, sendAfterPersist }: Outbox): void {
     const messages = sendAfterPersist.map((message) => this.#states.numberOf(message));
-    const newest = this.held.at(-1);
-    if (persist !== null) this.held = [...this.held, { persist, messages }];
+    const newest = this.pending.at(-1);
+    if (persist !== null) this.pending = [...this.pending, { persist, messages }];
     else if (newest === undefined) this.#send(messages);
     // These messages wait for all writes under way.
     else if (messages.length > 0)
-      this.held = [...this.held.slice(0, -1), { ...newest, messages: [...newest.messages, ...messages] }];
+      this.pending = [...this.pending.slice(0, -1), { ...newest, messages: [...newest.messages, ...messages] }];
   }
 
   #send(numbers: readonly number[]): void {

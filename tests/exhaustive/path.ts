@@ -21,17 +21,17 @@ export class Path {
   }
 
   /** One line per action: what happens, and the state of the node afterwards. */
-  told(): readonly string[] {
+  lines(): readonly string[] {
     const lines: string[] = [];
     let now = this.#world.root();
-    for (const [place, action] of [...this.#steps.scene, ...this.#steps.actions].entries()) {
-      const isScene = place < this.#steps.scene.length;
-      const told = this.#tell(action);
+    for (const [position, action] of [...this.#steps.scene, ...this.#steps.actions].entries()) {
+      const isScene = position < this.#steps.scene.length;
+      const text = this.#describe(action);
       const can = this.#canHappen(now, action);
       if (can) now = this.#world.next.slice(0, this.#world.nextLength);
       const end =
         action.kind === 'lose' ? '' : can ? ` → ${describe(this.#world.node(now, action.node))}` : ' → broken';
-      lines.push(`${isScene ? 'scene' : String(place - this.#steps.scene.length + 1).padStart(5)}  ${told}${end}`);
+      lines.push(`${isScene ? 'scene' : String(position - this.#steps.scene.length + 1).padStart(5)}  ${text}${end}`);
     }
     return lines;
   }
@@ -76,7 +76,7 @@ export class Path {
     }
   }
 
-  #tell({ kind, node, argument }: Action): string {
+  #describe({ kind, node, argument }: Action): string {
     const name = names[node];
     switch (kind) {
       case 'deliver':
@@ -101,12 +101,12 @@ export class Path {
   }
 }
 
-function describe({ node, core, term, commit, log, disk, held }: NodeState): string {
+function describe({ node, core, term, commit, log, disk, pending }: NodeState): string {
   const { role, votedFor, leader } = stateOf(core);
   const terms = core.entries(stateOf(core).log.firstIndex, Infinity).map((entry) => entry.term);
   const voted = votedFor === null ? '' : ` voted ${votedFor}`;
   const follows = leader === null || leader === names[node] ? '' : ` follows ${leader}`;
   const onDisk = `disk: term ${disk.hardState.term} vote ${disk.hardState.votedFor ?? '-'} entries ${disk.entries.length}`;
-  const waiting = held.length === 0 ? '' : `, ${held.length} writes under way`;
+  const waiting = pending.length === 0 ? '' : `, ${pending.length} writes under way`;
   return `${names[node]} ${role} term ${term}${voted}${follows} log [${terms.join(' ')}]${log.length > 0 ? ` commit ${commit}` : ''} (${onDisk}${waiting})`;
 }

@@ -103,7 +103,7 @@ export class Play {
 
   #pending(among: readonly number[], passes: (kind: string) => boolean): Action | null {
     for (const node of among) {
-      if (this.#world.node(this.#now, node).held.length > 0) return { kind: 'written', node, argument: 0 };
+      if (this.#world.node(this.#now, node).pending.length > 0) return { kind: 'written', node, argument: 0 };
     }
     for (const argument of this.#now.subarray(headLength)) {
       const message = this.#world.states.messages[argument];

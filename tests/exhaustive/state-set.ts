@@ -10,10 +10,10 @@ export class StateSet {
 
   /** Creates a table that is at most half full. */
   constructor(statesMax: number) {
-    const places = 2 ** Math.ceil(Math.log2(2 * statesMax + 2));
-    this.#mask = places - 1;
-    this.#low = new Uint32Array(places);
-    this.#high = new Uint32Array(places);
+    const slots = 2 ** Math.ceil(Math.log2(2 * statesMax + 2));
+    this.#mask = slots - 1;
+    this.#low = new Uint32Array(slots);
+    this.#high = new Uint32Array(slots);
   }
 
   get size(): number {
@@ -28,8 +28,8 @@ export class StateSet {
   add(numbers: Int32Array, length: number): boolean {
     let low = 0x9e3779b9;
     let high = 0x85ebca6b;
-    for (let place = 0; place < length; place++) {
-      const number = numbers[place] ?? 0;
+    for (let index = 0; index < length; index++) {
+      const number = numbers[index] ?? 0;
       low = Math.imul(low ^ mixed(number), 0x01000193) + 0x27d4eb2f;
       low = (low << 13) | (low >>> 19);
       high = Math.imul(high + mixed(number ^ 0x5bd1e995), 0x2c1b3c6d);
@@ -38,13 +38,13 @@ export class StateSet {
     // A hash must not be 0, which marks an empty slot.
     low = (mixed(low ^ length) | 1) >>> 0;
     high = mixed(high + length) >>> 0;
-    let place = high & this.#mask;
-    while (this.#low[place] !== 0) {
-      if (this.#low[place] === low && this.#high[place] === high) return false;
-      place = (place + 1) & this.#mask;
+    let slot = high & this.#mask;
+    while (this.#low[slot] !== 0) {
+      if (this.#low[slot] === low && this.#high[slot] === high) return false;
+      slot = (slot + 1) & this.#mask;
     }
-    this.#low[place] = low;
-    this.#high[place] = high;
+    this.#low[slot] = low;
+    this.#high[slot] = high;
     this.#size++;
     return true;
   }

@@ -1,5 +1,5 @@
 import type { Bounds } from './bounds.ts';
-import { Judge } from './held-properties.ts';
+import { Checker } from './safety-checker.ts';
 import { names, NodeStates } from './node-states.ts';
 import type { Input, NodeState } from './node-states.ts';
 import { Violation } from '#tests/simulation/consensus/evidence.ts';
@@ -20,8 +20,8 @@ export interface Action {
  * messages under way in ascending order.
  */
 export const headLength = 5;
-const historyPlace = 3;
-const spentPlace = 4;
+const historySlot = 3;
+const spentSlot = 4;
 /** Each counter takes four bits. */
 const spendings = ['crashes', 'duplicates', 'losses', 'entries', 'leaderTicks'] as const;
 type Spending = (typeof spendings)[number];
@@ -31,7 +31,7 @@ const numbersMax = 512;
 /** Unpacks a state of the cluster, applies one action, and checks the result. */
 export class World {
   readonly states: NodeStates;
-  readonly judge: Judge;
+  readonly checker: Checker;
   readonly bounds: Bounds;
   /** The result of the last `happen`. */
   readonly next = new Int32Array(numbersMax);
@@ -40,12 +40,12 @@ export class World {
   constructor(bounds: Bounds) {
     this.bounds = bounds;
     this.states = new NodeStates(bounds);
-    this.judge = new Judge(this.states);
+    this.checker = new Checker(this.states);
   }
 
   root(): Int32Array {
     const nodes = names.map((_name, node) => this.states.root(node).number);
-    return Int32Array.from([...nodes, this.judge.root(), 0]);
+    return Int32Array.from([...nodes, this.checker.root(), 0]);
   }
 
   node(world: Int32Array, node: number): NodeState {
@@ -60,8 +60,8 @@ export class World {
     length: number,
     take: (kind: Action['kind'], node: number, argument: number) => void,
   ): void {
-    for (let place = headLength; place < length; place++) {
-      const message = world[place] ?? 0;
+    for (let position = headLength; position < length; position++) {
+      const message = world[position] ?? 0;
       const to = this.#receiver(message);
       const { anyNetwork } = this.bounds;
       if (!anyNetwork) take('deliver', to, message);
@@ -69,11 +69,11 @@ export class World {
       if (!anyNetwork && this.#has(world, 'losses')) take('lose', to, message);
     }
     for (let node = 0; node < names.length; node++) {
-      const { held, isLeader } = this.node(world, node);
-      if (held.length > 0) take('written', node, 0);
+      const { pending, isLeader } = this.node(world, node);
+      if (pending.length > 0) take('written', node, 0);
       if (!isLeader || this.#has(world, 'leaderTicks')) take('wait', node, 0);
       if (isLeader && this.#has(world, 'entries')) take('propose', node, this.#spent(world, 'entries') + 1);
-      if (this.#has(world, 'crashes')) for (let done = 0; done <= held.length; done++) take('crash', node, done);
+      if (this.#has(world, 'crashes')) for (let done = 0; done <= pending.length; done++) take('crash', node, done);
     }
   }
 
@@ -94,7 +94,7 @@ export class World {
     this.#assemble(world, { length, taken: kind === 'deliver' ? argument : -1, sent: outcome.sent });
     this.next[node] = outcome.next.number;
     const nodes = [this.node(this.next, 0), this.node(this.next, 1), this.node(this.next, 2)] as const;
-    this.next[historyPlace] = this.judge.look(world[historyPlace] ?? 0, before, outcome, nodes);
+    this.next[historySlot] = this.checker.look(world[historySlot] ?? 0, before, outcome, nodes);
     if (kind === 'duplicate' && !this.bounds.anyNetwork) this.#spend('duplicates');
     else if (kind === 'crash') this.#spend('crashes');
     else if (kind === 'propose') this.#spend('entries');
@@ -108,7 +108,7 @@ export class World {
   }
 
   #spent(world: Int32Array, what: Spending): number {
-    return ((world[spentPlace] ?? 0) >> (4 * spendings.indexOf(what))) & 15;
+    return ((world[spentSlot] ?? 0) >> (4 * spendings.indexOf(what))) & 15;
   }
 
   #has(world: Int32Array, what: Spending): boolean {
@@ -116,7 +116,7 @@ export class World {
   }
 
   #spend(what: Spending): void {
-    this.next[spentPlace] = (this.next[spentPlace] ?? 0) + (1 << (4 * spendings.indexOf(what)));
+    this.next[spentSlot] = (this.next[spentSlot] ?? 0) + (1 << (4 * spendings.indexOf(what)));
   }
 
   /**
@@ -128,7 +128,7 @@ export class World {
     { length, taken, sent }: { readonly length: number; readonly taken: number; readonly sent: readonly number[] },
   ): void {
     const { next } = this;
-    for (let place = 0; place < headLength; place++) next[place] = world[place] ?? 0;
+    for (let position = 0; position < headLength; position++) next[position] = world[position] ?? 0;
     let to = headLength;
     let fromSent = 0;
     for (let from = headLength; from < length; from++) {

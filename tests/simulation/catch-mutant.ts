@@ -15,7 +15,7 @@ export interface CatchOptions {
 export interface MutantOutcome {
   readonly mutant: Mutant;
   /** The violated property, or null if the mutant survived. */
-  readonly judge: string | null;
+  readonly checker: string | null;
   readonly seeds: number;
   /** Processor time on one core. */
   readonly cpuS: number;
@@ -45,16 +45,17 @@ export async function catchMutant(mutant: Mutant, options: CatchOptions): Promis
     } as const;
     const [alsoWithout] = (await runSeeds(order)).failures;
     if (alsoWithout !== undefined)
-      return { mutant, judge: null, seeds, cpuS, message: `fails without it too: ${alsoWithout.message}` };
+      return { mutant, checker: null, seeds, cpuS, message: `fails without it too: ${alsoWithout.message}` };
   }
-  return { mutant, judge: caught?.judge ?? null, seeds, cpuS, message: caught?.message ?? '' };
+  return { mutant, checker: caught?.checker ?? null, seeds, cpuS, message: caught?.message ?? '' };
 }
 
-export function outcomeLine({ mutant, judge, seeds, cpuS, message }: MutantOutcome): string {
+export function outcomeLine({ mutant, checker, seeds, cpuS, message }: MutantOutcome): string {
   const cost = `${seeds.toLocaleString('en')} seeds, ${cpuS.toFixed(1)} s on one core`;
-  if (judge === null)
-    return `SURVIVED ${mutant.name}: ${cost}; wanted: ${mutant.judge}${message === '' ? '' : `; ${message}`}`;
-  const by = judge === mutant.judge ? `by '${judge}' as named` : `by '${judge}', not '${mutant.judge}' as named`;
+  if (checker === null)
+    return `SURVIVED ${mutant.name}: ${cost}; wanted: ${mutant.checker}${message === '' ? '' : `; ${message}`}`;
+  const by =
+    checker === mutant.checker ? `by '${checker}' as named` : `by '${checker}', not '${mutant.checker}' as named`;
   return `caught ${mutant.name} ${by}: ${cost}: ${message.slice(0, messageCharactersMax)}`;
 }
 

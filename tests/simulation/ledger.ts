@@ -6,7 +6,7 @@ import path from 'node:path';
 export interface LedgerRun {
   readonly world: 'consensus' | 'cluster';
   readonly seeds: number;
-  /** Only events that every judge checked. */
+  /** Only events that every checker checked. */
   readonly events: number;
   /** Number of values compared with the log. 0 in the consensus world, and in lines from before this was counted. */
   readonly values: number;
@@ -22,7 +22,7 @@ export interface LedgerLine extends LedgerRun {
 const root = path.resolve(import.meta.dirname, '../..');
 /** Outside the repository's tracked files, so that a run leaves no uncommitted change. */
 const file = path.join(root, '.cache', 'simulation-ledger.tsv');
-const rooms = ['consensus', 'server', 'tests/simulation', ':!tests/simulation/seeds.txt'];
+const paths = ['consensus', 'server', 'tests/simulation', ':!tests/simulation/seeds.txt'];
 const header = 'commit\tdate\tworld\tseeds\tevents\tvalues\tviolations\n';
 
 export function appendToLedger(run: LedgerRun): LedgerLine {
@@ -63,13 +63,13 @@ export function ledgerSummary(text = existsSync(file) ? readFileSync(file, 'utf8
 function sumOf(lines: readonly LedgerLine[]): string {
   const total = (of: (line: LedgerLine) => number): string =>
     lines.reduce((sum, line) => sum + of(line), 0).toLocaleString('en');
-  return `${total(({ seeds }) => seeds)} seeds, ${total(({ events }) => events)} events judged, ${total(({ values }) => values)} values compared, ${total(({ violations }) => violations)} violations`;
+  return `${total(({ seeds }) => seeds)} seeds, ${total(({ events }) => events)} events checked, ${total(({ values }) => values)} values compared, ${total(({ violations }) => violations)} violations`;
 }
 
 /** Followed by `+` if the tested folders or the simulator have uncommitted changes. */
 export function commitNow(): string {
   const git = (...words: readonly string[]): string =>
     execFileSync('git', words, { cwd: root, encoding: 'utf8' }).trim();
-  const isDirty = git('status', '--porcelain', '--', ...rooms) !== '';
+  const isDirty = git('status', '--porcelain', '--', ...paths) !== '';
   return `${git('rev-parse', '--short=12', 'HEAD')}${isDirty ? '+' : ''}`;
 }

@@ -1,7 +1,7 @@
 import type { MutantOutcome } from './catch-mutant.ts';
 
-const headings = ['mutant', 'judge named beforehand', 'caught by', 'seeds', 'CPU s'] as const;
-/** Shown if the actual judge is the expected one. */
+const headings = ['mutant', 'checker named beforehand', 'caught by', 'seeds', 'CPU s'] as const;
+/** Shown if the actual checker is the expected one. */
 const asNamed = 'as named';
 
 /** The results for planted bugs, one per line, followed by the totals. */
@@ -14,19 +14,19 @@ export function mutantTable(outcomes: readonly MutantOutcome[]): string {
   return [head, rule, ...rest, rule, totals(outcomes)].map((line) => line.trimEnd()).join('\n');
 }
 
-function rowOf({ mutant, judge, seeds, cpuS }: MutantOutcome): readonly string[] {
-  const by = judge === null ? 'SURVIVED' : judge === mutant.judge ? asNamed : judge;
-  return [mutant.name, mutant.judge, by, seeds.toLocaleString('en'), cpuS.toFixed(1)];
+function rowOf({ mutant, checker, seeds, cpuS }: MutantOutcome): readonly string[] {
+  const by = checker === null ? 'SURVIVED' : checker === mutant.checker ? asNamed : checker;
+  return [mutant.name, mutant.checker, by, seeds.toLocaleString('en'), cpuS.toFixed(1)];
 }
 
 function totals(outcomes: readonly MutantOutcome[]): string {
-  const caught = outcomes.filter(({ judge }) => judge !== null);
-  const named = caught.filter(({ judge, mutant }) => judge === mutant.judge).length;
+  const caught = outcomes.filter(({ checker }) => checker !== null);
+  const named = caught.filter(({ checker, mutant }) => checker === mutant.checker).length;
   const seconds = caught.map(({ cpuS }) => cpuS);
   const seeds = caught.map((outcome) => outcome.seeds);
   const all = outcomes.reduce((sum, { cpuS }) => sum + cpuS, 0);
   return [
-    `${caught.length} of ${outcomes.length} caught, ${named} by the judge named beforehand`,
+    `${caught.length} of ${outcomes.length} caught, ${named} by the checker named beforehand`,
     `median ${median(seeds).toLocaleString('en')} seeds and ${median(seconds).toFixed(1)} s`,
     `longest ${Math.max(0, ...seeds).toLocaleString('en')} seeds and ${Math.max(0, ...seconds).toFixed(1)} s`,
     `${all.toFixed(0)} s in all, on one core`,

@@ -5,10 +5,10 @@
 export interface Mutant {
   readonly name: string;
   /**
-   * Chosen before the first run: the property of the judge that must catch it, or `liveness`, or `assertion` for the
+   * Chosen before the first run: the property of the checker that must catch it, or `liveness`, or `assertion` for the
    * code's own.
    */
-  readonly judge: string;
+  readonly checker: string;
   /** The paper or bug report that describes it. */
   readonly source: string;
   readonly edits: readonly MutantEdit[];
@@ -25,12 +25,12 @@ export interface MutantEdit {
 /** A mutant that changes one expression. */
 export function mutant(options: {
   readonly name: string;
-  readonly judge: string;
+  readonly checker: string;
   readonly source: string;
   readonly file: string;
   readonly find: string;
   readonly replace: string;
 }): Mutant {
-  const { name, judge, source, file, find, replace } = options;
-  return { name, judge, source, edits: [{ file, find, replace }] };
+  const { name, checker, source, file, find, replace } = options;
+  return { name, checker, source, edits: [{ file, find, replace }] };
 }

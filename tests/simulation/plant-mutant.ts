@@ -24,8 +24,8 @@ export function plantMutant(mutant: Mutant): void {
 export function mutate(mutant: Mutant, { file, source }: { readonly file: string; readonly source: string }): string {
   let mutated = source;
   for (const { find, replace } of mutant.edits.filter((edit) => edit.file === file)) {
-    const places = mutated.split(find).length - 1;
-    if (places !== 1) throw new Error(`mutant '${mutant.name}': its expression occurs ${places} times in ${file}`);
+    const count = mutated.split(find).length - 1;
+    if (count !== 1) throw new Error(`mutant '${mutant.name}': its expression occurs ${count} times in ${file}`);
     mutated = mutated.replace(find, () => replace);
   }
   return mutated;

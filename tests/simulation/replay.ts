@@ -1,7 +1,7 @@
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { clusterCoverageLine } from './cluster/cluster-coverage.ts';
 import { runClusterSeed } from './cluster/run-cluster-seed.ts';
-import { coverageLine } from './consensus/judges/coverage.ts';
+import { coverageLine } from './consensus/checkers/coverage.ts';
 import { runSeed } from './consensus/run-seed.ts';
 import type { WorldName } from './seed-thread.ts';
 

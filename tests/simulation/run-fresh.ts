@@ -1,5 +1,5 @@
 import { clusterCoverageGaps, clusterCoverageLine } from './cluster/cluster-coverage.ts';
-import { coverageGaps, coverageLine } from './consensus/judges/coverage.ts';
+import { coverageGaps, coverageLine } from './consensus/checkers/coverage.ts';
 import { keepSeeds, keptSeeds } from './kept-seeds.ts';
 import { appendToLedger, commitNow } from './ledger.ts';
 import { runSeeds, seedsFrom } from './run-seeds.ts';
@@ -88,7 +88,7 @@ class FreshRun<Name extends WorldName> {
     const run = {
       world: name,
       seeds: results.length + failures.length,
-      events: results.reduce((sum, { hearings }) => sum + hearings, 0),
+      events: results.reduce((sum, { checks }) => sum + checks, 0),
       values: results.reduce((sum, result) => sum + ('values' in result ? result.values : 0), 0),
       violations: failures.length,
     };
@@ -103,7 +103,7 @@ class FreshRun<Name extends WorldName> {
       const total = this.#results.reduce((sum, result) => sum + of(result), 0);
       return Math.round(total / (this.#cpuMs / 1000)).toLocaleString('en');
     };
-    const speed = `${perSecond(({ events }) => events)} events and ${perSecond(({ hearings }) => hearings)} hearings a second`;
+    const speed = `${perSecond(({ events }) => events)} events and ${perSecond(({ checks }) => checks)} checks a second`;
     process.stdout.write(`${line(this.#results)}; ${(this.#cpuMs / 1000).toFixed(1)} s on one core, ${speed}\n`);
     const missing = gaps(this.#results);
     for (const gap of missing) process.stdout.write(`NOT COVERED ${gap}\n`);

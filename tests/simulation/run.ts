@@ -3,8 +3,8 @@
  * duration. `-- --ledger` records the run in the ledger, and `-- --ledger-sum` prints its totals. `-- --seed S` runs one
  * seed and prints its last events if it fails. `-- --mutants` shows how many seeds and seconds each planted bug took to be
  * caught, `-- --mutants --unit` which of them the unit tests detect too, and `-- --mutants --minutes M` limits the time for
- * each on one core. `-- --cluster` does the same with whole nodes. There, `--sweep-every N` makes judges check all caches
- * and the database in each Nth hearing. The exit code is 1 if a seed failed, an expected event did not occur, or a bug was
+ * each on one core. `-- --cluster` does the same with whole nodes. There, `--sweep-every N` makes checkers check all caches
+ * and the database after each Nth checked event. The exit code is 1 if a seed failed, an expected event did not occur, or a bug was
  * not caught.
  */
 import { availableParallelism } from 'node:os';
@@ -17,8 +17,8 @@ import { mutantTable } from './mutant-table.ts';
 import { replay } from './replay.ts';
 import { runFresh } from './run-fresh.ts';
 import type { FreshOptions } from './run-fresh.ts';
-import { unitVerdict, verdictWithoutBug } from './unit-tests.ts';
-import type { UnitVerdict } from './unit-tests.ts';
+import { unitResult, resultWithoutBug } from './unit-tests.ts';
+import type { UnitResult } from './unit-tests.ts';
 
 const threadsMax = 8;
 const freshSeeds = { consensus: 2000, cluster: 100 } as const;
@@ -74,7 +74,7 @@ function freshOptions(): FreshOptions {
 
 function runUnitTests(only: string | null): number {
   const chosen = only === null ? mutantsByWorld[world] : [mutantNamed(only)];
-  const withoutBug = verdictWithoutBug(chosen);
+  const withoutBug = resultWithoutBug(chosen);
   if (withoutBug.kind === 'killed' || withoutBug.kind === 'timed-out') {
     process.stdout.write(
       `the unit tests show nothing, since they do not pass without any bug: ${lineOf(withoutBug)}\n`,
@@ -83,9 +83,9 @@ function runUnitTests(only: string | null): number {
   }
   const counts = { killed: 0, lives: 0, untested: 0, 'timed-out': 0 };
   for (const mutant of chosen) {
-    const verdict = unitVerdict(mutant);
-    counts[verdict.kind] += 1;
-    process.stdout.write(`${mutant.name}: ${lineOf(verdict)}\n`);
+    const result = unitResult(mutant);
+    counts[result.kind] += 1;
+    process.stdout.write(`${mutant.name}: ${lineOf(result)}\n`);
   }
   process.stdout.write(
     `${chosen.length} planted: ${counts.killed} killed by unit tests, ${counts.lives} live through them, ${counts.untested} touched by none, ${counts['timed-out']} timed out\n`,
@@ -93,11 +93,11 @@ function runUnitTests(only: string | null): number {
   return 0;
 }
 
-function lineOf(verdict: UnitVerdict): string {
-  const seconds = `${verdict.seconds.toFixed(0)} s`;
-  switch (verdict.kind) {
+function lineOf(result: UnitResult): string {
+  const seconds = `${result.seconds.toFixed(0)} s`;
+  switch (result.kind) {
     case 'killed':
-      return `killed by unit tests; ${seconds}; ${verdict.by}`;
+      return `killed by unit tests; ${seconds}; ${result.by}`;
     case 'lives':
       return `lives through unit tests; ${seconds}`;
     case 'untested':
@@ -118,7 +118,7 @@ async function catchMutants(only: string | null): Promise<number> {
     process.stdout.write(`${outcomeLine(outcome)}\n`);
   }
   process.stdout.write(`\n${mutantTable(outcomes)}\n`);
-  return outcomes.every(({ judge }) => judge !== null) ? 0 : 1;
+  return outcomes.every(({ checker }) => checker !== null) ? 0 : 1;
 }
 
 function numberOf(name: string, value: string): number {

@@ -28,7 +28,7 @@ export interface SeedFailure {
   readonly seed: number;
   readonly events: number;
   /** The violated property, or `assertion` if the code itself stopped. */
-  readonly judge: string;
+  readonly checker: string;
   readonly message: string;
 }
 
@@ -70,10 +70,10 @@ async function run(seed: number) {
     return { kind: 'passed', result: await runOne(seed) } as const;
   } catch (error) {
     const cause = error instanceof SeedFailed ? error.cause : error;
-    const judge = cause instanceof Violation ? cause.property : 'assertion';
+    const checker = cause instanceof Violation ? cause.property : 'assertion';
     const events = error instanceof SeedFailed ? error.events : 0;
     const message = error instanceof Error ? error.message : String(error);
-    return { kind: 'failed', seed, events, judge, message } as const;
+    return { kind: 'failed', seed, events, checker, message } as const;
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { coverageGaps, coverageLine } from './consensus/judges/coverage.ts';
+import { coverageGaps, coverageLine } from './consensus/checkers/coverage.ts';
 import { mutantNamed, mutants } from './all-mutants.ts';
 import { catchMutant, outcomeLine } from './catch-mutant.ts';
 import { mutate } from './plant-mutant.ts';
@@ -42,8 +42,8 @@ test('a seed replays exactly', () => {
 });
 
 test('a leader of an earlier term may replace an entry that a later one has committed on other nodes', () => {
-  // A judge was too strict in this situation. The seed does not draw this weather by itself.
-  expect(() => runSeed(915, { weather: 'product' })).not.toThrow();
+  // A checker was too strict in this situation. The seed does not draw this fault profile by itself.
+  expect(() => runSeed(915, { profile: 'product' })).not.toThrow();
 });
 
 const caughtInEveryRun = [
@@ -64,7 +64,7 @@ test.each(caughtInEveryRun)('the planted bug "%s" is caught', { timeout: runMsMa
     threads,
   });
   process.stdout.write(`simulation: ${outcomeLine(outcome)}\n`);
-  expect(outcome.judge).not.toBeNull();
+  expect(outcome.checker).not.toBeNull();
 });
 
 test('planted bugs have different names, and each names its source', () => {

@@ -14,7 +14,7 @@ const outputCharactersMax = 2000;
  * `untested`: no unit test loads the file with the bug, so that no failure proves nothing. `timed-out`: the tests did
  * not end, because of the bug or a busy machine.
  */
-export type UnitVerdict = (
+export type UnitResult = (
   | { readonly kind: 'killed'; /** The first test that failed. */ readonly by: string }
   | { readonly kind: 'lives' | 'untested' | 'timed-out' }
 ) & { readonly seconds: number };
@@ -23,16 +23,16 @@ export type UnitVerdict = (
  * Runs the unit tests that load the files of the bug, with the bug planted. A time-out counts only if it happens twice,
  * because a busy machine can cause one too.
  */
-export function unitVerdict(mutant: Mutant): UnitVerdict {
-  return verdictOn(mutant, [...new Set(mutant.edits.map(({ file }) => file))]);
+export function unitResult(mutant: Mutant): UnitResult {
+  return resultOf(mutant, [...new Set(mutant.edits.map(({ file }) => file))]);
 }
 
 /** Runs the same tests without a bug. */
-export function verdictWithoutBug(mutants: readonly Mutant[]): UnitVerdict {
-  return verdictOn(null, [...new Set(mutants.flatMap(({ edits }) => edits.map(({ file }) => file)))]);
+export function resultWithoutBug(mutants: readonly Mutant[]): UnitResult {
+  return resultOf(null, [...new Set(mutants.flatMap(({ edits }) => edits.map(({ file }) => file)))]);
 }
 
-function verdictOn(mutant: Mutant | null, files: readonly string[]): UnitVerdict {
+function resultOf(mutant: Mutant | null, files: readonly string[]): UnitResult {
   const startedMs = performance.now();
   const first = runTests(mutant, ['related', ...files, '--run']);
   const last = first.kind === 'killed' && first.isOfTime ? runTests(mutant, ['run', first.file]) : first;

@@ -33,7 +33,7 @@ for (let key = inMap; key < values; key++) {
   pass(key);
   if (key % valuesPerCollection > 0) continue;
   collect('minor');
-  // Less than before: a full collection has taken place in between.
+  // Less than before: a full collection has happened in between.
   const now = oldBytes();
   survived += Math.max(0, now - before);
   before = now;

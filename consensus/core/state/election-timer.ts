@@ -1,7 +1,7 @@
 import type { RaftOptions, Configuration, NodeId, Role } from '../types.ts';
 
 /** Ticks within which a vote is normally requested, written and answered, unless the machine is badly overloaded. */
-const turnTicksMax = 3;
+const slotTicksMax = 3;
 
 /** The state that determines the wait. */
 interface Candidacy {
@@ -11,7 +11,7 @@ interface Candidacy {
   readonly preVote: boolean;
   readonly leader: NodeId | null;
   readonly configuration: Configuration;
-  readonly leaderPauses: Pick<LeaderPauses, 'patienceTicks'>;
+  readonly leaderPauses: Pick<LeaderPauses, 'graceTicks'>;
 }
 
 /**
@@ -20,11 +20,11 @@ interface Candidacy {
  *
  * The paper draws every wait at random, so that two candidates rarely collide. They still do: in a cluster of three,
  * the two survivors campaign within each other's round trip about once in ten times, and then both wait for another
- * timeout. So the followers of a lost leader take turns instead, ordered by their position after it in the list of
- * voters. One can win before the next one begins. Only the moment within its turn is random.
+ * timeout. So the followers of a lost leader get staggered slots, ordered by their position after it in the list of
+ * voters. One can win before the next one begins. Only the moment within its slot is random.
  *
  * A pre-candidate that got no answer waits for less than a full timeout: its pre-vote has shown that there is no
- * leader. This wait is drawn at random, since the turns did not help. A node that is the only voter does not wait for
+ * leader. This wait is drawn at random, since the slots did not help. A node that is the only voter does not wait for
  * others at all, only for its own disk.
  */
 export function electionTicks(raft: Candidacy): number {
@@ -34,7 +34,7 @@ export function electionTicks(raft: Candidacy): number {
   if (isAsking && raft.preVote) return Math.max(2, Math.floor(electionTimeoutTicks / 4)) + drawn;
   if (!isAsking && isOnlyVoter(raft)) return 1;
   if (raft.leader === null || isAsking) return electionTimeoutTicks + drawn;
-  return electionTimeoutTicks + raft.leaderPauses.patienceTicks + turnTicks(raft);
+  return electionTimeoutTicks + raft.leaderPauses.graceTicks + slotTicks(raft);
 }
 
 function isOnlyVoter({ id, configuration }: Candidacy): boolean {
@@ -42,21 +42,21 @@ function isOnlyVoter({ id, configuration }: Candidacy): boolean {
 }
 
 /**
- * The turn begins after the others have waited for a full election timeout too, because before that they would refuse
+ * The slot begins after the others have waited for a full election timeout too, because before that they would refuse
  * their vote (thesis 4.2.3). They may have heard the leader up to a tick later than this node. Invariant: less than the
  * election timeout.
  */
-function turnTicks(raft: Candidacy): number {
+function slotTicks(raft: Candidacy): number {
   const { electionTimeoutTicks, random } = raft.options;
   const { voters } = raft.configuration;
-  const leaderPlace = raft.leader === null ? 0 : Math.max(0, voters.indexOf(raft.leader));
-  const place = Math.max(0, voters.indexOf(raft.id));
-  const turn = (place - leaderPlace - 1 + voters.length) % Math.max(1, voters.length);
+  const leaderPosition = raft.leader === null ? 0 : Math.max(0, voters.indexOf(raft.leader));
+  const position = Math.max(0, voters.indexOf(raft.id));
+  const slot = (position - leaderPosition - 1 + voters.length) % Math.max(1, voters.length);
   const length = Math.max(
     1,
-    Math.min(turnTicksMax, Math.floor((electionTimeoutTicks - 1) / Math.max(1, voters.length))),
+    Math.min(slotTicksMax, Math.floor((electionTimeoutTicks - 1) / Math.max(1, voters.length))),
   );
-  return Math.min(electionTimeoutTicks - 1, 1 + turn * length + Math.floor(random() * (length - 1)));
+  return Math.min(electionTimeoutTicks - 1, 1 + slot * length + Math.floor(random() * (length - 1)));
 }
 
 /** For how many election timeouts a pause is remembered: half a minute with the default settings. */
@@ -79,7 +79,7 @@ export class LeaderPauses {
   }
 
   /** Called for each message of the leader. `silentTicks`: ticks since the previous message. */
-  onHeard(silentTicks: number, nowTick: number): void {
+  onMessage(silentTicks: number, nowTick: number): void {
     if (this.#longestTicks > 0 && nowTick - this.#seenAtTick > memoryTimeouts * this.#electionTimeoutTicks)
       this.#longestTicks = 0;
     if (2 * silentTicks <= this.#electionTimeoutTicks || silentTicks < this.#longestTicks) return;
@@ -88,7 +88,7 @@ export class LeaderPauses {
   }
 
   /** Ticks to wait for the leader in addition to the election timeout; at most one more election timeout. */
-  get patienceTicks(): number {
+  get graceTicks(): number {
     const timeout = this.#electionTimeoutTicks;
     return Math.min(timeout, Math.max(0, 2 * this.#longestTicks - timeout));
   }

@@ -5,7 +5,7 @@ import { InFlight } from './in-flight.ts';
 
 const index = (value: number) => value as LogIndex;
 
-/** A naive version: it remembers every event and counts them all for each question. */
+/** A naive version: it remembers every event and counts them all for each query. */
 class NaiveWindow {
   readonly #messagesMax: number;
   readonly #bytesMax: number;

@@ -16,7 +16,7 @@ export function greater(a: LogIndex, b: LogIndex): LogIndex {
   return a > b ? a : b;
 }
 
-/** Whether a log that ends at `place` is at least as up to date as one that ends at `other` (Raft paper 5.4.1). */
-export function isAtLeast(place: LogPlace, other: LogPlace): boolean {
-  return place.term > other.term || (place.term === other.term && place.index >= other.index);
+/** Whether a log that ends at `end` is at least as up to date as one that ends at `other` (Raft paper 5.4.1). */
+export function isAtLeast(end: LogPlace, other: LogPlace): boolean {
+  return end.term > other.term || (end.term === other.term && end.index >= other.index);
 }

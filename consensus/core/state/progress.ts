@@ -36,7 +36,7 @@ export class Progress {
   commitSent: LogIndex = beforeFirst;
   /** The newest read number that the peer has confirmed in a heartbeat response. */
   readConfirmed = 0;
-  lastHeardTick: number;
+  lastContactTick: number;
   /**
    * Index of the configuration that removed this peer, or null. The peer still receives entries up to there, so that it
    * learns of its removal.
@@ -47,7 +47,7 @@ export class Progress {
   constructor(options: ProgressOptions) {
     this.id = options.id;
     this.nextIndex = options.nextIndex;
-    this.lastHeardTick = options.nowTick;
+    this.lastContactTick = options.nowTick;
     this.inFlight = new InFlight({ messagesMax: options.inflightMessagesMax, bytesMax: options.inflightBytesMax });
   }
 

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../testing/network.ts';
-import { majorityOf, quorumReached, tally } from './quorum.ts';
+import { majorityOf, quorumReached, voteResult } from './quorum.ts';
 
 /** Method: each function is compared with a naive version. */
 const voters = fc
@@ -28,13 +28,13 @@ describe('quorum arithmetic', () => {
     );
     fc.assert(
       fc.property(cases, ([ids, values]) => {
-        const reached = new Map(ids.map((id, place) => [id, values[place] ?? 0]));
+        const reached = new Map(ids.map((id, position) => [id, values[position] ?? 0]));
         expect(quorumReached(ids, (id) => reached.get(id) ?? 0)).toBe(naiveQuorum(values));
       }),
     );
   });
 
-  test('a tally is won, lost or open exactly like the naive count, and ignores nodes that are not voters', () => {
+  test('an election is won, lost or open exactly like the naive count, and ignores nodes that are not voters', () => {
     const answers = fc.dictionary(fc.integer({ min: 1, max: 45 }).map(String), fc.boolean());
     fc.assert(
       fc.property(voters, answers, (ids, drawn) => {
@@ -42,13 +42,13 @@ describe('quorum arithmetic', () => {
         const granted = ids.filter((id) => votes.get(id) === true).length;
         const missing = ids.filter((id) => !votes.has(id)).length;
         const expected = granted * 2 > ids.length ? 'won' : (granted + missing) * 2 > ids.length ? 'open' : 'lost';
-        expect(tally(ids, votes)).toBe(expected);
+        expect(voteResult(ids, votes)).toBe(expected);
       }),
     );
   });
 
   test('without voters the result is 0', () => {
     expect(quorumReached([], () => 7)).toBe(0);
-    expect(tally([], new Map())).toBe('lost');
+    expect(voteResult([], new Map())).toBe('lost');
   });
 });

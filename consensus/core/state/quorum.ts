@@ -6,10 +6,10 @@ export function majorityOf(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }
 
-type Tally = 'won' | 'lost' | 'open';
+type VoteResult = 'won' | 'lost' | 'open';
 
 /** Counts one answer per voter and ignores answers from other nodes. */
-export function tally(voters: readonly NodeId[], votes: ReadonlyMap<NodeId, boolean>): Tally {
+export function voteResult(voters: readonly NodeId[], votes: ReadonlyMap<NodeId, boolean>): VoteResult {
   let granted = 0;
   let refused = 0;
   for (const voter of voters) {
@@ -35,13 +35,13 @@ export function quorumReached(voters: readonly NodeId[], reached: (voter: NodeId
   const greatest: number[] = [];
   for (const voter of voters) {
     const value = reached(voter);
-    let place = greatest.length;
+    let position = greatest.length;
     greatest.push(value);
-    while (place > 0 && (greatest[place - 1] ?? 0) > value) {
-      greatest[place] = greatest[place - 1] ?? 0;
-      place--;
+    while (position > 0 && (greatest[position - 1] ?? 0) > value) {
+      greatest[position] = greatest[position - 1] ?? 0;
+      position--;
     }
-    greatest[place] = value;
+    greatest[position] = value;
     if (greatest.length > needed) greatest.shift();
   }
   return greatest[0] ?? 0;

@@ -10,7 +10,7 @@ export function entryBytes(entry: Entry): number {
   return entry.data.length + entryOverheadBytes;
 }
 
-interface PlacedConfiguration {
+interface ConfigurationAt {
   readonly index: LogIndex;
   readonly configuration: Configuration;
 }
@@ -25,7 +25,7 @@ export class Log {
   #entries: Entry[];
   // Invariant: never empty and ascending by index. The first configuration is that of the snapshot mark; the others are
   // entries in the log.
-  #configurations: PlacedConfiguration[];
+  #configurations: ConfigurationAt[];
 
   constructor(mark: SnapshotMark, entries: readonly Entry[]) {
     this.#mark = mark;
@@ -61,11 +61,11 @@ export class Log {
 
   /** Whether this node is a voter in the configuration in force at `index` or in any later one. */
   isVoterSince(index: LogIndex, id: NodeId): boolean {
-    for (let place = this.#configurations.length - 1; place >= 0; place--) {
-      const placed = this.#configurations[place];
-      if (placed === undefined) break;
-      if (isVoter(placed.configuration, id)) return true;
-      if (placed.index <= index) break;
+    for (let position = this.#configurations.length - 1; position >= 0; position--) {
+      const each = this.#configurations[position];
+      if (each === undefined) break;
+      if (isVoter(each.configuration, id)) return true;
+      if (each.index <= index) break;
     }
     return false;
   }
@@ -119,10 +119,10 @@ export class Log {
   compactTo(index: LogIndex): SnapshotMark {
     const term = this.termAt(index);
     if (term === null) impossible(`compaction to ${index}, but the log holds ${this.firstIndex}..${this.lastIndex}`);
-    const inForce = this.#configurations.findLast((placed) => placed.index <= index);
+    const inForce = this.#configurations.findLast((each) => each.index <= index);
     if (inForce === undefined) impossible(`no configuration in force at ${index}`);
     this.#entries.splice(0, index - this.#mark.index);
-    this.#configurations = [inForce, ...this.#configurations.filter((placed) => placed.index > index)];
+    this.#configurations = [inForce, ...this.#configurations.filter((each) => each.index > index)];
     this.#mark = { index, term, configuration: inForce.configuration };
     return this.#mark;
   }
@@ -147,14 +147,14 @@ export class Log {
     let high = Math.min(index - markIndex, this.#entries.length);
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
-      const middleTerm = this.#entries[middle - 1]?.term ?? impossible(`no entry at place ${middle}`);
+      const middleTerm = this.#entries[middle - 1]?.term ?? impossible(`no entry at position ${middle}`);
       if (middleTerm <= term) low = middle;
       else high = middle - 1;
     }
     return plus(markIndex, low);
   }
 
-  #latest(): PlacedConfiguration {
+  #latest(): ConfigurationAt {
     return this.#configurations.at(-1) ?? impossible('the log has no configuration');
   }
 }

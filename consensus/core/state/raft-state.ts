@@ -34,8 +34,8 @@ interface Transfer {
 }
 
 /**
- * The whole state of a node, and the few changes to it that several subjects share. How messages and ticks are handled
- * is decided in the file of each subject: elections, replication, follower, reads, transfer, membership.
+ * The whole state of a node, and the few changes to it that several parts of the protocol share. How messages and ticks are handled
+ * is decided in the file of each part: elections, replication, follower, reads, transfer, membership.
  */
 export class RaftState {
   readonly options: RaftOptions;
@@ -59,13 +59,13 @@ export class RaftState {
   appliedIndex: LogIndex;
 
   /**
-   * Null if the log is complete. Otherwise the place up to which it has lost entries. Invariant: a node with lost
+   * Null if the log is complete. Otherwise the last entry that it has lost. Invariant: a node with lost
    * entries is neither leader nor candidate.
    */
   lost: LogPlace | null;
 
   nowTick = 0;
-  leaderHeardTick = 0;
+  leaderContactTick = 0;
   readonly leaderPauses: LeaderPauses;
   campaignAtTick = 0;
   heartbeatAtTick = 0;
@@ -81,12 +81,12 @@ export class RaftState {
   uncommittedBytes = 0;
   transfer: Transfer | null = null;
   /** The tick at which the disk last acknowledged a write, or received one while it was idle. */
-  diskHeardTick = 0;
+  diskProgressTick = 0;
   /** On a leader whose disk hangs: the node that was last asked to take over. */
   askedToSucceed: NodeId | null = null;
   /** On a leader whose own removal is committed: the tick at which it steps down at the latest. */
   leaveByTick: number | null = null;
-  /** Peers may have to be sent something before the turn ends. */
+  /** Peers may have to be sent something before the cycle ends. */
   isReplicationDue = false;
 
   sendNow: Message[] = [];
@@ -165,7 +165,7 @@ export class RaftState {
    * `hungElectionTimeouts` election timeouts. Heartbeats are answered then, but neither entries nor votes become durable.
    */
   get isDiskHung(): boolean {
-    const silentTicks = this.nowTick - this.diskHeardTick;
+    const silentTicks = this.nowTick - this.diskProgressTick;
     return !this.durability.isIdle && silentTicks > hungElectionTimeouts * this.options.electionTimeoutTicks;
   }
 
@@ -194,7 +194,7 @@ export class RaftState {
   }
 
   isActive(peer: Progress): boolean {
-    return this.nowTick - peer.lastHeardTick < this.options.electionTimeoutTicks;
+    return this.nowTick - peer.lastContactTick < this.options.electionTimeoutTicks;
   }
 
   /**
@@ -202,12 +202,12 @@ export class RaftState {
    * a voter.
    */
   hearsQuorum(): boolean {
-    let heard = 0;
+    let active = 0;
     for (const voter of this.configuration.voters) {
       const peer = this.progress.get(voter);
-      if (voter === this.id || (peer !== undefined && this.isActive(peer))) heard++;
+      if (voter === this.id || (peer !== undefined && this.isActive(peer))) active++;
     }
-    return heard >= majorityOf(this.configuration.voters.length);
+    return active >= majorityOf(this.configuration.voters.length);
   }
 
   /** The greatest value that a majority of the voters has reached. The leader counts itself only if it is a voter. */

@@ -23,11 +23,11 @@ const nodeFields: Readonly<Record<string, (node: TestNode) => string>> = {
     ),
   diskTerm: ({ disk }) => `${disk.hardState.term}`,
   diskVote: ({ disk }) => disk.hardState.votedFor ?? 'nobody',
-  /** The place up to which the log lost entries, in memory and on disk. */
-  lost: ({ status }) => (status.lost === undefined ? 'nothing' : place(status.lost)),
-  diskLost: ({ disk }) => (disk.lost === null ? 'nothing' : place(disk.lost)),
+  /** The last entry that the log lost, in memory and on disk. */
+  lost: ({ status }) => (status.lost === undefined ? 'nothing' : idText(status.lost)),
+  diskLost: ({ disk }) => (disk.lost === null ? 'nothing' : idText(disk.lost)),
   applied: (node) => ranges(node.applied.map(({ index }) => index)),
-  restarts: (node) => node.restarts.map(place).join(' ') || 'none',
+  restarts: (node) => node.restarts.map(idText).join(' ') || 'none',
   voters: (node) => node.status.configuration.voters.join(' ') || 'nobody',
   learners: (node) => node.status.configuration.learners.join(' ') || 'nobody',
   reads: (node) => node.reads.map(({ request, index }) => `${request}:${index ?? 'refused'}`).join(' ') || 'none',
@@ -45,28 +45,28 @@ export interface Claim {
 }
 
 export function readClaim(network: TestNetwork, words: readonly string[]): Claim {
-  const [subject = '', ...rest] = words;
-  const claimed = parseFields(subject, rest);
-  const isAboutPeer = subject.includes('>');
+  const [target = '', ...rest] = words;
+  const claimed = parseFields(target, rest);
+  const isAboutPeer = target.includes('>');
   const named = claimed.has('role') ? ['role', ...claimed.keys()] : [...claimed.keys()];
   const keys = claimed.size > 0 ? new Set(named) : isAboutPeer ? peerFields : usualFields;
   const values = [...keys].map((key) => {
-    const value = isAboutPeer ? peerField(network, subject, key) : nodeField(network.node(subject), key);
+    const value = isAboutPeer ? peerField(network, target, key) : nodeField(network.node(target), key);
     return key === 'role' ? value : `${key} ${value}`;
   });
-  return { claimed: words.join(' '), actual: [subject, ...values].join(' ') };
+  return { claimed: words.join(' '), actual: [target, ...values].join(' ') };
 }
 
 /** The fields that a claim names, in its order, with the role first. Empty if the fields are still to be filled in. */
-function parseFields(subject: string, words: readonly string[]): ReadonlyMap<string, string> {
-  const known = subject.includes('>') ? peerFields : Object.keys(nodeFields);
+function parseFields(target: string, words: readonly string[]): ReadonlyMap<string, string> {
+  const known = target.includes('>') ? peerFields : Object.keys(nodeFields);
   const fields = new Map<string, string>();
   let key: string | null = null;
   for (const word of words) {
     if (roles.has(word) && fields.size === 0) fields.set('role', word);
     else if (known.includes(word)) fields.set((key = word), '');
     else if (word === '?' && key === null) return new Map();
-    else if (key === null) impossible(`${word} is not a field of ${subject}`);
+    else if (key === null) impossible(`${word} is not a field of ${target}`);
     else fields.set(key, `${fields.get(key)} ${word}`.trim());
   }
   return fields;
@@ -78,8 +78,8 @@ function nodeField(node: TestNode, key: string): string {
   return read(node);
 }
 
-function peerField(network: TestNetwork, subject: string, key: string): string {
-  const [leader = '', id = ''] = subject.split('>');
+function peerField(network: TestNetwork, target: string, key: string): string {
+  const [leader = '', id = ''] = target.split('>');
   const peer = network.node(leader).status.progress.find((progress) => progress.id === id);
   if (peer === undefined) return key === 'state' ? 'forgotten' : '-';
   const values: Readonly<Record<string, string>> = {
@@ -107,7 +107,7 @@ function logOf(markIndex: number, terms: readonly number[]): string {
   return words.join(' ') || 'empty';
 }
 
-function place({ index, term }: LogPlace): string {
+function idText({ index, term }: LogPlace): string {
   return `${index}@${term}`;
 }
 

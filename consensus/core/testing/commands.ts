@@ -36,10 +36,10 @@ export class Commands {
     read: ([name = '', request = '']) => this.#act(name, (core) => core.readIndex(count(request))),
     closed: ([name = '', other = '']) => this.#act(name, (core) => core.peerClosed(nodeId(other))),
     compact: ([name = '', index = '']) => this.#act(name, (core) => core.compact(count(index) as LogIndex)),
-    'begin-turn': ([name = '']) => {
-      this.#network.node(name).isTurnOpen = true;
+    'begin-cycle': ([name = '']) => {
+      this.#network.node(name).isCycleOpen = true;
     },
-    'end-turn': ([name = '']) => this.#network.endTurn(name),
+    'end-cycle': ([name = '']) => this.#network.endCycle(name),
     add: ([name = '']) => this.#network.add(nodeId(name)),
     crash: (names) => names.forEach((name) => this.#network.crash(name)),
     damage: ([name = '', index = '']) => this.#forget(name, count(index), { isKnown: true }),
@@ -104,9 +104,9 @@ export class Commands {
   /** `propose n1 a b`, or `propose n1 a refused tail-full`. `a*100` is a text of a hundred letters. */
   #propose(words: readonly string[]): void {
     const [name = '', ...texts] = words;
-    const place = texts.indexOf('refused');
-    const refused = place === -1 ? null : (texts[place + 1] ?? 'nothing');
-    for (const text of place === -1 ? texts : texts.slice(0, place)) {
+    const position = texts.indexOf('refused');
+    const refused = position === -1 ? null : (texts[position + 1] ?? 'nothing');
+    for (const text of position === -1 ? texts : texts.slice(0, position)) {
       const [letters = '', times = '1'] = text.split('*');
       const data = bytesOf(letters.repeat(count(times)));
       const result = this.#act(name, (core) => core.propose({ kind: 'command', data }));
@@ -253,5 +253,5 @@ function expectRefusal(result: object, refused: string | null, what: string): vo
 
 /** The nodes that are up and have nothing left to carry out, so that their logs can be compared. */
 export function atRest(network: TestNetwork): readonly TestNode[] {
-  return [...network.nodes.values()].filter((node) => node.isUp && !node.isTurnOpen);
+  return [...network.nodes.values()].filter((node) => node.isUp && !node.isCycleOpen);
 }

@@ -3,7 +3,7 @@ import type { Entry, LogIndex, Message, Term } from '../types.ts';
 import { entry, nodeId } from './network.ts';
 
 /**
- * Messages as text, for transcripts: `append-request n1>n2 term=3 previous=2@1 entries=3,3 commit=2`. A place in the
+ * Messages as text, for transcripts: `append-request n1>n2 term=3 previous=2@1 entries=3,3 commit=2`. An entry of the
  * log is written `index@term`.
  */
 
@@ -54,9 +54,9 @@ export function matches(pattern: MessagePattern, message: Message): boolean {
   const [from = '*', to = '*'] = pattern.link.split('>');
   if (pattern.kind !== 'any' && pattern.kind !== message.kind) return false;
   if ((from !== '*' && from !== message.from) || (to !== '*' && to !== message.to)) return false;
-  const told = fieldsOf(message);
+  const actual = fieldsOf(message);
   for (const [key, value] of pattern.fields) {
-    const is = told.get(key);
+    const is = actual.get(key);
     assert(is !== undefined || pattern.kind === 'any', `${message.kind} has no field ${key}`);
     if (is !== value) return false;
   }
@@ -66,14 +66,14 @@ export function matches(pattern: MessagePattern, message: Message): boolean {
 /** The fields that a pattern can match. `entries` is the list of their terms, or empty. */
 function fieldsOf(message: Message): ReadonlyMap<string, string> {
   const fields = new Map<string, string>([['term', `${message.term}`]]);
-  const place = (key: string, index: number, term: number): unknown => fields.set(key, `${index}@${term}`);
-  if ('lastIndex' in message && 'lastTerm' in message) place('last', message.lastIndex, message.lastTerm);
+  const setEntry = (key: string, index: number, term: number): unknown => fields.set(key, `${index}@${term}`);
+  if ('lastIndex' in message && 'lastTerm' in message) setEntry('last', message.lastIndex, message.lastTerm);
   if ('previousIndex' in message) {
-    place('previous', message.previousIndex, message.previousTerm);
+    setEntry('previous', message.previousIndex, message.previousTerm);
     fields.set('entries', message.entries.map(({ term }) => term).join(','));
   }
-  if ('hintIndex' in message) place('hint', message.hintIndex, message.hintTerm);
-  if ('mark' in message) place('mark', message.mark.index, message.mark.term);
+  if ('hintIndex' in message) setEntry('hint', message.hintIndex, message.hintTerm);
+  if ('mark' in message) setEntry('mark', message.mark.index, message.mark.term);
   for (const key of ['transfer', 'granted', 'success', 'commit', 'index', 'readNumber', 'request'] as const)
     if (key in message) fields.set(key, String(message[key as keyof typeof message]));
   return fields;
@@ -86,7 +86,7 @@ export function parseMessage(words: readonly string[]): Message {
   const number = (key: string): number => Number(fields.get(key) ?? 0);
   const index = (key: string): LogIndex => number(key) as LogIndex;
   const isSaid = (key: string): boolean => fields.get(key) === 'true';
-  const [atIndex, atTerm] = placeOf(fields);
+  const [atIndex, atTerm] = entryIdOf(fields);
   const envelope = { from: nodeId(from), to: nodeId(to), term: number('term') as Term };
   switch (kind) {
     case 'pre-vote-request':
@@ -121,15 +121,15 @@ export function parseMessage(words: readonly string[]): Message {
   }
 }
 
-/** The place in the log that a message describes, whatever the field is called. */
-function placeOf(fields: ReadonlyMap<string, string>): readonly [LogIndex, Term] {
-  const place = fields.get('last') ?? fields.get('previous') ?? fields.get('hint') ?? fields.get('mark') ?? '0@0';
-  assert(/^\d+@\d+$/.test(place), `${place} is not a place in the log such as 3@1`);
-  const [index, term] = place.split('@').map(Number);
+/** The entry that a message describes, whatever the field is called. */
+function entryIdOf(fields: ReadonlyMap<string, string>): readonly [LogIndex, Term] {
+  const text = fields.get('last') ?? fields.get('previous') ?? fields.get('hint') ?? fields.get('mark') ?? '0@0';
+  assert(/^\d+@\d+$/.test(text), `${text} is not an entry such as 3@1`);
+  const [index, term] = text.split('@').map(Number);
   return [(index ?? 0) as LogIndex, (term ?? 0) as Term];
 }
 
 function entriesAfter(previous: LogIndex, terms: string): readonly Entry[] {
   if (terms === '') return [];
-  return terms.split(',').map((term, place) => entry(previous + 1 + place, Number(term)));
+  return terms.split(',').map((term, offset) => entry(previous + 1 + offset, Number(term)));
 }

@@ -17,11 +17,11 @@ import type {
   SnapshotMark,
   Term,
 } from '../types.ts';
-import { SafetyJudge } from './judge.ts';
+import { SafetyChecker } from './safety-checker.ts';
 
 /**
  * A cluster in memory for the tests in `consensus/core`: real cores, a network that tests control, disks that finish
- * writes on request, and judges that check after every event. The simulator in `tests/simulation` does the same with
+ * writes on request, and checkers that check after every event. The simulator in `tests/simulation` does the same with
  * the real driver and log.
  */
 
@@ -31,7 +31,7 @@ export function nodeId(name: string): NodeId {
 
 const entries = new Map<string, Entry>();
 
-/** Returns the same entry object each time, because judges compare entries by the identity of their data. */
+/** Returns the same entry object each time, because checkers compare entries by the identity of their data. */
 export function entry(index: number, term: number, text = ''): Entry {
   const key = `${index} ${term} ${text}`;
   const known = entries.get(key);
@@ -42,12 +42,12 @@ export function entry(index: number, term: number, text = ''): Entry {
 }
 
 export function bytesOf(text: string): Uint8Array {
-  return Uint8Array.from({ length: text.length }, (_byte, place) => text.charCodeAt(place));
+  return Uint8Array.from({ length: text.length }, (_byte, position) => text.charCodeAt(position));
 }
 
 /** A log with one entry for each term given. */
 export function logOf(...terms: readonly number[]): readonly Entry[] {
-  return terms.map((term, place) => entry(place + 1, term));
+  return terms.map((term, position) => entry(position + 1, term));
 }
 
 /** A small seeded random generator (mulberry32), good enough to draw faults. */
@@ -80,8 +80,8 @@ export class TestNode {
   isUp = true;
   /** If true, writes stay under way until `flush`. Otherwise they are durable at once. */
   isDiskSlow = false;
-  /** If true, the outbox is taken only at `endTurn`, like a driver that handles several messages before it acts. */
-  isTurnOpen = false;
+  /** If true, the outbox is taken only at `endCycle`, like a driver that handles several messages before it acts. */
+  isCycleOpen = false;
   /** Writes under way, in order, each with the messages to be sent after it. */
   underWay: Held[] = [];
   applied: Entry[] = [];
@@ -117,7 +117,7 @@ export interface TestNetworkOptions {
 
 export class TestNetwork {
   readonly nodes = new Map<NodeId, TestNode>();
-  readonly judge = new SafetyJudge();
+  readonly checker = new SafetyChecker();
   /** Messages on their way, oldest first. */
   messages: Message[] = [];
   /** Every message that was ever sent. */
@@ -156,15 +156,15 @@ export class TestNetwork {
   act<Result>(node: TestNode, call: (core: Raft) => Result): Result {
     assert(node.isUp, 'the node has crashed');
     const result = call(node.core);
-    if (!node.isTurnOpen) this.#carryOut(node, node.core.takeOutbox());
-    this.judge.look(this.nodes.values());
+    if (!node.isCycleOpen) this.#carryOut(node, node.core.takeOutbox());
+    this.checker.look(this.nodes.values());
     return result;
   }
 
-  /** Carries out everything that was requested since the turn began. */
-  endTurn(name: string): void {
+  /** Carries out everything that was requested since the cycle began. */
+  endCycle(name: string): void {
     const node = this.node(name);
-    node.isTurnOpen = false;
+    node.isCycleOpen = false;
     this.#carryOut(node, node.core.takeOutbox());
   }
 
@@ -275,7 +275,7 @@ export class TestNetwork {
   crash(name: string): void {
     const node = this.node(name);
     node.isUp = false;
-    node.isTurnOpen = false;
+    node.isCycleOpen = false;
     node.underWay = [];
   }
 
@@ -285,7 +285,7 @@ export class TestNetwork {
     node.isUp = true;
     node.applied = [];
     node.reads = [];
-    this.judge.look(this.nodes.values());
+    this.checker.look(this.nodes.values());
   }
 
   /** Kinds of the messages sent since `from`, which is an earlier length of `sent`. */
@@ -320,7 +320,7 @@ export class TestNetwork {
     }
     node.applied.push(...outbox.apply);
     node.reads.push(...outbox.readsReady);
-    this.judge.applied(node.id, outbox.apply);
+    this.checker.applied(node.id, outbox.apply);
     if (outbox.persist === null && (outbox.sendAfterPersist.length === 0 || node.underWay.length === 0)) {
       this.#send(outbox.sendAfterPersist);
       return;

@@ -2,7 +2,7 @@ import { assert, impossible } from '../assert.ts';
 import type { RaftOptions, Entry } from '../types.ts';
 import { readClaim } from './claims.ts';
 import { atRest, Commands, count } from './commands.ts';
-import { judgeLogMatching } from './judge.ts';
+import { checkLogMatching } from './safety-checker.ts';
 import { matches, parsePattern } from './message.ts';
 import { logOf, TestNetwork, type TestNetworkOptions } from './network.ts';
 
@@ -20,7 +20,7 @@ export interface TranscriptResult {
 
 export function runTranscript(text: string): TranscriptResult {
   const transcript = new Transcript();
-  const rewritten = text.split('\n').map((line, place) => transcript.line(line, place + 1));
+  const rewritten = text.split('\n').map((line, position) => transcript.line(line, position + 1));
   transcript.end();
   return { rewritten: rewritten.join('\n'), untrue: transcript.untrue, claims: transcript.claims };
 }
@@ -69,9 +69,9 @@ class Transcript {
     try {
       if (this.#section === 'set-up') this.#setUp.line(words);
       else if (words[0] === '=') return this.#claim(words.slice(1), number);
-      else if (words[0] === '!') this.#judge(words.slice(1));
+      else if (words[0] === '!') this.#checkClaim(words.slice(1));
       else this.#commands?.run(words);
-      if (this.#network !== null) judgeLogMatching(atRest(this.#network));
+      if (this.#network !== null) checkLogMatching(atRest(this.#network));
     } catch (error) {
       throw new Error(`line ${number}: ${line.trim()}`, { cause: error });
     }
@@ -89,7 +89,7 @@ class Transcript {
    * `no K …`, `exactly N K …`, `at-most N K …` and `at-least N K …` count the messages sent in this step. `same-log n1
    * n2` compares logs.
    */
-  #judge(words: readonly string[]): void {
+  #checkClaim(words: readonly string[]): void {
     this.#count();
     const network = this.#require();
     const [quantity = '', ...rest] = words;

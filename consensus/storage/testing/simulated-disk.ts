@@ -103,7 +103,7 @@ export class SimulatedDisk implements Disk {
     this.#isFull = true;
   }
 
-  makeRoom(): void {
+  freeSpace(): void {
     this.#isFull = false;
   }
 
@@ -114,7 +114,7 @@ export class SimulatedDisk implements Disk {
   /** Replaces the disk with an empty one. */
   wipe(): void {
     this.#files.clear();
-    this.makeRoom();
+    this.freeSpace();
   }
 
   isUnderWay(work: DiskWork): boolean {

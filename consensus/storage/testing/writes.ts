@@ -20,7 +20,7 @@ export function write(sequence: number, parts: Partial<Omit<Persist, 'sequence'>
   return { sequence, hardState: null, reset: null, truncateFrom: null, entries: [], compactTo: null, ...parts };
 }
 
-/** A random write, independent of the log to which it will be applied. Fractions select a place in that log. */
+/** A random write, independent of the log to which it will be applied. Fractions select an entry of that log. */
 export interface WriteSketch {
   readonly vote: boolean;
   readonly change: { readonly kind: 'none' | 'reset' | 'truncate' | 'compact'; readonly fraction: number };
@@ -44,15 +44,15 @@ export const writeSketch: fc.Arbitrary<WriteSketch> = fc.record({
 /** Turns a sketch into a write for a log in this state. */
 export function drawn(sketch: WriteSketch, before: NaiveState, sequence: number): Persist {
   const { change, added } = sketch;
-  const place = before.mark.index + 1 + Math.floor(change.fraction * before.entries.length);
-  const resetTo = change.kind === 'reset' ? place + 7 : null;
+  const selected = before.mark.index + 1 + Math.floor(change.fraction * before.entries.length);
+  const resetTo = change.kind === 'reset' ? selected + 7 : null;
   const isReplacing = resetTo !== null && resetTo <= (before.entries.at(-1)?.index ?? 0);
   // Only a leader of a new term truncates entries. So index and term identify one entry, as in a real cluster.
   const isNewTerm = sketch.vote || change.kind === 'truncate' || isReplacing;
   const term = (before.hardState.term + (isNewTerm ? 1 : 0)) as Term;
   const hardState = isNewTerm ? { term, votedFor: sequence % 2 === 0 ? null : ('n1' as NodeId) } : null;
   const reset = resetTo === null ? null : mark(resetTo, term);
-  const truncateFrom = change.kind === 'truncate' && before.entries.length > 0 ? (place as LogIndex) : null;
+  const truncateFrom = change.kind === 'truncate' && before.entries.length > 0 ? (selected as LogIndex) : null;
   const kept = naiveApply(before, write(sequence, { hardState, reset, truncateFrom }));
   const next = (kept.entries.at(-1)?.index ?? kept.mark.index) + 1;
   const appended = added.map((data, at): Entry => ({ index: (next + at) as LogIndex, term, kind: 'command', data }));

@@ -19,14 +19,17 @@ export function hasOpenssl(): boolean {
  * Creates a certificate authority in the folder with openssl. Returns a function that issues certificates for 127.0.0.1
  * or another address. With `days` −1, a certificate has expired.
  */
-export function authorityIn(folder: string, place = 'IP:127.0.0.1'): (name: string, days?: number) => CertificateFiles {
+export function authorityIn(
+  folder: string,
+  altName = 'IP:127.0.0.1',
+): (name: string, days?: number) => CertificateFiles {
   const openssl = (...args: readonly string[]): void => {
     execFileSync('openssl', args, { cwd: folder, stdio: 'ignore' });
   };
   const newKey = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes'];
   const own = ['-keyout', 'ca.key', '-out', 'ca.pem', '-days', '2', '-subj', '/CN=test authority'];
   openssl('req', '-x509', ...newKey, ...own);
-  writeFileSync(join(folder, 'san.cnf'), `subjectAltName=${place}\n`);
+  writeFileSync(join(folder, 'san.cnf'), `subjectAltName=${altName}\n`);
   return (name, days = 2) => {
     openssl('req', ...newKey, '-keyout', `${name}.key`, '-out', `${name}.csr`, '-subj', `/CN=${name}`);
     const signed = ['-CA', 'ca.pem', '-CAkey', 'ca.key', '-CAcreateserial', '-extfile', 'san.cnf', '-days', `${days}`];

@@ -17,7 +17,7 @@ export function* multiRowTexts(write: RowWrite, escape: (text: string) => string
   let rows = 0;
   for (let at = 0; at < values.length; at += width) {
     let written = before;
-    for (let place = 0; place < width; place++) written += literal(values[at + place], escape) + between[place];
+    for (let column = 0; column < width; column++) written += literal(values[at + column], escape) + between[column];
     const writtenBytes = Buffer.byteLength(written) + joiner.length;
     if (rows === rowsMax || (rows > 0 && bytes + writtenBytes > textBytesMax)) {
       yield head + text + tail;

@@ -187,7 +187,7 @@ export class MysqlLane {
   users = 0;
   #free: Promise<void> = Promise.resolve();
 
-  /** `waitMs`: the longest time that a caller waits for its turn. */
+  /** `waitMs`: the longest time that a caller waits in the queue. */
   constructor(connect: () => Promise<MysqlSession>, waitMs: number) {
     this.#connect = connect;
     this.#waitMs = waitMs;
@@ -199,7 +199,7 @@ export class MysqlLane {
     this.#free = before.then(() => promise);
     this.users += 1;
     try {
-      await this.#turn(before);
+      await this.#waitInQueue(before);
       if (this.#session === null || this.#session.dead) this.#session = await this.#connect();
       return await act(this.#session);
     } finally {
@@ -213,7 +213,7 @@ export class MysqlLane {
     this.#session = null;
   }
 
-  async #turn(before: Promise<void>): Promise<void> {
+  async #waitInQueue(before: Promise<void>): Promise<void> {
     if (this.users === 1) return;
     const { promise: late, reject } = Promise.withResolvers<never>();
     const stopTimer = afterRunning(this.#waitMs, () =>

@@ -10,7 +10,7 @@ import { SqliteConnection } from './sqlite-connection.ts';
 const walBytesMax = 1_000_000;
 const text = 'x'.repeat(100_000);
 
-/** Two connections read by turns. Each begins before the other one ends, so there is always a reader. */
+/** Two connections read alternately. Each begins before the other one ends, so there is always a reader. */
 const readers = `
   const { DatabaseSync } = require('node:sqlite');
   const { parentPort, workerData } = require('node:worker_threads');

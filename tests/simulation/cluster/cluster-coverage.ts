@@ -30,7 +30,7 @@ const mustOccur = [
 /** Expected events that did not occur. Empty if all did. */
 export function clusterCoverageGaps(results: readonly ClusterSeedResult[]): readonly string[] {
   const gaps = [...mustOccur, ...clusterFaultKinds].filter((what) => totalSeen(results, what) === 0);
-  const still = results.filter(({ mutations, hearings }) => mutations === 0 || hearings === 0);
+  const still = results.filter(({ mutations, checks }) => mutations === 0 || checks === 0);
   const kinds = new Set(results.map(({ weather }) => weather.kind));
   const missing = clusterWeatherKinds.filter((kind) => !kinds.has(kind));
   return [...[...gaps, ...missing].map((what) => `no ${what}`), ...still.map(({ seed }) => `seed ${seed} did nothing`)];
@@ -42,7 +42,7 @@ export function clusterCoverageLine(results: readonly ClusterSeedResult[]): stri
   const counts = [
     [sum(({ simulatedMs }) => Math.round(simulatedMs / 1000)), 's simulated'],
     [sum(({ events }) => events), 'events'],
-    [sum(({ hearings }) => hearings), 'hearings'],
+    [sum(({ checks }) => checks), 'checks'],
     [sum(({ values }) => values), 'values compared'],
     [sum(({ mutations }) => mutations), 'commands'],
     [sum(({ faults }) => faults), 'faults'],

@@ -12,7 +12,7 @@ const root = path.resolve(import.meta.dirname, '../../..');
 const properties = new Set(['assertion', 'liveness', ...allClusterJudges().map(({ property }) => property)]);
 
 test.each(clusterMutants.map((mutant) => [mutant.name, mutant] as const))('%s can be planted', (_name, mutant) => {
-  expect([...properties]).toContain(mutant.judge);
+  expect([...properties]).toContain(mutant.checker);
   for (const file of new Set(mutant.edits.map((edit) => edit.file))) {
     const source = readFileSync(path.join(root, file), 'utf8');
     const mutated = mutate(mutant, { file, source });

@@ -17,7 +17,7 @@ export interface ClusterSeedResult {
   readonly seed: number;
   readonly events: number;
   /** Number of events that the judges checked. */
-  readonly hearings: number;
+  readonly checks: number;
   /** Number of values from caches, fills, answers and the database that were compared with the log. */
   readonly values: number;
   readonly simulatedMs: number;
@@ -146,7 +146,7 @@ class Run {
     return {
       seed,
       events,
-      hearings,
+      checks: hearings,
       values,
       simulatedMs: nowUs / 1000,
       mutations,

@@ -14,7 +14,7 @@ export interface Acknowledged {
 }
 
 /** The facts about one node in one event, and everything observed before. */
-export interface Hearing {
+export interface Observation {
   readonly witness: Witness;
   readonly everyone: readonly Witness[];
   readonly evidence: Evidence;
@@ -25,9 +25,9 @@ export interface Hearing {
 }
 
 /** Checks one safety property in every event, and throws Violation. */
-export interface Judge {
+export interface Checker {
   readonly property: string;
-  hear(hearing: Hearing): void;
+  check(observation: Observation): void;
 }
 
 export class Violation extends Error {
@@ -63,8 +63,8 @@ export class Evidence {
     this.#newlyAcknowledged.push(acknowledged);
   }
 
-  /** Called before the judges check an event. */
-  hearingOf(witness: Witness, everyone: readonly Witness[]): Hearing {
+  /** Called before the checkers check an event. */
+  observationOf(witness: Witness, everyone: readonly Witness[]): Observation {
     const acknowledged = this.#newlyAcknowledged;
     if (acknowledged.length > 0) this.#newlyAcknowledged = [];
     const claims = this.#claimsOf(witness);
@@ -75,18 +75,18 @@ export class Evidence {
     return { witness, everyone, evidence: this, claims, acknowledged };
   }
 
-  /** Called after the judges checked it. */
-  close(hearing: Hearing): void {
-    for (const acknowledged of hearing.acknowledged) {
+  /** Called after the checkers checked it. */
+  close(observation: Observation): void {
+    for (const acknowledged of observation.acknowledged) {
       this.acknowledged.push(acknowledged);
       this.acknowledgedIndex = Math.max(this.acknowledgedIndex, acknowledged.entry.index);
     }
   }
 
   #claimsOf(witness: Witness): readonly Entry[] {
-    const { status, before, log, turn } = witness;
+    const { status, before, log, cycle } = witness;
     if (status === null) return none;
-    const from = turn.recovered === null && before !== null ? before.commitIndex : 0;
+    const from = cycle.recovered === null && before !== null ? before.commitIndex : 0;
     if (status.commitIndex <= from) return none;
     const claims: Entry[] = [];
     for (let index = Math.max(from, log.mark.index) + 1; index <= status.commitIndex; index++) {

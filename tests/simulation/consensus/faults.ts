@@ -1,7 +1,7 @@
 import type { NodeId } from '#consensus/core/types.ts';
 import type { Dice } from '../dice.ts';
 import type { SimulatedNode } from './simulated-node.ts';
-import { faultKinds, type FaultKind } from './weather.ts';
+import { faultKinds, type FaultKind } from './fault-profile.ts';
 import type { World } from './world.ts';
 
 type DiskFault = 'sync-fails' | 'append-fails' | 'disk-hangs' | 'disk-full' | 'bit-flips' | 'disk-wiped';
@@ -39,10 +39,10 @@ export class Faults {
   }
 
   #planNext(): void {
-    const { faultEveryUs } = this.#world.weather;
+    const { faultEveryUs } = this.#world.profile;
     this.#world.plan(this.#dice.between(1, 2 * faultEveryUs), { node: null, label: 'fault' }, () => {
       if (this.#isOver) return;
-      const kind = this.#dice.pickByWeight(faultKinds, this.#world.weather.faults) ?? 'heal-links';
+      const kind = this.#dice.pickByWeight(faultKinds, this.#world.profile.faults) ?? 'heal-links';
       // Healing does not count as a fault.
       if (kind !== 'heal-links') this.seen.faults += 1;
       this.#strike(kind);
@@ -96,8 +96,8 @@ export class Faults {
       case 'disk-full':
         this.seen.fullDisks += 1;
         disk.fill();
-        this.#world.plan(this.#electionTimeouts(1, 5), { node: null, label: `${node.id}: has room again` }, () =>
-          disk.makeRoom(),
+        this.#world.plan(this.#electionTimeouts(1, 5), { node: null, label: `${node.id}: has space again` }, () =>
+          disk.freeSpace(),
         );
         return;
       case 'bit-flips':
@@ -129,9 +129,9 @@ export class Faults {
 
   /** Skipped if no majority would remain, or if members change, because the future majority is unknown. */
   #mayLose(node: SimulatedNode): boolean {
-    const { nodes, weather } = this.#world;
-    if (weather.isMembershipChanging || node.isLost) return false;
-    return nodes.filter((each) => each.isLost).length < Math.floor((weather.voters - 1) / 2);
+    const { nodes, profile } = this.#world;
+    if (profile.isMembershipChanging || node.isLost) return false;
+    return nodes.filter((each) => each.isLost).length < Math.floor((profile.voters - 1) / 2);
   }
 
   #disturbClock(kind: 'clock-jumps' | 'clock-stands', node: SimulatedNode): void {
@@ -141,7 +141,7 @@ export class Faults {
       node.clockStandsUntilUs = world.nowUs + this.#electionTimeouts(1, 4);
       return;
     }
-    const ticks = this.#dice.between(1, 3 * world.weather.electionTimeoutTicks);
+    const ticks = this.#dice.between(1, 3 * world.profile.electionTimeoutTicks);
     for (let tick = 1; tick <= ticks; tick++)
       world.plan(tick, { node: world.nodes.indexOf(node), label: 'tick of a jump' }, () => {
         if (node.isUp) node.driver.tick();
@@ -149,7 +149,7 @@ export class Faults {
   }
 
   #electionTimeouts(least: number, most: number): number {
-    const { electionTimeoutTicks, tickUs } = this.#world.weather;
+    const { electionTimeoutTicks, tickUs } = this.#world.profile;
     return this.#dice.between(least * electionTimeoutTicks, most * electionTimeoutTicks) * tickUs;
   }
 
@@ -194,7 +194,7 @@ export class Faults {
     if (!node.isUp || node.isPaused) return;
     this.seen.pauses += 1;
     this.#world.pause(node);
-    const lengthUs = this.#dice.between(1, 60) * this.#world.weather.tickUs;
+    const lengthUs = this.#dice.between(1, 60) * this.#world.profile.tickUs;
     this.#world.plan(lengthUs, { node: null, label: 'resume' }, () => this.#world.resume(node));
   }
 }

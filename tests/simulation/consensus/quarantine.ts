@@ -21,7 +21,7 @@ export function decideOnWiped(wiped: SimulatedNode, world: Surroundings): Foundi
   const members = world.nodes.map((node) => node.id);
   const heard = new Map<NodeId, FoundingAnswer>();
   for (const other of world.nodes) {
-    if (other === wiped || !isHeard(other, wiped, world)) continue;
+    if (other === wiped || !reaches(other, wiped, world)) continue;
     const joining = joiningFrom(other, wiped, world);
     heard.set(other.id, { state: { kind: 'founded', clusterId }, members, ...(joining === null ? {} : { joining }) });
   }
@@ -40,12 +40,12 @@ function joiningFrom(leader: SimulatedNode, wiped: SimulatedNode, world: Surroun
   const following = world.nodes.filter(
     (node) =>
       voters.includes(node.id) &&
-      (node === leader || isHeard(node, leader, world)) &&
+      (node === leader || reaches(node, leader, world)) &&
       (node.status?.term ?? Infinity) <= status.term,
   );
   return following.length > voters.length / 2 ? joiningAt(status, { asker: wiped.id, clusterId }) : null;
 }
 
-function isHeard(node: SimulatedNode, by: SimulatedNode, { network }: Surroundings): boolean {
+function reaches(node: SimulatedNode, by: SimulatedNode, { network }: Surroundings): boolean {
   return node.isUp && !node.isPaused && !network.isCut(by.id, node.id) && !network.isCut(node.id, by.id);
 }

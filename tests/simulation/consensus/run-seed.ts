@@ -1,20 +1,20 @@
-import { allJudges } from './all-judges.ts';
+import { allCheckers } from './all-checkers.ts';
 import { Dice } from '../dice.ts';
 import { Violation } from './evidence.ts';
 import { Faults } from './faults.ts';
 import { SimulatedClient } from './simulated-client.ts';
 import type { SimulatedNode } from './simulated-node.ts';
-import { drawWeather } from './draw-weather.ts';
-import type { WeatherKind } from './weather.ts';
+import { drawProfile } from './draw-profile.ts';
+import type { ProfileKind } from './fault-profile.ts';
 import { World } from './world.ts';
 
 /** The results of one seed. The counters show whether a run tested what it should. */
 export interface SeedResult {
   readonly seed: number;
-  readonly weather: WeatherKind;
+  readonly profile: ProfileKind;
   readonly events: number;
-  /** The turns of nodes that all judges checked. */
-  readonly hearings: number;
+  /** The cycles of nodes that all checkers checked. */
+  readonly checks: number;
   readonly simulatedUs: number;
   readonly faults: number;
   readonly proposals: number;
@@ -68,8 +68,8 @@ const livenessTimeouts = 60;
 
 export interface SeedOptions {
   readonly trace?: (line: string) => void;
-  /** Replaces the kind of weather that the seed draws. */
-  readonly weather?: WeatherKind;
+  /** Replaces the kind of fault profile that the seed draws. */
+  readonly profile?: ProfileKind;
 }
 
 /**
@@ -77,15 +77,15 @@ export interface SeedOptions {
  */
 export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
   const dice = new Dice(seed);
-  const weather = drawWeather(dice, options.weather ?? null);
-  const judges = allJudges();
+  const profile = drawProfile(dice, options.profile ?? null);
+  const checkers = allCheckers();
   const client = new SimulatedClient(dice.fork());
   let world: World | null = null;
   try {
     world = new World({
-      weather,
+      profile,
       dice,
-      judges,
+      checkers,
       trace: options.trace,
       onCutOff: (leader) => world !== null && client.useWhileCutOff(leader, world),
       onRashLeader: (leader) => world !== null && client.changeMembers(leader, world),
@@ -118,23 +118,23 @@ class Run {
   storm(): void {
     this.#faults.begin();
     this.#planClient();
-    while (this.#world.events < this.#world.weather.stormEvents) this.#world.step();
+    while (this.#world.events < this.#world.profile.stormEvents) this.#world.step();
     this.#faults.end();
   }
 
   /** All other nodes keep their faults, or are cut off from the healed ones permanently. */
   mendMajority(): void {
     const world = this.#world;
-    const { weather, nodes, network } = world;
+    const { profile, nodes, network } = world;
     world.isCalm = true;
-    const mended = weather.isMembershipChanging ? nodes : this.#drawMajority();
+    const mended = profile.isMembershipChanging ? nodes : this.#drawMajority();
     const ids = mended.map((node) => node.id);
     network.calm(ids);
     // Without pre-vote and check-quorum, one node with a bad link can depose leaders for ever (thesis 4.2.3, 9.6). A
     // leader whose links have a round trip of up to an election timeout is as slow as they are; Raft requires faster
     // ones (Raft paper 5.6).
-    const isInTime = 2 * (weather.delayUs[1] + weather.lateUs) < weather.electionTimeoutTicks * weather.tickUs;
-    const isRestCutOff = !weather.preVote || !weather.checkQuorum || !isInTime || this.#dice.chance(0.5);
+    const isInTime = 2 * (profile.delayUs[1] + profile.lateUs) < profile.electionTimeoutTicks * profile.tickUs;
+    const isRestCutOff = !profile.preVote || !profile.checkQuorum || !isInTime || this.#dice.chance(0.5);
     for (const node of nodes.filter((each) => !mended.includes(each))) {
       node.isHeldDown = true;
       if (isRestCutOff) network.partition([node.id], ids);
@@ -142,7 +142,7 @@ class Run {
     for (const node of mended) this.#mend(node);
     // One of the other nodes may lead the healed ones, although some of them do not hear it. Then the cluster works,
     // but not on every node.
-    const serving = isRestCutOff && !weather.isMembershipChanging ? mended : [];
+    const serving = isRestCutOff && !profile.isMembershipChanging ? mended : [];
     this.#until(
       `[${ids.join(' ')}] serve again`,
       this.#proposeUntilApplied(() => serving),
@@ -171,12 +171,12 @@ class Run {
   }
 
   counts(): Omit<SeedResult, 'seed'> {
-    const { events, hearings, nowUs, weather, digest, seen, evidence, nodes } = this.#world;
+    const { events, checks, nowUs, profile, digest, seen, evidence, nodes } = this.#world;
     const { proposals, transfers, configurations } = this.#client;
     return {
-      weather: weather.kind,
+      profile: profile.kind,
       events,
-      hearings,
+      checks,
       simulatedUs: nowUs,
       proposals,
       acknowledged: evidence.acknowledged.length,
@@ -191,8 +191,8 @@ class Run {
   }
 
   #planClient(): void {
-    const { isCalm, weather } = this.#world;
-    const { proposalEveryUs: stormyUs, calmProposalEveryUs: calmUs } = weather;
+    const { isCalm, profile } = this.#world;
+    const { proposalEveryUs: stormyUs, calmProposalEveryUs: calmUs } = profile;
     const proposalEveryUs = isCalm ? Math.min(stormyUs, calmUs) : stormyUs;
     this.#world.plan(this.#dice.between(1, 4 * proposalEveryUs), { node: null, label: 'client' }, () => {
       if (this.#isClientActing) this.#client.act(this.#world);
@@ -201,8 +201,8 @@ class Run {
   }
 
   #drawMajority(): readonly SimulatedNode[] {
-    const { nodes, weather } = this.#world;
-    const voters = nodes.slice(0, weather.voters);
+    const { nodes, profile } = this.#world;
+    const voters = nodes.slice(0, profile.voters);
     const sound = this.#dice.shuffled(voters.filter((node) => !node.isLost));
     return sound.slice(0, Math.floor(voters.length / 2) + 1);
   }
@@ -211,7 +211,7 @@ class Run {
     node.isHeldDown = false;
     node.isToCrashInAppend = false;
     node.disk.failNothing();
-    node.disk.makeRoom();
+    node.disk.freeSpace();
     node.diskHangsUntilUs = 0;
     node.clockStandsUntilUs = 0;
     this.#world.resume(node);
@@ -246,7 +246,7 @@ class Run {
 
   #until(what: string, isDone: () => boolean): void {
     const world = this.#world;
-    const deadlineUs = world.nowUs + livenessTimeouts * world.weather.electionTimeoutTicks * world.weather.tickUs;
+    const deadlineUs = world.nowUs + livenessTimeouts * world.profile.electionTimeoutTicks * world.profile.tickUs;
     while (!isDone()) {
       if (world.nowUs > deadlineUs)
         throw new Violation('liveness', `not within ${livenessTimeouts} election timeouts: ${what}`);

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Entry, HardState, Persist, SnapshotMark, Term } from '#consensus/core/types.ts';
 
-/** The log after some writes. Implemented separately from the tested code, so that judges need not rely on that. */
+/** The log after some writes. Implemented separately from the tested code, so that checkers need not rely on that. */
 export class ShadowLog {
   hardState: HardState;
   mark: SnapshotMark;

@@ -41,15 +41,15 @@ export class SimulatedClient {
       for (let count = this.#dice.between(1, proposalsAtOnceMax); count > 0 && !isBehind(leader, world); count--)
         this.propose(leader);
       if (this.#dice.chance(0.01)) this.#transfer(leader, world);
-      if (world.weather.isMembershipChanging && !world.isCalm) this.#changeMembersSometimes(leader, world);
+      if (world.profile.isMembershipChanging && !world.isCalm) this.#changeMembersSometimes(leader, world);
     }
     const node = this.#dice.pick(world.nodes);
     if (!node.isUp) return;
     if (node.isPaused) return this.#readOncePaused(node, world);
     // Clients only know an earlier leader. Nodes that do not lead refuse.
     if (!world.isCalm && this.#dice.chance(0.1)) this.propose(node);
-    if (this.#dice.chance(world.weather.readProbability)) this.#read(node, world);
-    if (this.#dice.chance(world.weather.compactProbability)) this.#compact(node);
+    if (this.#dice.chance(world.profile.readProbability)) this.#read(node, world);
+    if (this.#dice.chance(world.profile.compactProbability)) this.#compact(node);
   }
 
   /**
@@ -57,10 +57,10 @@ export class SimulatedClient {
    * new one. A careless operator removes members that this leader cannot reach.
    */
   useWhileCutOff(node: SimulatedNode, world: World): void {
-    if (this.#dice.chance(world.weather.rashChangeProbability))
+    if (this.#dice.chance(world.profile.rashChangeProbability))
       for (let count = this.#dice.between(2, 4); count > 0; count--) this.#removeOther(node);
     for (let count = this.#dice.between(2, 20); count > 0; count--) this.propose(node);
-    const { electionTimeoutTicks, tickUs } = world.weather;
+    const { electionTimeoutTicks, tickUs } = world.profile;
     for (let count = this.#dice.between(0, readsWhileCutOffMax); count > 0; count--) {
       const delayUs = this.#dice.between(1, 10 * electionTimeoutTicks * tickUs);
       world.plan(delayUs, { node: world.nodes.indexOf(node), label: 'client of a node that was cut off' }, () => {
@@ -96,8 +96,8 @@ export class SimulatedClient {
   }
 
   #read(node: SimulatedNode, world: World): void {
-    // The judge checks the core's answer directly, because the promise settles too late.
-    node.driver.readIndex({ timeoutMs: readTimeoutTicks * (world.weather.tickUs / 1000) }).catch(() => undefined);
+    // The checker checks the core's answer directly, because the promise settles too late.
+    node.driver.readIndex({ timeoutMs: readTimeoutTicks * (world.profile.tickUs / 1000) }).catch(() => undefined);
   }
 
   /** A client does not see that a process is suspended. Its request waits there. */
@@ -119,7 +119,7 @@ export class SimulatedClient {
   }
 
   #changeMembersSometimes(leader: SimulatedNode, world: World): void {
-    const { newDiskProbability, rashChangeProbability } = world.weather;
+    const { newDiskProbability, rashChangeProbability } = world.profile;
     if (newDiskProbability > 0) this.configurations += this.#operator.act(leader, world);
     else if (this.#dice.chance(0.2 + 0.4 * rashChangeProbability)) this.changeMembers(leader, world);
   }
@@ -129,7 +129,7 @@ export class SimulatedClient {
     if (current === undefined) return;
     const next = nextConfiguration(current, this.#dice.pick(world.nodes).id);
     // Changing two voters at once is refused, because old and new majorities need not overlap.
-    const isRash = this.#dice.chance(0.3 * world.weather.rashChangeProbability);
+    const isRash = this.#dice.chance(0.3 * world.profile.rashChangeProbability);
     this.#proposeMembers(leader, isRash ? nextConfiguration(next, this.#dice.pick(world.nodes).id) : next);
   }
 

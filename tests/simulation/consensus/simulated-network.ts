@@ -1,32 +1,32 @@
 import type { Message, NodeId } from '#consensus/core/types.ts';
 import type { Dice } from '../dice.ts';
 import { CutLinks } from './cut-links.ts';
-import type { Weather } from './weather.ts';
+import type { FaultProfile } from './fault-profile.ts';
 
 /**
  * Which links work, how many messages they lose and duplicate, and their delay. A cut also stops messages under way,
  * because it is checked again on delivery.
  */
 export class SimulatedNetwork extends CutLinks {
-  readonly #weather: Weather;
+  readonly #profile: FaultProfile;
   readonly #dice: Dice;
   readonly #deliverIn: (delayUs: number, message: Message) => void;
   /** Nodes whose links no longer lose, duplicate or delay messages. */
   #calm: ReadonlySet<NodeId> = new Set();
 
   constructor(options: {
-    readonly weather: Weather;
+    readonly profile: FaultProfile;
     readonly dice: Dice;
     readonly deliverIn: (delayUs: number, message: Message) => void;
   }) {
     super();
-    this.#weather = options.weather;
+    this.#profile = options.profile;
     this.#dice = options.dice;
     this.#deliverIn = options.deliverIn;
   }
 
   send(message: Message): void {
-    const { lossProbability, duplicationProbability } = this.#weather;
+    const { lossProbability, duplicationProbability } = this.#profile;
     const isCalm = this.#calm.has(message.from) && this.#calm.has(message.to);
     if (this.isCut(message.from, message.to) || (!isCalm && this.#dice.chance(lossProbability))) return;
     this.#deliverIn(isCalm ? this.#dice.between(50, 300) : this.#delayUs(), message);
@@ -40,7 +40,7 @@ export class SimulatedNetwork extends CutLinks {
   }
 
   #delayUs(): number {
-    const { delayUs, lateProbability, lateUs } = this.#weather;
+    const { delayUs, lateProbability, lateUs } = this.#profile;
     const [least, most] = delayUs;
     return this.#dice.between(least, most) + (this.#dice.chance(lateProbability) ? this.#dice.below(lateUs) : 0);
   }

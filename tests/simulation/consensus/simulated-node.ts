@@ -16,13 +16,13 @@ import { RaftDriver } from '#consensus/driver/raft-driver.ts';
 import { openFileLog } from '#consensus/storage/file-log.ts';
 import type { LogStorage, RecoveredLog } from '#consensus/storage/log-storage.ts';
 import type { SimulatedDisk } from '#consensus/storage/testing/simulated-disk.ts';
-import type { Weather } from './weather.ts';
+import type { FaultProfile } from './fault-profile.ts';
 import type { Witness } from './witness.ts';
 
 export interface SimulatedNodeOptions {
   readonly id: NodeId;
   readonly founders: SnapshotMark['configuration'];
-  readonly weather: Weather;
+  readonly profile: FaultProfile;
   readonly disk: SimulatedDisk;
   readonly witness: Witness;
   readonly random: () => number;
@@ -85,10 +85,10 @@ export class SimulatedNode {
   }
 
   start(): void {
-    const { weather, witness, disk, id, random } = this.#options;
+    const { profile, witness, disk, id, random } = this.#options;
     const opened = openFileLog({
       disk,
-      segmentBytesMax: weather.segmentBytesMax,
+      segmentBytesMax: profile.segmentBytesMax,
       onFailure: () => this.#options.onDiskFailure(),
     });
     const recovered = this.#founded(opened.recovered);
@@ -100,15 +100,15 @@ export class SimulatedNode {
       mark: recovered.mark,
       entries: recovered.entries,
       lost: recovered.lost ?? null,
-      electionTimeoutTicks: weather.electionTimeoutTicks,
-      heartbeatTicks: weather.heartbeatTicks,
+      electionTimeoutTicks: profile.electionTimeoutTicks,
+      heartbeatTicks: profile.heartbeatTicks,
       random,
-      inflightMessagesMax: weather.inflightMessagesMax,
+      inflightMessagesMax: profile.inflightMessagesMax,
       inflightBytesMax: 100_000,
-      entriesBytesPerMessageMax: weather.entriesBytesPerMessageMax,
+      entriesBytesPerMessageMax: profile.entriesBytesPerMessageMax,
       uncommittedBytesMax: 4000,
-      preVote: weather.preVote,
-      checkQuorum: weather.checkQuorum,
+      preVote: profile.preVote,
+      checkQuorum: profile.checkQuorum,
     });
     this.#core = core;
     this.#driver = new RaftDriver({
@@ -123,7 +123,7 @@ export class SimulatedNode {
         onRestart: () => undefined,
         onStatus: () => undefined,
       },
-      tickMs: weather.tickUs / 1000,
+      tickMs: profile.tickUs / 1000,
     });
     witness.status = core.status();
     witness.before = null;
@@ -167,7 +167,7 @@ export class SimulatedNode {
   /** Stops the node properly. `stopped` is called when the log is closed, unless the node fails before. */
   stop(stopped: () => void): void {
     this.#onStopped = stopped;
-    // The promise settles in a later turn of the event loop, which does not exist in the simulation.
+    // The promise settles in a later tick of the event loop, which does not exist in the simulation.
     void this.driver.stop();
   }
 

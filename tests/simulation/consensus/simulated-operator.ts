@@ -38,7 +38,7 @@ export class SimulatedOperator {
     const next = node === leader ? null : nextMembers(status, node);
     if (next === null) return 0;
     const isOutsider = !isMember(status.configuration, node);
-    if (isOutsider && !node.isWiped && this.#dice.chance(world.weather.newDiskProbability)) world.wipe(node);
+    if (isOutsider && !node.isWiped && this.#dice.chance(world.profile.newDiskProbability)) world.wipe(node);
     const answer = leader.driver.propose({ kind: 'configuration', data: encodeConfiguration(next) });
     if ('refused' in answer) return 0;
     this.#pending = { ...answer, configuration: next };
@@ -68,8 +68,8 @@ function nextMembers(
   const { learners, voters } = configuration;
   if (voters.includes(node.id)) {
     const rest = voters.filter((voter) => voter !== node.id);
-    const heard = rest.filter((voter) => voter === id || progress.some((peer) => peer.id === voter && peer.active));
-    return heard.length > rest.length / 2 ? { voters: rest, learners } : null;
+    const active = rest.filter((voter) => voter === id || progress.some((peer) => peer.id === voter && peer.active));
+    return active.length > rest.length / 2 ? { voters: rest, learners } : null;
   }
   if (!learners.includes(node.id)) return { voters, learners: [...learners, node.id] };
   const matchIndex = progress.find((peer) => peer.id === node.id)?.matchIndex ?? 0;

@@ -13,7 +13,7 @@ import type {
 import { ShadowLog } from './shadow-log.ts';
 
 /** The effects of one event on one node. */
-export interface Turn {
+export interface Cycle {
   readonly writes: readonly Persist[];
   /** The writes that the log acknowledged. */
   readonly durable: readonly Persist[];
@@ -29,7 +29,7 @@ export interface Turn {
 
 type Growing<Type> = { -readonly [Key in keyof Type]: Type[Key] extends readonly (infer Item)[] ? Item[] : Type[Key] };
 
-/** Everything that can be observed about one node from outside, across restarts. Judges read only this. */
+/** Everything that can be observed about one node from outside, across restarts. Checkers read only this. */
 export class Witness {
   readonly id: NodeId;
   /** Increases with each start of the node. */
@@ -52,7 +52,7 @@ export class Witness {
   isUnderRepair = false;
   appliedIndex: LogIndex;
   readsAnswered = 0;
-  readonly turn: Growing<Turn> = emptyTurn();
+  readonly cycle: Growing<Cycle> = emptyCycle();
   #isTouched = false;
   #hasActed = false;
 
@@ -63,14 +63,14 @@ export class Witness {
     this.appliedIndex = empty.mark.index;
   }
 
-  /** Whether the node did anything since the last `endTurn`. */
+  /** Whether the node did anything since the last `endCycle`. */
   get isTouched(): boolean {
     return this.#isTouched;
   }
 
   /**
-   * Whether a judge could find anything new: an action of the node, or a change of a status field that judges read.
-   * Other events, such as most ticks, leave everything as it was already judged.
+   * Whether a checker could find anything new: an action of the node, or a change of a status field that checkers read.
+   * Other events, such as most ticks, leave everything as it was already checked.
    */
   get hasNews(): boolean {
     if (this.#hasActed) return true;
@@ -93,7 +93,7 @@ export class Witness {
   onStart(recovered: RecoveredLog): void {
     this.#act();
     this.life += 1;
-    this.turn.recovered = recovered;
+    this.cycle.recovered = recovered;
     this.isUnderRepair = recovered.lost !== undefined;
     this.log = new ShadowLog(recovered);
     this.appliedIndex = recovered.mark.index;
@@ -105,56 +105,56 @@ export class Witness {
       return;
     this.#act();
     if (outbox.persist !== null) {
-      this.turn.writes.push(outbox.persist);
+      this.cycle.writes.push(outbox.persist);
       this.unacknowledged.push(outbox.persist);
       this.log.apply(outbox.persist);
     }
-    if (outbox.restart !== null) this.turn.restarts.push(outbox.restart);
-    for (const entry of outbox.apply) this.turn.applied.push(entry);
-    for (const ready of outbox.readsReady) this.turn.readsReady.push(ready);
+    if (outbox.restart !== null) this.cycle.restarts.push(outbox.restart);
+    for (const entry of outbox.apply) this.cycle.applied.push(entry);
+    for (const ready of outbox.readsReady) this.cycle.readsReady.push(ready);
   }
 
   onSend(message: Message): void {
     this.#act();
-    this.turn.sent.push(message);
+    this.cycle.sent.push(message);
   }
 
   onReadAsked(request: number): void {
     this.#act();
-    this.turn.readsAsked.push(request);
+    this.cycle.readsAsked.push(request);
   }
 
   onDurable(write: Persist): void {
     this.#act();
     const expected = this.unacknowledged.shift();
-    if (expected !== write) throw new Error(`${this.id}: write ${write.sequence} was acknowledged out of turn`);
-    this.turn.durable.push(write);
+    if (expected !== write) throw new Error(`${this.id}: write ${write.sequence} was acknowledged out of order`);
+    this.cycle.durable.push(write);
     this.durable.apply(write);
   }
 
   onCrash(): void {
     this.#act();
-    this.turn.hasCrashed = true;
+    this.cycle.hasCrashed = true;
   }
 
-  /** Called after the judges have checked the turn. */
-  endTurn(): void {
+  /** Called after the checkers have checked the cycle. */
+  endCycle(): void {
     this.before = this.status;
     if (this.status !== null)
       this.isUnderRepair = this.status.lost !== undefined || (this.isUnderRepair && this.unacknowledged.length > 0);
     this.#isTouched = false;
     if (!this.#hasActed) return;
     this.#hasActed = false;
-    const { turn } = this;
-    for (const ready of turn.readsReady) if (ready.index !== null) this.readsAnswered += 1;
-    const last = turn.applied.at(-1);
-    const restarted = turn.restarts.at(-1);
+    const { cycle } = this;
+    for (const ready of cycle.readsReady) if (ready.index !== null) this.readsAnswered += 1;
+    const last = cycle.applied.at(-1);
+    const restarted = cycle.restarts.at(-1);
     this.appliedIndex = last?.index ?? restarted?.index ?? this.appliedIndex;
-    if (turn.recovered !== null) {
+    if (cycle.recovered !== null) {
       this.unacknowledged.length = 0;
-      this.durable = new ShadowLog(turn.recovered);
+      this.durable = new ShadowLog(cycle.recovered);
     }
-    empty(turn);
+    empty(cycle);
   }
 
   #act(): void {
@@ -163,7 +163,7 @@ export class Witness {
   }
 }
 
-function emptyTurn(): Growing<Turn> {
+function emptyCycle(): Growing<Cycle> {
   return {
     writes: [],
     durable: [],
@@ -177,15 +177,15 @@ function emptyTurn(): Growing<Turn> {
   };
 }
 
-/** The lists are reused, because a hearing is over when the turn ends, and most turns fill only one or two of them. */
-function empty(turn: Growing<Turn>): void {
-  if (turn.writes.length > 0) turn.writes.length = 0;
-  if (turn.durable.length > 0) turn.durable.length = 0;
-  if (turn.sent.length > 0) turn.sent.length = 0;
-  if (turn.applied.length > 0) turn.applied.length = 0;
-  if (turn.restarts.length > 0) turn.restarts.length = 0;
-  if (turn.readsAsked.length > 0) turn.readsAsked.length = 0;
-  if (turn.readsReady.length > 0) turn.readsReady.length = 0;
-  turn.recovered = null;
-  turn.hasCrashed = false;
+/** The lists are reused, because the checks are over when the cycle ends, and most cycles fill only one or two of them. */
+function empty(cycle: Growing<Cycle>): void {
+  if (cycle.writes.length > 0) cycle.writes.length = 0;
+  if (cycle.durable.length > 0) cycle.durable.length = 0;
+  if (cycle.sent.length > 0) cycle.sent.length = 0;
+  if (cycle.applied.length > 0) cycle.applied.length = 0;
+  if (cycle.restarts.length > 0) cycle.restarts.length = 0;
+  if (cycle.readsAsked.length > 0) cycle.readsAsked.length = 0;
+  if (cycle.readsReady.length > 0) cycle.readsReady.length = 0;
+  cycle.recovered = null;
+  cycle.hasCrashed = false;
 }

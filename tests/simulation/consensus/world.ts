@@ -3,20 +3,20 @@ import { SimulatedDisk, type DiskWork } from '#consensus/storage/testing/simulat
 import type { Dice } from '../dice.ts';
 import type { SimulatedEvent } from '../event-queue.ts';
 import { Timeline } from '../timeline.ts';
-import { Evidence, type Judge } from './evidence.ts';
+import { Evidence, type Checker } from './evidence.ts';
 import { decideOnWiped } from './quarantine.ts';
 import { SimulatedNetwork } from './simulated-network.ts';
 import { SimulatedNode } from './simulated-node.ts';
-import type { Weather } from './weather.ts';
+import type { FaultProfile } from './fault-profile.ts';
 import { Witness } from './witness.ts';
 
 /** Nodes outside the cluster at first, if members change. */
 const spareNodes = 2;
 
 export interface WorldOptions {
-  readonly weather: Weather;
+  readonly profile: FaultProfile;
   readonly dice: Dice;
-  readonly judges: readonly Judge[];
+  readonly checkers: readonly Checker[];
   /** Called with each entry that a node applies, to inform its clients. */
   readonly onApplied: (node: SimulatedNode, entries: readonly Entry[]) => void;
   /** Called when a leader was isolated from all other nodes. */
@@ -26,14 +26,14 @@ export interface WorldOptions {
   readonly trace?: ((line: string) => void) | undefined;
 }
 
-/** Clock, network and nodes of one run. All judges check each event. */
+/** Clock, network and nodes of one run. All checkers check each event. */
 export class World {
-  readonly weather: Weather;
+  readonly profile: FaultProfile;
   readonly network: SimulatedNetwork;
   readonly evidence = new Evidence();
   readonly nodes: readonly SimulatedNode[];
-  /** Number of turns that all judges checked. An idle tick is an event but is not checked. */
-  hearings = 0;
+  /** Number of cycles that all checkers checked. An idle tick is an event but is not checked. */
+  checks = 0;
   readonly seen = {
     elections: 0,
     truncations: 0,
@@ -48,27 +48,27 @@ export class World {
   /** From now on disks are fast and no new faults occur. */
   isCalm = false;
   readonly #dice: Dice;
-  readonly #judges: readonly Judge[];
+  readonly #checkers: readonly Checker[];
   readonly #onCutOff: (leader: SimulatedNode) => void;
   readonly #onRashLeader: (leader: SimulatedNode) => void;
   readonly #trace: ((line: string) => void) | undefined;
   readonly #timeline = new Timeline();
   readonly #witnesses: readonly Witness[];
-  readonly #places: ReadonlyMap<NodeId, number>;
+  readonly #positions: ReadonlyMap<NodeId, number>;
 
   constructor(options: WorldOptions) {
-    const { weather, dice } = options;
-    this.weather = weather;
+    const { profile, dice } = options;
+    this.profile = profile;
     this.#dice = dice.fork();
-    this.#judges = options.judges;
+    this.#checkers = options.checkers;
     this.#onCutOff = options.onCutOff;
     this.#onRashLeader = options.onRashLeader;
     this.#trace = options.trace;
     this.network = new SimulatedNetwork({
-      weather,
+      profile,
       dice: dice.fork(),
       deliverIn: (delayUs, message) => {
-        const to = this.#places.get(message.to);
+        const to = this.#positions.get(message.to);
         const node = to === undefined ? undefined : this.nodes[to];
         if (to === undefined || node === undefined) return;
         this.plan(delayUs, { node: to, label: message.kind }, () => {
@@ -78,14 +78,14 @@ export class World {
       },
     });
     this.nodes = this.#makeNodes(dice, options.onApplied);
-    this.#places = new Map(this.nodes.map((node, at) => [node.id, at]));
+    this.#positions = new Map(this.nodes.map((node, at) => [node.id, at]));
     this.#witnesses = this.nodes.map((node) => node.witness);
     for (const [at, node] of this.nodes.entries()) {
       this.start(node);
-      const drift = weather.drift ** (2 * this.#dice.random() - 1);
-      this.#tickFrom(at, node, Math.round(weather.tickUs * drift));
+      const drift = profile.drift ** (2 * this.#dice.random() - 1);
+      this.#tickFrom(at, node, Math.round(profile.tickUs * drift));
     }
-    this.#judge();
+    this.#checker();
   }
 
   get nowUs(): number {
@@ -105,12 +105,12 @@ export class World {
     this.#timeline.plan(delayUs, what, run);
   }
 
-  /** Runs the next event, then the judges. */
+  /** Runs the next event, then the checkers. */
   step(): void {
     const event = this.#timeline.next();
     if (event === null) return;
     event.run();
-    this.#judge();
+    this.#checker();
     if (this.#trace !== undefined) this.#traceEvent(event);
   }
 
@@ -119,14 +119,14 @@ export class World {
     this.seen.crashes += 1;
     if (node.disk.isUnderWay('append')) this.seen.crashesInAppend += 1;
     node.crash(how);
-    const downTicks = this.#dice.between(1, this.isCalm ? 40 : this.weather.restartTicksMax);
-    this.plan(downTicks * this.weather.tickUs, { node: null, label: `${node.id}: restart` }, () => {
+    const downTicks = this.#dice.between(1, this.isCalm ? 40 : this.profile.restartTicksMax);
+    this.plan(downTicks * this.profile.tickUs, { node: null, label: `${node.id}: restart` }, () => {
       this.start(node);
     });
     // Most nodes with a connection to it notice that it ended.
     for (const [at, other] of this.nodes.entries()) {
       if (other === node || this.#dice.chance(0.3)) continue;
-      this.plan(this.#dice.between(50, this.weather.tickUs), { node: at, label: 'peer closed' }, () => {
+      this.plan(this.#dice.between(50, this.profile.tickUs), { node: at, label: 'peer closed' }, () => {
         if (other.isUp && !node.isUp && !this.network.isCut(node.id, other.id)) other.driver.peerClosed(node.id);
       });
     }
@@ -144,7 +144,7 @@ export class World {
       if (node.disk.isFull && isNoSpace(error)) {
         this.seen.startsWithoutSpace += 1;
         const again = (): void => this.start(node);
-        this.plan(5 * this.weather.tickUs, { node: null, label: `${node.id}: starts again` }, again);
+        this.plan(5 * this.profile.tickUs, { node: null, label: `${node.id}: starts again` }, again);
       } else throw error;
     }
   }
@@ -158,7 +158,7 @@ export class World {
   /** Whether the node takes part from now on. If disks are replaced, it waits until it is added. */
   #letIn(node: SimulatedNode): boolean {
     const decision = decideOnWiped(node, this);
-    const isReplaced = this.weather.newDiskProbability > 0 && !this.isCalm;
+    const isReplaced = this.profile.newDiskProbability > 0 && !this.isCalm;
     if (decision.kind === 'become' || decision.kind === 'done') return true;
     if (decision.kind === 'join') {
       this.seen.newDisks += 1;
@@ -167,8 +167,8 @@ export class World {
       return true;
     }
     this.seen.quarantines += 1;
-    if (this.weather.newDiskProbability > 0)
-      this.plan(2 * this.weather.tickUs, { node: null, label: `${node.id}: asks again` }, () => this.start(node));
+    if (this.profile.newDiskProbability > 0)
+      this.plan(2 * this.profile.tickUs, { node: null, label: `${node.id}: asks again` }, () => this.start(node));
     return false;
   }
 
@@ -193,7 +193,7 @@ export class World {
 
   /** The link was cut while this message was under way. */
   #holdUp(message: Message, { node, at }: { readonly node: SimulatedNode; readonly at: number }): void {
-    const { isCutAtOnce, lateUs } = this.weather;
+    const { isCutAtOnce, lateUs } = this.profile;
     if (isCutAtOnce) return;
     this.plan(this.#dice.between(1, lateUs), { node: at, label: `late ${message.kind}` }, () => {
       if (node.isUp) node.driver.deliver(message);
@@ -205,19 +205,19 @@ export class World {
       if (node.isUp && this.nowUs >= node.clockStandsUntilUs) node.driver.tick();
       // Without pre-vote, a node with a fast clock and an old configuration always has a higher term than the nodes
       // that could win. No random timeout compensates for that (thesis 9.6).
-      const isMended = this.isCalm && !this.weather.preVote;
-      this.plan(isMended ? this.weather.tickUs : everyUs, { node: at, label: 'tick' }, tick);
+      const isMended = this.isCalm && !this.profile.preVote;
+      this.plan(isMended ? this.profile.tickUs : everyUs, { node: at, label: 'tick' }, tick);
     };
     this.plan(this.#dice.between(1, everyUs), { node: at, label: 'tick' }, tick);
   }
 
   #makeNodes(dice: Dice, onApplied: WorldOptions['onApplied']): readonly SimulatedNode[] {
-    const { weather } = this;
-    const count = weather.voters + weather.learners + (weather.isMembershipChanging ? spareNodes : 0);
+    const { profile } = this;
+    const count = profile.voters + profile.learners + (profile.isMembershipChanging ? spareNodes : 0);
     const ids = Array.from({ length: count }, (_, at) => `n${at + 1}` as NodeId);
     const founders = {
-      voters: ids.slice(0, weather.voters),
-      learners: ids.slice(weather.voters, weather.voters + weather.learners),
+      voters: ids.slice(0, profile.voters),
+      learners: ids.slice(profile.voters, profile.voters + profile.learners),
     };
     return ids.map((id, at) => {
       const witness = new Witness(id, emptyLog(founders));
@@ -225,7 +225,7 @@ export class World {
       const node: SimulatedNode = new SimulatedNode({
         id,
         founders,
-        weather,
+        profile,
         disk,
         witness,
         random: dice.fork().random,
@@ -239,11 +239,11 @@ export class World {
   }
 
   #makeDisk(at: number, dice: Dice): SimulatedDisk {
-    const [least, most] = this.weather.diskUs;
+    const [least, most] = this.profile.diskUs;
     const schedule = (step: () => void, work: DiskWork): void => {
-      const slow = !this.isCalm && dice.chance(0.03) ? this.weather.slowDiskFactor : 1;
+      const slow = !this.isCalm && dice.chance(0.03) ? this.profile.slowDiskFactor : 1;
       const node = this.nodes[at];
-      const calmUs = 0.2 * this.weather.tickUs;
+      const calmUs = 0.2 * this.profile.tickUs;
       const workUs = dice.between(least, this.isCalm ? Math.min(most, Math.max(least, calmUs)) : most) * slow;
       const takesUs = Math.max(workUs, (node?.diskHangsUntilUs ?? 0) - this.nowUs);
       this.plan(takesUs, { node: at, label: `disk ${work}` }, step);
@@ -259,46 +259,46 @@ export class World {
     return new SimulatedDisk({ schedule, random: dice.random });
   }
 
-  #judge(): void {
+  #checker(): void {
     // An index loop instead of an iterator, because every event goes through it.
     for (let at = 0; at < this.nodes.length; at++) {
       const node = this.nodes[at];
-      if (node?.witness.isTouched === true) this.#hear(node);
+      if (node?.witness.isTouched === true) this.#check(node);
     }
   }
 
-  #hear(node: SimulatedNode): void {
+  #check(node: SimulatedNode): void {
     const { witness } = node;
     node.refreshStatus();
     if (witness.hasNews) {
-      this.hearings += 1;
+      this.checks += 1;
       this.#count(node);
-      const hearing = this.evidence.hearingOf(witness, this.#witnesses);
-      for (const judge of this.#judges) judge.hear(hearing);
-      this.evidence.close(hearing);
+      const observation = this.evidence.observationOf(witness, this.#witnesses);
+      for (const checker of this.#checkers) checker.check(observation);
+      this.evidence.close(observation);
       if (this.#trace !== undefined) this.#trace(describe(witness));
       this.#timeline.digest =
         (Math.imul(this.#timeline.digest, 33) + (witness.status?.term ?? 0) + 7 * witness.log.lastIndex) | 0;
     }
     const wasUnderRepair = witness.isUnderRepair;
-    witness.endTurn();
+    witness.endCycle();
     if (!wasUnderRepair || witness.isUnderRepair) return;
     this.seen.repairs += 1;
     node.isDamaged = false;
   }
 
   #count(node: SimulatedNode): void {
-    const { status, before, turn } = node.witness;
+    const { status, before, cycle } = node.witness;
     if (status?.role === 'leader' && before?.role !== 'leader') {
       this.seen.elections += 1;
-      if (this.#dice.chance(this.weather.newLeaderFallsProbability)) this.#failSoon(node);
-      if (!this.isCalm && this.#dice.chance(this.weather.rashChangeProbability)) this.#changeSoon(node);
+      if (this.#dice.chance(this.profile.newLeaderFallsProbability)) this.#failSoon(node);
+      if (!this.isCalm && this.#dice.chance(this.profile.rashChangeProbability)) this.#changeSoon(node);
     }
     if (status?.role === 'candidate' && before?.role !== 'candidate') {
-      if (this.#dice.chance(this.weather.newCandidateFallsProbability)) this.#losePowerSoon(node);
+      if (this.#dice.chance(this.profile.newCandidateFallsProbability)) this.#losePowerSoon(node);
     }
-    for (const write of turn.writes) if (write.truncateFrom !== null) this.seen.truncations += 1;
-    this.seen.snapshots += turn.restarts.length;
+    for (const write of cycle.writes) if (write.truncateFrom !== null) this.seen.truncations += 1;
+    this.seen.snapshots += cycle.restarts.length;
   }
 
   /** The leader fails, and a node that was down returns, possibly without any recent change. */
@@ -311,14 +311,14 @@ export class World {
 
   #failSoon(leader: SimulatedNode): void {
     // Half of them fail before a peer can have received their first entries.
-    const delayUs = this.#dice.chance(0.5) ? this.#dice.between(2, this.weather.delayUs[1]) : 3 * this.weather.tickUs;
+    const delayUs = this.#dice.chance(0.5) ? this.#dice.between(2, this.profile.delayUs[1]) : 3 * this.profile.tickUs;
     const event = { node: null, label: `${leader.id}: falls` };
     this.plan(this.#dice.between(1, delayUs), event, () => {
       if (this.isCalm || !leader.isUp) return;
       if (this.#dice.chance(0.4)) return this.crash(leader, 'process');
       if (this.#dice.chance(0.5)) this.cutOff(leader);
       else this.#keepHalf(leader);
-      this.plan(this.#dice.between(2, 30) * this.weather.tickUs, { node: null, label: 'join' }, () =>
+      this.plan(this.#dice.between(2, 30) * this.profile.tickUs, { node: null, label: 'join' }, () =>
         this.network.joinAll(),
       );
     });
@@ -326,7 +326,7 @@ export class World {
 
   /** Usually before its disk has written its entries. */
   #losePowerSoon(candidate: SimulatedNode): void {
-    const delayUs = this.#dice.between(1, this.weather.diskUs[1]);
+    const delayUs = this.#dice.between(1, this.profile.diskUs[1]);
     this.plan(delayUs, { node: null, label: `${candidate.id}: falls as a candidate` }, () => {
       if (!this.isCalm && candidate.isUp && candidate.status?.role !== 'leader') this.crash(candidate, 'power');
     });
@@ -354,7 +354,7 @@ export class World {
 
   #traceEvent(event: SimulatedEvent): void {
     const who = event.node === null ? '' : ` at ${this.nodes[event.node]?.id}`;
-    this.#trace?.(`${this.events}. ${(this.nowUs / this.weather.tickUs).toFixed(2)}: ${event.label}${who}`);
+    this.#trace?.(`${this.events}. ${(this.nowUs / this.profile.tickUs).toFixed(2)}: ${event.label}${who}`);
   }
 }
 
@@ -367,16 +367,16 @@ function isNoSpace(error: unknown): boolean {
   return error instanceof Error && 'code' in error && error.code === 'ENOSPC';
 }
 
-function describe({ id, status, log, turn }: Witness): string {
+function describe({ id, status, log, cycle }: Witness): string {
   if (status === null) return `    ${id} is down`;
   const { role, term, commitIndex } = status;
-  const writes = turn.writes.map((write) => {
+  const writes = cycle.writes.map((write) => {
     const vote = write.hardState === null ? '' : ` vote ${write.hardState.term}:${write.hardState.votedFor}`;
     const cut = write.truncateFrom === null ? '' : ` truncate ${write.truncateFrom}`;
     const reset = write.reset === null ? '' : ` reset ${write.reset.index}`;
     const added = write.entries.map((entry) => ` +${entry.index}:${entry.term}`).join('');
     return `[${write.sequence}${vote}${reset}${cut}${added}]`;
   });
-  const sent = turn.sent.map((message) => `${message.kind}>${message.to}`).join(' ');
+  const sent = cycle.sent.map((message) => `${message.kind}>${message.to}`).join(' ');
   return `    ${id} ${role} term ${term} log ${log.mark.index}..${log.lastIndex} commit ${commitIndex} ${writes.join('')} ${sent}`;
 }

@@ -11,7 +11,7 @@ const github = 'https://github.com';
 export const copiesAndAnswersMutants: readonly Mutant[] = [
   mutant({
     name: 'command that nobody waits for any more is appended all the same',
-    judge: 'rejected is not done',
+    checker: 'rejected is not done',
     source: `${github}/wenweihu86/raft-java/issues/58 (what timed out, and was told to have failed, is applied)`,
     file: queue,
     find: "if (pending.isAbandoned) {\n      this.#forget(pending);\n      return 'settled';\n    }",
@@ -19,7 +19,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'copy of a deletion that is under way is told that it is done',
-    judge: 'acknowledged is kept',
+    checker: 'acknowledged is kept',
     source: `${github}/pravega/pravega/issues/1672 (a transaction that is committing at a failover taken for committed)`,
     file: queue,
     find: 'else this.#awaitDeletion(pending);\n  }',
@@ -27,7 +27,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'deletion answered at its first commit',
-    judge: 'acknowledged is kept',
+    checker: 'acknowledged is kept',
     source: `${github}/pravega/pravega/issues/1672 (a transaction that is committing at a failover taken for committed)`,
     file: queue,
     find: 'else this.#awaitDeletion(pending);\n    });',
@@ -35,7 +35,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'each step of a deletion recorded as its end',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: `${github}/CorfuDB/CorfuDB/issues/974 (the outcome that is told is not that of the whole)`,
     file: 'server/cluster/leader/large-deletions.ts',
     find: ": { kind: 'pending' };",
@@ -43,7 +43,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'leader that did not know in time counts as one that did nothing',
-    judge: 'rejected is not done',
+    checker: 'rejected is not done',
     source: `${github}/sofastack/sofa-jraft/issues/401 (what timed out may be applied later)`,
     file: 'server/cluster/replica/mutation-forwarder.ts',
     find: "if (answer.kind === 'unknown' || (answer.kind === 'moved' && answer.appended)) mayBeInLog = true;",
@@ -51,7 +51,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'what a deposed leader says it has appended is not heeded',
-    judge: 'rejected is not done',
+    checker: 'rejected is not done',
     source: `${github}/tikv/tikv/issues/5640 (the entry of a leader that failed is committed by the next)`,
     file: 'server/cluster/replica/mutation-forwarder.ts',
     find: "if (answer.kind === 'unknown' || (answer.kind === 'moved' && answer.appended)) mayBeInLog = true;",
@@ -59,7 +59,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'deletion that is under way is not remembered under its key',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: 'Stripe API, Idempotent requests (a key that is in use is in use, though there is no result to repeat yet)',
     file: 'server/cluster/leader/key-memory.ts',
     find: 'return recorded === null || this.isForgotten(recorded) ? null : recorded;',
@@ -68,7 +68,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'recent keys without those of refusals',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: 'Stripe API, Idempotent requests (the first result is kept whether it succeeded or failed)',
     file: 'server/cluster/leader/key-memory.ts',
     find: 'for (const { key } of records) {',
@@ -76,7 +76,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'recent keys without those of commands that changed nothing',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: 'Stripe API, Idempotent requests (the first result is kept, whatever it was)',
     file: 'server/cluster/leader/key-memory.ts',
     find: 'for (const { key } of records) {',
@@ -84,7 +84,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'recent keys remembered while leading alone',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: 'KIP-98, Exactly once delivery (whoever becomes leader knows what others were sent)',
     file: 'server/cluster/instaface-node.ts',
     find: 'this.#parts.keys.onApplied(scanned);',
@@ -92,7 +92,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   {
     name: 'key looked up in a database that is behind memory',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: `${github}/openark/orchestrator/issues/1363 (a replica that lags is promoted, and asked)`,
     edits: [
       { file: keyJudge, find: 'if (label < this.#cache.tail.horizon) throw behind();', replace: 'void behind;' },
@@ -106,7 +106,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'what the table said counts more than what was applied since',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: `${github}/logto-io/logto/pull/9428 (what was read before a change is believed after it)`,
     file: keyJudge,
     find: 'if (recorded !== null) return recorded;',
@@ -114,7 +114,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'resumed deletion forgets whose command it is',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: `${github}/gonka-ai/gonka/pull/1653 (recovery from a snapshot loses what copies are told by)`,
     file: 'server/cluster/leader/large-deletions.ts',
     find: 'deletion.hash ??= keys.recorded(key)?.hash ?? null;',
@@ -122,7 +122,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'status knows of no refusals',
-    judge: statusJudge,
+    checker: statusJudge,
     source: 'Stripe API, Idempotent requests (the first result is kept whether it succeeded or failed)',
     file: status,
     find: "return { status: 'REFUSED', recorded };",
@@ -130,7 +130,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'status of a key that is not in memory is unknown',
-    judge: statusJudge,
+    checker: statusJudge,
     source: `${github}/redpanda-data/redpanda/issues/24468 (a transaction that is not found is taken for aborted)`,
     file: status,
     find: 'let verdict = keyJudge.judge(key);',
@@ -138,7 +138,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'deletion that is under way is said to be committed',
-    judge: statusJudge,
+    checker: statusJudge,
     source: `${github}/pravega/pravega/issues/1672 (a transaction that is committing at a failover taken for committed)`,
     file: status,
     find: "case 'pending':\n      return unknown;",

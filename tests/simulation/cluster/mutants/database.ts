@@ -10,7 +10,7 @@ const database = 'tests/simulation/cluster/simulated-database.ts';
 export const databaseMutants: readonly Mutant[] = [
   {
     name: 'materialized index in a second transaction',
-    judge: 'fills are true at their label',
+    checker: 'fills are true at their label',
     source: 'Kleppmann, Designing Data-Intensive Applications, 2017, 11 (state and its offset change together)',
     edits: [
       {
@@ -33,7 +33,7 @@ export const databaseMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'no epoch in the compare-and-set',
-    judge: 'one writer an epoch',
+    checker: 'one writer an epoch',
     source: 'Burrows, Chubby, OSDI 2006, 2.4 (sequencers)',
     file: database,
     find: 'this.mark === null || this.mark.epoch !== epoch || this.mark.index !== after',
@@ -41,7 +41,7 @@ export const databaseMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'claim does not end older sessions',
-    judge: 'liveness',
+    checker: 'liveness',
     source: 'MySQL manual, InnoDB Locking (row locks last until the session ends, which may be hours after its client)',
     file: database,
     find: 'for (const other of this.#sessions) if (other !== session) this.kill(other);',

@@ -2,13 +2,13 @@ import { type Mutant, mutant } from '#tests/simulation/mutant.ts';
 
 const preloader = 'server/cluster/replica/preloader.ts';
 const source = 'server/cache/README.md, A whole cache';
-const judge = 'caches are true';
+const checker = 'caches are true';
 
 /** Bugs that make a cache take for absent what it only lacks. */
 export const preloadingMutants: readonly Mutant[] = [
   mutant({
     name: 'cache stays whole when it evicts',
-    judge,
+    checker,
     source,
     file: 'server/cache/graph-cache.ts',
     find: 'onFull: () => this.coverage.end(),',
@@ -16,7 +16,7 @@ export const preloadingMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'cache stays whole after a snapshot',
-    judge,
+    checker,
     source,
     file: 'server/cache/graph-cache.ts',
     find: 'this.#records.clear();\n    this.coverage.end();',
@@ -24,7 +24,7 @@ export const preloadingMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'page is older than the tracking',
-    judge,
+    checker,
     source,
     file: preloader,
     find: 'this.#since = cache.appliedIndex;\n    cache.coverage.track(this.#since);',
@@ -32,7 +32,7 @@ export const preloadingMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'older idempotency keys are not loaded',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source,
     file: preloader,
     find: 'recentKeys.addOlder(key)',

@@ -10,7 +10,7 @@ const readRounds = 'server/cluster/replica/read-session.ts';
 export const readPathMutants: readonly Mutant[] = [
   {
     name: 'read served while applied < index',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: `${thesisReads}, step 4`,
     edits: [
       { file: readGate, find: 'await untilApplied(floor, deadline, this.#options);', replace: '' },
@@ -24,7 +24,7 @@ export const readPathMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'linearizable read at the own commit index',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: thesisReads,
     file: readGate,
     find: 'const index = await this.#withinDeadline(this.readIndex(), options.deadline);',
@@ -32,7 +32,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   {
     name: 'read joins a read index that was asked for before it',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'etcd-io/etcd#20418',
     edits: [
       { file: readRounds, find: 'this.#next = null;\n      this.#ask(round);', replace: 'this.#ask(round);' },
@@ -45,7 +45,7 @@ export const readPathMutants: readonly Mutant[] = [
   },
   {
     name: 'session index ignored on a follower',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'Terry et al., Session guarantees, PDIS 1994 (read your writes)',
     edits: [
       {
@@ -62,7 +62,7 @@ export const readPathMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'values of a run that are newer than its index',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
     file: 'server/cluster/replica/read-session.ts',
     find: 'this.#held.readAt(this.#runIndex);',
@@ -70,7 +70,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'result of the database taken for one of the applied index',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
     file: 'server/cluster/replica/read-session.ts',
     find: 'return subjects === null || this.isTouched(subjects, label) ? undefined : result;',
@@ -78,7 +78,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'value at an earlier index is the one before the last change, not before the first',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source:
       'Bernstein et al., Concurrency Control and Recovery in Database Systems, 5.2 (the version that a reader must see)',
     file: 'server/cache/tail.ts',
@@ -87,7 +87,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'fill labelled with a later index',
-    judge: 'caches are true',
+    checker: 'caches are true',
     source: staleSets,
     file: 'server/cluster/replica/fills.ts',
     find: 'this.#remember(keys, answer);\n      return answer;',
@@ -96,7 +96,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'fill answered with a label from before its values',
-    judge: 'fills are true at their label',
+    checker: 'fills are true at their label',
     source: staleSets,
     file: 'server/cluster/leader/fill-answers.ts',
     find: '      label: cache.appliedIndex,',
@@ -104,7 +104,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'fill accepted after a newer effect',
-    judge: 'caches are true',
+    checker: 'caches are true',
     source: staleSets,
     file: cache,
     find: 'const rolled = this.rollForward({ key, value, from: label });',
@@ -112,7 +112,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'tail horizon ignored',
-    judge: 'caches are true',
+    checker: 'caches are true',
     source: 'Chandra et al., Paxos made live, PODC 2007, 5.5 (a log that no longer reaches back)',
     file: cache,
     find: 'if (from < this.horizon) return undefined;',
@@ -120,7 +120,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'effect applied to a value that holds it already',
-    judge: 'caches are true',
+    checker: 'caches are true',
     source: 'Bronson et al., TAO, ATC 2013 (versions keep refills from replacing newer values)',
     file: cache,
     find: 'return record >= 0 && !this.#records.has(record, marks.ahead);',
@@ -128,7 +128,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'value from ahead answered before its index',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
     file: cache,
     find: 'if (record < 0 || this.#records.has(record, marks.ahead)) return false;',
@@ -136,7 +136,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   {
     name: 'index published before the cache is rolled forward',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: `${thesisReads} (the state machine advances before the read)`,
     edits: [
       {
@@ -149,7 +149,7 @@ export const readPathMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'cache kept over a snapshot',
-    judge: 'caches are true',
+    checker: 'caches are true',
     source: 'Raft paper 7 (a snapshot replaces the state)',
     file: cache,
     find: 'this.#records.clear();',
@@ -157,7 +157,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   {
     name: 'joiner served with a too old flight',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: staleSets,
     edits: [
       {
@@ -175,7 +175,7 @@ export const readPathMutants: readonly Mutant[] = [
   },
   {
     name: 'joiner served with a too short stretch',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'Bronson et al., TAO, ATC 2013, 4.2 (partial association lists)',
     edits: [
       {
@@ -193,7 +193,7 @@ export const readPathMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'part of a list marked complete',
-    judge: 'fills are true at their label',
+    checker: 'fills are true at their label',
     source: 'Bronson et al., TAO, ATC 2013, 4.2 (partial association lists)',
     file: 'server/cluster/replica/held-values.ts',
     find: 'return { edges: stretch.edges.slice(0, length), complete: false };',
@@ -201,7 +201,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'stretch counts as complete once it is empty',
-    judge: 'caches are true',
+    checker: 'caches are true',
     source: 'Bronson et al., TAO, ATC 2013, 4.2 (partial association lists)',
     file: 'server/cache/values-in-tail.ts',
     find: "return { kind: 'list', stretch: withChanges(value.stretch, changes) };",
@@ -210,7 +210,7 @@ export const readPathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'entries from before a snapshot applied after it',
-    judge: 'assertion',
+    checker: 'assertion',
     source: 'etcd-io/etcd#18055',
     file: 'server/cluster/replica/applier.ts',
     find: 'later ones have not arrived yet.\n    this.#pending = [];\n    this.#next = 0;',

@@ -7,7 +7,7 @@ const github = 'https://github.com';
 export const readsBetweenPartsMutants: readonly Mutant[] = [
   mutant({
     name: 'value fetched for a command is not brought up to the log before it',
-    judge: 'lists, counts and inverses agree',
+    checker: 'lists, counts and inverses agree',
     source: `${github}/near/nearcore/pull/14987 (a write completes while a read is under way, whose result is used after it)`,
     file: held,
     find: 'const value = this.#cache.rollForward({ key: held.key, value: held.value, from: held.label });',
@@ -15,7 +15,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'value that memory no longer reaches back to is used as it was fetched',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'Chandra et al., Paxos made live, PODC 2007, 5.5 (a log that no longer reaches back)',
     file: held,
     find: 'if (value === undefined) this.#held.delete(text);',
@@ -23,7 +23,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
   }),
   {
     name: 'fill answered with values from before its wait',
-    judge: 'fills are true at their label',
+    checker: 'fills are true at their label',
     source: `${github}/near/nearcore/pull/14987 (a write completes while a read is under way, whose result is used after it)`,
     edits: [
       {
@@ -40,7 +40,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
   },
   {
     name: 'fetched values are answered before the log has reached them',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
     edits: [
       {
@@ -58,7 +58,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'values of several flights are held under the latest label of them',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
     file: 'server/cluster/replica/fills.ts',
     find: 'held.hold(key, value, label);',
@@ -66,7 +66,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'read index had, and not waited for',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source:
       'https://github.com/sofastack/sofa-jraft/issues/1049 (a read index, and a state machine that is not there yet)',
     file: 'server/cluster/replica/read-session.ts',
@@ -75,7 +75,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'node that starts again does not ask what it had answered for',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: `${github}/etcd-io/etcd/issues/3879, ${github}/databendlabs/openraft/pull/1788 (a restarted node shows a state from before what it had shown)`,
     file: 'server/cluster/replica/read-session.ts',
     find: '#hasFirstIndex = false;',
@@ -83,7 +83,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
   }),
   {
     name: 'node does not read what it has answered for',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: `${github}/yugabyte/yugabyte-db/issues/456 (a follower serves reads before it has caught up)`,
     edits: [
       {

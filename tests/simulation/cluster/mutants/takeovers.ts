@@ -9,7 +9,7 @@ const github = 'https://github.com';
 export const takeoverMutants: readonly Mutant[] = [
   mutant({
     name: 'marks of deletions noted while leading alone',
-    judge: 'deletions end',
+    checker: 'deletions end',
     source: `${github}/d2iq-archive/marathon/issues/1553 (who leads again acts on what it knew when it led last)`,
     file: 'server/cluster/instaface-node.ts',
     find: 'if (isHeardByParts(scanned)) this.#parts.deletions.onApplied(entry);',
@@ -18,7 +18,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'step of a deletion that could not be prepared is not tried again',
-    judge: 'deletions end',
+    checker: 'deletions end',
     source: `${github}/apache/airflow/issues/13542 (what failed stays marked as under way, and nothing is)`,
     file: deletions,
     find: '        clock.after(retryMs, () => {\n          deletion.isFetching = false;\n          schedule();\n        });',
@@ -26,7 +26,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'what is not committed is materialized',
-    judge: 'the database is the replay',
+    checker: 'the database is the replay',
     source: `${github}/databendlabs/openraft/issues/702 (a state machine that applied what was not committed cannot go back)`,
     file: 'server/cluster/leader/materializer.ts',
     find: 'index <= this.#options.cache.appliedIndex; index++',
@@ -34,7 +34,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'part that counts entries is not told of a snapshot',
-    judge: 'assertion',
+    checker: 'assertion',
     source: `${github}/atomix/atomix/pull/417 (a snapshot that was replicated is installed in some parts, and not in others)`,
     file: 'server/cluster/instaface-node.ts',
     find: 'this.#parts.retention.onRestart(mark);',
@@ -42,7 +42,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'log kept to where the database is, and no further back',
-    judge: 'liveness',
+    checker: 'liveness',
     source: `${github}/eBay/NuRaft/issues/143 (entries are kept behind what is safe elsewhere, lest it is lost there)`,
     file: notices,
     find: 'retention.moveCompactTo();',
@@ -50,7 +50,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'followers drop the log that the leader keeps',
-    judge: 'liveness',
+    checker: 'liveness',
     source: `${github}/camunda/camunda/pull/4451 (after the leader nobody has the log that is needed)`,
     file: notices,
     find: 'retention.onCompact(payload.compactTo);',
@@ -58,7 +58,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'what the database has is not told to those who count',
-    judge: 'liveness',
+    checker: 'liveness',
     source: `${github}/camunda/camunda/issues/4409 (parts are not told, and progress ends where a bound is reached)`,
     file: 'server/cluster/node-parts.ts',
     find: 'notices.onMaterialized(index);',
@@ -66,7 +66,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'database that went back is noticed by writes alone',
-    judge: 'liveness',
+    checker: 'liveness',
     source: `${github}/openark/orchestrator/issues/88 (what a replica had not applied is lost when it is promoted)`,
     file: 'server/cluster/node-parts.ts',
     find: 'storeReads.whenInDoubt(() => materializer.claimAgain());',
@@ -74,7 +74,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'label of the database never goes back',
-    judge: 'caches are true',
+    checker: 'caches are true',
     source: `${github}/openark/orchestrator/issues/1260 (a replica that lags is promoted before it has caught up)`,
     file: storeReads,
     find: 'handOut(callers, answer, statements);',
@@ -82,7 +82,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'lane to the database stays busy after a failure',
-    judge: 'liveness',
+    checker: 'liveness',
     source: `${github}/apache/airflow/issues/13542 (what failed stays marked as under way, and nothing is)`,
     file: storeReads,
     find: 'for (const { reject } of asked) reject(failure);\n    }',
@@ -90,7 +90,7 @@ export const takeoverMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'entry that a snapshot jumped over stays in flight',
-    judge: 'liveness',
+    checker: 'liveness',
     source: `${github}/sile/noraft/pull/28 (what was pending when a snapshot is installed)`,
     file: 'server/cluster/leader/leader-queue.ts',
     find: 'this.#tenure = null;\n    this.#inFlight.clear();',

@@ -6,7 +6,7 @@ const feed = 'server/cluster/replica/replica-feed.ts';
 export const threadMutants: readonly Mutant[] = [
   mutant({
     name: 'thread does not see what another thread of its node has answered with',
-    judge: 'reads are of one moment',
+    checker: 'reads are of one moment',
     source: 'the first version of the gateway threads (77 of 2,400 reads lacked the own write of their client)',
     file: 'server/cluster/replica/read-session.ts',
     find: 'latest = Math.max(latest, all[place] ?? 0);',
@@ -14,7 +14,7 @@ export const threadMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'thread that comes back after its log was compacted keeps its old values',
-    judge: 'assertion',
+    checker: 'assertion',
     source: 'Chandra et al., Paxos made live, PODC 2007, 5.5 (a log that no longer reaches back)',
     file: feed,
     find: 'replica.onRestart({ index: this.#sent, term, configuration });',

@@ -10,7 +10,7 @@ const materializer = 'server/cluster/leader/materializer.ts';
 export const writePathMutants: readonly Mutant[] = [
   mutant({
     name: 'idempotency looked up but not logged',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: thesisClients,
     file: 'server/graph/subjects.ts',
     find: 'onTouch(ofMutation(key), recorded, place);',
@@ -18,7 +18,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'idempotency looked up only before the wait',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: thesisClients,
     file: queue,
     find: 'const verdict = this.#preparation.verdictAtAppend(pending);',
@@ -26,7 +26,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'keys that memory does not reach back to are new',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: thesisClients,
     file: 'server/cluster/leader/key-memory.ts',
     find: "if (stamped === null || memory.futureKeys.mayHold(key, stamped)) return 'ask-table';",
@@ -34,7 +34,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'recent keys kept over a snapshot',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source:
       'Ongaro, Consensus: Bridging Theory and Practice, 2014, 6.3 (duplicates are filtered by state that snapshots carry)',
     file: 'server/cluster/instaface-node.ts',
@@ -43,7 +43,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'recent keys said to reach back over a generation that is gone',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source:
       'Almeida, Baquero, Preguiça, Hutchison: Scalable Bloom Filters, 2007 (elements of a filter that is dropped are dropped)',
     file: 'server/cluster/leader/recent-keys.ts',
@@ -52,7 +52,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   {
     name: 'retry with a new key',
-    judge: 'acknowledged is kept',
+    checker: 'acknowledged is kept',
     source: thesisClients,
     edits: [
       {
@@ -71,7 +71,7 @@ export const writePathMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'expiry by a local clock',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: `${thesisClients} (servers must agree on when a session expires)`,
     file: 'server/cluster/leader/key-judge.ts',
     find: 'if (recorded !== null) return recorded;',
@@ -79,7 +79,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'entries dated by the local clock alone',
-    judge: 'assertion',
+    checker: 'assertion',
     source: `${thesisClients} (servers must agree on when a session expires)`,
     file: 'server/cluster/leader/key-memory.ts',
     find: 'if (date > fastest + lagMsMax)',
@@ -87,7 +87,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'keys of fast clients decided by their stamp',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: 'RFC 9562, 6.1 (clocks that make UUIDs may be altered)',
     file: 'server/cluster/leader/key-memory.ts',
     find: 'stamped === null || memory.futureKeys.mayHold(key, stamped)',
@@ -95,7 +95,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'unanswered forward counts as not done',
-    judge: 'rejected is not done',
+    checker: 'rejected is not done',
     source: 'hashicorp/raft: ErrLeadershipLost (an entry that was proposed may still be committed)',
     file: 'server/cluster/replica/mutation-forwarder.ts',
     find: "if (answer === 'unclear') mayBeInLog = true;",
@@ -103,7 +103,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'what a deposed leader appended counts as not done',
-    judge: 'rejected is not done',
+    checker: 'rejected is not done',
     source: 'hashicorp/raft: ErrLeadershipLost (an entry that was proposed may still be committed)',
     file: queue,
     find: "const appended = pending.state === 'appended' || pending.state === 'deleting';",
@@ -111,7 +111,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   {
     name: 'leader evaluates before its log is applied',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: 'etcd-io/etcd#7331',
     edits: [
       { file: queue, find: 'status.ownTermCommitted &&', replace: '' },
@@ -124,7 +124,7 @@ export const writePathMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'batch evaluated over an await',
-    judge: 'exactly once',
+    checker: 'exactly once',
     source: 'hashicorp/raft#695 (the term read again after waiting)',
     file: queue,
     find: 'if (data !== null) this.#propose(data, commands, batch.changes);',
@@ -132,7 +132,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'batch evaluated without the entries in flight',
-    judge: 'lists, counts and inverses agree',
+    checker: 'lists, counts and inverses agree',
     source: 'Raft paper 2 (commands are executed one after the other)',
     file: queue,
     find: '      end: this.#inFlight.end,\n',
@@ -140,7 +140,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   {
     name: 'refusals not logged',
-    judge: 'copies get one answer',
+    checker: 'copies get one answer',
     source: thesisClients,
     edits: [
       {
@@ -158,7 +158,7 @@ export const writePathMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'commands of a batch do not see each other',
-    judge: 'lists, counts and inverses agree',
+    checker: 'lists, counts and inverses agree',
     source: 'Raft paper 2 (commands are executed one after the other)',
     file: batch,
     find: 'this.#overlay.apply(evaluation.effects);',
@@ -166,7 +166,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'inverse left to another commit now and then',
-    judge: 'lists, counts and inverses agree',
+    checker: 'lists, counts and inverses agree',
     source: 'Bronson et al., TAO, ATC 2013, 4.2 (hanging associations)',
     file: 'server/graph/evaluation/graph-draft.ts',
     find: 'return [own, ...others.filter(',
@@ -174,7 +174,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'deletion not resumed by the new leader',
-    judge: 'deletions end',
+    checker: 'deletions end',
     source: 'TAO, ATC 2013, 4.2 (an asynchronous job repairs what was left half done)',
     file: 'server/cluster/leader/large-deletions.ts',
     find: "const ids = found?.kind === 'ids' ? found.ids : [];",
@@ -182,7 +182,7 @@ export const writePathMutants: readonly Mutant[] = [
   }),
   {
     name: 'term read again after an await',
-    judge: 'the owner of the database leads',
+    checker: 'the owner of the database leads',
     source: `hashicorp/raft#695; ${fencing}`,
     edits: [
       {
@@ -200,7 +200,7 @@ export const writePathMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'a database that went back is taken to be where it was',
-    judge: 'liveness',
+    checker: 'liveness',
     source: 'MySQL manual, Semisynchronous Replication (a replica that takes over may lack the last transactions)',
     file: materializer,
     find: 'this.#advance(from);',

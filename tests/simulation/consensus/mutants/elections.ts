@@ -7,7 +7,7 @@ const file = 'consensus/core/elections.ts';
 export const electionMutants: readonly Mutant[] = [
   mutant({
     name: 'vote not persisted before the reply',
-    judge: 'one vote a term',
+    checker: 'one vote a term',
     source: 'Raft paper, figure 2',
     file,
     find: "raft.sendAfterPersist.push({ kind: 'vote-response'",
@@ -15,7 +15,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'duplicate vote counted',
-    judge: 'election safety',
+    checker: 'election safety',
     source: 'https://github.com/butaneprotocol/oracles/pull/18',
     file,
     find: 'raft.votes.set(message.from, message.granted);\n  decideVote(raft);',
@@ -24,7 +24,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'stale vote counted',
-    judge: 'election safety',
+    checker: 'election safety',
     source: 'https://github.com/vesoft-inc/nebula/issues/685',
     file: 'consensus/core/raft.ts',
     find: "    case 'vote-response':\n    case 'append-response':",
@@ -33,7 +33,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'votes of one campaign kept for the next',
-    judge: 'election safety',
+    checker: 'election safety',
     source: 'https://github.com/camunda/camunda/issues/1068',
     file: 'consensus/core/elections.ts',
     find: '  raft.votes.clear();\n',
@@ -41,7 +41,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'vote for a shorter log',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'Raft paper 5.4.1',
     file,
     find: 'const granted = mayVoteFor(raft, message.from) && isUpToDate(raft, message);',
@@ -49,7 +49,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'logs compared by length alone',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'https://github.com/markwylde/liferaft/issues/8',
     file,
     find: 'return isAtLeast({ index: message.lastIndex, term: message.lastTerm }, { index: lastIndex, term: lastTerm });',
@@ -57,7 +57,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'logs compared by term alone',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'https://github.com/markwylde/liferaft/issues/8',
     file,
     find: 'return isAtLeast({ index: message.lastIndex, term: message.lastTerm }, { index: lastIndex, term: lastTerm });',
@@ -65,7 +65,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'two votes in a term',
-    judge: 'one vote a term',
+    checker: 'one vote a term',
     source: 'https://github.com/camunda/camunda/issues/5356',
     file,
     find: 'return raft.votedFor === null || raft.votedFor === candidate;',
@@ -74,15 +74,15 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'vote forgotten when a leader is heard',
-    judge: 'assertion',
+    checker: 'assertion',
     source: 'https://github.com/KanishJebaMathewM/Truxify/issues/6843',
     file: 'consensus/core/follower.ts',
-    find: '  raft.leaderHeardTick = raft.nowTick;',
-    replace: '  raft.leaderHeardTick = raft.nowTick;\n  raft.votedFor = null;',
+    find: '  raft.leaderContactTick = raft.nowTick;',
+    replace: '  raft.leaderContactTick = raft.nowTick;\n  raft.votedFor = null;',
   }),
   mutant({
     name: 'own vote counted before it is on disk',
-    judge: 'election safety',
+    checker: 'election safety',
     source: 'https://github.com/ongardie/raft.tla/pull/5',
     file,
     find: 'export function campaign(raft: RaftState, options: { readonly transfer: boolean }): void {\n  becomeCandidate(raft);',
@@ -91,7 +91,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'votes asked for with a log that is not on disk',
-    judge: 'a promise is on disk',
+    checker: 'a promise is on disk',
     source: 'https://github.com/etcd-io/etcd/issues/14143',
     file,
     find: 'if (isReal && !isLogSettled) raft.sendAfterPersist.push(message);',
@@ -99,7 +99,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'term not persisted',
-    judge: 'a restart remembers',
+    checker: 'a restart remembers',
     source: 'https://github.com/ongardie/raft.tla/pull/5',
     file: 'consensus/core/state/raft-state.ts',
     find: 'this.votedFor = null;\n    this.write.hardStateChanged();',
@@ -107,7 +107,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'pre-vote raises the term',
-    judge: 'a term begins with a campaign',
+    checker: 'a term begins with a campaign',
     source: 'thesis 9.6; https://github.com/canonical/raft/pull/280',
     file: 'consensus/core/raft.ts',
     find: "  if (message.kind === 'pre-vote-request') return false;\n",
@@ -115,7 +115,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'a grant to a pre-vote raises the term',
-    judge: 'a term begins with a campaign',
+    checker: 'a term begins with a campaign',
     source: 'thesis 9.6; https://github.com/etcd-io/etcd/issues/8243',
     file: 'consensus/core/raft.ts',
     find: "  return !(message.kind === 'pre-vote-response' && message.granted);",
@@ -123,7 +123,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'append of a deposed leader taken',
-    judge: 'assertion',
+    checker: 'assertion',
     source: 'https://github.com/vesoft-inc/nebula/issues/685',
     file: 'consensus/core/raft.ts',
     find: "    case 'append-request':\n    case 'heartbeat-request':\n    case 'snapshot-request': {\n      const { lastIndex",
@@ -132,7 +132,7 @@ export const electionMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'entry stamped with a term that the node does not lead',
-    judge: 'log matching',
+    checker: 'log matching',
     source: 'https://github.com/hashicorp/raft/issues/695',
     file: 'consensus/core/raft.ts',
     find: "if (!raft.isLeader) return 'not-leader';",

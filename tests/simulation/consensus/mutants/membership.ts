@@ -5,7 +5,7 @@ import type { Mutant } from '#tests/simulation/mutant.ts';
 export const membershipMutants: readonly Mutant[] = [
   mutant({
     name: 'a learner counts as a voter',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/camunda/camunda/issues/57387',
     file: 'consensus/core/state/raft-state.ts',
     find: 'return peer === undefined ? 0 : of(peer);',
@@ -14,7 +14,7 @@ export const membershipMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'configuration change before the own-term commit',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'Ongaro, raft-dev, 10 July 2015; https://github.com/databendlabs/openraft/pull/2051',
     file: 'consensus/core/membership.ts',
     find: 'if (isOnePending || !raft.isOwnTermCommitted)',
@@ -22,7 +22,7 @@ export const membershipMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'second configuration change while one is pending',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'thesis 4.1',
     file: 'consensus/core/membership.ts',
     find: 'if (isOnePending || !raft.isOwnTermCommitted)',
@@ -30,7 +30,7 @@ export const membershipMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'two voters change at once',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'thesis 4.1, figure 4.3',
     file: 'consensus/core/state/configuration.ts',
     find: 'return removed + added <= 1;',
@@ -38,7 +38,7 @@ export const membershipMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'a removed leader counts itself',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'thesis 4.2.2; https://github.com/etcd-io/etcd/issues/10563',
     file: 'consensus/core/state/raft-state.ts',
     find: 'return quorumReached(this.configuration.voters, (voter) => {',
@@ -46,7 +46,7 @@ export const membershipMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'truncation leaves the configuration in force',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'https://github.com/rabbitmq/ra/pull/600',
     file: 'consensus/core/state/raft-log.ts',
     find: 'while (this.configurationIndex >= index) this.#configurations.pop();',
@@ -54,7 +54,7 @@ export const membershipMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'a wiped node is let in again',
-    judge: 'a restart remembers',
+    checker: 'a restart remembers',
     source: 'https://github.com/etcd-io/etcd/issues/13066, https://github.com/etcd-io/etcd/issues/12483',
     file: 'consensus/driver/founding.ts',
     find: "if (clusterId !== null) return { kind: 'quarantined', clusterId, founded };",
@@ -62,7 +62,7 @@ export const membershipMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'a member that was emptied and added again votes at once',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'Instaface until December 2026; https://github.com/etcd-io/etcd/issues/13066',
     file: 'consensus/driver/founding.ts',
     find: '{ lost: promised }',

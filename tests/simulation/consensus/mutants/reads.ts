@@ -2,13 +2,13 @@ import { mutant } from '#tests/simulation/mutant.ts';
 import type { Mutant } from '#tests/simulation/mutant.ts';
 
 const file = 'consensus/core/reads.ts';
-const judge = 'reads are current';
+const checker = 'reads are current';
 
 /** Bugs that return read indexes that are too low. */
 export const readMutants: readonly Mutant[] = [
   mutant({
     name: 'read answered without a majority',
-    judge,
+    checker,
     source: 'thesis 6.4; https://github.com/Hoverbear/old-raft-rs/issues/107',
     file,
     find: 'raft.quorumReached(reads.newestNumber, (peer) => peer.readConfirmed)',
@@ -16,7 +16,7 @@ export const readMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'read before the first commit of the term',
-    judge,
+    checker,
     source: 'https://github.com/etcd-io/etcd/issues/7331, https://github.com/tikv/tikv/issues/9208',
     file,
     find: 'else if (!raft.isOwnTermCommitted)',
@@ -24,7 +24,7 @@ export const readMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'early reads numbered when the leader is elected',
-    judge,
+    checker,
     source: 'https://github.com/tikv/tikv/pull/6340',
     file,
     find: 'else if (!raft.isOwnTermCommitted) raft.reads.early.push(read);',
@@ -33,7 +33,7 @@ export const readMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'read joins the round that is under way',
-    judge,
+    checker,
     source: 'https://github.com/tikv/tikv/issues/4680',
     file,
     find: 'number: raft.reads.newestNumber + 1, index',
@@ -42,13 +42,13 @@ export const readMutants: readonly Mutant[] = [
   }),
   {
     name: "read answer keyed by the caller's tag",
-    judge,
+    checker,
     source: 'https://github.com/etcd-io/etcd/issues/20418, https://github.com/etcd-io/raft/pull/397',
     edits: [{ file, find: 'const number = ++reads.forwardNumber;', replace: 'const number = request;' }],
   },
   mutant({
     name: 'read answered by a node that does not lead',
-    judge,
+    checker,
     source: 'https://github.com/xline-kv/Xline/issues/870',
     file,
     find: '  else answer(raft, read, null);\n}\n\nexport function onReadIndexResponse',

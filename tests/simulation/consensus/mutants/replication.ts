@@ -8,7 +8,7 @@ const commit = 'consensus/core/replication.ts';
 export const replicationMutants: readonly Mutant[] = [
   {
     name: 'commit of an old term by counting',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'Raft paper 5.4.2, figure 8; https://github.com/logcabin/logcabin/issues/44',
     edits: [
       { file: commit, find: 'raft.log.termAt(replicated) === raft.term', replace: 'true' },
@@ -23,10 +23,10 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'commit beyond the verified prefix',
-    judge: 'state machine safety',
+    checker: 'state machine safety',
     source: 'https://github.com/rabbitmq/ra/pull/508',
     edits: [
-      { file: commit, find: 'lesser(told, provedIndex)', replace: 'lesser(told, raft.log.lastIndex)' },
+      { file: commit, find: 'lesser(leaderCommit, provedIndex)', replace: 'lesser(leaderCommit, raft.log.lastIndex)' },
       // This edit is harmless by itself: the search for the last common entry goes back one entry too far. Without it,
       // the hints are so exact that the first entry sent afterwards always replaces the unverified rest, and the bug
       // would only show after a snapshot.
@@ -39,7 +39,7 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'heartbeat commits beyond the verified prefix',
-    judge: 'state machine safety',
+    checker: 'state machine safety',
     source: 'https://github.com/camunda/camunda/pull/30354',
     edits: [
       {
@@ -49,14 +49,14 @@ export const replicationMutants: readonly Mutant[] = [
       },
       {
         file: follower,
-        find: 'commitAsTold(raft, message.commit, message.commit);',
-        replace: 'commitAsTold(raft, message.commit, raft.log.lastIndex);',
+        find: 'followCommit(raft, message.commit, message.commit);',
+        replace: 'followCommit(raft, message.commit, raft.log.lastIndex);',
       },
     ],
   },
   mutant({
     name: 'truncate on a matching prefix',
-    judge: 'committed stays committed',
+    checker: 'committed stays committed',
     source: 'Raft paper 5.3, figure 2; https://github.com/vesoft-inc/nebula/pull/1303',
     file: follower,
     find: 'raft.log.termAt(entry.index) !== entry.term',
@@ -64,7 +64,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'previous entry compared by index alone',
-    judge: 'log matching',
+    checker: 'log matching',
     source: 'Raft paper 5.3, figure 2',
     file: follower,
     find: 'raft.log.termAt(previousIndex) === previousTerm',
@@ -72,7 +72,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   {
     name: 'answer claims an entry that the message did not prove',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/rabbitmq/rabbitmq-server/pull/16688',
     edits: [
       {
@@ -90,7 +90,7 @@ export const replicationMutants: readonly Mutant[] = [
   },
   {
     name: 'an append proves one entry more than it carries',
-    judge: 'state machine safety',
+    checker: 'state machine safety',
     source: 'https://github.com/rabbitmq/ra/pull/516',
     edits: [
       {
@@ -108,7 +108,7 @@ export const replicationMutants: readonly Mutant[] = [
   },
   mutant({
     name: 'answer to a heartbeat counts as an acknowledgement',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/async-raft/async-raft/issues/98',
     file: 'consensus/core/replication.ts',
     find: '  confirmReads(raft);\n  if (peer.state',
@@ -117,7 +117,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'sent counts as acknowledged',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/databendlabs/openraft/issues/1500',
     file: 'consensus/core/state/progress.ts',
     find: 'this.nextIndex = plus(lastIndex, 1);\n  }',
@@ -126,7 +126,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'entries acknowledged before they are on disk',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'Raft paper, figure 2; https://github.com/lni/dragonboat/issues/201',
     file: follower,
     find: "raft.sendAfterPersist.push({\n    kind: 'append-response',",
@@ -134,7 +134,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'repeated append acknowledged before the first is on disk',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/rabbitmq/ra/pull/516',
     file: follower,
     find: "raft.sendAfterPersist.push({\n    kind: 'append-response',",
@@ -143,7 +143,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'leader counts itself before its own disk',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'thesis 10.2.1',
     file: commit,
     find: 'raft.durability.durableIndex',
@@ -151,7 +151,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'acknowledgement of a write that was truncated since',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/rabbitmq/ra/pull/516 (a late written event confirms entries of a higher term)',
     file: 'consensus/core/state/durability.ts',
     find: 'for (const write of this.#submitted) write.lastIndex = lesser(write.lastIndex, kept);',
@@ -159,7 +159,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'truncation keeps what was durable',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/rabbitmq/rabbitmq-server/pull/16688 (stale last written index on truncation)',
     file: 'consensus/core/state/durability.ts',
     find: '    this.#durableIndex = lesser(this.#durableIndex, kept);\n',
@@ -167,7 +167,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'all writes acknowledged with the first',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'thesis 10.2.1; https://github.com/cockroachdb/cockroach/pull/94165',
     file: 'consensus/core/state/durability.ts',
     find: 'if (write.sequence > sequence) break;',
@@ -175,7 +175,7 @@ export const replicationMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'quorum of half the voters',
-    judge: 'election safety',
+    checker: 'election safety',
     source: 'Raft paper 5.2; https://github.com/camunda/camunda/issues/57387',
     file: 'consensus/core/state/quorum.ts',
     find: 'return Math.floor(voterCount / 2) + 1;',

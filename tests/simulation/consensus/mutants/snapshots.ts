@@ -7,7 +7,7 @@ const follower = 'consensus/core/follower.ts';
 export const snapshotMutants: readonly Mutant[] = [
   mutant({
     name: 'stale snapshot taken',
-    judge: 'assertion',
+    checker: 'assertion',
     source: 'https://github.com/rabbitmq/ra/pull/509',
     file: follower,
     find: 'if (mark.index > raft.commitIndex) {',
@@ -15,7 +15,7 @@ export const snapshotMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'nobody is told that a snapshot replaced the log',
-    judge: 'state machine safety',
+    checker: 'state machine safety',
     source: 'Raft paper, figure 13, step 8',
     file: follower,
     find: '  raft.restart = mark;\n',
@@ -23,15 +23,15 @@ export const snapshotMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'snapshot keeps a suffix that disagrees',
-    judge: 'state machine safety',
+    checker: 'state machine safety',
     source: 'Raft paper, figure 13, step 7; https://github.com/etcd-io/etcd/issues/22442',
     file: follower,
-    find: 'if (raft.log.termAt(mark.index) === mark.term) commitAsTold',
-    replace: 'if (raft.log.termAt(mark.index) !== null) commitAsTold',
+    find: 'if (raft.log.termAt(mark.index) === mark.term) followCommit',
+    replace: 'if (raft.log.termAt(mark.index) !== null) followCommit',
   }),
   mutant({
     name: 'a snapshot that was sent counts as taken',
-    judge: 'assertion',
+    checker: 'assertion',
     source: 'https://github.com/tikv/tikv/issues/3819',
     file: 'consensus/core/replication.ts',
     find: '  peer.isWaiting = true;',
@@ -39,7 +39,7 @@ export const snapshotMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'snapshot acknowledged before it is on disk',
-    judge: 'a promise is on disk',
+    checker: 'a promise is on disk',
     source: 'https://github.com/redpanda-data/redpanda/pull/23921',
     file: follower,
     find: "raft.sendAfterPersist.push({ kind: 'snapshot-response'",
@@ -47,7 +47,7 @@ export const snapshotMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'snapshot leaves the old configuration in force',
-    judge: 'the newest configuration counts',
+    checker: 'the newest configuration counts',
     source: 'https://github.com/databendlabs/openraft/issues/1808',
     file: 'consensus/core/state/raft-log.ts',
     find: '    this.#entries = [];\n    this.#configurations = [{ index: mark.index, configuration: mark.configuration }];\n  }',
@@ -56,15 +56,15 @@ export const snapshotMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'compaction takes the newest configuration for the mark',
-    judge: 'leader completeness',
+    checker: 'leader completeness',
     source: 'https://github.com/redpanda-data/redpanda/pull/14995',
     file: 'consensus/core/state/raft-log.ts',
-    find: 'const inForce = this.#configurations.findLast((placed) => placed.index <= index);',
+    find: 'const inForce = this.#configurations.findLast((each) => each.index <= index);',
     replace: 'const inForce = this.#configurations.at(-1);',
   }),
   mutant({
     name: 'durability survives a snapshot',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/etcd-io/raft/pull/31',
     file: 'consensus/core/state/durability.ts',
     find: '    this.#durability.reset();\n',

@@ -1,13 +1,13 @@
 import { mutant, type Mutant } from '#tests/simulation/mutant.ts';
 
 const file = 'consensus/storage/file-log.ts';
-const judge = 'a restart remembers';
+const checker = 'a restart remembers';
 
 /** Bugs in what a node writes to disk, and in what it assumes to be there. */
 export const storageMutants: readonly Mutant[] = [
   mutant({
     name: 'fsync skipped',
-    judge,
+    checker,
     source: 'https://github.com/etcd-io/etcd/issues/14143',
     file,
     find: 'disk.sync(name, (syncError) => {',
@@ -15,7 +15,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'fsync tried again after an error',
-    judge,
+    checker,
     source: 'fsyncgate, 2018; https://github.com/rostamlabs/rostam/issues/94',
     file,
     find: 'if (syncError !== null) return this.#fail(syncError);',
@@ -24,15 +24,15 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'segment given up before its truncation is durable',
-    judge: 'assertion',
+    checker: 'assertion',
     source: 'https://github.com/redpanda-data/redpanda/pull/29849',
     file,
-    find: 'offset = writeRecord(content, offset, record, place);',
-    replace: 'offset = writeRecord(content, offset, record, place); this.#note(record);',
+    find: 'offset = writeRecord(content, offset, record, location);',
+    replace: 'offset = writeRecord(content, offset, record, location); this.#note(record);',
   }),
   mutant({
     name: 'new segment without the newest vote',
-    judge,
+    checker,
     source: 'https://github.com/etcd-io/etcd/issues/14098',
     file,
     find: "    if (record.kind === 'hard-state') this.#hardState = record.hardState;\n",
@@ -40,7 +40,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'new segment without the newest mark',
-    judge,
+    checker,
     source: 'https://github.com/etcd-io/etcd/issues/22442',
     file,
     find: "if (record.kind === 'reset' || record.kind === 'compact') this.#mark = record.mark;",
@@ -48,7 +48,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'segment removed while an entry in it is needed',
-    judge,
+    checker,
     source: 'https://github.com/redpanda-data/redpanda/issues/3377',
     file: 'consensus/storage/segment-ledger.ts',
     find: 'oldest.lastIndex > markIndex',
@@ -56,7 +56,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'truncated entries come back at a restart',
-    judge,
+    checker,
     source: 'https://github.com/etcd-io/etcd/issues/22442',
     file: 'consensus/storage/log-replay.ts',
     find: 'this.entries = kept(this.entries, (entry) => entry.index < from);',
@@ -64,7 +64,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'record with a wrong checksum believed',
-    judge,
+    checker,
     source: "Alagappan et al., 'Protocol-Aware Recovery', FAST 2018; https://github.com/etcd-io/etcd/issues/5230",
     file: 'consensus/storage/log-format.ts',
     find: 'if (end > source.length || source.readUInt32BE(offset + 8) !== checksum(source, offset, end)) return null;',
@@ -72,7 +72,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'damage in the middle taken for a torn tail',
-    judge,
+    checker,
     source: "Alagappan et al., 'Protocol-Aware Recovery', FAST 2018",
     file: 'consensus/storage/log-replay.ts',
     find: 'if (this.#after !== null) this.#lose(end',
@@ -80,7 +80,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'tail believed that was never synced',
-    judge,
+    checker,
     source: 'fsyncgate, 2018; https://github.com/etcd-io/etcd/issues/14098',
     file: 'consensus/storage/recovery.ts',
     find: 'tail: kept };',
@@ -88,7 +88,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'replies do not wait for earlier writes',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'Raft paper, figure 2',
     file: 'consensus/driver/raft-driver.ts',
     find: 'if (this.#durableSequence === this.#handedSequence)',
@@ -96,7 +96,7 @@ export const storageMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'held replies leave one write too early',
-    judge: 'durable before acknowledged',
+    checker: 'durable before acknowledged',
     source: 'https://github.com/cockroachdb/cockroach/pull/94165',
     file: 'consensus/driver/raft-driver.ts',
     find: 'this.#held[0].sequence <= sequence) {',

@@ -5,7 +5,7 @@ import type { Mutant } from '#tests/simulation/mutant.ts';
 export const transferMutants: readonly Mutant[] = [
   mutant({
     name: 'transfer without stopping proposals',
-    judge: 'a hand-over takes nothing',
+    checker: 'a hand-over takes nothing',
     source: 'thesis 3.10, step 1',
     file: 'consensus/core/raft.ts',
     find: "if (raft.isTransferring) return 'transferring';",

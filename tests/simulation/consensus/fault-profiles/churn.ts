@@ -1,6 +1,6 @@
 import type { Dice } from '#tests/simulation/dice.ts';
-import { noFaults } from '../weather.ts';
-import type { Weather } from '../weather.ts';
+import { noFaults } from '../fault-profile.ts';
+import type { FaultProfile } from '../fault-profile.ts';
 
 const tickUs = 1000;
 
@@ -10,7 +10,7 @@ const tickUs = 1000;
  * number of voters and nodes waiting to join, a single missing check would allow two majorities that do not overlap
  * (Ongaro, raft-dev, 10 July 2015).
  */
-export function drawChurn(dice: Dice): Partial<Weather> {
+export function drawChurn(dice: Dice): Partial<FaultProfile> {
   return {
     kind: 'churn',
     voters: dice.pick([2, 3, 4, 4, 4, 4, 5, 6]),

@@ -1,6 +1,6 @@
 import type { Dice } from '#tests/simulation/dice.ts';
-import { noFaults } from '../weather.ts';
-import type { Weather } from '../weather.ts';
+import { noFaults } from '../fault-profile.ts';
+import type { FaultProfile } from '../fault-profile.ts';
 
 const tickUs = 1000;
 
@@ -8,7 +8,7 @@ const tickUs = 1000;
  * Leaders fail one after the other. Each has a few entries that no other node has, and updates the logs of its peers
  * one entry at a time. Figure 8 of the Raft paper needs this, and so do other bugs in changes of leadership.
  */
-export function drawQuickSuccession(dice: Dice): Partial<Weather> {
+export function drawQuickSuccession(dice: Dice): Partial<FaultProfile> {
   return {
     kind: 'succession',
     voters: dice.pick([3, 5, 5]),

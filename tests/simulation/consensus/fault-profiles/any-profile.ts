@@ -1,11 +1,11 @@
 import type { Dice } from '#tests/simulation/dice.ts';
-import { faultKinds } from '../weather.ts';
-import type { FaultKind, Weather } from '../weather.ts';
+import { faultKinds } from '../fault-profile.ts';
+import type { FaultKind, FaultProfile } from '../fault-profile.ts';
 
 const tickUs = 1000;
 
 /** Each condition is drawn separately, so that a seed can be calm in one respect and extreme in another. */
-export function drawAnyWeather(dice: Dice): Weather {
+export function drawAnyProfile(dice: Dice): FaultProfile {
   const electionTimeoutTicks = dice.pick([5, 8, 10]);
   return {
     kind: 'any',
@@ -44,7 +44,7 @@ export function drawAnyWeather(dice: Dice): Weather {
   };
 }
 
-function drawFaults(dice: Dice): Weather['faults'] {
+function drawFaults(dice: Dice): FaultProfile['faults'] {
   const faults = Object.fromEntries(faultKinds.map((kind) => [kind, dice.chance(shareOf(kind)) ? dice.random() : 0]));
   // If links are cut, they must sometimes be healed.
   return { ...(faults as Record<FaultKind, number>), 'heal-links': 0.3 + dice.random() };

@@ -1,5 +1,5 @@
 import type { Message } from '#consensus/core/types.ts';
-import { Violation, type Hearing, type Judge } from '../evidence.ts';
+import { Violation, type Observation, type Checker } from '../evidence.ts';
 import type { Witness } from '../witness.ts';
 
 /**
@@ -8,11 +8,11 @@ import type { Witness } from '../witness.ts';
  * than that on disk are no longer binding. Neither is the vote request of a node that has followed a leader since and
  * truncated its log.
  */
-export class PromisesAreOnDisk implements Judge {
+export class PromisesAreOnDisk implements Checker {
   readonly property = 'a promise is on disk';
 
-  hear({ witness }: Hearing): void {
-    for (const message of witness.turn.sent) {
+  check({ witness }: Observation): void {
+    for (const message of witness.cycle.sent) {
       const missing = missingOnDisk(message, witness);
       if (missing !== null)
         throw new Violation(this.property, `${witness.id} sends ${message.kind} to ${message.to}, and ${missing}`);

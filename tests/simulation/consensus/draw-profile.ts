@@ -1,19 +1,19 @@
 import type { Dice } from '../dice.ts';
-import type { Weather, WeatherKind } from './weather.ts';
-import { drawAnyWeather } from './weathers/any-weather.ts';
-import { drawChurn } from './weathers/churn.ts';
-import { drawLag } from './weathers/lag.ts';
-import { drawLateAnswers } from './weathers/late-answers.ts';
-import { drawNewDisks } from './weathers/new-disks.ts';
-import { drawProductTimings } from './weathers/product-timings.ts';
-import { drawQuickSuccession } from './weathers/quick-succession.ts';
+import type { FaultProfile, ProfileKind } from './fault-profile.ts';
+import { drawAnyProfile } from './fault-profiles/any-profile.ts';
+import { drawChurn } from './fault-profiles/churn.ts';
+import { drawLag } from './fault-profiles/lag.ts';
+import { drawLateAnswers } from './fault-profiles/late-answers.ts';
+import { drawNewDisks } from './fault-profiles/new-disks.ts';
+import { drawProductTimings } from './fault-profiles/product-timings.ts';
+import { drawQuickSuccession } from './fault-profiles/quick-succession.ts';
 
 /**
- * Half of the seeds use the weather `any`. The others use kinds that create rare situations. With `only`, all seeds use
+ * Half of the seeds use the fault profile `any`. The others use kinds that create rare situations. With `only`, all seeds use
  * that kind.
  */
-export function drawWeather(dice: Dice, only: WeatherKind | null): Weather {
-  const any = drawAnyWeather(dice);
+export function drawProfile(dice: Dice, only: ProfileKind | null): FaultProfile {
+  const any = drawAnyProfile(dice);
   const drawn = dice.random();
   const kind = only ?? kindOf(drawn);
   switch (kind) {
@@ -34,7 +34,7 @@ export function drawWeather(dice: Dice, only: WeatherKind | null): Weather {
   }
 }
 
-function kindOf(drawn: number): WeatherKind {
+function kindOf(drawn: number): ProfileKind {
   if (drawn < 0.5) return 'any';
   if (drawn < 0.6) return 'lag';
   if (drawn < 0.76) return 'succession';

@@ -1,6 +1,6 @@
 import type { Dice } from '#tests/simulation/dice.ts';
-import { noFaults } from '../weather.ts';
-import type { Weather } from '../weather.ts';
+import { noFaults } from '../fault-profile.ts';
+import type { FaultProfile } from '../fault-profile.ts';
 
 const tickUs = 25_000;
 
@@ -8,7 +8,7 @@ const tickUs = 25_000;
  * The product's timings: a tick of 25 ms, a heartbeat each 100 ms, elections after 400 to 800 ms, a network within one
  * data centre, and disks that sync in milliseconds, with more than 20 commands and more than one fault a second.
  */
-export function drawProductTimings(dice: Dice): Partial<Weather> {
+export function drawProductTimings(dice: Dice): Partial<FaultProfile> {
   return {
     kind: 'product',
     tickUs,

@@ -2,21 +2,21 @@ import { impossible } from '../assert.ts';
 import type { Raft } from '../raft.ts';
 import type { Entry, LogIndex, NodeId, Term } from '../types.ts';
 
-interface Judged {
+interface CheckedNode {
   readonly id: NodeId;
   readonly core: Raft;
   readonly isUp: boolean;
 }
 
 /** Checks the safety properties of figure 3 of the Raft paper, without knowing how they are ensured. */
-export class SafetyJudge {
+export class SafetyChecker {
   readonly #leaders = new Map<Term, NodeId>();
   /** Every entry that any node has committed, by index. */
   readonly #committed = new Map<LogIndex, Entry>();
   readonly #completeTerms = new Set<Term>();
   lastCommitted = 0 as LogIndex;
 
-  look(nodes: Iterable<Judged>): void {
+  look(nodes: Iterable<CheckedNode>): void {
     for (const node of nodes) {
       if (!node.isUp) continue;
       const { role, term } = node.core.status();
@@ -25,7 +25,7 @@ export class SafetyJudge {
       if (known !== undefined && known !== node.id)
         impossible(`election safety: ${known} and ${node.id} lead term ${term}`);
       this.#leaders.set(term, node.id);
-      if (!this.#completeTerms.has(term)) this.#judgeCompleteness(node, term);
+      if (!this.#completeTerms.has(term)) this.#checkCompleteness(node, term);
     }
   }
 
@@ -47,7 +47,7 @@ export class SafetyJudge {
    * Leader completeness: an elected leader has every entry that was committed in earlier terms. A node that wins its
    * election after a later term has begun cannot commit anything, and need not have what the later term committed.
    */
-  #judgeCompleteness(node: Judged, term: Term): void {
+  #checkCompleteness(node: CheckedNode, term: Term): void {
     this.#completeTerms.add(term);
     if ([...this.#leaders.keys()].some((later) => later > term)) return;
     const { firstIndex, lastIndex } = node.core.status();
@@ -63,21 +63,21 @@ export class SafetyJudge {
 }
 
 /** Log matching: logs that share an entry with the same index and term are equal up to it. */
-export function judgeLogMatching(nodes: readonly Judged[]): void {
-  for (const [place, one] of nodes.entries()) {
-    for (const other of nodes.slice(place + 1)) judgePair(one, other);
+export function checkLogMatching(nodes: readonly CheckedNode[]): void {
+  for (const [position, one] of nodes.entries()) {
+    for (const other of nodes.slice(position + 1)) checkPair(one, other);
   }
 }
 
-function judgePair(one: Judged, other: Judged): void {
+function checkPair(one: CheckedNode, other: CheckedNode): void {
   const first = Math.max(one.core.status().firstIndex, other.core.status().firstIndex) as LogIndex;
   const ours = one.core.entries(first, Infinity);
   const theirs = other.core.entries(first, Infinity);
   let mustMatch = false;
-  for (let place = Math.min(ours.length, theirs.length) - 1; place >= 0; place--) {
-    const isSame = ours[place]?.term === theirs[place]?.term;
-    if (mustMatch && (!isSame || ours[place]?.data !== theirs[place]?.data)) {
-      impossible(`log matching: ${one.id} and ${other.id} differ at ${first + place}, before an equal entry`);
+  for (let position = Math.min(ours.length, theirs.length) - 1; position >= 0; position--) {
+    const isSame = ours[position]?.term === theirs[position]?.term;
+    if (mustMatch && (!isSame || ours[position]?.data !== theirs[position]?.data)) {
+      impossible(`log matching: ${one.id} and ${other.id} differ at ${first + position}, before an equal entry`);
     }
     mustMatch ||= isSame;
   }

@@ -1,6 +1,6 @@
 import { isAtLeast } from '#consensus/core/state/log-index.ts';
 import type { RecoveredLog } from '#consensus/storage/log-storage.ts';
-import { Violation, type Hearing, type Judge } from '../evidence.ts';
+import { Violation, type Observation, type Checker } from '../evidence.ts';
 import { ShadowLog } from '../shadow-log.ts';
 
 /**
@@ -8,11 +8,11 @@ import { ShadowLog } from '../shadow-log.ts';
  * damaged something, it starts with its term and vote, and either with all entries or with the knowledge of how far
  * they reached.
  */
-export class RestartRemembers implements Judge {
+export class RestartRemembers implements Checker {
   readonly property = 'a restart remembers';
 
-  hear({ witness }: Hearing): void {
-    const { recovered } = witness.turn;
+  check({ witness }: Observation): void {
+    const { recovered } = witness.cycle;
     if (recovered === null) return;
     const possible = new ShadowLog({
       hardState: witness.durable.hardState,

@@ -1,18 +1,18 @@
 import { Violation } from '../evidence.ts';
-import type { Hearing, Judge } from '../evidence.ts';
+import type { Observation, Checker } from '../evidence.ts';
 import { isSameEntry } from '../shadow-log.ts';
 
 /**
  * All nodes commit and apply the same entries in the same order, without gaps or repetitions (Raft paper, figure 3).
  */
-export class StateMachineSafety implements Judge {
+export class StateMachineSafety implements Checker {
   readonly property = 'state machine safety';
 
-  hear({ witness, evidence, claims }: Hearing): void {
-    const { id, turn } = witness;
+  check({ witness, evidence, claims }: Observation): void {
+    const { id, cycle } = witness;
     for (const entry of claims) this.#compare(`${id} commits`, entry, evidence.committedAt(entry.index)?.entry);
     let last: number = witness.appliedIndex;
-    for (const mark of turn.restarts) {
+    for (const mark of cycle.restarts) {
       const committed = evidence.committedAt(mark.index)?.entry;
       if (mark.index <= last)
         throw new Violation(this.property, `${id} applied up to ${last} and restarts after ${mark.index}`);
@@ -23,7 +23,7 @@ export class StateMachineSafety implements Judge {
         );
       last = mark.index;
     }
-    for (const entry of turn.applied) {
+    for (const entry of cycle.applied) {
       if (entry.index !== last + 1) throw new Violation(this.property, `${id} applies ${entry.index} after ${last}`);
       this.#compare(`${id} applies`, entry, evidence.committedAt(entry.index)?.entry);
       last = entry.index;

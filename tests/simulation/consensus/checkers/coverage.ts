@@ -1,8 +1,8 @@
 import { eventsMin, proposalsMin } from '../run-seed.ts';
 import type { SeedResult } from '../run-seed.ts';
-import { weatherKinds } from '../weather.ts';
+import { profileKinds } from '../fault-profile.ts';
 
-type Count = Exclude<keyof SeedResult, 'seed' | 'digest' | 'weather' | 'simulatedUs'>;
+type Count = Exclude<keyof SeedResult, 'seed' | 'digest' | 'profile' | 'simulatedUs'>;
 
 /** Events that must occur at least once for a run to count as a test. */
 const mustOccur: readonly Count[] = [
@@ -37,8 +37,8 @@ export function totalOf(results: readonly SeedResult[], count: Count): number {
 /** Expected events that did not occur. Empty if all did. */
 export function coverageGaps(results: readonly SeedResult[]): readonly string[] {
   const gaps = mustOccur.filter((count) => totalOf(results, count) === 0).map((count) => `no ${count}`);
-  for (const kind of weatherKinds)
-    if (!results.some(({ weather }) => weather === kind)) gaps.push(`no weather '${kind}'`);
+  for (const kind of profileKinds)
+    if (!results.some(({ profile }) => profile === kind)) gaps.push(`no profile '${kind}'`);
   for (const { seed, events, proposals } of results) {
     if (events < eventsMin) gaps.push(`seed ${seed} had only ${events} events`);
     if (proposals < proposalsMin) gaps.push(`seed ${seed} had only ${proposals} proposals`);
@@ -47,7 +47,7 @@ export function coverageGaps(results: readonly SeedResult[]): readonly string[] 
 }
 
 export function coverageLine(results: readonly SeedResult[]): string {
-  const counts = (['events', 'hearings', 'proposals', 'faults', ...mustOccur] as const).map(
+  const counts = (['events', 'checks', 'proposals', 'faults', ...mustOccur] as const).map(
     (count) => `${totalOf(results, count).toLocaleString('en')} ${words[count]}`,
   );
   return `${results.length.toLocaleString('en')} seeds: ${counts.join(', ')}`;
@@ -55,7 +55,7 @@ export function coverageLine(results: readonly SeedResult[]): string {
 
 const words: Readonly<Record<Count, string>> = {
   events: 'events',
-  hearings: 'hearings',
+  checks: 'checks',
   faults: 'faults',
   proposals: 'proposals',
   acknowledged: 'acknowledged',

@@ -1,12 +1,12 @@
 import { Violation } from '../evidence.ts';
-import type { CommittedEntry, Hearing, Judge } from '../evidence.ts';
+import type { CommittedEntry, Observation, Checker } from '../evidence.ts';
 import type { Witness } from '../witness.ts';
 
 /** If an entry was committed in a term, every leader of a later term has it (Raft paper 5.4). */
-export class LeaderCompleteness implements Judge {
+export class LeaderCompleteness implements Checker {
   readonly property = 'leader completeness';
 
-  hear({ witness, everyone, evidence, claims }: Hearing): void {
+  check({ witness, everyone, evidence, claims }: Observation): void {
     const { status, before } = witness;
     const isNewLeader = status?.role === 'leader' && (before?.role !== 'leader' || before.term !== status.term);
     if (isNewLeader)

@@ -1,23 +1,23 @@
 import type { Message } from '#consensus/core/types.ts';
-import { Violation, type Hearing, type Judge } from '../evidence.ts';
+import { Violation, type Observation, type Checker } from '../evidence.ts';
 
 /**
  * Term and commit index never decrease without a restart. After a restart, the term is never older than one in which
  * the node promised something.
  */
-export class OnlyForward implements Judge {
+export class OnlyForward implements Checker {
   readonly property = 'only forward';
   readonly #spokenTerms = new Map<string, number>();
 
-  hear({ witness }: Hearing): void {
-    const { id, disks, status, before, turn } = witness;
+  check({ witness }: Observation): void {
+    const { id, disks, status, before, cycle } = witness;
     const who = `${id} (disk ${disks})`;
     const spokenBefore = this.#spokenTerms.get(who) ?? 0;
     let spoken = spokenBefore;
     if (status !== null) {
       if (status.term < spoken)
         throw new Violation(this.property, `${id} is in term ${status.term} and spoke in term ${spoken}`);
-      if (turn.recovered === null && before !== null) {
+      if (cycle.recovered === null && before !== null) {
         if (status.term < before.term)
           throw new Violation(this.property, `${id} went from term ${before.term} to ${status.term}`);
         if (status.commitIndex < before.commitIndex)
@@ -27,7 +27,7 @@ export class OnlyForward implements Judge {
           );
       }
     }
-    for (const message of turn.sent) if (isPromise(message)) spoken = Math.max(spoken, message.term);
+    for (const message of cycle.sent) if (isPromise(message)) spoken = Math.max(spoken, message.term);
     if (spoken > spokenBefore) this.#spokenTerms.set(who, spoken);
   }
 }

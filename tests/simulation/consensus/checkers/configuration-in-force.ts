@@ -1,22 +1,22 @@
 import { Buffer } from 'node:buffer';
 import type { Configuration, Entry } from '#consensus/core/types.ts';
-import { Violation, type Hearing, type Judge } from '../evidence.ts';
+import { Violation, type Observation, type Checker } from '../evidence.ts';
 import type { Witness } from '../witness.ts';
 
 /**
  * A configuration is in force from its append until it is truncated (thesis 4.1). The configuration in force is the
  * newest in the log, or else that of the snapshot mark.
  */
-export class ConfigurationInForce implements Judge {
+export class ConfigurationInForce implements Checker {
   readonly property = 'the newest configuration counts';
 
-  hear({ witness }: Hearing): void {
+  check({ witness }: Observation): void {
     const { id, log, status } = witness;
     if (status === null || !mayHaveChanged(witness)) return;
-    const placed = log.entries.findLast(({ kind }) => kind === 'configuration');
-    const newest = placed === undefined ? log.mark.configuration : configurationOf(placed);
+    const entry = log.entries.findLast(({ kind }) => kind === 'configuration');
+    const newest = entry === undefined ? log.mark.configuration : configurationOf(entry);
     if (said(status.configuration) === said(newest)) return;
-    const index = placed?.index ?? log.mark.index;
+    const index = entry?.index ?? log.mark.index;
     throw new Violation(
       this.property,
       `${id} counts on ${said(status.configuration)}; entry ${index} of its log says ${said(newest)}`,
@@ -24,9 +24,9 @@ export class ConfigurationInForce implements Judge {
   }
 }
 
-function mayHaveChanged({ before, status, turn }: Witness): boolean {
-  if (turn.recovered !== null || before?.configuration !== status?.configuration) return true;
-  return turn.writes.some(
+function mayHaveChanged({ before, status, cycle }: Witness): boolean {
+  if (cycle.recovered !== null || before?.configuration !== status?.configuration) return true;
+  return cycle.writes.some(
     ({ reset, truncateFrom, compactTo, entries }) =>
       reset !== null ||
       truncateFrom !== null ||
@@ -35,7 +35,7 @@ function mayHaveChanged({ before, status, turn }: Witness): boolean {
   );
 }
 
-/** Decoded here again, because the judge must not rely on the core's own decoding. */
+/** Decoded here again, because the checker must not rely on the core's own decoding. */
 function configurationOf({ data }: Entry): Configuration {
   return JSON.parse(Buffer.from(data).toString('latin1')) as Configuration;
 }

@@ -1,6 +1,6 @@
 import type { Dice } from '#tests/simulation/dice.ts';
-import { noFaults } from '../weather.ts';
-import type { Weather } from '../weather.ts';
+import { noFaults } from '../fault-profile.ts';
+import type { FaultProfile } from '../fault-profile.ts';
 
 const tickUs = 1000;
 
@@ -8,7 +8,7 @@ const tickUs = 1000;
  * Logs are compacted early, and followers lag behind. They are isolated, restart, and receive snapshots twice, late, or
  * after they have already received more from another node.
  */
-export function drawLag(dice: Dice): Partial<Weather> {
+export function drawLag(dice: Dice): Partial<FaultProfile> {
   return {
     kind: 'lag',
     voters: dice.pick([3, 3, 5]),

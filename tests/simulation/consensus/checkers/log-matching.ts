@@ -1,5 +1,5 @@
 import type { Entry } from '#consensus/core/types.ts';
-import { Violation, type Hearing, type Judge } from '../evidence.ts';
+import { Violation, type Observation, type Checker } from '../evidence.ts';
 import { isSameEntry } from '../shadow-log.ts';
 
 interface Seen {
@@ -11,15 +11,15 @@ interface Seen {
  * Two logs with an entry of the same index and term are equal up to it (Raft paper 5.3). Checked step by step: a node
  * with such an entry must have the same data in it, and the same term in the entry before.
  */
-export class LogMatching implements Judge {
+export class LogMatching implements Checker {
   readonly property = 'log matching';
   readonly #seen = new Map<number, Map<number, Seen>>();
 
-  hear({ witness }: Hearing): void {
-    const { turn, log, id } = witness;
-    if (turn.recovered !== null)
-      for (const entry of turn.recovered.entries) this.#compare(id, entry, log.termAt(entry.index - 1));
-    for (const write of turn.writes) {
+  check({ witness }: Observation): void {
+    const { cycle, log, id } = witness;
+    if (cycle.recovered !== null)
+      for (const entry of cycle.recovered.entries) this.#compare(id, entry, log.termAt(entry.index - 1));
+    for (const write of cycle.writes) {
       let previousTerm: number | undefined;
       for (const entry of write.entries) {
         previousTerm ??= log.termAt(entry.index - 1);
@@ -30,7 +30,7 @@ export class LogMatching implements Judge {
   }
 
   #compare(id: string, entry: Entry, previousTerm: number | undefined): void {
-    // Compacted in the same turn. It was compared when it was appended.
+    // Compacted in the same cycle. It was compared when it was appended.
     if (previousTerm === undefined) return;
     const terms = this.#seen.get(entry.index) ?? new Map<number, Seen>();
     this.#seen.set(entry.index, terms);

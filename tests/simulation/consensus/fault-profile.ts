@@ -1,12 +1,12 @@
-export const weatherKinds = ['any', 'succession', 'churn', 'new-disks', 'lag', 'late', 'product'] as const;
-export type WeatherKind = (typeof weatherKinds)[number];
+export const profileKinds = ['any', 'succession', 'churn', 'new-disks', 'lag', 'late', 'product'] as const;
+export type ProfileKind = (typeof profileKinds)[number];
 
 /**
  * The conditions and fault rates of one seed. Drawn for each seed, so that it can be calm in one respect and extreme in
  * another.
  */
-export interface Weather {
-  readonly kind: WeatherKind;
+export interface FaultProfile {
+  readonly kind: ProfileKind;
   /** Simulated microseconds between two ticks of a node with a correct clock. */
   readonly tickUs: number;
   /** Number of events in the phase with faults. */

@@ -1,15 +1,15 @@
 import { Violation } from '../evidence.ts';
-import type { Hearing, Judge } from '../evidence.ts';
+import type { Observation, Checker } from '../evidence.ts';
 
 /** A read index covers everything that any client had been told about when the read was requested (thesis 6.4). */
-export class ReadsAreCurrent implements Judge {
+export class ReadsAreCurrent implements Checker {
   readonly property = 'reads are current';
   readonly #asked = new Map<string, number>();
 
-  hear({ witness, evidence }: Hearing): void {
-    const { id, life, turn } = witness;
-    for (const request of turn.readsAsked) this.#asked.set(`${id} ${life} ${request}`, evidence.acknowledgedIndex);
-    for (const { request, index } of turn.readsReady) {
+  check({ witness, evidence }: Observation): void {
+    const { id, life, cycle } = witness;
+    for (const request of cycle.readsAsked) this.#asked.set(`${id} ${life} ${request}`, evidence.acknowledgedIndex);
+    for (const { request, index } of cycle.readsReady) {
       if (index === null) continue;
       const least = this.#asked.get(`${id} ${life} ${request}`);
       if (least === undefined) throw new Violation(this.property, `${id} answers read ${request}, which nobody asked`);

@@ -1,6 +1,6 @@
 import type { Dice } from '#tests/simulation/dice.ts';
-import { noFaults } from '../weather.ts';
-import type { Weather } from '../weather.ts';
+import { noFaults } from '../fault-profile.ts';
+import type { FaultProfile } from '../fault-profile.ts';
 
 const tickUs = 1000;
 
@@ -8,7 +8,7 @@ const tickUs = 1000;
  * There are few members. Some are down for long, while others are removed, emptied and added again. A node that returns
  * counts on the votes of members that have forgotten what they acknowledged.
  */
-export function drawNewDisks(dice: Dice): Partial<Weather> {
+export function drawNewDisks(dice: Dice): Partial<FaultProfile> {
   return {
     kind: 'new-disks',
     voters: dice.pick([2, 3, 3, 3, 4]),

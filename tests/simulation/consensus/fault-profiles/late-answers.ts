@@ -1,6 +1,6 @@
 import type { Dice } from '#tests/simulation/dice.ts';
-import { noFaults } from '../weather.ts';
-import type { Weather } from '../weather.ts';
+import { noFaults } from '../fault-profile.ts';
+import type { FaultProfile } from '../fault-profile.ts';
 
 const tickUs = 1000;
 const electionTimeoutTicks = 5;
@@ -10,7 +10,7 @@ const electionTimeoutTicks = 5;
  * process, term or campaign arrives later. Leaders fail, candidates lose power during writes, and disks are slow.
  * Usually without pre-vote, which would keep a node with a shortened log from campaigning.
  */
-export function drawLateAnswers(dice: Dice): Partial<Weather> {
+export function drawLateAnswers(dice: Dice): Partial<FaultProfile> {
   return {
     kind: 'late',
     voters: dice.pick([3, 3, 3, 3, 5]),

@@ -6,7 +6,7 @@ import type { NodeState, NodeStates, Outcome } from './node-states.ts';
 type Nodes = readonly [NodeState, NodeState, NodeState];
 
 /**
- * The past events that the judge remembers. As few as possible, because two worlds that differ in them count as two
+ * The past events that the checker remembers. As few as possible, because two worlds that differ in them count as two
  * states.
  */
 interface History {
@@ -24,7 +24,7 @@ interface History {
 }
 
 /** Checks the properties of figure 3 of the Raft paper for three nodes and their history. Throws `Violation`. */
-export class Judge {
+export class Checker {
   readonly #states: NodeStates;
   readonly #texts = new Interned();
   readonly #histories: History[] = [];
@@ -93,7 +93,7 @@ export class Judge {
     let shared = Math.min(a.length, b.length) - 1;
     while (shared >= 0 && this.#termOf(a[shared]) !== this.#termOf(b[shared])) shared--;
     let match = true;
-    for (let place = 0; place <= shared; place++) if (a[place] !== b[place]) match = false;
+    for (let position = 0; position <= shared; position++) if (a[position] !== b[position]) match = false;
     this.#matching.set(key, match);
     return match;
   }
@@ -145,9 +145,9 @@ function oneLeaderATerm(history: History, { node, term }: NodeState): History {
  */
 function sameCommits(history: History, { node, term, log, commit }: NodeState): History {
   const { committed } = history;
-  for (let place = 0; place < Math.min(commit, committed.length); place++) {
-    if (log[place] !== committed[place])
-      throw new Violation('state machine safety', `${names[node]} commits another entry at ${place + 1}`);
+  for (let position = 0; position < Math.min(commit, committed.length); position++) {
+    if (log[position] !== committed[position])
+      throw new Violation('state machine safety', `${names[node]} commits another entry at ${position + 1}`);
   }
   if (commit <= committed.length) return history;
   const added = log.slice(committed.length, commit);
@@ -162,7 +162,7 @@ function sameCommits(history: History, { node, term, log, commit }: NodeState): 
 function sameApplied({ committed }: History, before: NodeState, next: NodeState, applied: readonly number[]): void {
   const first = next.commit - applied.length;
   const isGapless = applied.length === Math.max(0, next.commit - before.commit);
-  if (!isGapless || applied.some((entry, place) => committed[first + place] !== entry))
+  if (!isGapless || applied.some((entry, position) => committed[first + position] !== entry))
     throw new Violation('state machine safety', `${names[next.node]} applies what is not committed there`);
 }
 
@@ -170,11 +170,11 @@ function sameApplied({ committed }: History, before: NodeState, next: NodeState,
 function leadersHoldCommitted({ committed, committedInTerms }: History, nodes: Nodes): void {
   for (const { node, isLeader, term, log } of nodes) {
     if (!isLeader) continue;
-    for (let place = 0; place < committed.length; place++) {
-      if ((committedInTerms[place] ?? 0) <= term && log[place] !== committed[place])
+    for (let position = 0; position < committed.length; position++) {
+      if ((committedInTerms[position] ?? 0) <= term && log[position] !== committed[position])
         throw new Violation(
           'leader completeness',
-          `${names[node]} leads term ${term} without committed entry ${place + 1}`,
+          `${names[node]} leads term ${term} without committed entry ${position + 1}`,
         );
     }
   }
@@ -182,10 +182,11 @@ function leadersHoldCommitted({ committed, committedInTerms }: History, nodes: N
 
 /** From its commit on, an entry is always on the disks of a majority. */
 function committedIsOnAMajority({ committed }: History, nodes: Nodes): void {
-  for (let place = 0; place < committed.length; place++) {
+  for (let position = 0; position < committed.length; position++) {
     let disks = 0;
-    for (const { diskLog } of nodes) if (diskLog[place] === committed[place]) disks++;
-    if (disks < 2) throw new Violation('committed stays committed', `entry ${place + 1} is on ${disks} disks of three`);
+    for (const { diskLog } of nodes) if (diskLog[position] === committed[position]) disks++;
+    if (disks < 2)
+      throw new Violation('committed stays committed', `entry ${position + 1} is on ${disks} disks of three`);
   }
 }
 

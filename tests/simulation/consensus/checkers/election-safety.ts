@@ -1,12 +1,12 @@
 import { Violation } from '../evidence.ts';
-import type { Hearing, Judge } from '../evidence.ts';
+import type { Observation, Checker } from '../evidence.ts';
 
 /** At most one node leads in a term, and only without a restart in between (Raft paper, figure 3). */
-export class ElectionSafety implements Judge {
+export class ElectionSafety implements Checker {
   readonly property = 'election safety';
   readonly #leaders = new Map<number, string>();
 
-  hear({ witness }: Hearing): void {
+  check({ witness }: Observation): void {
     const { status, before, id, life } = witness;
     if (status === null || status.role !== 'leader') return;
     if (before !== null && before.role === 'leader' && before.term === status.term) return;

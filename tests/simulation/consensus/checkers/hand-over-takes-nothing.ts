@@ -1,14 +1,14 @@
 import { Violation } from '../evidence.ts';
-import type { Hearing, Judge } from '../evidence.ts';
+import type { Observation, Checker } from '../evidence.ts';
 
 /**
  * A leader appends nothing during a leadership transfer (thesis 3.10). The target has its complete log, and later
  * entries would be overwritten, with an unknown outcome for clients.
  */
-export class HandOverTakesNothing implements Judge {
+export class HandOverTakesNothing implements Checker {
   readonly property = 'a hand-over takes nothing';
 
-  hear({ witness }: Hearing): void {
+  check({ witness }: Observation): void {
     const { before, id, status } = witness;
     if (before === null || status?.role !== 'leader' || status.term !== before.term) return;
     const { lastIndex, term, transferringTo } = status;
