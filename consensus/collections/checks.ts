@@ -30,12 +30,12 @@ export function string(value: unknown): value is string {
 
 /** For what is trusted to be of this type, so that only its outer form is checked. */
 export function recordOf<Value>(): Check<Value> {
-  return record as unknown as Check<Value>;
+  return (value): value is Value => record(value);
 }
 
 /** A number or text that has a type of its own, such as an index of the log or the id of a node. */
 export function branded<Value extends number | string>(check: Check<Value extends number ? number : string>) {
-  return check as unknown as Check<Value>;
+  return check as Check<Value>;
 }
 
 export function orNull<Value>(check: Check<Value>): Check<Value | null> {

@@ -21,7 +21,7 @@ const derivedFields: ReadonlySet<string> = new Set(['_before', '_after', '_statu
 const leaderFields: ReadonlySet<string> = new Set(['heartbeatAtTick', 'termStartIndex', 'uncommittedBytes']);
 
 export function stateOf(core: Raft): RaftState {
-  const { _raft: state } = core as unknown as { readonly _raft?: RaftState };
+  const { _raft: state }: Raft & { readonly _raft?: RaftState } = core;
   assert(state !== undefined, 'the core was loaded before its private fields were revealed');
   return state;
 }

@@ -7,7 +7,7 @@ import type { Bounds } from './bounds.ts';
 import { copyOf, stateOf, textOfCore, textOfEntry } from './core-image.ts';
 import { Interned } from './interned.ts';
 
-export const names = ['n1', 'n2', 'n3'] as const as unknown as readonly NodeId[];
+export const names: readonly NodeId[] = ['n1', 'n2', 'n3'] as NodeId[];
 
 export const electionTimeoutTicks = 2;
 
