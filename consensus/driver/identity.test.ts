@@ -50,7 +50,7 @@ describe('the identity of a data folder', () => {
     expect(openIdentity(options).state).toEqual({ kind: 'empty' });
   });
 
-  it('of a node that joined later keeps the start of its log, in a format that v0.1 refuses', () => {
+  it('of a node that joined later keeps the start of its log, in format 2', () => {
     const options = newFolder();
     addLog(options);
     const configuration = { voters: members, learners: ['n4' as NodeId] };

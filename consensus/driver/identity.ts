@@ -52,10 +52,8 @@ export class IdentityError extends Error {
 }
 
 const fileName = 'identity.json';
-/**
- * Format 2 is for a node that joined later. Version 0.1 of the program would take such a node for a founding member.
- */
 const formatVersion = 1;
+/** For a node that joined later. A program that reads only format 1 would take it for an initial member. */
 const joinedFormatVersion = 2;
 
 export interface IdentityOptions {
@@ -146,8 +144,7 @@ function parseIdentity(path: string, text: string): Identity {
   }
   const identity = { nodeId: nodeId as NodeId, state, members };
   if (fields.joined === undefined) return identity;
-  // Early versions did not store the end of the leader's log. Then the node must at least reach an entry of the
-  // leader's term.
+  // For stored data of 0.1.0: `lastIndex` may be missing. Then the node must at least reach an entry of the leader's term.
   const joined = { lastIndex: 0, ...fields.joined };
   if (!isJoining(joined)) throw damaged('the field `joined` is invalid');
   return { ...identity, joined };

@@ -181,7 +181,7 @@ function introduce(settings: HandshakeSettings, to: NodeId): Buffer {
       from: settings.self,
       to,
       cluster: settings.clusterId,
-      // Nodes of version 0.1 refuse an introduction without this text, and do not use it.
+      // For mixed nodes of 0.1.0: they refuse an introduction without this text. Later versions ignore it.
       schema: '',
       nonce: settings.nonce.toString('base64'),
     }),

@@ -286,7 +286,7 @@ function wholeWords(searched: SearchedType, { properties }: Pick<Entity, 'proper
   );
 }
 
-/** Writes the parts of the words that versions wrote which did not know them. The words can be searched in the meantime. */
+/** For stored data of 0.1.0: adds the parts of words, which that version did not index. The words can be searched in the meantime. */
 export function partsMigration(searched: SearchedType): Migration {
   const { type } = searched;
   return {
@@ -304,7 +304,7 @@ export function partsMigration(searched: SearchedType): Migration {
 }
 
 /**
- * Writes the mentions and hashtags of posts again. This is for stored data: versions up to 0.2.1 took `@ada’s` for another person than `@ada`.
+ * For stored data of 0.2.1: writes the mentions and hashtags of posts again, because that version took `@ada’s` for another person than `@ada`.
  * The posts can be searched in the meantime.
  */
 export function tagsMigration(searched: SearchedType): Migration {

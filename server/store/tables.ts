@@ -150,7 +150,7 @@ const schemaVersion = 1;
 
 /** The longest names of types and of indexed properties. With a unique key they must fit an index of MySQL (3,072 bytes). */
 const nameCharactersMax = 191;
-/** The same in tables of earlier versions. */
+/** For stored data of 0.1.0: the same limit in its tables. */
 const formerNameCharactersMax = 64;
 
 /**
@@ -215,7 +215,7 @@ export async function createTables(db: Kysely<Tables>, flavour: Flavour, wanted:
 }
 
 /**
- * Makes room for long names in the tables of earlier versions. MySQL only changes the description of a table for this, so it takes no longer
+ * For stored data of 0.1.0: widens the columns for names. MySQL only changes the description of a table for this, so it takes no longer
  * for many rows. Without the right to alter tables, they stay as they are, which is enough for most names.
  */
 export async function widenNames(db: Kysely<Tables>, flavour: Flavour): Promise<void> {

@@ -1,4 +1,4 @@
-/** Goal: long names of types work in MySQL and MariaDB as they do in SQLite, also in tables that an earlier version has created. */
+/** Goal: long names of types work in MySQL and MariaDB as they do in SQLite, also in tables that version 0.1.0 has created. */
 import { createConnection } from 'mysql2/promise';
 import { expect, it } from 'vitest';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
@@ -10,7 +10,7 @@ import { claimOf, withStore } from '#tests/support/services/store-places.ts';
 const database = await sharedDatabase();
 
 describeWithService('names in MySQL', database, (service) => {
-  it('takes long names of types, also in the tables of an earlier version', async () => {
+  it('takes long names of types, also in the tables of version 0.1.0', async () => {
     const url = service.freshUrl();
     await withStore(url, async (store) => void (await store.claim(claimOf(1))));
     const type = 'T'.repeat(100);

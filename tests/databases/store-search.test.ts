@@ -6,7 +6,7 @@ import type { GraphStore } from '#server/graph/store-port.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryPrivateStore, withStore } from '#tests/support/services/store-places.ts';
 
-/** More people than earlier versions searched through. */
+/** So many people that a search which examines only the first 10,000 misses some. */
 const people = 12_000;
 const perEntry = 2_000;
 const claim = claimOf(1);

@@ -11,7 +11,7 @@ export interface Holder {
   readonly pid: number;
   /** When the process started, as the operating system writes it. It is only compared, never parsed. */
   readonly started: string;
-  /** The inode of the folder that holds the file. A copy of the folder contains the same records. Absent in earlier versions. */
+  /** The inode of the folder that holds the file, since a copy of the folder has the same records. For stored data of 0.1.0: it may be absent. */
   readonly folder?: number;
 }
 
