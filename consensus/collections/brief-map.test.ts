@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { BriefMap } from './waiting.ts';
+import { BriefMap } from './brief-map.ts';
 
 it('answers like a Map', () => {
   const map = new BriefMap<string, number>();

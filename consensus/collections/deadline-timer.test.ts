@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { DeadlineTimer, type TimerClock } from './waiting.ts';
+import type { TimerClock } from './timer-clock.ts';
+import { DeadlineTimer } from './deadline-timer.ts';
 
 /** Runs each planned call when its time comes. */
 class TestClock implements TimerClock {

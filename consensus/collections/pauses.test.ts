@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { afterRunning } from './waiting.ts';
+import { afterRunning } from './pauses.ts';
 
 /** As if the process was stopped: the clock goes on, and nothing runs. */
 function pause(ms: number): void {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { growingPauseMs, retry } from './waiting.ts';
+import { growingPauseMs, retry } from './retry.ts';
 
 const pauses = { firstMs: 100, maxMs: 1_000 };
 

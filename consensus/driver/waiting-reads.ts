@@ -1,5 +1,5 @@
 import type { LogIndex, ReadReady } from '../core/types.ts';
-import { BriefMap } from '../collections/waiting.ts';
+import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { ReadIndexFailed } from './raft-node.ts';
 
 interface WaitingRead {

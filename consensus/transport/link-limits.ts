@@ -1,4 +1,4 @@
-import { growingPauseMs } from '../collections/waiting.ts';
+import { growingPauseMs } from '#consensus/collections/retry.ts';
 
 /** All limits of the links of one node. Sizes are those of encoded frames. */
 export interface LinkLimits {

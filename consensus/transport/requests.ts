@@ -1,6 +1,8 @@
 import { randomInt } from 'node:crypto';
 import type { NodeId } from '../core/types.ts';
-import { BriefMap, DeadlineTimer, processClock } from '../collections/waiting.ts';
+import { processClock } from '#consensus/collections/timer-clock.ts';
+import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
+import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { LinkError, requestFailed, type Payload, type Channel } from './links.ts';
 import type { FrameHead } from './frame.ts';
 

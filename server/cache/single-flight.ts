@@ -1,4 +1,4 @@
-import { BriefMap } from '#consensus/collections/waiting.ts';
+import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { cacheKeyText, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';

@@ -1,5 +1,6 @@
 import { uptime } from 'node:os';
-import { type TimerClock, processClock, callAt } from '#consensus/collections/waiting.ts';
+import { type TimerClock, processClock } from '#consensus/collections/timer-clock.ts';
+import { callAt } from '#consensus/collections/pauses.ts';
 import type { TimeMs } from '#server/graph/identifiers.ts';
 
 /** Where a process reads time from, all in milliseconds. */

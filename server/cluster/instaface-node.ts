@@ -1,5 +1,5 @@
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
-import { delay } from '#consensus/collections/waiting.ts';
+import { delay } from '#consensus/collections/timer-clock.ts';
 import { checkMessage } from '#consensus/driver/check-message.ts';
 import { isFoundingQuestion, type FoundingQuestion, type FoundingAnswer } from '#consensus/driver/founding.ts';
 import type { RaftNodeEvents } from '#consensus/driver/raft-node.ts';

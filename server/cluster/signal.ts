@@ -1,4 +1,5 @@
-import { BriefMap, DeadlineTimer } from '#consensus/collections/waiting.ts';
+import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
+import { BriefMap } from '#consensus/collections/brief-map.ts';
 import type { Clock } from './clock.ts';
 
 /** How many callers go on in one macrotask. Each may work for a fraction of a millisecond, and other work must have its turn. */

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { Redis } from 'ioredis';
-import { growingPauseMs, retry } from '#consensus/collections/waiting.ts';
+import { growingPauseMs, retry } from '#consensus/collections/retry.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { ConfigError } from './config.ts';
 import { withoutPassword } from './service-url.ts';

@@ -2,7 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createBirpc, type BirpcReturn } from 'birpc';
-import { afterRunning } from '#consensus/collections/waiting.ts';
+import { afterRunning } from '#consensus/collections/pauses.ts';
 import type { JobCall, JobError, JobMessage, JobProcessCalls, LeaderCalls } from './job-process.ts';
 
 export interface JobRunnerOptions extends LeaderCalls {

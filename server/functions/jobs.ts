@@ -1,5 +1,6 @@
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
-import { delay, processClock, retry } from '#consensus/collections/waiting.ts';
+import { delay, processClock } from '#consensus/collections/timer-clock.ts';
+import { retry } from '#consensus/collections/retry.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
 import type { Properties } from '#server/graph/entity.ts';

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import type { BirpcReturn } from 'birpc';
-import { retry } from '#consensus/collections/waiting.ts';
+import { retry } from '#consensus/collections/retry.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MemberCalls, ReplicaCalls } from '#server/cluster/replica/remote-member.ts';
 import { hungMs } from '#server/cluster/replica/replica-feed.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Kysely } from 'kysely';
-import { retry } from '#consensus/collections/waiting.ts';
+import { retry } from '#consensus/collections/retry.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { CacheKey, CacheValue, StoreQuery } from '#server/graph/cache-key.ts';
 import type { TimeMs, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';

@@ -3,7 +3,7 @@
  * brings the first table of the map there. Run it with `--expose-gc`.
  */
 import { getHeapSpaceStatistics } from 'node:v8';
-import { BriefMap } from '../waiting.ts';
+import { BriefMap } from '../brief-map.ts';
 
 const inMap = 64;
 const values = 20_000;

@@ -1,4 +1,5 @@
-import { retry, delay } from '#consensus/collections/waiting.ts';
+import { delay } from '#consensus/collections/timer-clock.ts';
+import { retry } from '#consensus/collections/retry.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import { assert, AssertionFailed } from '#server/graph/errors.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';

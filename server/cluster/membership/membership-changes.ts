@@ -1,4 +1,4 @@
-import { delay } from '#consensus/collections/waiting.ts';
+import { delay } from '#consensus/collections/timer-clock.ts';
 import { encodeConfiguration, membersOf } from '#consensus/core/state/configuration.ts';
 import type { Configuration, MemberAddress, RaftStatus } from '#consensus/core/types.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';

@@ -1,5 +1,5 @@
 import { type Links, LinkError } from '#consensus/transport/links.ts';
-import { BriefMap } from '#consensus/collections/waiting.ts';
+import { BriefMap } from '#consensus/collections/brief-map.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import { SingleFlight } from '#server/cache/single-flight.ts';
 import type { Tail } from '#server/cache/tail.ts';

@@ -1,6 +1,8 @@
 import { randomFillSync } from 'node:crypto';
 import { v7 } from 'uuid';
-import { BriefMap, wasPausedAt, retry } from '#consensus/collections/waiting.ts';
+import { wasPausedAt } from '#consensus/collections/pauses.ts';
+import { retry } from '#consensus/collections/retry.ts';
+import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { LinkError } from '#consensus/transport/links.ts';
 import { hashCommand, type Command, type CommandRequest } from '#server/graph/evaluation/command.ts';
 import { GraphError } from '#server/graph/errors.ts';

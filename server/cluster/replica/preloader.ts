@@ -1,5 +1,6 @@
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
-import { delay, retry } from '#consensus/collections/waiting.ts';
+import { delay } from '#consensus/collections/timer-clock.ts';
+import { retry } from '#consensus/collections/retry.ts';
 import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import type { UnloadedList } from '#server/cache/coverage.ts';
 import { edgesHeldMax } from '#server/cache/packed-values.ts';

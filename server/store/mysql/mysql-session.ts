@@ -1,6 +1,6 @@
 import type { Connection } from 'mysql2';
 import type * as Driver from 'mysql2';
-import { afterRunning } from '#consensus/collections/waiting.ts';
+import { afterRunning } from '#consensus/collections/pauses.ts';
 import { StoreError } from '#server/graph/store-port.ts';
 import type { SqlRow, SqlValue } from '../engine.ts';
 import { describeAddress, type MysqlAddress } from './mysql-address.ts';
