@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { bytesOf, diceOf, nodeId, TestNetwork, type TestNode } from './testing/network.ts';
-import type { LogIndex, LogPlace, Term } from './types.ts';
+import type { LogIndex, EntryId, Term } from './types.ts';
 
 const three = ['n1', 'n2', 'n3'];
 
@@ -198,11 +198,11 @@ function withEntries(): TestNetwork {
 }
 
 /** Restarts the node with a disk that has nothing after `kept`. The node knows of the loss unless `lost` is null. */
-function damage(network: TestNetwork, name: string, kept: number, lost?: LogPlace | null): TestNode {
+function damage(network: TestNetwork, name: string, kept: number, lost?: EntryId | null): TestNode {
   const node = network.node(name);
   if (node.isUp) network.crash(name);
   const { disk } = node;
-  const end: LogPlace = {
+  const end: EntryId = {
     index: (disk.mark.index + disk.entries.length) as LogIndex,
     term: disk.entries.at(-1)?.term ?? disk.mark.term,
   };

@@ -1,5 +1,5 @@
 import { greater, isAtLeast } from './state/log-index.ts';
-import type { MessageOf, LogIndex, LogPlace } from './types.ts';
+import type { MessageOf, LogIndex, EntryId } from './types.ts';
 import type { RaftState } from './state/raft-state.ts';
 
 /**
@@ -23,7 +23,7 @@ import type { RaftState } from './state/raft-state.ts';
  * Records that the log once ended at least at this entry and no longer does. This must be durable before any other
  * message leaves.
  */
-export function noteLoss(raft: RaftState, lost: LogPlace): void {
+export function noteLoss(raft: RaftState, lost: EntryId): void {
   if (raft.lost !== null && isAtLeast(raft.lost, lost)) return;
   raft.lost = lost;
   raft.write.repairChanged();

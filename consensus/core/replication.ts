@@ -4,7 +4,7 @@ import { entryBytes } from './state/raft-log.ts';
 import { lesser, plus, isAtLeast } from './state/log-index.ts';
 import { forgetThoseWhoLeft } from './membership.ts';
 import { abortOverdueTransfer, continueTransfer, leaveHungDisk } from './transfer.ts';
-import type { MessageOf, LogIndex, LogPlace, Term } from './types.ts';
+import type { MessageOf, LogIndex, EntryId, Term } from './types.ts';
 import type { Progress } from './state/progress.ts';
 import type { RaftState } from './state/raft-state.ts';
 import { becomeFollower } from './elections.ts';
@@ -118,7 +118,7 @@ function onAppendResponse(raft: RaftState, peer: Progress, message: MessageOf<'a
  * Whether a node that repairs its log up to `lost` will then hold everything that it acknowledged to this leader, see
  * `repair.ts`.
  */
-function covers(raft: RaftState, peer: Progress, lost: LogPlace): boolean {
+function covers(raft: RaftState, peer: Progress, lost: EntryId): boolean {
   return isAtLeast(lost, { index: peer.matchIndex, term: termOfMatch(raft, peer) });
 }
 

@@ -71,7 +71,7 @@ export interface SnapshotMark {
 }
 
 /** Identifies an entry by index and term. Two logs that both contain it are equal up to it (Raft paper 5.3). */
-export interface LogPlace {
+export interface EntryId {
   readonly index: LogIndex;
   readonly term: Term;
 }
@@ -113,7 +113,7 @@ export type Message =
        * On refusal: this log lost entries that it had acknowledged up to here, so the leader searches again for the
        * last common entry.
        */
-      readonly lost?: LogPlace;
+      readonly lost?: EntryId;
     })
   | (Envelope & {
       readonly kind: 'heartbeat-request';
@@ -158,7 +158,7 @@ export interface Persist {
    * The last entry that the log had acknowledged and now lacks, or null if it is complete again. Absent: no
    * change.
    */
-  readonly lost?: LogPlace | null;
+  readonly lost?: EntryId | null;
 }
 
 /** The answer to `readIndex`. Serve the read once `index` is applied. Null: leadership changed, ask again. */
@@ -226,7 +226,7 @@ export interface RaftStatus {
    * The end of this log before it lost entries. The node neither votes nor campaigns until it has them again. Absent:
    * nothing is missing.
    */
-  readonly lost?: LogPlace;
+  readonly lost?: EntryId;
   /** Empty unless this node is the leader. */
   readonly progress: readonly PeerProgress[];
 }
@@ -292,7 +292,7 @@ export interface RaftOptions {
    * Set if the log has lost entries: the last entry that it may have held before. The node does not vote until the log
    * is repaired. Default null: nothing is missing.
    */
-  readonly lost?: LogPlace | null;
+  readonly lost?: EntryId | null;
   /**
    * After this many ticks without a message from a leader, a follower waits for its slot, which begins within the same
    * time again. Then it campaigns (`election-timer.ts`).

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { encodeConfiguration } from '#consensus/core/state/configuration.ts';
 import { entry, logOf, nodeId, TestNetwork } from '#consensus/core/testing/network.ts';
-import type { Configuration, LogIndex, LogPlace, SnapshotMark, Term } from '../core/types.ts';
+import type { Configuration, LogIndex, EntryId, SnapshotMark, Term } from '../core/types.ts';
 import type { RecoveredLog } from '../storage/log-storage.ts';
 import { foundedLog, type Joining } from './founding.ts';
 
@@ -17,7 +17,7 @@ const emptyLog: RecoveredLog = {
   entries: [],
   tornBytes: 0,
 };
-const entryId = (index: number, term: number): LogPlace => ({ index: index as LogIndex, term: term as Term });
+const entryId = (index: number, term: number): EntryId => ({ index: index as LogIndex, term: term as Term });
 const joined: Joining = {
   clusterId: 'c',
   term: 3 as Term,

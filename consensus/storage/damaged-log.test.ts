@@ -7,7 +7,7 @@ import { Buffer } from 'node:buffer';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isAtLeast } from '#consensus/core/state/log-index.ts';
-import type { LogIndex, LogPlace, NodeId, Persist, Term } from '../core/types.ts';
+import type { LogIndex, EntryId, NodeId, Persist, Term } from '../core/types.ts';
 import { newSegment, segmentHeaderLength, segmentName } from './log-format.ts';
 import { crc32c } from './crc32c.ts';
 import { openFileLog } from './file-log.ts';
@@ -231,7 +231,7 @@ const standingLength = 40 + 6 + 'n1'.length;
 /** Either every entry is there, or the log knows up to where it reached. In both cases term and vote are there. */
 function expectNoSilentLoss(recovered: RecoveredLog, state: NaiveState): void {
   expect(recovered.hardState).toEqual(state.hardState);
-  const end: LogPlace = state.entries.at(-1) ?? state.mark;
+  const end: EntryId = state.entries.at(-1) ?? state.mark;
   if (recovered.lost === undefined) {
     expect(recovered.entries.at(-1)?.index ?? recovered.mark.index).toBe(end.index);
     // A compaction may be forgotten. Then the log holds more entries than needed.

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { assert } from '../core/assert.ts';
-import type { HardState, LogPlace, Persist, SnapshotMark, Entry, LogIndex, Term } from '../core/types.ts';
+import type { HardState, EntryId, Persist, SnapshotMark, Entry, LogIndex, Term } from '../core/types.ts';
 import type { Disk } from './disk.ts';
 import type { LogStorage, RecoveredLog } from './log-storage.ts';
 import { recoverLog, type OpenedLog } from './recovery.ts';
@@ -60,7 +60,7 @@ class FileLog implements LogStorage {
   #hardState: HardState;
   #mark: SnapshotMark;
   readonly #terms: TermStarts;
-  #lost: LogPlace | null;
+  #lost: EntryId | null;
   #writing = false;
   #removing = false;
   #failed = false;
@@ -153,7 +153,7 @@ class FileLog implements LogStorage {
   }
 
   /** The last entry that others may rely on, according to the durable records. */
-  get #promised(): LogPlace {
+  get #promised(): EntryId {
     return this.#lost ?? this.#terms.last;
   }
 
@@ -285,7 +285,7 @@ class TermStarts {
     for (const entry of log.entries) this.#append(entry);
   }
 
-  get last(): LogPlace {
+  get last(): EntryId {
     return { index: this.#lastIndex, term: this.#lastTerm };
   }
 

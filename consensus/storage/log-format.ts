@@ -6,7 +6,7 @@ import type {
   EntryKind,
   HardState,
   LogIndex,
-  LogPlace,
+  EntryId,
   NodeId,
   SnapshotMark,
   Term,
@@ -32,11 +32,11 @@ export type LogRecord =
   | {
       readonly kind: 'durable-state';
       readonly hardState: HardState;
-      readonly promised: LogPlace;
+      readonly promised: EntryId;
       readonly isWhole: boolean;
     }
   /** Entries up to this one were lost, and must be restored from other nodes before this node votes. */
-  | { readonly kind: 'repair'; readonly lost: LogPlace }
+  | { readonly kind: 'repair'; readonly lost: EntryId }
   | { readonly kind: 'repaired' };
 
 /** The position of a record. Positions count the bytes of the whole log since its beginning, across all segments. */
@@ -252,8 +252,8 @@ export function newSegment(options: {
   readonly base: number;
   readonly hardState: HardState;
   readonly mark: SnapshotMark;
-  readonly promised: LogPlace;
-  readonly lost: LogPlace | null;
+  readonly promised: EntryId;
+  readonly lost: EntryId | null;
   readonly isBeginning: boolean;
   readonly tail: readonly LogRecord[];
 }): { readonly content: Buffer<ArrayBuffer>; readonly header: SegmentHeader } {

@@ -1,5 +1,5 @@
 import { isAtLeast } from '#consensus/core/state/log-index.ts';
-import type { Entry, HardState, LogIndex, LogPlace, SnapshotMark, Term } from '../core/types.ts';
+import type { Entry, HardState, LogIndex, EntryId, SnapshotMark, Term } from '../core/types.ts';
 import type { LogRecord } from './log-format.ts';
 
 /** Stands for an unknown end of the log: greater than any real index, and the greatest that a record can hold. */
@@ -9,7 +9,7 @@ interface AfterGap {
   /** Entries read after the gap. */
   entries: Entry[];
   /** The end of the log according to the records after the gap. Null if they do not tell. */
-  end: LogPlace | null;
+  end: EntryId | null;
 }
 
 /**
@@ -30,11 +30,11 @@ export class LogReplay {
   mark: SnapshotMark = { index: 0 as LogIndex, term: 0 as Term, configuration: { voters: [], learners: [] } };
   entries: Entry[] = [];
   /** The end of the log before it lost entries, or null if none are missing. */
-  lost: LogPlace | null = null;
+  lost: EntryId | null = null;
   #after: AfterGap | null = null;
 
   /** The last entry that others may rely on: the end of the log, or its end before it lost entries. */
-  get promised(): LogPlace {
+  get promised(): EntryId {
     return this.lost ?? this.#after?.end ?? this.#last;
   }
 
@@ -90,11 +90,11 @@ export class LogReplay {
     this.#lose(last);
   }
 
-  get #last(): LogPlace {
+  get #last(): EntryId {
     return this.entries.at(-1) ?? this.mark;
   }
 
-  #lose(end: LogPlace): void {
+  #lose(end: EntryId): void {
     if (this.lost === null || !isAtLeast(this.lost, end)) this.lost = { index: end.index, term: end.term };
   }
 
@@ -164,13 +164,13 @@ export class LogReplay {
   }
 
   /** If the log holds the entry at which it should end, it holds all earlier ones, and none follows. */
-  #healAt(end: LogPlace): void {
+  #healAt(end: EntryId): void {
     if (this.#after === null || this.#after.entries.length > 0 || this.#termAt(end.index) !== end.term) return;
     this.entries = kept(this.entries, (entry) => entry.index <= end.index);
     this.#after = null;
   }
 
-  #endAt({ index, term }: LogPlace): void {
+  #endAt({ index, term }: EntryId): void {
     if (this.#after !== null) this.#after.end = { index, term };
   }
 

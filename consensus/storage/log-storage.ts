@@ -1,4 +1,4 @@
-import type { Entry, HardState, LogPlace, Persist, SnapshotMark, LogIndex, Term } from '../core/types.ts';
+import type { Entry, HardState, EntryId, Persist, SnapshotMark, LogIndex, Term } from '../core/types.ts';
 
 /** The contents of a log on disk when it was opened. */
 export interface RecoveredLog {
@@ -11,7 +11,7 @@ export interface RecoveredLog {
    * Entries up to this one were lost, at this start or an earlier one, and are not yet restored. Absent: nothing is
    * missing.
    */
-  readonly lost?: LogPlace;
+  readonly lost?: EntryId;
   /** The parts of the log that could not be read at this start. The files are kept. Absent: everything was readable. */
   readonly damages?: readonly LogDamage[];
 }

@@ -1,5 +1,5 @@
 import { impossible } from '../assert.ts';
-import type { LogIndex, SnapshotMark, LogPlace, HardState, Persist } from '../types.ts';
+import type { LogIndex, SnapshotMark, EntryId, HardState, Persist } from '../types.ts';
 import { beforeFirst, plus, lesser, greater } from './log-index.ts';
 import { Log } from './raft-log.ts';
 
@@ -151,7 +151,7 @@ export class PendingWrite {
   }
 
   /** Returns null if there is nothing to write. */
-  take({ term, votedFor, lost }: HardState & { readonly lost: LogPlace | null }): Persist | null {
+  take({ term, votedFor, lost }: HardState & { readonly lost: EntryId | null }): Persist | null {
     const lastIndex = this.#log.lastIndex;
     const hasEntries = this.#unsubmittedFrom <= lastIndex;
     const hasLogChange =

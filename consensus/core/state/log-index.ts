@@ -1,4 +1,4 @@
-import type { LogIndex, LogPlace } from '../types.ts';
+import type { LogIndex, EntryId } from '../types.ts';
 
 /** Arithmetic that keeps the branded type. Only these functions turn a plain number into a log index. */
 
@@ -17,6 +17,6 @@ export function greater(a: LogIndex, b: LogIndex): LogIndex {
 }
 
 /** Whether a log that ends at `end` is at least as up to date as one that ends at `other` (Raft paper 5.4.1). */
-export function isAtLeast(end: LogPlace, other: LogPlace): boolean {
+export function isAtLeast(end: EntryId, other: EntryId): boolean {
   return end.term > other.term || (end.term === other.term && end.index >= other.index);
 }

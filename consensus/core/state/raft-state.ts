@@ -5,7 +5,7 @@ import type {
   Entry,
   EntryKind,
   LogIndex,
-  LogPlace,
+  EntryId,
   Message,
   MessageOf,
   NodeId,
@@ -62,7 +62,7 @@ export class RaftState {
    * Null if the log is complete. Otherwise the last entry that it has lost. Invariant: a node with lost
    * entries is neither leader nor candidate.
    */
-  lost: LogPlace | null;
+  lost: EntryId | null;
 
   nowTick = 0;
   leaderContactTick = 0;

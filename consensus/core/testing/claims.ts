@@ -1,5 +1,5 @@
 import { assert, impossible } from '../assert.ts';
-import type { LogPlace } from '../types.ts';
+import type { EntryId } from '../types.ts';
 import type { TestNetwork, TestNode } from './network.ts';
 
 /**
@@ -107,7 +107,7 @@ function logOf(markIndex: number, terms: readonly number[]): string {
   return words.join(' ') || 'empty';
 }
 
-function idText({ index, term }: LogPlace): string {
+function idText({ index, term }: EntryId): string {
   return `${index}@${term}`;
 }
 

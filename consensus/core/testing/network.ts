@@ -7,7 +7,7 @@ import type {
   Entry,
   HardState,
   LogIndex,
-  LogPlace,
+  EntryId,
   Message,
   MessageKind,
   NodeId,
@@ -65,7 +65,7 @@ interface Disk {
   hardState: HardState;
   mark: SnapshotMark;
   entries: Entry[];
-  lost: LogPlace | null;
+  lost: EntryId | null;
 }
 
 interface Held {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { LogIndex, LogPlace, RaftStatus, Term } from '#consensus/core/types.ts';
+import type { LogIndex, EntryId, RaftStatus, Term } from '#consensus/core/types.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
@@ -16,7 +16,7 @@ test('a loss that shows while the node runs is told once, and so is the end of i
   const whole: RaftStatus = new RaftDouble().status();
   const raftStatus = new RaftStatusWatch(new ManualClock(), whole);
   tellOfRepairs(raftStatus, log);
-  const losing = (lost: LogPlace): RaftStatus => ({ ...whole, lost });
+  const losing = (lost: EntryId): RaftStatus => ({ ...whole, lost });
   const place = { index: 9 as LogIndex, term: 2 as Term };
   raftStatus.update(whole);
   raftStatus.update(losing(place));
