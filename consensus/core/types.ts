@@ -42,7 +42,7 @@ export interface Configuration {
 }
 
 /**
- * The addresses given when a node was added. Founding members are not listed: each node has their addresses from its
+ * The addresses given when a node was added. Initial members are not listed: each node has their addresses from its
  * own settings.
  */
 export interface MemberAddress {

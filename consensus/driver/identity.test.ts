@@ -43,7 +43,7 @@ describe('the identity of a data folder', () => {
     expect(openIdentity({ ...missing, members: two }).members).toEqual(two);
   });
 
-  it('survives a crash after the log was made and before the founding', () => {
+  it('survives a crash after the log was made and before the bootstrap', () => {
     const options = newFolder();
     openIdentity(options);
     addLog(options);
@@ -101,7 +101,7 @@ describe('the identity of a data folder', () => {
     expect(readFileSync(join(options.folder, 'identity.json'), 'utf8')).toBe(before);
   });
 
-  it('is refused with different founding members while it is only prepared', () => {
+  it('is refused with different initial members while it is only prepared', () => {
     const options = newFolder();
     writeIdentity(options.folder, prepared);
     const others = { ...options, members: ['n1', 'n2', 'n4'] as NodeId[] };

@@ -12,7 +12,14 @@ import {
 import { join } from 'node:path';
 import type { NodeId } from '../core/types.ts';
 import { syncFolderNow } from '../storage/disk.ts';
-import { isFoundingState, isJoining, isMembers, sortedMembers, type FoundingState, type Joining } from './founding.ts';
+import {
+  isBootstrapState,
+  isJoining,
+  isMembers,
+  sortedMembers,
+  type BootstrapState,
+  type Joining,
+} from './bootstrap.ts';
 
 /**
  * The owner of a data folder, stored in `identity.json`. It is written before any other file, and only by the node
@@ -20,11 +27,11 @@ import { isFoundingState, isJoining, isMembers, sortedMembers, type FoundingStat
  */
 export interface Identity {
   readonly nodeId: NodeId;
-  readonly state: FoundingState;
-  /** The members that founded the cluster, sorted. They are the voters of an empty log. */
+  readonly state: BootstrapState;
+  /** The initial members of the cluster, sorted. They are the voters of an empty log. */
   readonly members: readonly NodeId[];
   /**
-   * Only for a node that joined after the founding: the start of its log, and the least that it must assume about its
+   * Only for a node that joined after the bootstrap: the start of its log, and the least that it must assume about its
    * earlier votes.
    */
   readonly joined?: Joining;
@@ -60,7 +67,7 @@ export interface IdentityOptions {
   /** The folder of this node only. Created if it does not exist. */
   readonly folder: string;
   readonly nodeId: NodeId;
-  /** The founding members in this node's settings. */
+  /** The initial members in this node's settings. */
   readonly members: readonly NodeId[];
   /** The cluster that this node should belong to, if that is known in advance. */
   readonly clusterId: string | null;
@@ -139,7 +146,7 @@ function parseIdentity(path: string, text: string): Identity {
     );
   }
   const { members, nodeId, state } = fields;
-  if (typeof nodeId !== 'string' || !isFoundingState(state) || !isMembers(members)) {
+  if (typeof nodeId !== 'string' || !isBootstrapState(state) || !isMembers(members)) {
     throw damaged('node id, state or members are missing');
   }
   const identity = { nodeId: nodeId as NodeId, state, members };
@@ -162,7 +169,7 @@ function checkOwner(options: IdentityOptions, identity: Identity): void {
       `${folder} belongs to cluster ${identity.state.clusterId}, but this node is configured for ${options.clusterId}`,
     );
   }
-  // After the founding, membership is in the log, and the command line only provides addresses.
+  // After the bootstrap, membership is in the log, and the command line only provides addresses.
   const started = sortedMembers(options.members).join(', ');
   const prepared = sortedMembers(identity.members).join(', ');
   if (identity.state.kind === 'prepared' && started !== prepared) {

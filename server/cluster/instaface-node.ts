@@ -1,7 +1,7 @@
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
 import { delay } from '#consensus/collections/timer-clock.ts';
 import { checkMessage } from '#consensus/driver/check-message.ts';
-import { isFoundingQuestion, type FoundingQuestion, type FoundingAnswer } from '#consensus/driver/founding.ts';
+import { isBootstrapRequest, type BootstrapRequest, type BootstrapResponse } from '#consensus/driver/bootstrap.ts';
 import type { RaftNodeEvents } from '#consensus/driver/raft-node.ts';
 import type { Channel, Payload } from '#consensus/transport/links.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
@@ -290,7 +290,7 @@ export class InstafaceNode implements NodeService {
     const { databaseHandOver, fillAnswers, operator, relay, replica } = this.#parts;
     if (channel === 'forward') return replica.forwarder.answer(from, payload);
     if (channel === 'fill') return fillAnswers.answer(payload);
-    if (isFoundingQuestion(payload)) return this.#answerFounding(from, payload);
+    if (isBootstrapRequest(payload)) return this.#answerFounding(from, payload);
     if (isProbeQuestion(payload)) return databaseHandOver.answer();
     if (isEventsQuestion(payload)) return Promise.resolve(relay.answer(payload));
     return operator.onRequest(payload);
@@ -336,7 +336,7 @@ export class InstafaceNode implements NodeService {
   }
 
   /** Answers a node with an empty data folder. It may have been added to the cluster, and may know no other node than this one. */
-  async #answerFounding(from: NodeId, { address }: FoundingQuestion): Promise<FoundingAnswer> {
+  async #answerFounding(from: NodeId, { address }: BootstrapRequest): Promise<BootstrapResponse> {
     const { addresses, foundingAnswer } = this.#options;
     const told = readMemberAddress(from, address);
     if (told !== null) addresses.onHeard(told);

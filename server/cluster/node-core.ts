@@ -1,6 +1,6 @@
 /** What a node is given, and what its parts share. These are only types. */
 import type { Message } from '#consensus/core/types.ts';
-import type { FoundingAnswer } from '#consensus/driver/founding.ts';
+import type { BootstrapResponse } from '#consensus/driver/bootstrap.ts';
 import type { RaftNode, RaftNodeEvents } from '#consensus/driver/raft-node.ts';
 import type { Links } from '#consensus/transport/links.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
@@ -62,7 +62,7 @@ export interface InstafaceNodeOptions {
   /** Null: nothing is traced. */
   readonly tracing: Tracing | null;
   /** This node's answer to a node that has an empty data folder and asks how to begin. */
-  readonly foundingAnswer: () => FoundingAnswer;
+  readonly foundingAnswer: () => BootstrapResponse;
   /** Problems outside the cluster's own parts that an operator should know of, such as a certificate that expires soon. */
   readonly warnings?: () => readonly string[];
   /** An assertion failed, or the log cannot be written: the process must end. */

@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import type { NodeId } from '#consensus/core/types.ts';
 import { Raft } from '#consensus/core/raft.ts';
-import { foundedLog, isFoundingQuestion, type FoundingQuestion } from '#consensus/driver/founding.ts';
+import { isBootstrapRequest, type BootstrapRequest } from '#consensus/driver/bootstrap.ts';
+import { initialLog } from '#consensus/driver/initial-log.ts';
 import { writeIdentity, type Identity } from '#consensus/driver/identity.ts';
 import { RaftDriver } from '#consensus/driver/raft-driver.ts';
-import { Founding, type FoundingWait } from '#consensus/driver/until-founded.ts';
+import { Bootstrapper, type BootstrapWait } from '#consensus/driver/bootstrapper.ts';
 import type { Disk } from '#consensus/storage/disk.ts';
 import type { LogStorage, RecoveredLog } from '#consensus/storage/log-storage.ts';
 import { NoLinks, type Links } from '#consensus/transport/links.ts';
@@ -53,7 +54,7 @@ export interface BuildNodeOptions {
   /** Called when the links listen, before founding begins: the time to add the addresses of further nodes. */
   readonly onAddresses?: (addresses: AddressBook, clusterId: () => string | null) => Promise<void>;
   /** The node does not take part in the cluster yet. `waitsFor` returns the current reason; null: it is about to take part. */
-  readonly onWaiting?: (waitsFor: () => FoundingWait | null) => void;
+  readonly onWaiting?: (waitsFor: () => BootstrapWait | null) => void;
   /** The present certificates. Default: those of the configuration. */
   readonly peerTls?: () => Config['peerTls'];
   /** Set for a single-node cluster, which does not open a port for other nodes. `inMemory`: it also writes nothing to disk. */
@@ -112,7 +113,7 @@ export async function buildNode(config: Config, options: BuildNodeOptions): Prom
     await onAddresses?.(book, () => founding.clusterId());
     const waiting = links;
     onWaiting?.(() => waitFor(founding, waiting));
-    const clusterId = await founding.untilFounded();
+    const clusterId = await founding.untilBootstrapped();
     signal.throwIfAborted();
     const origin = { members: identity.members, joined: founding.joined ?? identity.joined ?? null };
     return joinParts(config, {
@@ -120,7 +121,7 @@ export async function buildNode(config: Config, options: BuildNodeOptions): Prom
       links,
       addresses: book,
       clusterId,
-      founded: foundedLog(recovered, origin),
+      founded: initialLog(recovered, origin),
       storage,
       founding,
     });
@@ -153,7 +154,7 @@ async function openLinksOf(
 }
 
 /** Returns what founding waits for, and why other nodes refuse this one. */
-function waitFor({ waitsFor }: Founding, links: Links): FoundingWait | null {
+function waitFor({ waitsFor }: Bootstrapper, links: Links): BootstrapWait | null {
   return waitsFor && { ...waitsFor, reason: [waitsFor.reason, ...refusals(links.states())].join('; ') };
 }
 
@@ -161,11 +162,11 @@ function waitFor({ waitsFor }: Founding, links: Links): FoundingWait | null {
 function answerWhileWaiting(parts: {
   readonly links: Links;
   readonly book: AddressBook;
-  readonly founding: Founding;
+  readonly founding: Bootstrapper;
 }): void {
   const { links, book, founding } = parts;
   links.onRequest('monitor', async (from, payload) => {
-    if (!isFoundingQuestion(payload)) return null;
+    if (!isBootstrapRequest(payload)) return null;
     const told = readMemberAddress(from, payload.address);
     if (told !== null) book.onHeard(told);
     return founding.answer();
@@ -179,7 +180,7 @@ interface Parts {
   readonly clusterId: string;
   readonly founded: RecoveredLog;
   readonly storage: LogStorage;
-  readonly founding: Founding;
+  readonly founding: Bootstrapper;
 }
 
 function joinParts(config: Config, parts: Parts): BuiltNode {
@@ -308,9 +309,9 @@ function openFounding(
     readonly ask: (member: NodeId) => Promise<unknown>;
     readonly addresses: () => AddressBook | null;
   },
-): Founding {
+): Bootstrapper {
   const { identity, options, ask: askMember, addresses } = parts;
-  return new Founding({
+  return new Bootstrapper({
     self: identity.nodeId,
     members: identity.members,
     state: identity.state,
@@ -330,12 +331,12 @@ function openFounding(
   });
 }
 
-function ask(links: Links | null, member: NodeId, question: FoundingQuestion): Promise<unknown> {
+function ask(links: Links | null, member: NodeId, question: BootstrapRequest): Promise<unknown> {
   if (links === null) return Promise.reject(new Error('the links are not open yet'));
   return links.request(member, 'monitor', question, { timeoutMs: 500 });
 }
 
-function questionOf({ nodeId, peerAddress, publicUrl }: Config): FoundingQuestion {
+function questionOf({ nodeId, peerAddress, publicUrl }: Config): BootstrapRequest {
   const address = { id: nodeId as NodeId, peer: writeAddress(peerAddress), publicUrl };
   return { about: 'founding', address };
 }

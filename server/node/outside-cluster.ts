@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Log } from '#server/observability/logger.ts';
-import { readFoundingAnswer, type FoundingAnswer } from '#consensus/driver/founding.ts';
+import { readBootstrapResponse, type BootstrapResponse } from '#consensus/driver/bootstrap.ts';
 import type { MemberAddress, NodeId, Configuration } from '#consensus/core/types.ts';
 import type { LinkState } from '#consensus/transport/links.ts';
 import type { NodeHealth } from '#server/cluster/node-service.ts';
@@ -37,7 +37,7 @@ export interface QuarantineOptions<Node> extends NodePlace {
 /**
  * Builds a node. A node that may have forgotten its votes is quarantined instead: it opens no link, so that it can neither vote nor be
  * counted, and it reports why it waits. Once an operator has emptied its folder, it starts like a node that lost its disk, which waits to
- * be added (`founding.ts`). If it exited instead, a supervisor would restart it for ever, and its port would not answer.
+ * be added (`bootstrap.ts`). If it exited instead, a supervisor would restart it for ever, and its port would not answer.
  */
 export async function buildOutsideQuarantine<Node>(options: QuarantineOptions<Node>): Promise<Node> {
   const { build, log, onQuarantine } = options;
@@ -86,7 +86,7 @@ interface SeekLeaderOptions {
   readonly links: () => readonly Pick<LinkState, 'to' | 'open' | 'failure'>[];
   /** Sends a node the question of founding nodes, which is answered with the addresses of all nodes. Rejects if it does not answer. */
   readonly ask: (node: NodeId) => Promise<unknown>;
-  readonly onAddresses: (addresses: NonNullable<FoundingAnswer['addresses']>) => void;
+  readonly onAddresses: (addresses: NonNullable<BootstrapResponse['addresses']>) => void;
   readonly log: Pick<Log, 'warn'>;
   /** The time between two looks. */
   readonly everyMs?: number;
@@ -127,7 +127,7 @@ export function seekLeader(options: SeekLeaderOptions): () => void {
     log.warn(fields, `this node has known no leader for a while: ${cause}`);
   };
   const tell = (answer: unknown): void => {
-    const addresses: readonly MemberAddress[] | undefined = readFoundingAnswer(answer)?.addresses;
+    const addresses: readonly MemberAddress[] | undefined = readBootstrapResponse(answer)?.addresses;
     if (addresses !== undefined) onAddresses(addresses);
   };
   const timer = setInterval(look, everyMs);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { NodeId } from '#consensus/core/types.ts';
 import { IdentityError } from '#consensus/driver/identity.ts';
-import type { FoundingWait } from '#consensus/driver/until-founded.ts';
+import type { BootstrapWait } from '#consensus/driver/bootstrapper.ts';
 import type { AddressBook } from '#server/cluster/membership/address-book.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import { writeAddress } from '#server/config/address.ts';
@@ -162,9 +162,9 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
 /** The reason why the node does not serve yet, as clients at its port get it. */
 class Waits {
   quarantine: Quarantine | null = null;
-  waitsFor: () => FoundingWait | null = () => null;
+  waitsFor: () => BootstrapWait | null = () => null;
 
-  now(): FoundingWait | Quarantine {
+  now(): BootstrapWait | Quarantine {
     return this.quarantine ?? this.waitsFor() ?? { reason: 'this node is starting' };
   }
 }

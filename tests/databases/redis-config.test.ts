@@ -76,7 +76,7 @@ const node = (id: string, port: number): Record<string, string> => ({
 });
 
 describeWithService('configuration in Redis', service, () => {
-  it('keeps the first list of founding members for ever', async () => {
+  it('keeps the first list of initial members for ever', async () => {
     const cluster = randomUUID();
     const first = await open(cluster, { ...node('n1', 4_000), members });
     expect(first.config.members).toEqual(['n1', 'n2', 'n3']);
@@ -150,7 +150,7 @@ describeWithService('configuration in Redis', service, () => {
     expect(moved.config.peerAddress.port).toBe(5_100);
   });
 
-  it('refuses a node if most running founders have the data of another cluster', async () => {
+  it('refuses a node if most running initial members have the data of another cluster', async () => {
     const cluster = randomUUID();
     const open3 = (id: string, port: number): Promise<Opened> => open(cluster, { ...node(id, port), members });
     await start(await open3('n1', 4_000), 'astray');
@@ -165,7 +165,7 @@ describeWithService('configuration in Redis', service, () => {
     await start(again, 'astray');
   });
 
-  it('accepts a node once the other founders have registered with the same new cluster', async () => {
+  it('accepts a node once the other initial members have registered with the same new cluster', async () => {
     const cluster = randomUUID();
     const open3 = (id: string, port: number): Promise<Opened> => open(cluster, { ...node(id, port), members });
     const others = [await open3('n2', 4_001), await open3('n3', 4_002)];

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { NodeId } from '#consensus/core/types.ts';
-import { isFoundingQuestion } from '#consensus/driver/founding.ts';
+import { isBootstrapRequest } from '#consensus/driver/bootstrap.ts';
 import { openIdentity, writeIdentity } from '#consensus/driver/identity.ts';
-import { Founding } from '#consensus/driver/until-founded.ts';
+import { Bootstrapper } from '#consensus/driver/bootstrapper.ts';
 import { openLinks, type TcpLinks } from '#consensus/transport/tcp-links.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -35,7 +35,7 @@ async function startNode(self: NodeId, root: string, ports: readonly number[]): 
     warn: (fields: object): void => void warned.push('code' in fields ? String(fields.code) : ''),
   };
   const addressOf = (id: NodeId) => ({ host: '127.0.0.1', port: ports[members.indexOf(id)] ?? 0 });
-  const founding: Founding = new Founding({
+  const founding: Bootstrapper = new Bootstrapper({
     self,
     members,
     state: identity.state,
@@ -55,10 +55,10 @@ async function startNode(self: NodeId, root: string, ports: readonly number[]): 
     log,
   });
   links.onRequest('monitor', async (_from, payload) => {
-    if (!isFoundingQuestion(payload)) throw new Error('nobody asks anything else here');
+    if (!isBootstrapRequest(payload)) throw new Error('nobody asks anything else here');
     return founding.answer();
   });
-  const founded = founding.untilFounded();
+  const founded = founding.untilBootstrapped();
   // If a test ends early, this promise rejects. Code that awaits it still gets the reason.
   founded.catch(() => {});
   const stop = async (): Promise<void> => {

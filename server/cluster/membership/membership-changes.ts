@@ -6,7 +6,7 @@ import type { Links } from '#consensus/transport/links.ts';
 import { isNodeId, readAddress, readOrigin, writeAddress } from '#server/config/address.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
-import type { Joining } from '#consensus/driver/founding.ts';
+import type { Joining } from '#consensus/driver/bootstrap.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { MembershipChange } from '../node-service.ts';
 import type { AddressBook } from './address-book.ts';
@@ -177,7 +177,7 @@ export class Membership {
   /**
    * Waits until the node has caught up, in rounds (thesis 4.2.1). Each round copies what the log held when the round began. A node that
    * completes a round within an election timeout keeps up, and will hold nothing up as a voter. The first round begins when the node has
-   * acknowledged an entry. Only then is it known how far its log must reach before it may vote (`consensus/driver/founding.ts`).
+   * acknowledged an entry. Only then is it known how far its log must reach before it may vote (`consensus/driver/bootstrap.ts`).
    */
   async #caughtUp(id: NodeId): Promise<void> {
     const { clock, electionTimeoutMs, raft } = this.#options;

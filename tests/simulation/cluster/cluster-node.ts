@@ -1,6 +1,7 @@
 import { Raft } from '#consensus/core/raft.ts';
 import type { Entry, SnapshotMark } from '#consensus/core/types.ts';
-import { foundedLog, type Joining } from '#consensus/driver/founding.ts';
+import { type Joining } from '#consensus/driver/bootstrap.ts';
+import { initialLog } from '#consensus/driver/initial-log.ts';
 import { RaftDriver } from '#consensus/driver/raft-driver.ts';
 import { openFileLog } from '#consensus/storage/file-log.ts';
 import type { SimulatedDisk } from '#consensus/storage/testing/simulated-disk.ts';
@@ -134,7 +135,7 @@ function startProcess(
     onFailure: (error) => onEnd(error, 'disk'),
     segmentBytesMax: weather.segmentBytesMax,
   });
-  const founded = foundedLog(recovered, { members: options.founders, joined });
+  const founded = initialLog(recovered, { members: options.founders, joined });
   const cache = new GraphCache({ bytesMax: weather.cacheBytesMax, horizon: founded.mark.index });
   const peers = new Map(options.founders.map((peer) => [peer, { host: peer, port: 1 }]));
   let driver: RaftDriver | null = null;
@@ -216,7 +217,7 @@ function tickedFromOutside(driver: RaftDriver): RaftMember {
   };
 }
 
-function coreOf(options: ClusterNodeOptions, founded: ReturnType<typeof foundedLog>): Raft {
+function coreOf(options: ClusterNodeOptions, founded: ReturnType<typeof initialLog>): Raft {
   const { electionTimeoutTicks, heartbeatTicks } = options.weather;
   return new Raft({
     id: options.id,

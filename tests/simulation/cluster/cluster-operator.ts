@@ -1,4 +1,4 @@
-import { decideFounding, readFoundingAnswer, type FoundingAnswer } from '#consensus/driver/founding.ts';
+import { decideBootstrap, readBootstrapResponse, type BootstrapResponse } from '#consensus/driver/bootstrap.ts';
 import type { MembershipChange } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
@@ -94,30 +94,36 @@ export class ClusterOperator {
     return Promise.race([outcome, this.#calls.pause(patienceMs).then(() => false)]);
   }
 
-  /** Asks the other nodes in rounds with the same rules as `until-founded.ts`. */
+  /** Asks the other nodes in rounds with the same rules as `bootstrapper.ts`. */
   async #letIn(node: ClusterNode): Promise<void> {
     const members = this.#world.nodes.map(({ id }) => id);
     while (node.isEmptied) {
       await this.#calls.pause(askAgainMs);
-      const heard = new Map<NodeId, FoundingAnswer>();
+      const heard = new Map<NodeId, BootstrapResponse>();
       for (const other of this.#world.nodes) {
         const answer = await this.#ask(other, node);
         if (answer !== null) heard.set(other.id, answer);
       }
       const state = { kind: 'empty' } as const;
-      const decision = decideFounding({ self: node.id, members, state, heard, newClusterId: () => 'another' });
+      const decision = decideBootstrap({
+        self: node.id,
+        members,
+        state,
+        responses: heard,
+        newClusterId: () => 'another',
+      });
       if (decision.kind !== 'join') continue;
       this.#world.count('new disks');
       node.join(decision.joining);
     }
   }
 
-  async #ask(other: ClusterNode, asker: ClusterNode): Promise<FoundingAnswer | null> {
+  async #ask(other: ClusterNode, asker: ClusterNode): Promise<BootstrapResponse | null> {
     const { network } = this.#world;
     if (!other.isUp || other.isPaused || network.isCut(asker.id, other.id) || network.isCut(other.id, asker.id))
       return null;
     const answer = other.links.answer(asker.id, 'monitor', { about: 'founding' });
-    return readFoundingAnswer(await Promise.race([answer, this.#calls.pause(askAgainMs)]));
+    return readBootstrapResponse(await Promise.race([answer, this.#calls.pause(askAgainMs)]));
   }
 
   #pause(): Promise<void> {

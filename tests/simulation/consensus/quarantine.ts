@@ -1,5 +1,5 @@
-import { decideFounding } from '#consensus/driver/founding.ts';
-import type { FoundingAnswer, FoundingDecision, Joining } from '#consensus/driver/founding.ts';
+import { decideBootstrap } from '#consensus/driver/bootstrap.ts';
+import type { BootstrapResponse, BootstrapDecision, Joining } from '#consensus/driver/bootstrap.ts';
 import type { NodeId } from '#consensus/core/types.ts';
 import { joiningAt } from '#server/cluster/membership/membership-changes.ts';
 import type { SimulatedNode } from './simulated-node.ts';
@@ -13,20 +13,24 @@ interface Surroundings {
 }
 
 /**
- * Decides by the real rules of founding what a node with an empty disk may do. The node asks all others, and those
+ * Decides by the real rules of the bootstrap what a node with an empty disk may do. The node asks all others, and those
  * that it can reach answer that the cluster exists. It must not continue as the member that it was, because its
  * promises are forgotten. But a leader may admit it as a learner.
  */
-export function decideOnWiped(wiped: SimulatedNode, world: Surroundings): FoundingDecision {
+export function decideOnWiped(wiped: SimulatedNode, world: Surroundings): BootstrapDecision {
   const members = world.nodes.map((node) => node.id);
-  const heard = new Map<NodeId, FoundingAnswer>();
+  const responses = new Map<NodeId, BootstrapResponse>();
   for (const other of world.nodes) {
     if (other === wiped || !reaches(other, wiped, world)) continue;
     const joining = joiningFrom(other, wiped, world);
-    heard.set(other.id, { state: { kind: 'founded', clusterId }, members, ...(joining === null ? {} : { joining }) });
+    responses.set(other.id, {
+      state: { kind: 'founded', clusterId },
+      members,
+      ...(joining === null ? {} : { joining }),
+    });
   }
   const newClusterId = (): string => clusterId;
-  return decideFounding({ self: wiped.id, members, state: { kind: 'empty' }, heard, newClusterId });
+  return decideBootstrap({ self: wiped.id, members, state: { kind: 'empty' }, responses, newClusterId });
 }
 
 /**

@@ -11,7 +11,8 @@ import type {
   SnapshotMark,
   Term,
 } from '#consensus/core/types.ts';
-import { foundedLog, type Joining } from '#consensus/driver/founding.ts';
+import { type Joining } from '#consensus/driver/bootstrap.ts';
+import { initialLog } from '#consensus/driver/initial-log.ts';
 import { RaftDriver } from '#consensus/driver/raft-driver.ts';
 import { openFileLog } from '#consensus/storage/file-log.ts';
 import type { LogStorage, RecoveredLog } from '#consensus/storage/log-storage.ts';
@@ -21,7 +22,7 @@ import type { Witness } from './witness.ts';
 
 export interface SimulatedNodeOptions {
   readonly id: NodeId;
-  readonly founders: SnapshotMark['configuration'];
+  readonly initialConfiguration: SnapshotMark['configuration'];
   readonly profile: FaultProfile;
   readonly disk: SimulatedDisk;
   readonly witness: Witness;
@@ -54,7 +55,7 @@ export class SimulatedNode {
   /** Its clock stands still until then, while everything else continues. */
   clockStandsUntilUs = 0;
   tornTails = 0;
-  /** How it joined the cluster, according to its identity. Null for a founding member. */
+  /** How it joined the cluster, according to its identity. Null for an initial member. */
   #joined: Joining | null = null;
   #onStopped: (() => void) | null = null;
 
@@ -91,7 +92,7 @@ export class SimulatedNode {
       segmentBytesMax: profile.segmentBytesMax,
       onFailure: () => this.#options.onDiskFailure(),
     });
-    const recovered = this.#founded(opened.recovered);
+    const recovered = this.#initialLog(opened.recovered);
     if (recovered.tornBytes > 0) this.tornTails += 1;
     witness.onStart(recovered);
     const core = new Raft({
@@ -139,15 +140,16 @@ export class SimulatedNode {
   join(joining: Joining): void {
     this.isWiped = false;
     this.#joined = joining;
-    this.witness.onNewDisk(this.#founded(nothingRecovered));
+    this.witness.onNewDisk(this.#initialLog(nothingRecovered));
   }
 
-  /** An empty log contains neither the founding members nor the leader that admitted this node. Its identity does. */
-  #founded(recovered: RecoveredLog): RecoveredLog {
-    const { founders } = this.#options;
-    if (this.#joined !== null) return foundedLog(recovered, { members: founders.voters, joined: this.#joined });
+  /** An empty log contains neither the initial members nor the leader that admitted this node. Its identity does. */
+  #initialLog(recovered: RecoveredLog): RecoveredLog {
+    const { initialConfiguration } = this.#options;
+    if (this.#joined !== null)
+      return initialLog(recovered, { members: initialConfiguration.voters, joined: this.#joined });
     return recovered.mark.index === 0
-      ? { ...recovered, mark: { ...recovered.mark, configuration: founders } }
+      ? { ...recovered, mark: { ...recovered.mark, configuration: initialConfiguration } }
       : recovered;
   }
 

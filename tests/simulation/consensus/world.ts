@@ -215,16 +215,16 @@ export class World {
     const { profile } = this;
     const count = profile.voters + profile.learners + (profile.isMembershipChanging ? spareNodes : 0);
     const ids = Array.from({ length: count }, (_, at) => `n${at + 1}` as NodeId);
-    const founders = {
+    const initialConfiguration = {
       voters: ids.slice(0, profile.voters),
       learners: ids.slice(profile.voters, profile.voters + profile.learners),
     };
     return ids.map((id, at) => {
-      const witness = new Witness(id, emptyLog(founders));
+      const witness = new Witness(id, emptyLog(initialConfiguration));
       const disk = this.#makeDisk(at, dice.fork());
       const node: SimulatedNode = new SimulatedNode({
         id,
-        founders,
+        initialConfiguration,
         profile,
         disk,
         witness,

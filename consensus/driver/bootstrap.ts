@@ -1,15 +1,13 @@
 import { isAddresses, readConfiguration } from '#consensus/core/state/configuration.ts';
-import { isAtLeast } from '#consensus/core/state/log-index.ts';
-import * as is from '../collections/checks.ts';
-import type { Configuration, LogIndex, MemberAddress, NodeId, Term } from '../core/types.ts';
-import type { RecoveredLog } from '../storage/log-storage.ts';
+import * as is from '#consensus/collections/checks.ts';
+import type { Configuration, LogIndex, MemberAddress, NodeId, Term } from '#consensus/core/types.ts';
 import { isIndex, isName, isNode } from './check-message.ts';
 
 /**
  * How empty nodes become a cluster (bootstrapping), exactly once, and how a node that lost its disk is kept from
  * voting. Single-server Raft cannot distinguish a new voter from one that forgot its votes.
  *
- * Each founding member is `empty`, `prepared` for a cluster id, or `founded`. The state only moves forward, and it is
+ * Each initial member is `empty`, `prepared` for a cluster id, or `founded`. The state only moves forward, and it is
  * on disk before the node reports it. Members ask each other for their state in rounds; there are no other messages. In
  * one round:
  *
@@ -18,7 +16,7 @@ import { isIndex, isName, isNode } from './check-message.ts';
  *   it.
  * - A **prepared** node is founded if every other member is prepared or founded for the same cluster, or if one is
  *   founded.
- * - Only a **founded** node takes part in Raft. The founding members are its voters.
+ * - Only a **founded** node takes part in Raft. The initial members are its voters.
  *
  * A wiped node does no harm: its votes and acknowledgements only ever mattered to another founded node. If there was
  * one before the wipe, it answers `founded` afterwards, and the wiped node stays empty. It is quarantined until it is
@@ -26,23 +24,23 @@ import { isIndex, isName, isNode } from './check-message.ts';
  *
  * A node that is added later, or that lost its disk and was removed and added again, is admitted by the leader
  * (`joining`). It joins as a learner. It behaves as if it had voted for that leader in the leader's term, and may not
- * vote before its log reaches the end of the leader's log (`foundedLog`). So it does not vote twice in a term in
+ * vote before its log reaches the end of the leader's log (`initial-log.ts`). So it does not vote twice in a term in
  * which it may have voted earlier, and does not help to elect a node without the entries that it may have acknowledged.
  * This matters because a member that was down since before the removal still counts on this node's vote.
  *
  * One case ends without a cluster: the member with the smallest id is wiped after another one received its cluster id
- * and before that one is prepared. The members may then be prepared for two cluster ids. No cluster is founded from
- * both, and the members report a `conflict`. Nothing is stored yet, so emptying their folders starts the founding
+ * and before that one is prepared. The members may then be prepared for two cluster ids. No cluster is made of
+ * both, and the members report a `conflict`. Nothing is stored yet, so emptying their folders starts the bootstrap
  * again.
  */
-export type FoundingState =
+export type BootstrapState =
   | { readonly kind: 'empty' }
   | { readonly kind: 'prepared' | 'founded'; readonly clusterId: string };
 
 /** A member's answer when it is asked for its state. */
-export interface FoundingAnswer {
-  readonly state: FoundingState;
-  /** The founding members in its settings, sorted. */
+export interface BootstrapResponse {
+  readonly state: BootstrapState;
+  /** The initial members in its settings, sorted. */
   readonly members: readonly NodeId[];
   /** Sent by a leader whose cluster the asker may join as a learner. */
   readonly joining?: Joining;
@@ -52,7 +50,7 @@ export interface FoundingAnswer {
   readonly addresses?: readonly MemberAddress[];
 }
 
-/** The data with which a learner joins a cluster that is already founded. */
+/** The data with which a learner joins a cluster that already exists. */
 export interface Joining {
   readonly clusterId: string;
   readonly term: Term;
@@ -66,9 +64,9 @@ export interface Joining {
   readonly lastIndex: LogIndex;
 }
 
-export type FoundingDecision =
+export type BootstrapDecision =
   /** Write this state to disk, then adopt it. */
-  | { readonly kind: 'become'; readonly state: FoundingState }
+  | { readonly kind: 'become'; readonly state: BootstrapState }
   | { readonly kind: 'done' }
   /** Write this to disk, then begin with an empty log as a learner. */
   | { readonly kind: 'join'; readonly joining: Joining }
@@ -81,22 +79,22 @@ export type FoundingDecision =
    */
   | { readonly kind: 'conflict'; readonly reason: string; readonly with: readonly NodeId[] };
 
-export interface FoundingRound {
+export interface BootstrapRound {
   readonly self: NodeId;
-  /** The founding members, including this node. */
+  /** The initial members, including this node. */
   readonly members: readonly NodeId[];
-  readonly state: FoundingState;
+  readonly state: BootstrapState;
   /**
-   * The answers of this round, also of nodes that are not founding members. Answers of earlier rounds do not count,
+   * The answers of this round, also of nodes that are not initial members. Answers of earlier rounds do not count,
    * because those nodes may have been wiped since.
    */
-  readonly heard: ReadonlyMap<NodeId, FoundingAnswer>;
+  readonly responses: ReadonlyMap<NodeId, BootstrapResponse>;
   /** Returns a new unique cluster id. Called at most once. */
   readonly newClusterId: () => string;
 }
 
 /** Decides what this node does after one round of answers. */
-export function decideFounding(round: FoundingRound): FoundingDecision {
+export function decideBootstrap(round: BootstrapRound): BootstrapDecision {
   if (round.state.kind === 'founded') return { kind: 'done' };
   const others = round.members.filter((id) => id !== round.self);
   const conflict = findConflict(round, others);
@@ -110,19 +108,19 @@ export function sortedMembers(members: Iterable<NodeId>): readonly NodeId[] {
 }
 
 function decideEmpty(
-  round: FoundingRound,
+  round: BootstrapRound,
   others: readonly NodeId[],
-  conflict: FoundingDecision | null,
-): FoundingDecision {
+  conflict: BootstrapDecision | null,
+): BootstrapDecision {
   const joining = findJoining(round);
   if (joining !== null) return { kind: 'join', joining };
-  const founded = [...round.heard.keys()].filter((id) => stateOf(round, id)?.kind === 'founded');
+  const founded = [...round.responses.keys()].filter((id) => stateOf(round, id)?.kind === 'founded');
   const clusterId = founded.map((id) => clusterOf(round, id)).find((id) => id !== null) ?? null;
   if (clusterId !== null) return { kind: 'quarantined', clusterId, founded };
   if (conflict !== null) return conflict;
-  const silent = others.filter((id) => !round.heard.has(id));
+  const silent = others.filter((id) => !round.responses.has(id));
   if (silent.length > 0) return { kind: 'wait', for: silent };
-  // The other nodes are founding a cluster that does not list this node. It can only be added later.
+  // The other nodes are bootstrapping a cluster that does not list this node. It can only be added later.
   if (!round.members.includes(round.self)) return { kind: 'wait', for: others };
   const prepared = others.map((id) => clusterOf(round, id)).find((id) => id !== null) ?? null;
   if (prepared !== null) return { kind: 'become', state: { kind: 'prepared', clusterId: prepared } };
@@ -132,9 +130,9 @@ function decideEmpty(
 }
 
 /** Two leaders can both send one, if the first is about to be replaced. The one with the later term is up to date. */
-function findJoining({ heard, self }: FoundingRound): Joining | null {
+function findJoining({ responses, self }: BootstrapRound): Joining | null {
   let latest: Joining | null = null;
-  for (const { joining, state } of heard.values()) {
+  for (const { joining, state } of responses.values()) {
     if (joining === undefined || state.kind !== 'founded' || state.clusterId !== joining.clusterId) continue;
     const { learners, voters } = joining.configuration;
     if (!learners.includes(self) || voters.includes(self)) continue;
@@ -145,10 +143,10 @@ function findJoining({ heard, self }: FoundingRound): Joining | null {
 
 function decidePrepared(
   clusterId: string,
-  round: FoundingRound,
+  round: BootstrapRound,
   others: readonly NodeId[],
-  conflict: FoundingDecision | null,
-): FoundingDecision {
+  conflict: BootstrapDecision | null,
+): BootstrapDecision {
   const become = { kind: 'become', state: { kind: 'founded', clusterId } } as const;
   const isFounded = (id: NodeId): boolean =>
     stateOf(round, id)?.kind === 'founded' && clusterOf(round, id) === clusterId;
@@ -160,20 +158,20 @@ function decidePrepared(
 }
 
 /** Finds members with which this node cannot form a cluster, however long it waits. */
-function findConflict(round: FoundingRound, others: readonly NodeId[]): FoundingDecision | null {
+function findConflict(round: BootstrapRound, others: readonly NodeId[]): BootstrapDecision | null {
   const wanted = sortedMembers(round.members).join(', ');
   // A founded member may have been restarted with other peers. Its real members are in its log.
   const misled = others.filter((id) => {
-    const answer = round.heard.get(id);
+    const answer = round.responses.get(id);
     return (
       answer !== undefined && answer.state.kind !== 'founded' && sortedMembers(answer.members).join(', ') !== wanted
     );
   });
   if (misled.length > 0) {
-    const theirs = round.heard.get(misled[0] ?? round.self)?.members.join(', ');
+    const theirs = round.responses.get(misled[0] ?? round.self)?.members.join(', ');
     return {
       kind: 'conflict',
-      reason: `the lists of founding members differ: ${wanted} on this node, ${theirs} on another one`,
+      reason: `the lists of initial members differ: ${wanted} on this node, ${theirs} on another one`,
       with: misled,
     };
   }
@@ -185,17 +183,17 @@ function findConflict(round: FoundingRound, others: readonly NodeId[]): Founding
   return { kind: 'conflict', reason: `prepared for different clusters: ${[...ids].join(', ')}`, with: strangers };
 }
 
-function stateOf(round: FoundingRound, id: NodeId): FoundingState | null {
-  return round.heard.get(id)?.state ?? null;
+function stateOf(round: BootstrapRound, id: NodeId): BootstrapState | null {
+  return round.responses.get(id)?.state ?? null;
 }
 
-function clusterOf(round: FoundingRound, id: NodeId): string | null {
+function clusterOf(round: BootstrapRound, id: NodeId): string | null {
   const state = stateOf(round, id);
   return state === null || state.kind === 'empty' ? null : state.clusterId;
 }
 
 /** A request on the channel `monitor`. Other requests on that channel have a different `about`. */
-export interface FoundingQuestion {
+export interface BootstrapRequest {
   readonly about: 'founding';
   /**
    * The asker's address. A response travels on a connection that the responder opens, and the responder may not know
@@ -204,11 +202,11 @@ export interface FoundingQuestion {
   readonly address?: MemberAddress;
 }
 
-export function isFoundingQuestion(payload: unknown): payload is FoundingQuestion {
+export function isBootstrapRequest(payload: unknown): payload is BootstrapRequest {
   return typeof payload === 'object' && payload !== null && 'about' in payload && payload.about === 'founding';
 }
 
-export const isFoundingState: is.Check<FoundingState> = is.variants('kind', {
+export const isBootstrapState: is.Check<BootstrapState> = is.variants('kind', {
   empty: {},
   prepared: { clusterId: isName },
   founded: { clusterId: isName },
@@ -221,47 +219,17 @@ export const isJoining: is.Check<Joining> = is.fields({
   configuration: (value): value is Configuration => readConfiguration(value) !== null,
   lastIndex: isIndex,
 });
-const isAnswer = is.fields({ state: isFoundingState, members: isMembers });
+const isAnswer = is.fields({ state: isBootstrapState, members: isMembers });
 
 /** Decodes a response from the link. Null if it is invalid, for example from a newer version. */
-export function readFoundingAnswer(payload: unknown): FoundingAnswer | null {
+export function readBootstrapResponse(payload: unknown): BootstrapResponse | null {
   if (!isAnswer(payload)) return null;
-  const { state, members, joining, addresses } = payload as Readonly<Record<keyof FoundingAnswer, unknown>> &
+  const { state, members, joining, addresses } = payload as Readonly<Record<keyof BootstrapResponse, unknown>> &
     typeof payload;
   return {
     state,
     members,
     ...(isJoining(joining) ? { joining } : {}),
     ...(isAddresses(addresses) ? { addresses } : {}),
-  };
-}
-
-/** How a node became a member of its cluster, according to its identity file. */
-interface Origin {
-  readonly members: readonly NodeId[];
-  /** Null for a founding member. */
-  readonly joined: Joining | null;
-}
-
-/**
- * The log with which a node of an existing cluster starts. It is what the disk has, unless that is empty: then the log
- * begins with the founding members as voters, or with the configuration that admitted this node.
- *
- * A node that joined later may have been a member before, on a disk that is gone. It may have voted in terms up to that
- * of the leader that admitted it, and acknowledged entries up to the end of that leader's log. Until it has those
- * entries again, it is treated like a node with a damaged log: it may not vote (`repair.ts`). Its vote could elect a
- * candidate that never had them.
- */
-export function foundedLog(recovered: RecoveredLog, { joined, members }: Origin): RecoveredLog {
-  const { hardState, lost, mark } = recovered;
-  const isBegun = mark.index > 0 || mark.configuration.voters.length > 0;
-  const configuration = joined?.configuration ?? { voters: members, learners: [] };
-  const founded = isBegun ? recovered : { ...recovered, mark: { ...mark, configuration } };
-  if (joined === null) return founded;
-  const promised = { index: joined.lastIndex, term: joined.term };
-  return {
-    ...founded,
-    hardState: hardState.term >= joined.term ? hardState : { term: joined.term, votedFor: joined.leader },
-    ...(isAtLeast(lost ?? recovered.entries.at(-1) ?? mark, promised) ? {} : { lost: promised }),
   };
 }

@@ -8,25 +8,25 @@
  */
 import { describe, expect, it } from 'vitest';
 import { diceOf } from '#consensus/core/testing/network.ts';
-import type { LogIndex, NodeId, Term } from '../core/types.ts';
-import { readFoundingAnswer, decideFounding } from './founding.ts';
-import type { FoundingAnswer, FoundingDecision, FoundingRound, FoundingState, Joining } from './founding.ts';
+import type { LogIndex, NodeId, Term } from '#consensus/core/types.ts';
+import { readBootstrapResponse, decideBootstrap } from './bootstrap.ts';
+import type { BootstrapResponse, BootstrapDecision, BootstrapRound, BootstrapState, Joining } from './bootstrap.ts';
 
-const empty: FoundingState = { kind: 'empty' };
-const prepared = (clusterId: string): FoundingState => ({ kind: 'prepared', clusterId });
-const founded = (clusterId: string): FoundingState => ({ kind: 'founded', clusterId });
+const empty: BootstrapState = { kind: 'empty' };
+const prepared = (clusterId: string): BootstrapState => ({ kind: 'prepared', clusterId });
+const founded = (clusterId: string): BootstrapState => ({ kind: 'founded', clusterId });
 const idsOf = (...names: string[]): NodeId[] => names as NodeId[];
 const three = idsOf('n1', 'n2', 'n3');
 
 function decide(
   self: string,
-  state: FoundingState,
-  answers: Readonly<Record<string, FoundingState>>,
-): FoundingDecision {
-  const heard = new Map(
-    Object.entries(answers).map(([id, heardState]) => [id as NodeId, { state: heardState, members: three }]),
+  state: BootstrapState,
+  answers: Readonly<Record<string, BootstrapState>>,
+): BootstrapDecision {
+  const responses = new Map(
+    Object.entries(answers).map(([id, reported]) => [id as NodeId, { state: reported, members: three }]),
   );
-  return decideFounding({ self: self as NodeId, members: three, state, heard, newClusterId: () => 'new' });
+  return decideBootstrap({ self: self as NodeId, members: three, state, responses, newClusterId: () => 'new' });
 }
 
 describe('an empty member', () => {
@@ -62,45 +62,45 @@ describe('an empty node next to an existing cluster', () => {
     configuration: { voters, learners: idsOf(...learners) },
     lastIndex: 7 as LogIndex,
   });
-  const heardOf = (answers: Readonly<Record<string, Joining | null>>) => {
-    const heard = Object.entries(answers).map(([id, said]): [NodeId, FoundingAnswer] => [
+  const decideOn = (answers: Readonly<Record<string, Joining | null>>) => {
+    const responses = Object.entries(answers).map(([id, said]): [NodeId, BootstrapResponse] => [
       id as NodeId,
       { state: founded('c'), members: three, ...(said === null ? {} : { joining: said }) },
     ]);
     const round = { self: 'n4' as NodeId, members: idsOf('n1', 'n4'), state: empty, newClusterId: () => 'new' };
-    return decideFounding({ ...round, heard: new Map(heard) });
+    return decideBootstrap({ ...round, responses: new Map(responses) });
   };
 
   it('waits until any leader admits it as a learner', () => {
-    expect(heardOf({ n1: null, n7: null })).toEqual({ kind: 'quarantined', clusterId: 'c', founded: ['n1', 'n7'] });
-    expect(heardOf({ n1: null, n7: joining(3, ['n4']) })).toEqual({ kind: 'join', joining: joining(3, ['n4']) });
+    expect(decideOn({ n1: null, n7: null })).toEqual({ kind: 'quarantined', clusterId: 'c', founded: ['n1', 'n7'] });
+    expect(decideOn({ n1: null, n7: joining(3, ['n4']) })).toEqual({ kind: 'join', joining: joining(3, ['n4']) });
   });
 
   it('uses the answer of the leader with the latest term', () => {
-    expect(heardOf({ n1: joining(4, ['n4']), n2: joining(3, ['n4', 'n5']) })).toEqual({
+    expect(decideOn({ n1: joining(4, ['n4']), n2: joining(3, ['n4', 'n5']) })).toEqual({
       kind: 'join',
       joining: joining(4, ['n4']),
     });
   });
 
-  it('does not take part in the founding of a cluster that does not list it', () => {
+  it('does not take part in the bootstrap of a cluster that does not list it', () => {
     const round = { self: 'n4' as NodeId, members: three, state: empty, newClusterId: () => 'new' };
     for (const state of [empty, prepared('c')]) {
-      const heard = new Map(three.map((member) => [member, { state, members: three }]));
-      expect(decideFounding({ ...round, heard })).toEqual({ kind: 'wait', for: three });
+      const responses = new Map(three.map((member) => [member, { state, members: three }]));
+      expect(decideBootstrap({ ...round, responses })).toEqual({ kind: 'wait', for: three });
     }
   });
 
   it('is not admitted by a leader that does not send the end of its log', () => {
     const answer = { state: founded('c'), members: three };
     const joined = joining(4, ['n4']);
-    expect(readFoundingAnswer({ ...answer, joining: joined })).toEqual({ ...answer, joining: joined });
-    expect(readFoundingAnswer({ ...answer, joining: { ...joined, lastIndex: undefined } })).toEqual(answer);
+    expect(readBootstrapResponse({ ...answer, joining: joined })).toEqual({ ...answer, joining: joined });
+    expect(readBootstrapResponse({ ...answer, joining: { ...joined, lastIndex: undefined } })).toEqual(answer);
   });
 
   it('joins only as a learner', () => {
-    expect(heardOf({ n1: joining(4, ['n5']) }).kind).toBe('quarantined');
-    expect(heardOf({ n1: joining(4, [], idsOf('n1', 'n4')) }).kind).toBe('quarantined');
+    expect(decideOn({ n1: joining(4, ['n5']) }).kind).toBe('quarantined');
+    expect(decideOn({ n1: joining(4, [], idsOf('n1', 'n4')) }).kind).toBe('quarantined');
   });
 });
 
@@ -132,12 +132,12 @@ describe('a prepared member', () => {
 
 describe('members', () => {
   it('that were started with different lists of members do not found a cluster', () => {
-    const heard = new Map([[three[1] ?? ('' as NodeId), { state: empty, members: idsOf('n2', 'n3') }]]);
-    const decision = decideFounding({
+    const responses = new Map([[three[1] ?? ('' as NodeId), { state: empty, members: idsOf('n2', 'n3') }]]);
+    const decision = decideBootstrap({
       self: 'n1' as NodeId,
       members: three,
       state: empty,
-      heard,
+      responses,
       newClusterId: () => 'new',
     });
     expect(decision).toMatchObject({ kind: 'conflict', with: ['n2'] });
@@ -148,22 +148,22 @@ describe('members', () => {
   });
 
   it('that are the only one found a cluster by themselves', () => {
-    const alone = { self: 'n1' as NodeId, members: idsOf('n1'), heard: new Map(), newClusterId: () => 'new' };
-    expect(decideFounding({ ...alone, state: empty })).toEqual({ kind: 'become', state: prepared('new') });
-    expect(decideFounding({ ...alone, state: prepared('new') })).toEqual({ kind: 'become', state: founded('new') });
+    const alone = { self: 'n1' as NodeId, members: idsOf('n1'), responses: new Map(), newClusterId: () => 'new' };
+    expect(decideBootstrap({ ...alone, state: empty })).toEqual({ kind: 'become', state: prepared('new') });
+    expect(decideBootstrap({ ...alone, state: prepared('new') })).toEqual({ kind: 'become', state: founded('new') });
   });
 });
 
 interface Member {
   readonly id: NodeId;
   /** The state on its disk, which is also what it answers. */
-  state: FoundingState;
-  heard: Map<NodeId, FoundingAnswer>;
+  state: BootstrapState;
+  responses: Map<NodeId, BootstrapResponse>;
   /** It was wiped after it could have voted for another founded member, or acknowledged entries to one. */
   forgotVotes: boolean;
 }
 
-type Decide = (round: FoundingRound) => FoundingDecision;
+type Decide = (round: BootstrapRound) => BootstrapDecision;
 
 class Simulation {
   readonly members: readonly Member[];
@@ -179,7 +179,7 @@ class Simulation {
     this.members = Array.from({ length: count }, (_, position) => ({
       id: `n${position + 1}` as NodeId,
       state: empty,
-      heard: new Map(),
+      responses: new Map(),
       forgotVotes: false,
     }));
   }
@@ -195,11 +195,11 @@ class Simulation {
   }
 
   /** Runs rounds in which all members are up and every answer arrives. */
-  calmDown(): FoundingDecision[] {
-    let decisions: FoundingDecision[] = [];
+  calmDown(): BootstrapDecision[] {
+    let decisions: BootstrapDecision[] = [];
     for (let round = 0; round < 8; round += 1) {
       decisions = this.members.map((member) => {
-        member.heard.clear();
+        member.responses.clear();
         for (const other of this.members) this.ask(member, other);
         return this.decide(member, false);
       });
@@ -211,26 +211,26 @@ class Simulation {
   ask(member: Member, other: Member): void {
     if (member === other) return;
     // Worst case: the answer is as old as possible when it is used.
-    member.heard.set(other.id, { state: other.state, members: this.members.map(({ id }) => id) });
+    member.responses.set(other.id, { state: other.state, members: this.members.map(({ id }) => id) });
   }
 
-  decide(member: Member, crashBeforeDisk: boolean): FoundingDecision {
+  decide(member: Member, crashBeforeDisk: boolean): BootstrapDecision {
     const decision = this.#decide({
       self: member.id,
       members: this.members.map(({ id }) => id),
       state: member.state,
-      heard: member.heard,
+      responses: member.responses,
       newClusterId: () => `c${(this.#clusters += 1)}`,
     });
     if (crashBeforeDisk) this.#restart(member);
     else if (decision.kind === 'become') member.state = decision.state;
-    member.heard = new Map();
+    member.responses = new Map();
     return decision;
   }
 
   #restart(member: Member): void {
     this.crashes += 1;
-    member.heard = new Map();
+    member.responses = new Map();
   }
 
   #wipe(member: Member): void {
@@ -264,7 +264,7 @@ const seeds = Array.from({ length: 3_000 }, (_, seed) => seed);
 function simulate(
   seed: number,
   decideOne: Decide,
-): { readonly simulation: Simulation; readonly ends: FoundingDecision[] } {
+): { readonly simulation: Simulation; readonly ends: BootstrapDecision[] } {
   const simulation = new Simulation(2 + (seed % 4), seed, decideOne);
   try {
     for (let step = 0; step < 150; step += 1) simulation.step();
@@ -274,11 +274,11 @@ function simulate(
   }
 }
 
-describe('founding, with crashes at every step and a wiped member', () => {
-  it('founds at most one cluster, and every member that kept its disk is part of it', () => {
+describe('a bootstrap, with crashes at every step and a wiped member', () => {
+  it('creates at most one cluster, and every member that kept its disk is part of it', () => {
     const seen = { crashes: 0, wipes: 0, quarantined: 0, cameBack: 0, conflicts: 0, founded: 0 };
     for (const seed of seeds) {
-      const { simulation, ends } = simulate(seed, decideFounding);
+      const { simulation, ends } = simulate(seed, decideBootstrap);
       const kinds = new Set(ends.map(({ kind }) => kind));
       // Only a wiped member may stay outside, and it must report why.
       expect(kinds.has('wait') || kinds.has('become'), `seed ${seed}: ${JSON.stringify(ends)}`).toBe(false);
@@ -296,17 +296,19 @@ describe('founding, with crashes at every step and a wiped member', () => {
   });
 
   const letsWipedMembersBack: Decide = (round) => {
-    const heard = new Map([...round.heard].map(([id, answer]) => [id, { ...answer, state: asPrepared(answer.state) }]));
-    return decideFounding(round.state.kind === 'empty' ? { ...round, heard } : round);
+    const responses = new Map(
+      [...round.responses].map(([id, answer]) => [id, { ...answer, state: asPrepared(answer.state) }]),
+    );
+    return decideBootstrap(round.state.kind === 'empty' ? { ...round, responses } : round);
   };
-  const asPrepared = (state: FoundingState): FoundingState =>
+  const asPrepared = (state: BootstrapState): BootstrapState =>
     state.kind === 'empty' ? state : prepared(state.clusterId);
 
-  const everyoneFoundsAlone: Decide = (round) => decideFounding({ ...round, members: [round.self] });
+  const everyoneBootstrapsAlone: Decide = (round) => decideBootstrap({ ...round, members: [round.self] });
 
   it.each([
     ['lets a wiped member back in', letsWipedMembersBack],
-    ['lets every node found a cluster alone', everyoneFoundsAlone],
+    ['lets every node found a cluster alone', everyoneBootstrapsAlone],
   ])('detects a version that %s', (_what, wrong) => {
     const caught = seeds.some((seed) => {
       try {

@@ -5,7 +5,8 @@ import { encodeConfiguration } from '#consensus/core/state/configuration.ts';
 import { entry, logOf, nodeId, TestNetwork } from '#consensus/core/testing/network.ts';
 import type { Configuration, LogIndex, EntryId, SnapshotMark, Term } from '../core/types.ts';
 import type { RecoveredLog } from '../storage/log-storage.ts';
-import { foundedLog, type Joining } from './founding.ts';
+import { type Joining } from './bootstrap.ts';
+import { initialLog } from './initial-log.ts';
 
 const n1 = nodeId('n1');
 const n2 = nodeId('n2');
@@ -28,14 +29,14 @@ const joined: Joining = {
 
 describe('the log of a node that joined', () => {
   const lostOf = (recovered: Partial<RecoveredLog>) =>
-    foundedLog({ ...emptyLog, ...recovered }, { members: [n1], joined }).lost;
+    initialLog({ ...emptyLog, ...recovered }, { members: [n1], joined }).lost;
 
   test('begins with the configuration and term of the leader that admitted it', () => {
-    const { hardState, mark } = foundedLog(emptyLog, { members: [n1], joined });
+    const { hardState, mark } = initialLog(emptyLog, { members: [n1], joined });
     expect(hardState).toEqual({ term: 3, votedFor: 'n3' });
     expect(mark).toEqual({ ...unnamed, configuration: joined.configuration });
     const later = { term: 5 as Term, votedFor: null };
-    expect(foundedLog({ ...emptyLog, hardState: later }, { members: [n1], joined }).hardState).toEqual(later);
+    expect(initialLog({ ...emptyLog, hardState: later }, { members: [n1], joined }).hardState).toEqual(later);
   });
 
   test('counts as incomplete until it reaches the end of that leader’s log, also after restarts', () => {
@@ -52,14 +53,14 @@ describe('the log of a node that joined', () => {
   });
 });
 
-test('the log of a founding member begins with the founding members, and is otherwise as on disk', () => {
+test('the log of an initial member begins with the initial members, and is otherwise as on disk', () => {
   const origin = { members: [n1, n2], joined: null };
-  expect(foundedLog(emptyLog, origin)).toEqual({
+  expect(initialLog(emptyLog, origin)).toEqual({
     ...emptyLog,
     mark: { ...unnamed, configuration: { voters: [n1, n2], learners: [] } },
   });
   const begun = { ...emptyLog, mark: { ...unnamed, configuration: joined.configuration }, entries: [entry(1, 1)] };
-  expect(foundedLog(begun, origin)).toEqual(begun);
+  expect(initialLog(begun, origin)).toEqual(begun);
 });
 
 test('a member that was removed, emptied and added again does not vote for a candidate that lacks committed entries', () => {
@@ -80,7 +81,7 @@ test('a member that was removed, emptied and added again does not vote for a can
   configure({ voters: [n3], learners: [n1] });
 
   const { term, configuration, lastIndex } = leader.status;
-  const start = foundedLog(emptyLog, {
+  const start = initialLog(emptyLog, {
     members: [n1, n2, n3],
     joined: { clusterId: 'c', term, leader: n3, configuration, lastIndex },
   });

@@ -1,26 +1,26 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { LogPauses } from '../collections/log-pauses.ts';
-import type { MemberAddress, NodeId } from '../core/types.ts';
+import { LogPauses } from '#consensus/collections/log-pauses.ts';
+import type { MemberAddress, NodeId } from '#consensus/core/types.ts';
 import {
-  decideFounding,
+  decideBootstrap,
   sortedMembers,
-  readFoundingAnswer,
-  type FoundingAnswer,
-  type FoundingDecision,
-  type FoundingState,
+  readBootstrapResponse,
+  type BootstrapResponse,
+  type BootstrapDecision,
+  type BootstrapState,
   type Joining,
-} from './founding.ts';
+} from './bootstrap.ts';
 
-export interface FoundingOptions {
+export interface BootstrapperOptions {
   readonly self: NodeId;
   readonly members: readonly NodeId[];
   /** The state that `openIdentity` returned. */
-  readonly state: FoundingState;
+  readonly state: BootstrapState;
   /** Asks another member. Rejects if it does not answer in time. */
   readonly ask: (member: NodeId) => Promise<unknown>;
   /** The state must be durable when this returns. */
-  readonly persist: (state: FoundingState, joined: Joining | null) => void;
-  /** More nodes that can be asked, since the leader may not be a founding member. */
+  readonly persist: (state: BootstrapState, joined: Joining | null) => void;
+  /** More nodes that can be asked, since the leader may not be an initial member. */
   readonly others?: () => readonly NodeId[];
   /** Called when a founded node has sent the addresses of the nodes. */
   readonly onAddresses?: (addresses: readonly MemberAddress[]) => void;
@@ -36,29 +36,29 @@ export interface FoundingOptions {
 }
 
 /** Why a node does not take part yet. If there is a `code`, an operator has to do what the reason says. */
-export interface FoundingWait {
+export interface BootstrapWait {
   readonly reason: string;
   readonly code?: 'QUARANTINED' | 'FOUNDING_CONFLICT';
 }
 
 /**
- * The founding of one node. It answers with the node's state, and asks the other members in rounds until the node is
+ * The bootstrap of one node. It answers with the node's state, and asks the other members in rounds until the node is
  * founded.
  */
-export class Founding {
-  readonly #options: FoundingOptions;
-  #state: FoundingState;
+export class Bootstrapper {
+  readonly #options: BootstrapperOptions;
+  #state: BootstrapState;
   #joined: Joining | null = null;
-  #waitsFor: FoundingWait | null = null;
+  #waitsFor: BootstrapWait | null = null;
   readonly #reports = new LogPauses();
 
-  constructor(options: FoundingOptions) {
+  constructor(options: BootstrapperOptions) {
     this.#options = options;
     this.#state = options.state;
   }
 
   /** The answer for nodes that ask. It always equals the state on disk. */
-  answer(): FoundingAnswer {
+  answer(): BootstrapResponse {
     return { state: this.#state, members: sortedMembers(this.#options.members) };
   }
 
@@ -67,20 +67,20 @@ export class Founding {
     return this.#state.kind === 'founded' ? this.#state.clusterId : null;
   }
 
-  /** How this node joined its cluster, if it joined after the founding and since this start. */
+  /** How this node joined its cluster, if it joined after the bootstrap and since this start. */
   get joined(): Joining | null {
     return this.#joined;
   }
 
-  /** Why this node does not take part yet. Null before the first round and after the founding. */
-  get waitsFor(): FoundingWait | null {
+  /** Why this node does not take part yet. Null before the first round and after the bootstrap. */
+  get waitsFor(): BootstrapWait | null {
     return this.#state.kind === 'founded' ? null : this.#waitsFor;
   }
 
   /**
    * Resolves with the cluster id. Waits as long as necessary and logs the reason. Rejects only if the signal aborts.
    */
-  async untilFounded(): Promise<string> {
+  async untilBootstrapped(): Promise<string> {
     for (;;) {
       this.#options.signal.throwIfAborted();
       const decision = this.#decide(await this.#askAll());
@@ -99,37 +99,37 @@ export class Founding {
     }
   }
 
-  #decide(heard: ReadonlyMap<NodeId, FoundingAnswer>): FoundingDecision {
+  #decide(responses: ReadonlyMap<NodeId, BootstrapResponse>): BootstrapDecision {
     const { self, members, newClusterId } = this.#options;
-    return decideFounding({ self, members, state: this.#state, heard, newClusterId });
+    return decideBootstrap({ self, members, state: this.#state, responses, newClusterId });
   }
 
-  #become(state: FoundingState, joined: Joining | null): void {
+  #become(state: BootstrapState, joined: Joining | null): void {
     this.#options.persist(state, joined);
     this.#state = state;
     this.#joined = joined;
-    const message = joined === null ? 'founding state changed' : 'joined the cluster as a learner';
+    const message = joined === null ? 'bootstrap state changed' : 'joined the cluster as a learner';
     this.#options.log.info({ state }, message);
   }
 
-  async #askAll(): Promise<ReadonlyMap<NodeId, FoundingAnswer>> {
-    const heard = new Map<NodeId, FoundingAnswer>();
-    if (this.#state.kind === 'founded') return heard;
+  async #askAll(): Promise<ReadonlyMap<NodeId, BootstrapResponse>> {
+    const responses = new Map<NodeId, BootstrapResponse>();
+    if (this.#state.kind === 'founded') return responses;
     const { ask, members, onAddresses, others, self } = this.#options;
     const asked = sortedMembers([...members, ...(others?.() ?? [])]).filter((id) => id !== self);
     await Promise.all(
       asked.map(async (id) => {
         // A member that does not answer is left out of this round and asked again in the next one.
-        const answer = readFoundingAnswer(await ask(id).catch(() => null));
+        const answer = readBootstrapResponse(await ask(id).catch(() => null));
         if (answer === null) return;
-        heard.set(id, answer);
+        responses.set(id, answer);
         if (answer.addresses !== undefined) onAddresses?.(answer.addresses);
       }),
     );
-    return heard;
+    return responses;
   }
 
-  #report(decision: FoundingDecision): void {
+  #report(decision: BootstrapDecision): void {
     this.#waitsFor = describe(decision);
     if (!this.#reports.isDue(JSON.stringify(decision), performance.now())) return;
     const { log } = this.#options;
@@ -139,7 +139,7 @@ export class Founding {
   }
 }
 
-function describe(decision: FoundingDecision): FoundingWait {
+function describe(decision: BootstrapDecision): BootstrapWait {
   switch (decision.kind) {
     case 'quarantined':
       return {
@@ -151,7 +151,7 @@ function describe(decision: FoundingDecision): FoundingWait {
     case 'conflict':
       return { code: 'FOUNDING_CONFLICT', reason: decision.reason };
     case 'wait':
-      return { reason: `waiting for the other founding members: ${decision.for.join(', ')}` };
+      return { reason: `waiting for the other initial members: ${decision.for.join(', ')}` };
     case 'become':
     case 'join':
     case 'done':

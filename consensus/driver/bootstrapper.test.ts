@@ -1,21 +1,21 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { NodeId } from '../core/types.ts';
-import type { FoundingState } from './founding.ts';
-import { Founding } from './until-founded.ts';
+import type { NodeId } from '#consensus/core/types.ts';
+import type { BootstrapState } from './bootstrap.ts';
+import { Bootstrapper } from './bootstrapper.ts';
 
 const members = ['n1', 'n2', 'n3'] as NodeId[];
 
-/** Founding members in one process, each with a disk that survives restarts. */
+/** Initial members in one process, each with a disk that survives restarts. */
 class Village {
-  readonly disks = new Map<NodeId, FoundingState>();
-  readonly running = new Map<NodeId, Founding>();
+  readonly disks = new Map<NodeId, BootstrapState>();
+  readonly running = new Map<NodeId, Bootstrapper>();
   readonly warnings: string[] = [];
   readonly #stops: AbortController[] = [];
 
   start(self: NodeId): Promise<string> {
     const stop = new AbortController();
     this.#stops.push(stop);
-    const founding = new Founding({
+    const bootstrapper = new Bootstrapper({
       self,
       members,
       state: this.disks.get(self) ?? { kind: 'empty' },
@@ -30,8 +30,8 @@ class Village {
       signal: stop.signal,
       roundMs: 2,
     });
-    this.running.set(self, founding);
-    return founding.untilFounded();
+    this.running.set(self, bootstrapper);
+    return bootstrapper.untilBootstrapped();
   }
 
   stop(): void {
@@ -39,7 +39,7 @@ class Village {
   }
 }
 
-describe('a founding', () => {
+describe('a bootstrap', () => {
   it('ends with one cluster id on all disks, whichever member starts last', async () => {
     const village = new Village();
     const founded = members.toReversed().map((id) => village.start(id));
