@@ -31,12 +31,12 @@ class Walk {
   }
 
   #pick<Item>(items: readonly Item[]): Item | undefined {
-    return items[Math.floor(this.network.dice() * items.length)];
+    return items[Math.floor(this.network.random() * items.length)];
   }
 
   step(): void {
     const { network } = this;
-    const draw = network.dice();
+    const draw = network.random();
     const node = this.#pick(this.#nodes);
     if (node === undefined) return;
     if (!node.isUp && draw < 0.1) network.restart(node.id);
@@ -60,11 +60,11 @@ class Walk {
     const { network } = this;
     for (let count = 0; count < 4 && network.messages.length > 0; count++) {
       // Usually in order, as on real links. Sometimes any message is delivered, duplicated or lost.
-      const isOrderly = network.dice() < 0.85;
-      const position = isOrderly ? 0 : Math.floor(network.dice() * network.messages.length);
+      const isOrderly = network.random() < 0.85;
+      const position = isOrderly ? 0 : Math.floor(network.random() * network.messages.length);
       const [message] = network.messages.splice(position, 1);
       if (message === undefined) return;
-      const fate = network.dice();
+      const fate = network.random();
       if (fate < 0.02) continue;
       if (fate < 0.04) network.messages.push(message);
       network.deliver(message);
@@ -81,7 +81,7 @@ class Walk {
   #tick(node: TestNode): void {
     if (!node.isUp) return;
     const { role } = node.status;
-    this.network.tick(node.id, 1 + Math.floor(this.network.dice() * 4));
+    this.network.tick(node.id, 1 + Math.floor(this.network.random() * 4));
     if (role !== 'pre-candidate' && node.status.role === 'pre-candidate') this.counts.elections++;
   }
 
@@ -142,7 +142,7 @@ class Walk {
     const nextLearners = learners.filter((id) => id !== changed);
     const data = encodeConfiguration({
       voters: isVoter ? voters.filter((id) => id !== changed) : [...voters, changed],
-      learners: isVoter && this.network.dice() < 0.5 ? [...nextLearners, changed] : nextLearners,
+      learners: isVoter && this.network.random() < 0.5 ? [...nextLearners, changed] : nextLearners,
     });
     const result = this.network.act(leader, (core) => core.propose({ kind: 'configuration', data }));
     if ('index' in result) this.counts.configurations++;

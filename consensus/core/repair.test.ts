@@ -3,7 +3,7 @@
  * ever lost silently. While too many logs are damaged, no leader is elected.
  */
 import { describe, expect, test } from 'vitest';
-import { bytesOf, diceOf, nodeId, TestNetwork, type TestNode } from './testing/network.ts';
+import { bytesOf, seededRandom, nodeId, TestNetwork, type TestNode } from './testing/network.ts';
 import type { LogIndex, EntryId, Term } from './types.ts';
 
 const three = ['n1', 'n2', 'n3'];
@@ -156,21 +156,21 @@ test('whatever logs are damaged at whatever time, committed entries are never co
 
 /** Draws damage, crashes and message loss. The checker of the network checks after every event. */
 function walk(seed: number): void {
-  const dice = diceOf(seed);
-  const names = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, dice() < 0.5 ? 3 : 5);
+  const random = seededRandom(seed);
+  const names = ['n1', 'n2', 'n3', 'n4', 'n5'].slice(0, random() < 0.5 ? 3 : 5);
   const network = new TestNetwork({ voters: names, seed });
   // In half of the runs any number of logs may be damaged. Then possibly no leader is elected, but nothing may be lost.
-  const damagedMax = dice() < 0.5 ? 1 : names.length;
-  const pick = (): TestNode => network.node(names[Math.floor(dice() * names.length)] ?? 'n1');
-  const lossy = (): boolean => dice() > 0.05;
+  const damagedMax = random() < 0.5 ? 1 : names.length;
+  const pick = (): TestNode => network.node(names[Math.floor(random() * names.length)] ?? 'n1');
+  const lossy = (): boolean => random() > 0.05;
   network.passes = lossy;
   for (let event = 0; event < 250; event++) {
     const node = pick();
-    const roll = dice();
-    if (roll < 0.5) network.pass(1 + Math.floor(dice() * 4));
+    const roll = random();
+    if (roll < 0.5) network.pass(1 + Math.floor(random() * 4));
     else if (roll < 0.8 && node.isUp) network.propose(node.id, `${event}`);
     else if (roll < 0.84 && node.isUp)
-      network.act(node, (core) => core.compact(Math.floor(node.status.commitIndex * dice()) as LogIndex));
+      network.act(node, (core) => core.compact(Math.floor(node.status.commitIndex * random()) as LogIndex));
     else if (roll < 0.88) network.cut(pick().id, node.id);
     else if (roll < 0.9) {
       network.heal();
@@ -178,7 +178,7 @@ function walk(seed: number): void {
     } else if (!node.isUp) network.restart(node.id);
     else if (roll < 0.97) network.crash(node.id);
     else if ([...network.nodes.values()].filter(({ disk }) => disk.lost !== null).length < damagedMax)
-      damage(network, node.id, node.disk.mark.index + Math.floor(dice() * (node.disk.entries.length + 1)));
+      damage(network, node.id, node.disk.mark.index + Math.floor(random() * (node.disk.entries.length + 1)));
   }
   network.heal();
   for (const node of network.nodes.values()) if (!node.isUp) network.restart(node.id);

@@ -302,8 +302,8 @@ describe('flow control', () => {
     for (let count = 0; count < 200; count++) network.propose('n1', `${count}`);
     for (let tick = 0; tick < 500 && network.node('n1').status.commitIndex < 204; tick++) {
       for (let count = 0; count < 200 && network.messages.length > 0; count++) {
-        const [message] = network.messages.splice(Math.floor(network.dice() * network.messages.length), 1);
-        if (message !== undefined && network.dice() >= loss) network.deliver(message);
+        const [message] = network.messages.splice(Math.floor(network.random() * network.messages.length), 1);
+        if (message !== undefined && network.random() >= loss) network.deliver(message);
       }
       for (const name of ['n1', 'n2']) network.tick(name);
     }

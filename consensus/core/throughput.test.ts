@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Raft } from './raft.ts';
-import { bytesOf, diceOf, nodeId } from './testing/network.ts';
+import { bytesOf, seededRandom, nodeId } from './testing/network.ts';
 import type { LogIndex, Message, NodeId, Term } from './types.ts';
 
 /**
@@ -25,7 +25,7 @@ class BareCluster {
         entries: [],
         electionTimeoutTicks: 10,
         heartbeatTicks: 2,
-        random: diceOf(1),
+        random: seededRandom(1),
         inflightMessagesMax: 64,
         inflightBytesMax: 1 << 24,
         entriesBytesPerMessageMax: 1 << 20,

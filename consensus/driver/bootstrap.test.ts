@@ -7,7 +7,7 @@
  * wrong on purpose.
  */
 import { describe, expect, it } from 'vitest';
-import { diceOf } from '#consensus/core/testing/network.ts';
+import { seededRandom } from '#consensus/core/testing/network.ts';
 import type { LogIndex, NodeId, Term } from '#consensus/core/types.ts';
 import { readBootstrapResponse, decideBootstrap } from './bootstrap.ts';
 import type { BootstrapResponse, BootstrapDecision, BootstrapRound, BootstrapState, Joining } from './bootstrap.ts';
@@ -174,7 +174,7 @@ class Simulation {
   crashes = 0;
 
   constructor(count: number, seed: number, decideOne: Decide) {
-    this.#random = diceOf(seed);
+    this.#random = seededRandom(seed);
     this.#decide = decideOne;
     this.members = Array.from({ length: count }, (_, position) => ({
       id: `n${position + 1}` as NodeId,
@@ -186,10 +186,10 @@ class Simulation {
 
   step(): void {
     const member = this.#anyone();
-    const dice = this.#random();
-    if (dice < 0.62) this.ask(member, this.#anyone());
-    else if (dice < 0.94) this.decide(member, this.#random() < 0.1);
-    else if (dice < 0.985 || this.wipes > 0) this.#restart(member);
+    const drawn = this.#random();
+    if (drawn < 0.62) this.ask(member, this.#anyone());
+    else if (drawn < 0.94) this.decide(member, this.#random() < 0.1);
+    else if (drawn < 0.985 || this.wipes > 0) this.#restart(member);
     else this.#wipe(member);
     this.#check();
   }

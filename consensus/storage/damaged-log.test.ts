@@ -190,13 +190,13 @@ test('a log truncated to its mark, whose older segment is already removed, is co
 });
 
 test('whatever was written, one flipped bit before the last record is repaired or reported, and never loses a vote', () => {
-  const random = fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }));
+  const streams = fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }));
   const lives = fc.array(fc.array(writeSketch, { maxLength: 8 }), { minLength: 1, maxLength: 4 });
   const sizes = fc.constantFrom(150, 600, 100_000);
   const check = (
     sketches: typeof lives extends fc.Arbitrary<infer T> ? T : never,
     size: number,
-    dice: Iterator<number>,
+    random: Iterator<number>,
   ): void => {
     const disk = new SteppedDisk();
     let state = emptyLog;
@@ -211,16 +211,16 @@ test('whatever was written, one flipped bit before the last record is repaired o
       closed(disk, storage);
     }
     const names = disk.listNow().toSorted();
-    const name = names[Math.floor((dice.next().value ?? 0) * names.length)] ?? '';
+    const name = names[Math.floor((random.next().value ?? 0) * names.length)] ?? '';
     const isNewest = name === names.at(-1);
     const length = disk.readNow(name).length - (isNewest ? standingLength : 0);
-    disk.flip(name, Math.floor((dice.next().value ?? 0) * length), 1 << Math.floor((dice.next().value ?? 0) * 8));
+    disk.flip(name, Math.floor((random.next().value ?? 0) * length), 1 << Math.floor((random.next().value ?? 0) * 8));
     const { recovered } = open(disk, size);
     expectNoSilentLoss(recovered, state);
     expect(open(disk, size).recovered).toEqual({ ...recovered, damages: undefined });
   };
   fc.assert(
-    fc.property(lives, sizes, random, (sketches, size, dice) => check(sketches, size, dice)),
+    fc.property(lives, sizes, streams, (sketches, size, random) => check(sketches, size, random)),
     { numRuns: 600 },
   );
 });

@@ -166,8 +166,8 @@ test('after any crashes, everything acknowledged is there, and the rest is a pre
       fc.array(life, { minLength: 1, maxLength: 6 }),
       fc.constantFrom(150, 600, 100_000),
       fc.infiniteStream(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true })),
-      (lives, segmentBytesMax, dice) => {
-        const disk = new SteppedDisk(() => dice.next().value ?? 0);
+      (lives, segmentBytesMax, random) => {
+        const disk = new SteppedDisk(() => random.next().value ?? 0);
         let possible: readonly NaiveState[] = [emptyLog];
         let sequence = 0;
         for (const { sketches, steps, power, syncFails } of lives) {

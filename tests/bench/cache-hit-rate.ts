@@ -6,7 +6,7 @@
  * - a static cache that knows every key's frequency in advance, by frequency and by frequency per byte. No online cache can
  *   beat this on such a load.
  */
-import { diceOf } from '#consensus/core/testing/network.ts';
+import { seededRandom } from '#consensus/core/testing/network.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
@@ -37,7 +37,7 @@ interface Item {
 }
 
 export async function run(): Promise<BenchRow[]> {
-  const random = diceOf(1);
+  const random = seededRandom(1);
   const items = itemsOf(random);
   const bytesMax = share * items.reduce((sum, item) => sum + item.bytes, 0);
   const trace = traceOf(random);

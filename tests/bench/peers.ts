@@ -103,14 +103,14 @@ async function measure(database: DatabaseService): Promise<readonly BenchRow[]> 
 
 async function load({ url, pids, graph, rest }: Server, request: Request, posts: KeepAlivePost): Promise<LoadFigures> {
   // Another seed each time, since people do not ask the same in the same order again.
-  const { dice, draw } = drawer(performance.now());
+  const { random, draw } = drawer(performance.now());
   const figures = await measureLoad({
     inFlight: request === writes ? clients.writes : clients.others,
     warmUpMs,
     measureMs: secondsOf(4) * 1_000,
     pids,
     send: async () => {
-      const answer = await posts.send(`${url}/graphql`, request(graph, draw(), dice), requestTimeoutMs);
+      const answer = await posts.send(`${url}/graphql`, request(graph, draw(), random), requestTimeoutMs);
       if (typeof answer !== 'object' || answer === null || 'errors' in answer) throw new Error(JSON.stringify(answer));
     },
   });

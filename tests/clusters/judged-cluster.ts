@@ -7,7 +7,7 @@ import { readNodeSchema } from '#server/node/node-schema.ts';
 import { allClusterJudges } from '#tests/simulation/cluster/judges/all-cluster-judges.ts';
 import type { ClusterHearing, DatabaseWrite } from '#tests/simulation/cluster/judges/cluster-hearing.ts';
 import { CommittedGraph } from '#tests/simulation/cluster/judges/committed-graph.ts';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '../simulation/random.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 import { JudgedClients } from '#tests/support/judges/judged-clients.ts';
 import { checkByKey } from '#tests/support/judges/linearizability.ts';
@@ -58,16 +58,18 @@ export async function runJudged(options: {
   readonly steps: number;
   readonly handOvers: number;
 }): Promise<JudgedRun> {
-  const dice = new Dice(options.seed);
+  const random = new Random(options.seed);
   const witness = new Witness();
   const cluster = await InProcessCluster.start({ wrapStore: (store, node) => witness.wrap(store, node as NodeId) });
   try {
     const clients = new JudgedClients(() => cluster.running);
-    await clients.start(dice, users);
-    const work = Promise.all(Array.from({ length: options.clients }, () => clients.client(dice.fork(), options.steps)));
+    await clients.start(random, users);
+    const work = Promise.all(
+      Array.from({ length: options.clients }, () => clients.client(random.fork(), options.steps)),
+    );
     for (let nth = 0; nth < options.handOvers; nth++) {
       const leader = await cluster.leader();
-      const to = dice.pick(cluster.running.filter((node) => node !== leader));
+      const to = random.pick(cluster.running.filter((node) => node !== leader));
       await leader.transferLeadership(to.nodeId).catch(() => undefined);
     }
     await work;

@@ -1,4 +1,4 @@
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '../simulation/random.ts';
 
 /** The kinds of faults and the nodes that they affect. The duration is drawn separately. */
 export type Fault =
@@ -48,32 +48,32 @@ const lastsMsMax = 7_000;
  * is the current leader. Half of the faults include it, since faults on other nodes are mostly harmless.
  */
 export class FaultPlan {
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #kinds: readonly FaultKind[];
   readonly #nodes: readonly string[];
   #deck: FaultKind[] = [];
 
   constructor(options: {
-    readonly dice: Dice;
+    readonly random: Random;
     readonly kinds: readonly FaultKind[];
     readonly nodes: readonly string[];
   }) {
-    this.#dice = options.dice;
+    this.#random = options.random;
     this.#kinds = options.kinds;
     this.#nodes = options.nodes;
   }
 
   next(leader: string | null): DrawnFault {
-    const dice = this.#dice;
-    if (this.#deck.length === 0) this.#deck = dice.shuffled(this.#kinds);
+    const random = this.#random;
+    if (this.#deck.length === 0) this.#deck = random.shuffled(this.#kinds);
     const kind = this.#deck.pop() ?? 'kill';
-    const shuffled = dice.shuffled(this.#nodes);
+    const shuffled = random.shuffled(this.#nodes);
     // Always drawn, so that the sequence of random numbers does not depend on the leader.
-    const atLeader = dice.chance(0.5) && leader !== null;
+    const atLeader = random.chance(0.5) && leader !== null;
     const order = atLeader ? [leader, ...shuffled.filter((id) => id !== leader)] : shuffled;
-    const count = dice.between(1, Math.floor((this.#nodes.length - 1) / 2));
-    const amount = dice.random();
-    return { fault: this.#fault(kind, order, { count, amount }), lastsMs: dice.between(lastsMsMin, lastsMsMax) };
+    const count = random.between(1, Math.floor((this.#nodes.length - 1) / 2));
+    const amount = random.next();
+    return { fault: this.#fault(kind, order, { count, amount }), lastsMs: random.between(lastsMsMin, lastsMsMax) };
   }
 
   #fault(

@@ -1,5 +1,5 @@
 // Starts each fault at its time and ends it at its own.
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '../simulation/random.ts';
 import type { TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { brokenDisks, describeFault, type DrawnFault, type FaultKind, FaultPlan } from './fault-kinds.ts';
@@ -9,7 +9,7 @@ import type { NodeExits } from './node-exits.ts';
 const healedBoundMs = 90_000;
 
 export interface FaultLoopOptions {
-  readonly dice: Dice;
+  readonly random: Random;
   /** Only these kinds of faults. */
   readonly kinds: readonly FaultKind[];
   readonly totalMs: number;
@@ -33,7 +33,7 @@ export async function breakAgainAndAgain(
 ): Promise<{ readonly faults: number; readonly notInjected: number }> {
   const { signal, say, answered } = options;
   const plan = new FaultPlan({
-    dice: options.dice,
+    random: options.random,
     kinds: options.kinds,
     nodes: stage.cluster.nodes.map(({ options: node }) => node.id),
   });

@@ -11,7 +11,7 @@ import {
   type Verdict,
 } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '../simulation/random.ts';
 import { type Agreement, compareNodes } from './agreement.ts';
 import { type FaultKind, faultKinds } from './fault-kinds.ts';
 import { netFaults, slowFile, type Stage } from './fault-injection.ts';
@@ -125,8 +125,8 @@ async function withClients<Result>(
     inFlight: recordingClients,
     pauseMs: recordingPauseMs,
   });
-  const dice = new Dice(options.seed).fork();
-  const registers = new RegisterClients({ urls, dice, registers: 6, clients: 8, pauseMs: 15 });
+  const random = new Random(options.seed).fork();
+  const registers = new RegisterClients({ urls, random, registers: 6, clients: 8, pauseMs: 15 });
   await registers.start();
   recording.start();
   let stopping: Promise<FaultRunReport['bot']> | null = null;
@@ -152,7 +152,7 @@ interface Run {
 async function breakAndJudge(stage: Stage, { options, exits, clients }: Run): Promise<FaultRunReport> {
   const loop: FaultLoopOptions = {
     ...options,
-    dice: new Dice(options.seed),
+    random: new Random(options.seed),
     exits,
     answered: () => clients.recording.acknowledgedAtMs.length + clients.registers.answered,
   };

@@ -5,7 +5,7 @@ import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { createUser } from '#tests/support/load/recording-client.ts';
 import type { Operation } from '#tests/support/judges/operation.ts';
 import type { RegisterInput, RegisterOutput } from '#tests/support/judges/linearizability-models.ts';
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '../simulation/random.ts';
 
 /**
  * One operation on a user's name. Each value is written only once, so a value identifies its write, and a version
@@ -17,7 +17,7 @@ export interface RegisterOperation extends Operation<RegisterInput, RegisterOutp
 
 export interface RegisterClientsOptions {
   readonly urls: readonly string[];
-  readonly dice: Dice;
+  readonly random: Random;
   readonly registers: number;
   readonly clients: number;
   /** Pause between the operations of a client. */
@@ -57,12 +57,12 @@ export class RegisterClients {
   }
 
   async start(): Promise<void> {
-    const { urls, registers, clients, dice } = this.#options;
+    const { urls, registers, clients, random } = this.#options;
     for (let nth = 0; nth < registers; nth += 1) {
       const handle = `register.${nth}.${uuidv7().slice(-8)}`;
       this.#registers.push(await createUser(urls, { handle, name: initialValue }));
     }
-    for (let nth = 0; nth < clients; nth += 1) this.#work.push(this.#client(nth, dice.fork()));
+    for (let nth = 0; nth < clients; nth += 1) this.#work.push(this.#client(nth, random.fork()));
   }
 
   /** Waits briefly for operations under way. The others stay unanswered. */
@@ -71,15 +71,15 @@ export class RegisterClients {
     await Promise.all(this.#work);
   }
 
-  async #client(nth: number, dice: Dice): Promise<void> {
+  async #client(nth: number, random: Random): Promise<void> {
     for (let turn = nth; !this.#stop.signal.aborted; turn += 1) {
-      await this.#operate(dice.pick(this.#registers), turn, dice);
+      await this.#operate(random.pick(this.#registers), turn, random);
       await pause(this.#options.pauseMs);
     }
   }
 
-  async #operate(register: string, turn: number, dice: Dice): Promise<void> {
-    const drawn = dice.random();
+  async #operate(register: string, turn: number, random: Random): Promise<void> {
+    const drawn = random.next();
     const seen = this.#lastSeen.get(register);
     if (drawn < 0.45 || (drawn < 0.6 && seen === undefined)) return this.#read(register, turn);
     this.#values += 1;

@@ -1,6 +1,6 @@
 /** Calls the functions of `fuzzed-app/` on one node with a small heap, and checks the node and its graph afterwards. */
 import { join } from 'node:path';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '../simulation/random.ts';
 import { ask, askUntilAnswered, startCluster } from '#tests/support/cluster/cluster-process.ts';
 
 export interface FunctionFuzz {
@@ -41,12 +41,12 @@ export async function fuzzFunctions({
     onExit: () => void (isStopping || findings.push('the node has ended')),
   });
   const [url = ''] = cluster.urls;
-  const dice = new Dice(seed);
+  const random = new Random(seed);
   let sent = 0;
   const callAll = async (): Promise<void> => {
     while (sent++ < count && findings.length === 0) {
-      const name = dice.pick(['flag', 'one', 'many']);
-      const call = `mutation { ${name}(seed: ${dice.below(2 ** 31)}) ${name === 'flag' ? '' : '{ name weight }'} }`;
+      const name = random.pick(['flag', 'one', 'many']);
+      const call = `mutation { ${name}(seed: ${random.below(2 ** 31)}) ${name === 'flag' ? '' : '{ name weight }'} }`;
       const { errors: [error] = [] } = await ask(url, call, {}, { timeoutMs: 60_000 });
       const code = error === undefined ? 'done' : String(error.extensions?.['code']);
       byCode.set(code, (byCode.get(code) ?? 0) + 1);

@@ -1,7 +1,7 @@
 // Goal: no bytes that are sent as a GraphQL request end a node or cause an unexpected error. Method: valid requests are mutated at random
 // and sent to the port for clients.
 import { Agent, request as httpRequest } from 'node:http';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '../simulation/random.ts';
 import { mutated, withOtherWords } from './mutator.ts';
 
 const inFlight = 16;
@@ -33,7 +33,7 @@ export async function fuzzRequests(options: {
   readonly onProgress?: () => void;
 }): Promise<RequestFuzz> {
   const { port, originals, seed, count, token, onProgress } = options;
-  const dice = new Dice(seed);
+  const random = new Random(seed);
   const agent = new Agent({ keepAlive: true, maxSockets: inFlight });
   const byStatus = new Map<number, number>();
   const findings: string[] = [];
@@ -42,10 +42,10 @@ export async function fuzzRequests(options: {
     while (sent < count && findings.length < 10) {
       sent += 1;
       const original = originals[sent - 1];
-      const change = dice.below(2) === 0 ? mutated : withOtherWords;
-      const body = original ?? change(dice.pick(originals), originals, dice);
+      const change = random.below(2) === 0 ? mutated : withOtherWords;
+      const body = original ?? change(random.pick(originals), originals, random);
       const headers = {
-        accept: dice.pick(accepts),
+        accept: random.pick(accepts),
         ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
       };
       const answer = await post({ agent, port, body, headers });

@@ -1,4 +1,4 @@
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '../simulation/random.ts';
 
 /** Texts that often break parsers: limits of ranges, names of JavaScript internals, invalid text, and brackets without their other half. */
 const hostile: readonly Buffer[] = [
@@ -34,20 +34,20 @@ const rawBytes = [
 ];
 const changesMax = 4;
 
-/** Returns a mutated copy; the same dice give the same bytes. Inserted pieces may come from `others`. */
-export function mutated(original: Buffer, others: readonly Buffer[], dice: Dice): Buffer {
+/** Returns a mutated copy; the same seed gives the same bytes. Inserted pieces may come from `others`. */
+export function mutated(original: Buffer, others: readonly Buffer[], random: Random): Buffer {
   let bytes = original;
-  for (let left = 1 + dice.below(changesMax); left > 0; left -= 1) bytes = changedOnce(bytes, others, dice);
+  for (let left = 1 + random.below(changesMax); left > 0; left -= 1) bytes = changedOnce(bytes, others, random);
   return bytes;
 }
 
-function changedOnce(bytes: Buffer, others: readonly Buffer[], dice: Dice): Buffer {
-  const from = dice.below(bytes.length + 1);
-  const to = Math.min(bytes.length, from + dice.below(12));
-  switch (dice.below(7)) {
+function changedOnce(bytes: Buffer, others: readonly Buffer[], random: Random): Buffer {
+  const from = random.below(bytes.length + 1);
+  const to = Math.min(bytes.length, from + random.below(12));
+  switch (random.below(7)) {
     case 0: {
       const copy = Buffer.from(bytes);
-      if (from < copy.length) copy[from] = (copy[from] ?? 0) ^ (1 << dice.below(8));
+      if (from < copy.length) copy[from] = (copy[from] ?? 0) ^ (1 << random.below(8));
       return copy;
     }
     case 1:
@@ -56,16 +56,16 @@ function changedOnce(bytes: Buffer, others: readonly Buffer[], dice: Dice): Buff
       return spliced(
         bytes,
         { from, to: from },
-        Buffer.concat(Array(1 + dice.below(40)).fill(bytes.subarray(from, to))),
+        Buffer.concat(Array(1 + random.below(40)).fill(bytes.subarray(from, to))),
       );
     case 3:
-      return spliced(bytes, { from, to: from }, dice.pick(hostile));
+      return spliced(bytes, { from, to: from }, random.pick(hostile));
     case 4:
-      return spliced(bytes, { from, to }, dice.pick(rawBytes));
+      return spliced(bytes, { from, to }, random.pick(rawBytes));
     case 5: {
-      const other = dice.pick(others);
-      const start = dice.below(other.length + 1);
-      return spliced(bytes, { from, to }, other.subarray(start, start + dice.below(60)));
+      const other = random.pick(others);
+      const start = random.below(other.length + 1);
+      return spliced(bytes, { from, to }, other.subarray(start, start + random.below(60)));
     }
     default:
       return bytes.subarray(0, from);
@@ -82,12 +82,12 @@ const values = ['null', '-1', '0', '1e999', '9007199254740993', '184467440737095
  * Returns a copy of a text in which one to four words are replaced by others, or by values at the limits of ranges. Most results can still
  * be parsed.
  */
-export function withOtherWords(original: Buffer, others: readonly Buffer[], dice: Dice): Buffer {
+export function withOtherWords(original: Buffer, others: readonly Buffer[], random: Random): Buffer {
   let text = original.toString('latin1');
-  for (let left = 1 + dice.below(changesMax); left > 0; left -= 1) {
-    const word = dice.pick([...text.matchAll(/\w+/g)]);
-    const other = dice.pick(dice.pick(others).toString('latin1').match(/\w+/g) ?? values);
-    const piece = dice.below(4) === 0 ? dice.pick(values) : other;
+  for (let left = 1 + random.below(changesMax); left > 0; left -= 1) {
+    const word = random.pick([...text.matchAll(/\w+/g)]);
+    const other = random.pick(random.pick(others).toString('latin1').match(/\w+/g) ?? values);
+    const piece = random.below(4) === 0 ? random.pick(values) : other;
     text = text.slice(0, word.index) + piece + text.slice(word.index + word[0].length);
   }
   return Buffer.from(text, 'latin1');

@@ -9,7 +9,7 @@ import { checkMessage } from '#consensus/driver/check-message.ts';
 import { frameHeaderBytes, frameOf, FrameReader, decodePayload } from '#consensus/transport/frame.ts';
 import type { Frame, FrameHead } from '#consensus/transport/frame.ts';
 import { DiallerHandshake, HandshakeRefused } from '#consensus/transport/handshake.ts';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '../simulation/random.ts';
 import { mutated } from './mutator.ts';
 
 /** Not a member: nodes trust the terms in a member's messages, and Raft does not protect a cluster against its own members. */
@@ -110,26 +110,26 @@ export async function fuzzFrames(options: {
   readonly onProgress?: () => void;
 }): Promise<FrameFuzz> {
   const { place, seed, count, onProgress = () => {} } = options;
-  const dice = new Dice(seed);
+  const random = new Random(seed);
   const strangers = Math.ceil(count / 50);
   const frames = Math.ceil(count / 2);
   const bodies = count - strangers - frames;
   const findings: string[] = [];
-  await fuzzAsStranger({ place, count: strangers, dice, findings });
+  await fuzzAsStranger({ place, count: strangers, random, findings });
   onProgress();
-  const refused = await fuzzAsPeer({ place, count: frames, dice, findings, onProgress });
-  fuzzBodies({ count: bodies, dice, findings });
+  const refused = await fuzzAsPeer({ place, count: frames, random, findings, onProgress });
+  fuzzBodies({ count: bodies, random, findings });
   return { strangers, frames, bodies, refused, findings };
 }
 
 interface Share {
   readonly place: PeerPlace;
   readonly count: number;
-  readonly dice: Dice;
+  readonly random: Random;
   readonly findings: string[];
 }
 
-async function fuzzAsStranger({ place, count, dice, findings }: Share): Promise<void> {
+async function fuzzAsStranger({ place, count, random, findings }: Share): Promise<void> {
   let begun = 0;
   const work = async (): Promise<void> => {
     while (begun < count) {
@@ -143,7 +143,7 @@ async function fuzzAsStranger({ place, count, dice, findings }: Share): Promise<
       // The first frame may stay valid, so that the second one reaches a node that waits for a proof.
       const bytes = Buffer.concat(
         truly.map((each, nth) =>
-          nth === 0 && dice.below(2) === 0 ? each : mutated(each, truly.concat(memberFrames), dice),
+          nth === 0 && random.below(2) === 0 ? each : mutated(each, truly.concat(memberFrames), random),
         ),
       );
       const heard = await strangerHears(place, bytes);
@@ -185,11 +185,11 @@ function strangerHears(place: PeerPlace, bytes: Buffer): Promise<readonly string
 }
 
 async function fuzzAsPeer(share: Share & { readonly onProgress: () => void }): Promise<number> {
-  const { place, count, dice, findings, onProgress } = share;
+  const { place, count, random, findings, onProgress } = share;
   let refused = 0;
   let peer = await openAsPeer(place);
   for (let sent = 0; sent < count && findings.length === 0; sent += framesPerTurn) {
-    const frames = Array.from({ length: framesPerTurn }, () => mutatedFrame(dice));
+    const frames = Array.from({ length: framesPerTurn }, () => mutatedFrame(random));
     if (peer.isClosed()) {
       refused += 1;
       try {
@@ -207,10 +207,10 @@ async function fuzzAsPeer(share: Share & { readonly onProgress: () => void }): P
 }
 
 /** Most frames keep a valid header. Otherwise the first of them would close the connection, and the rest would not be read. */
-function mutatedFrame(dice: Dice): Buffer {
-  const original = dice.pick(memberFrames);
-  if (dice.below(200) === 0) return mutated(original, memberFrames, dice);
-  const body = mutated(original.subarray(frameHeaderBytes), memberFrames, dice);
+function mutatedFrame(random: Random): Buffer {
+  const original = random.pick(memberFrames);
+  if (random.below(200) === 0) return mutated(original, memberFrames, random);
+  const body = mutated(original.subarray(frameHeaderBytes), memberFrames, random);
   const whole = Buffer.concat([original.subarray(0, frameHeaderBytes), body]);
   whole.writeUInt32BE(whole.length - 4, 0);
   return whole;
@@ -277,9 +277,9 @@ function settingsOf(
 }
 
 /** Checks that only complete messages reach Raft, whatever was sent. */
-function fuzzBodies({ count, dice, findings }: Omit<Share, 'place'>): void {
+function fuzzBodies({ count, random, findings }: Omit<Share, 'place'>): void {
   for (let nth = 0; nth < count && findings.length === 0; nth += 1) {
-    const bytes = mutated(dice.pick(raftBodies), raftBodies, dice);
+    const bytes = mutated(random.pick(raftBodies), raftBodies, random);
     const payload = payloadOf(bytes);
     try {
       const message = checkMessage(payload, { from: self, to: target });

@@ -9,7 +9,7 @@ import {
   isUnionType,
 } from 'graphql';
 import type { GraphQLField, GraphQLInputObjectType, GraphQLInputType, GraphQLSchema } from 'graphql';
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '../simulation/random.ts';
 
 export interface RandomOperation {
   readonly query: string;
@@ -69,7 +69,7 @@ const rememberedMax = 30;
 
 export class RandomOperations {
   readonly #schema: GraphQLSchema;
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #roots: readonly (readonly ['query' | 'mutation', readonly Field[]])[];
   /** Ids by their types, and cursors. */
   readonly #seen = new Map<string, string[]>();
@@ -81,9 +81,9 @@ export class RandomOperations {
   #oddness = 0;
 
   /** `isLeftOut`: root fields that would end the run, such as those that unplug a node. */
-  constructor(schema: GraphQLSchema, dice: Dice, isLeftOut: (field: string) => boolean) {
+  constructor(schema: GraphQLSchema, random: Random, isLeftOut: (field: string) => boolean) {
     this.#schema = schema;
-    this.#dice = dice;
+    this.#random = random;
     const fieldsOf = (type: ReturnType<GraphQLSchema['getQueryType']>) =>
       Object.values(type?.getFields() ?? {}).filter(({ name }) => !isLeftOut(name));
     this.#roots = [
@@ -93,11 +93,11 @@ export class RandomOperations {
   }
 
   next(): RandomOperation {
-    const [type, fields] = this.#dice.pick(this.#roots);
+    const [type, fields] = this.#random.pick(this.#roots);
     [this.#declared, this.#variables] = [[], {}];
-    this.#left = this.#dice.pick([10, 30, 30, 100, 400, 20_000]);
-    this.#oddness = this.#dice.pick([0, 0, 0.2, 1]);
-    const selection = this.#selected(this.#dice.pick(fields), 0);
+    this.#left = this.#random.pick([10, 30, 30, 100, 400, 20_000]);
+    this.#oddness = this.#random.pick([0, 0, 0.2, 1]);
+    const selection = this.#selected(this.#random.pick(fields), 0);
     const head = this.#declared.length === 0 ? '' : `(${this.#declared.join()})`;
     const operation = { query: `${type} ${head} { ${selection} }`, variables: this.#variables };
     // A node closes the connection of a larger request while it is sent.
@@ -109,15 +109,15 @@ export class RandomOperations {
     for (const [, name, text = ''] of answer.slice(0, 20_000).matchAll(/"(id|cursor|endCursor)\d*":"([\w.-]+)"/g)) {
       const [kind = ''] = name === 'id' ? Buffer.from(text, 'base64url').toString().split(':') : ['cursor'];
       const known = this.#seen.get(kind) ?? [];
-      known[known.length < rememberedMax ? known.length : this.#dice.below(rememberedMax)] = text;
+      known[known.length < rememberedMax ? known.length : this.#random.below(rememberedMax)] = text;
       this.#seen.set(kind, known);
     }
   }
 
   #selected(field: Field, depth: number): string {
-    const dice = this.#dice;
+    const random = this.#random;
     const given = field.args.filter(
-      ({ type, name }) => isNonNullType(type) || dice.chance(/^(after|since|until)$/.test(name) ? 0.1 : 0.5),
+      ({ type, name }) => isNonNullType(type) || random.chance(/^(after|since|until)$/.test(name) ? 0.1 : 0.5),
     );
     const args = given.map(({ name, type }) => {
       const variable = `v${this.#declared.length}`;
@@ -129,48 +129,52 @@ export class RandomOperations {
       args.length === 0 ? field.name : `${field.name}${this.#declared.length}: ${field.name}(${args.join()})`;
     const named = getNamedType(field.type);
     if (isLeafType(named)) return head;
-    const type = isUnionType(named) ? dice.pick(this.#schema.getPossibleTypes(named)) : named;
+    const type = isUnionType(named) ? random.pick(this.#schema.getPossibleTypes(named)) : named;
     const fields: readonly Field[] =
       'getFields' in type && !isInputObjectType(type) ? Object.values(type.getFields()) : [];
     const isWanted = (inner: Field): boolean =>
       /^(id|cursor|endCursor)$/.test(inner.name) ||
-      ((depth < 4 || isLeafType(getNamedType(inner.type))) && dice.chance(2.5 / fields.length));
+      ((depth < 4 || isLeafType(getNamedType(inner.type))) && random.chance(2.5 / fields.length));
     const inner = fields.filter(isWanted).map((each) => this.#selected(each, depth + 1));
     return `${head} { __typename ... on ${type.name} { __typename ${inner.join(' ')} } }`;
   }
 
   /** `name`: of the argument or the field that gets it. `owner`: the name of a type around it. */
   #value(type: GraphQLInputType, name: string, owner: string, depth: number): unknown {
-    const dice = this.#dice;
+    const random = this.#random;
     this.#left -= 1;
-    if (dice.chance(this.#oddness * 0.01)) return dice.pick(oddValues);
+    if (random.chance(this.#oddness * 0.01)) return random.pick(oddValues);
     const inner = isNonNullType(type) ? type.ofType : type;
     if (isListType(inner)) {
       const length = Math.min(
         Math.max(1, this.#left),
-        dice.pick(dice.chance(0.05 + this.#oddness / 4) ? [0, 49, 100, 101, 1_001] : [1, 1, 2, 3]),
+        random.pick(random.chance(0.05 + this.#oddness / 4) ? [0, 49, 100, 101, 1_001] : [1, 1, 2, 3]),
       );
       return Array.from({ length }, () => this.#value(inner.ofType, name, owner, depth + 1));
     }
-    if (isEnumType(inner)) return dice.pick(inner.getValues()).name;
+    if (isEnumType(inner)) return random.pick(inner.getValues()).name;
     return isInputObjectType(inner) ? this.#object(inner, owner, depth) : this.#scalar(inner.name, name, owner);
   }
 
   #object(type: GraphQLInputObjectType, outer: string, depth: number): object {
-    const dice = this.#dice;
+    const random = this.#random;
     const all = Object.values(type.getFields());
     const count =
-      type.isOneOf || type.name.endsWith('Order') ? 1 : this.#left > 0 && depth < 140 ? dice.pick([1, 1, 1, 2, 3]) : 0;
+      type.isOneOf || type.name.endsWith('Order')
+        ? 1
+        : this.#left > 0 && depth < 140
+          ? random.pick([1, 1, 1, 2, 3])
+          : 0;
     const owner = entityName.test(type.name) ? type.name : outer;
     // Conditions may reach two associations far.
     const near = all.filter(
       (field) =>
         depth < 3 ||
-        dice.chance(0.1) ||
+        random.chance(0.1) ||
         !/^(User|Status|Note)/.test(getNamedType(field.type).name) ||
         /^(and|or|not)$/.test(field.name),
     );
-    const chosen = new Set(dice.shuffled(near).slice(0, count));
+    const chosen = new Set(random.shuffled(near).slice(0, count));
     const fields = all.filter((field) => isNonNullType(field.type) || chosen.has(field));
     return Object.fromEntries(
       fields.map((field) => [field.name, this.#value(field.type, field.name, owner, depth + 1)]),
@@ -178,37 +182,37 @@ export class RandomOperations {
   }
 
   #scalar(scalar: string, name: string, owner: string): unknown {
-    const dice = this.#dice;
-    const isOdd = dice.chance(0.04 + this.#oddness * 0.15);
+    const random = this.#random;
+    const isOdd = random.chance(0.04 + this.#oddness * 0.15);
     if (scalar === 'ID')
       return this.#opaque(
         /user|author|writer|friend|likedBy|with/i.test(name)
           ? 'User'
-          : (entityName.exec(`${name} ${owner}`)?.[0] ?? dice.pick(['User', 'Status', 'Note'])),
+          : (entityName.exec(`${name} ${owner}`)?.[0] ?? random.pick(['User', 'Status', 'Note'])),
       );
     if (scalar === 'String' && name === 'after') return this.#opaque('cursor');
     if (scalar === 'String')
       return isOdd
-        ? dice.pick(oddTexts)
-        : dice.pick(words) + (/^(slug|handle|idempotencyKey)$/.test(name) ? dice.below(1e6) : '');
-    if (scalar === 'Int' || scalar === 'Float') return isOdd ? dice.pick(oddNumbers) : dice.below(30);
-    if (scalar === 'LogIndex') return String(dice.below(30));
-    if (scalar === 'Boolean') return dice.chance(0.5);
-    if (scalar === 'DateTime') return dice.pick(isOdd ? times : times.slice(0, 2));
+        ? random.pick(oddTexts)
+        : random.pick(words) + (/^(slug|handle|idempotencyKey)$/.test(name) ? random.below(1e6) : '');
+    if (scalar === 'Int' || scalar === 'Float') return isOdd ? random.pick(oddNumbers) : random.below(30);
+    if (scalar === 'LogIndex') return String(random.below(30));
+    if (scalar === 'Boolean') return random.chance(0.5);
+    if (scalar === 'DateTime') return random.pick(isOdd ? times : times.slice(0, 2));
     return isOdd
-      ? dice.pick(oddValues)
-      : { [dice.pick([...words, 'text', 'name', 'rank', '__account'])]: dice.pick([...words, ...oddValues]) };
+      ? random.pick(oddValues)
+      : { [random.pick([...words, 'text', 'name', 'rank', '__account'])]: random.pick([...words, ...oddValues]) };
   }
 
   /** One that an answer had, or a damaged copy of its content. */
   #opaque(kind: string): string {
-    const dice = this.#dice;
-    const text = dice.pick(this.#seen.get(kind) ?? oddTexts);
-    if (!dice.chance(0.01 + this.#oddness * 0.1)) return text;
+    const random = this.#random;
+    const text = random.pick(this.#seen.get(kind) ?? oddTexts);
+    if (!random.chance(0.01 + this.#oddness * 0.1)) return text;
     const content = Buffer.from(text, 'base64url').toString();
-    const part = dice.pick([...content.matchAll(/\w+/g), { index: 0, 0: content }]);
-    const other = dice
-      .pick([JSON.stringify(dice.pick(oddValues)), ...oddNumbers.map(String), ...words])
+    const part = random.pick([...content.matchAll(/\w+/g), { index: 0, 0: content }]);
+    const other = random
+      .pick([JSON.stringify(random.pick(oddValues)), ...oddNumbers.map(String), ...words])
       .slice(0, 3_000);
     return Buffer.from(content.slice(0, part.index) + other + content.slice(part.index + part[0].length)).toString(
       'base64url',

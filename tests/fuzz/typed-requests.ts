@@ -5,7 +5,7 @@ import { buildClientSchema, getIntrospectionQuery, type IntrospectionQuery } fro
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '../simulation/random.ts';
 import { ask, askForData } from '#tests/support/cluster/cluster-process.ts';
 import { withWatchedCluster, type WatchedCluster } from '#tests/support/cluster/watched-cluster.ts';
 import { bearing } from '#tests/support/stored-data/fixture-app.ts';
@@ -50,15 +50,15 @@ export function fuzzTypedRequests({
     INSTAFACE_READ_DEADLINE_MS: '30000',
     INSTAFACE_MUTATION_DEADLINE_MS: '30000',
   };
-  return withWatchedCluster((cluster) => fuzz(cluster, new Dice(seed), count), env);
+  return withWatchedCluster((cluster) => fuzz(cluster, new Random(seed), count), env);
 }
 
-async function fuzz(cluster: WatchedCluster, dice: Dice, count: number): Promise<TypedFuzz> {
+async function fuzz(cluster: WatchedCluster, random: Random, count: number): Promise<TypedFuzz> {
   const leader = await cluster.leader();
   const schema = buildClientSchema(
     await askForData<IntrospectionQuery>(leader.url, getIntrospectionQuery({ oneOf: true })),
   );
-  const operations = new RandomOperations(schema, dice, (field) => leftOut.has(field));
+  const operations = new RandomOperations(schema, random, (field) => leftOut.has(field));
   const [byCode, findings] = [new Map<string, number>(), [] as string[]];
   const beganAtMs = Date.now();
   const send = async (options: Parameters<typeof ask>[3]): Promise<void> => {
@@ -68,7 +68,7 @@ async function fuzz(cluster: WatchedCluster, dice: Dice, count: number): Promise
         typeof value === 'string' && value !== query ? value.slice(0, 80) : value,
       ).slice(0, 3_000);
     try {
-      const { data, errors = [] } = await ask(dice.pick(cluster.urls), query, variables, {
+      const { data, errors = [] } = await ask(random.pick(cluster.urls), query, variables, {
         ...options,
         timeoutMs: 60_000,
       });
@@ -86,7 +86,7 @@ async function fuzz(cluster: WatchedCluster, dice: Dice, count: number): Promise
     const senders = await sendersOf(leader.url, leader.options.secret, first);
     let left = Math.min(requestsPerSignUp, count - first);
     const sendAll = async (): Promise<void> => {
-      while (left-- > 0 && findings.length < 10) await send(dice.pick(senders));
+      while (left-- > 0 && findings.length < 10) await send(random.pick(senders));
     };
     await Promise.all(Array.from({ length: clients }, sendAll));
   }

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import { schemaWith } from '#server/gateway/testing/test-gateway.ts';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '../simulation/random.ts';
 import { gatewayOf, type Execute } from '#tests/support/cluster/gateway-of-node.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 
@@ -42,7 +42,7 @@ const isReadable = ({ owner }: Tool, person: Person | undefined): boolean =>
   person === undefined || owner === person || (person.club !== null && owner?.club === person.club);
 
 const seed = Number(process.env['SEED'] ?? Date.now() % 2 ** 31);
-const dice = new Dice(seed);
+const random = new Random(seed);
 const clubs: Club[] = [];
 const people: Person[] = [];
 const tools = new Set<Tool>();
@@ -72,21 +72,21 @@ afterAll(() => cluster?.close());
 
 /** As an operator, at any node. Returns the id of what is selected as `made`. */
 async function write(field: string): Promise<string> {
-  const { data, errors } = await dice.pick(plain)(undefined, `mutation { it: ${field} }`);
+  const { data, errors } = await random.pick(plain)(undefined, `mutation { it: ${field} }`);
   expect(errors).toBeUndefined();
   return (data as { it: { made?: { id: string } } }).it.made?.id ?? '';
 }
 
 async function changeSomething(): Promise<void> {
-  const value = dice.pick(['a', 'b']);
-  const [person, club, owner] = [dice.pick(people), dice.pick([...clubs, null]), dice.pick([...people, null])];
-  const tool = tools.size < 4 ? undefined : dice.pick([...tools]);
+  const value = random.pick(['a', 'b']);
+  const [person, club, owner] = [random.pick(people), random.pick([...clubs, null]), random.pick([...people, null])];
+  const tool = tools.size < 4 ? undefined : random.pick([...tools]);
   const idOf = (entity: { id: string } | null): string => JSON.stringify(entity?.id ?? null);
   const update = (type: string, entity: { id: string }, set: string, change: object) =>
     write(`update${type}(input: { id: "${entity.id}", ${set} }) { __typename }`).then(() =>
       Object.assign(entity, change),
     );
-  const kind = dice.below(7);
+  const kind = random.below(7);
   if (tool === undefined || kind === 0) {
     const id = await write(`createTool(input: { state: "${value}", owner: ${idOf(owner)} }) { made: tool { id } }`);
     tools.add({ id, state: value, owner });
@@ -96,7 +96,7 @@ async function changeSomething(): Promise<void> {
   else if (kind === 3) await update('Tool', tool, `owner: ${idOf(owner)}`, { owner });
   else if (kind === 4) await update('Person', person, `city: "${value}"`, { city: value });
   else if (kind === 5) await update('Person', person, `club: ${idOf(club)}`, { club });
-  else await update('Club', dice.pick(clubs), `color: "${value}"`, { color: value });
+  else await update('Club', random.pick(clubs), `color: "${value}"`, { color: value });
 }
 
 /** A gateway at which `between` happens after each search of a bulk mutation, before its command is sent. */
@@ -111,19 +111,19 @@ function interrupted(node: InstafaceNode, between: () => Promise<unknown>): Exec
 
 async function idsOf(where: string): Promise<readonly string[]> {
   const query = `query @read(consistency: LINEARIZABLE) { tools(first: 1000, where: ${where}) { nodes { id } } }`;
-  const { data } = await dice.pick(plain)(undefined, query);
+  const { data } = await random.pick(plain)(undefined, query);
   return (data as { tools: { nodes: { id: string }[] } }).tools.nodes.map(({ id }) => id).toSorted();
 }
 
 test('a bulk mutation acts on what meets its conditions at its commit', { timeout: 180_000 }, async () => {
   const seen = { repeated: 0, notRepeated: 0 };
   for (let round = 1; round <= 120; round++) {
-    for (let left = dice.between(1, 3); left > 0; left--) await changeSomething();
-    const [where, meets] = dice.pick(conditions);
-    const person = dice.chance(0.5) ? dice.pick(people) : undefined;
-    const isDeletion = dice.chance(0.15);
+    for (let left = random.between(1, 3); left > 0; left--) await changeSomething();
+    const [where, meets] = random.pick(conditions);
+    const person = random.chance(0.5) ? random.pick(people) : undefined;
+    const isDeletion = random.chance(0.15);
     let sent = 0;
-    const execute = interrupted(dice.pick(cluster.running), async () => {
+    const execute = interrupted(random.pick(cluster.running), async () => {
       if ((sent += 1) < 3) for (let left = 2; left > 0; left--) await changeSomething();
     });
     const field = isDeletion
@@ -145,7 +145,7 @@ test('it fails with CONFLICT if its entities change each time, and what a person
   const [ada = '', bob = ''] = people.map(({ id }) => id);
   await write(`updatePerson(input: { id: "${bob}", club: null }) { __typename }`);
   await create(ada);
-  const execute = interrupted(dice.pick(cluster.running), () => create(bob));
+  const execute = interrupted(random.pick(cluster.running), () => create(bob));
   const mutation = 'mutation { updateTools(input: { where: { state: { eq: "new" } }, set: { mark: 0 } }) { count } }';
   expect((await execute(undefined, mutation)).errors?.map(({ extensions }) => extensions['code'])).toEqual([
     'CONFLICT',

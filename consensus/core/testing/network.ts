@@ -51,7 +51,7 @@ export function logOf(...terms: readonly number[]): readonly Entry[] {
 }
 
 /** A small seeded random generator (mulberry32), good enough to draw faults. */
-export function diceOf(seed: number): () => number {
+export function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;
@@ -124,14 +124,14 @@ export class TestNetwork {
   readonly sent: Message[] = [];
   /** Returns false if the message is to be lost. */
   passes: (message: Message) => boolean = () => true;
-  readonly dice: () => number;
+  readonly random: () => number;
   readonly #options: TestNetworkOptions;
   readonly #configuration: Configuration;
   readonly #cuts = new Set<string>();
 
   constructor(options: TestNetworkOptions) {
     this.#options = options;
-    this.dice = diceOf(options.seed ?? 1);
+    this.random = seededRandom(options.seed ?? 1);
     this.#configuration = { voters: options.voters.map(nodeId), learners: (options.learners ?? []).map(nodeId) };
     for (const id of [...this.#configuration.voters, ...this.#configuration.learners])
       this.add(id, this.#configuration);
@@ -302,7 +302,7 @@ export class TestNetwork {
       lost: disk.lost,
       electionTimeoutTicks: 10,
       heartbeatTicks: 2,
-      random: this.dice,
+      random: this.random,
       inflightMessagesMax: 16,
       inflightBytesMax: 1 << 20,
       entriesBytesPerMessageMax: 1 << 16,

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import type { Drawn, PeopleGraph } from './people-graph.ts';
 
 /** Makes the body of a request. */
-export type Request = (graph: PeopleGraph, drawn: Drawn, dice: () => number) => string;
+export type Request = (graph: PeopleGraph, drawn: Drawn, random: () => number) => string;
 
 export const ofPerson =
   (query: string): Request =>
@@ -57,10 +57,10 @@ const post = mutation('postStatus', 'PostStatusInput', 'status { id }', ({ peopl
 /** Each group has its share of the requests, which its members split evenly. */
 function mixOf(groups: readonly (readonly [share: number, requests: readonly Request[]])[]): Request {
   const total = groups.reduce((sum, [share]) => sum + share, 0);
-  return (graph, drawn, dice) => {
-    let left = dice() * total;
+  return (graph, drawn, random) => {
+    let left = random() * total;
     const [, requests = []] = groups.find(([share]) => (left -= share) <= 0) ?? groups[0] ?? [];
-    return requests[Math.floor(dice() * requests.length)]?.(graph, drawn, dice) ?? '';
+    return requests[Math.floor(random() * requests.length)]?.(graph, drawn, random) ?? '';
   };
 }
 

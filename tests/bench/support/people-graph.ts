@@ -1,6 +1,6 @@
 // The graph for benchmarks that compare: as many people as a small app has, with friends, statuses and likes.
 import { createPool } from 'mysql2/promise';
-import { diceOf } from '#consensus/core/testing/network.ts';
+import { seededRandom } from '#consensus/core/testing/network.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
 import { ZipfRanks } from './zipf-ranks.ts';
 
@@ -39,32 +39,32 @@ export interface Drawn {
 }
 
 /** Draws places by Zipf's law. The popular ones are spread over the whole graph, differently for each `stride`, a prime. */
-function zipfOf(count: number, exponent: number, stride: number): (dice: () => number) => number {
+function zipfOf(count: number, exponent: number, stride: number): (random: () => number) => number {
   const ranks = new ZipfRanks(count, exponent);
-  return (dice) => (ranks.draw(dice) * stride) % count;
+  return (random) => (ranks.draw(random) * stride) % count;
 }
 
-export function drawer(seed: number): { readonly dice: () => number; readonly draw: () => Drawn } {
-  const dice = diceOf(seed);
+export function drawer(seed: number): { readonly random: () => number; readonly draw: () => Drawn } {
+  const random = seededRandom(seed);
   const { friendships, authors, likes } = plan;
   const [drawPerson, drawStatus] = [
     zipfOf(people, exponents.requests, 7_919),
     zipfOf(authors.length, exponents.requests, 7_919),
   ];
-  const oneOf = (edges: Plan['likes']) => edges[Math.floor(dice() * edges.length)] ?? ([0, 1] as const);
+  const oneOf = (edges: Plan['likes']) => edges[Math.floor(random() * edges.length)] ?? ([0, 1] as const);
   const draw = (): Drawn => {
-    const person = drawPerson(dice);
-    const other = (person + 1 + Math.floor(dice() * (people - 1))) % people;
-    return { person, other, status: drawStatus(dice), friendship: oneOf(friendships), like: oneOf(likes) };
+    const person = drawPerson(random);
+    const other = (person + 1 + Math.floor(random() * (people - 1))) % people;
+    return { person, other, status: drawStatus(random), friendship: oneOf(friendships), like: oneOf(likes) };
   };
-  return { dice, draw };
+  return { random, draw };
 }
 
 const plan = drawPlan();
 
 function drawPlan(): Plan {
-  const dice = diceOf(1);
-  const anybody = (): number => Math.floor(dice() * people);
+  const random = seededRandom(1);
+  const anybody = (): number => Math.floor(random() * people);
   const authors = Array.from({ length: people * statusesEach }, anybody);
   const [sociable, liked] = [
     zipfOf(people, exponents.edges, 104_729),
@@ -73,11 +73,11 @@ function drawPlan(): Plan {
   const friendships = new Map<number, readonly [number, number]>();
   const likes = new Map<number, readonly [number, number]>();
   while (friendships.size < (people * friendsEach) / 2) {
-    const [one, other] = [sociable(dice), sociable(dice)];
+    const [one, other] = [sociable(random), sociable(random)];
     if (one !== other) friendships.set(Math.min(one, other) * people + Math.max(one, other), [one, other]);
   }
   while (likes.size < people * likesEach) {
-    const [person, status] = [anybody(), liked(dice)];
+    const [person, status] = [anybody(), liked(random)];
     likes.set(status * people + person, [person, status]);
   }
   return { friendships: [...friendships.values()], authors, likes: [...likes.values()] };

@@ -1,5 +1,5 @@
 /** Functions that make random calls of `graph`. A call begins with valid arguments, of which some parts are replaced by odd values. */
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '#tests/simulation/random.ts';
 
 const fail = (): never => {
   throw new Error('thrown by a getter');
@@ -59,45 +59,45 @@ const invoke = (object: unknown, name: string, ...given: readonly unknown[]): un
 const far = new Date('9000-01-01');
 
 class RandomCalls {
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #graph: unknown;
   /** What earlier calls have returned. */
   readonly #results: unknown[] = [];
 
   constructor(seed: number, graph: unknown) {
-    this.#dice = new Dice(seed);
+    this.#random = new Random(seed);
     this.#graph = graph;
   }
 
   /** Returns a result for the function, or throws. */
   run(): unknown {
-    const dice = this.#dice;
-    for (let left = dice.between(1, 5); left > 0; left--)
+    const random = this.#random;
+    for (let left = random.between(1, 5); left > 0; left--)
       try {
         this.#results.push(this.#call());
       } catch (error) {
-        if (dice.chance(0.3)) throw error;
+        if (random.chance(0.3)) throw error;
       }
-    if (dice.chance(0.1)) throw this.#odd();
-    return this.#spoiled(dice.chance(0.5) ? this.#tool() : [this.#tool(), this.#tool()]);
+    if (random.chance(0.1)) throw this.#odd();
+    return this.#spoiled(random.chance(0.5) ? this.#tool() : [this.#tool(), this.#tool()]);
   }
 
   #call(): unknown {
-    const [dice, graph] = [this.#dice, this.#graph];
+    const [random, graph] = [this.#random, this.#graph];
     const on = (object: unknown, name: string, ...given: readonly unknown[]): unknown =>
       invoke(object, name, ...given.map((each) => this.#spoiled(each)));
-    const list = (): unknown => get(this.#tool(), dice.pick(['parts', 'fits']));
+    const list = (): unknown => get(this.#tool(), random.pick(['parts', 'fits']));
     const fit = () => ({ id: this.#tool(), since: far, grade: 1 });
     const values = () => ({
       kind: 'POWER',
-      price: dice.random(),
+      price: random.next(),
       due: far,
       tags: ['a'],
       notes: { a: [1] },
       properties: { b: 1 },
     });
-    const seed = dice.chance(0.5) ? dice.below(2 ** 31) : null;
-    return dice.pick<() => unknown>([
+    const seed = random.chance(0.5) ? random.below(2 ** 31) : null;
+    return random.pick<() => unknown>([
       () => on(graph, 'tool', this.#tool()),
       () => on(graph, 'tool', { name: this.#name() }),
       () => on(graph, 'part', this.#part()),
@@ -105,20 +105,20 @@ class RandomCalls {
       () => on(graph, 'updateTool', { id: this.#tool(), ...values(), ifVersion: null }),
       () => on(graph, 'updateTool', { id: this.#tool(), fits: { connect: [fit()], disconnect: [this.#tool()] } }),
       () => on(graph, 'deleteTool', { id: this.#tool() }),
-      () => on(graph, 'createPart', { tool: this.#tool(), weight: dice.below(9), seed }),
-      () => on(graph, 'createPart', { tool: this.#tool(), weight: dice.below(9) }),
-      () => on(graph, 'updatePart', { id: this.#part(), tool: this.#tool(), weight: dice.below(9) }),
+      () => on(graph, 'createPart', { tool: this.#tool(), weight: random.below(9), seed }),
+      () => on(graph, 'createPart', { tool: this.#tool(), weight: random.below(9) }),
+      () => on(graph, 'updatePart', { id: this.#part(), tool: this.#tool(), weight: random.below(9) }),
       () => on(graph, 'deletePart', { id: this.#part() }),
       () => on(graph, 'later', note, { tool: this.#tool(), at: far }, { at: far }),
       () => on(list(), 'first', 3),
-      () => on(list(), dice.pick(['has', 'propertiesOf']), this.#tool()),
+      () => on(list(), random.pick(['has', 'propertiesOf']), this.#tool()),
       () => [get(list(), 'count'), get(this.#tool(), 'weight'), get(this.#part(), 'tool')],
       () => on(console, 'log', 'a line'),
     ])();
   }
 
   #name(): string {
-    return `tool-${this.#dice.below(12)}`;
+    return `tool-${this.#random.below(12)}`;
   }
 
   #tool(): unknown {
@@ -132,12 +132,12 @@ class RandomCalls {
   }
 
   #odd(): unknown {
-    const values = this.#dice.chance(0.2) ? this.#results : oddValues;
-    return values[this.#dice.below(values.length)];
+    const values = this.#random.chance(0.2) ? this.#results : oddValues;
+    return values[this.#random.below(values.length)];
   }
 
   #spoiled(value: unknown): unknown {
-    if (this.#dice.chance(0.08)) return this.#odd();
+    if (this.#random.chance(0.08)) return this.#odd();
     if (Array.isArray(value)) return value.map((each) => this.#spoiled(each));
     if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
     return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, this.#spoiled(each)]));

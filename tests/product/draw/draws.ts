@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '#tests/simulation/random.ts';
 
 /** The random choices of one step. They change little when other steps are left out, so that a failure can shrink. */
-export class Draws extends Dice {
+export class Draws extends Random {
   readonly #name: string;
   #tags = 0;
 
@@ -18,7 +18,7 @@ export class Draws extends Dice {
 
   /** Unlike a choice by position, this one stays the same if other candidates are missing. */
   among<Item extends { readonly tag: string }>(items: readonly Item[]): Item | undefined {
-    const salt = this.random();
+    const salt = this.next();
     const ranked = items.map((item) => ({ item, rank: hash('md5', `${salt}${item.tag}`) }));
     return ranked.toSorted((a, b) => (a.rank < b.rank ? -1 : 1))[0]?.item;
   }

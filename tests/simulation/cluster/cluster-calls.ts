@@ -5,7 +5,7 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedQuery } from '#server/graph/indexed-query.ts';
 import type { Consistency, MutationStatusAnswer, NodeService } from '#server/cluster/node-service.ts';
 import { lookThrough, refusalTold } from '#tests/support/load/client-calls.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import { sharedBy } from './cluster-thread.ts';
 import type { ClientPlace, ClusterWorld } from './cluster-world.ts';
 import type { MutationTold, ReadTold } from './judges/cluster-hearing.ts';
@@ -27,11 +27,11 @@ const runsMax = 8;
 /** Delivers client calls to nodes. A call takes time, and gets no answer if the process ends or is suspended. */
 export class ClusterCalls {
   readonly #world: ClusterWorld;
-  readonly #dice: Dice;
+  readonly #random: Random;
 
-  constructor(world: ClusterWorld, dice: Dice) {
+  constructor(world: ClusterWorld, random: Random) {
     this.#world = world;
-    this.#dice = dice;
+    this.#random = random;
   }
 
   pause(ms: number): Promise<void> {
@@ -127,7 +127,7 @@ export class ClusterCalls {
 
   #wayUs(): number {
     const [least, most] = this.#world.weather.delayUs;
-    return this.#dice.between(least, most);
+    return this.#random.between(least, most);
   }
 
   async #lookThrough(
@@ -141,7 +141,7 @@ export class ClusterCalls {
         query,
         options: { consistency, atLeast, deadlineMs: this.#world.weather.readDeadlineMs },
         runsMax,
-        otherTurns: () => (this.#dice.chance(0.2) ? this.#turn(node) : null),
+        otherTurns: () => (this.#random.chance(0.2) ? this.#turn(node) : null),
       });
       if (answer === null) this.#world.count('reads that never stood still');
       else if (answer.found !== null) this.#world.count('sorted lists');
@@ -157,7 +157,7 @@ export class ClusterCalls {
     return new Promise((resolve) =>
       this.#world.planAt(
         node,
-        this.#dice.between(1, Math.max(readTurnUsMax, this.#world.weather.turnUsMax)),
+        this.#random.between(1, Math.max(readTurnUsMax, this.#world.weather.turnUsMax)),
         'turn of a read',
         resolve,
       ),

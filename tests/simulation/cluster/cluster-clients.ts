@@ -3,7 +3,7 @@ import type { Command, Operation } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedQuery } from '#server/graph/indexed-query.ts';
 import type { Consistency } from '#server/cluster/node-service.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import { ClusterCalls } from './cluster-calls.ts';
 import { ClusterHistory, friendshipOf } from './cluster-history.ts';
 import type { ClientPlace, ClusterWorld } from './cluster-world.ts';
@@ -51,7 +51,7 @@ export class ClusterClients {
   /** Number of commands, without copies. */
   mutations = 0;
   readonly #world: ClusterWorld;
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #calls: ClusterCalls;
   readonly #history = new ClusterHistory();
   /** People who are never deleted. */
@@ -68,10 +68,10 @@ export class ClusterClients {
   #looks = 0;
   #names = 0;
 
-  constructor(world: ClusterWorld, dice: Dice) {
+  constructor(world: ClusterWorld, random: Random) {
     this.#world = world;
-    this.#dice = dice;
-    this.#calls = new ClusterCalls(world, dice.fork());
+    this.#random = random;
+    this.#calls = new ClusterCalls(world, random.fork());
     this.#keepsHistory = world.weather.idempotencyKeyHours >= 1;
   }
 
@@ -110,17 +110,17 @@ export class ClusterClients {
     const { people, readShare, repeatShare, thinkMs } = this.#world.weather;
     let session = 0 as LogIndex;
     while (!this.#isOver) {
-      await this.#calls.pause(2 * thinkMs * this.#dice.random());
+      await this.#calls.pause(2 * thinkMs * this.#random.next());
       if (this.#people.length < people) await this.#create(this.#people);
-      else if (this.#repeatable.length > 0 && this.#dice.chance(repeatShare)) await this.#repeat();
-      else if (this.#dice.chance(readShare)) await this.#lookAround(session);
+      else if (this.#repeatable.length > 0 && this.#random.chance(repeatShare)) await this.#repeat();
+      else if (this.#random.chance(readShare)) await this.#lookAround(session);
       else session = Math.max(session, await this.#change()) as LogIndex;
     }
   }
 
   /** The index of its commit, or 0 if it is unknown. */
   #change(): Promise<number> {
-    const drawn = this.#dice.random();
+    const drawn = this.#random.next();
     if (drawn < 0.1) return this.#create(this.#guests);
     if (drawn < 0.2) return this.#delete();
     if (drawn < 0.25) return this.#postAndLike();
@@ -131,7 +131,7 @@ export class ClusterClients {
 
   /** The judges compare the answer with the first one. */
   async #repeat(): Promise<void> {
-    const { command, key } = this.#dice.pick(this.#repeatable);
+    const { command, key } = this.#random.pick(this.#repeatable);
     if (this.#asksForStatus()) return this.#askForStatus(key);
     const { kind } = await this.#calls.mutate(this.#node(), command, key);
     if (kind === 'done' || kind === 'refused') this.#world.count('repeated');
@@ -140,7 +140,7 @@ export class ClusterClients {
   async #create(into: EntityId[]): Promise<number> {
     this.#names += 1;
     // Sometimes uses an existing handle, which must be refused.
-    const handle = `h${this.#dice.chance(0.2) ? this.#dice.between(1, this.#names) : this.#names}`;
+    const handle = `h${this.#random.chance(0.2) ? this.#random.between(1, this.#names) : this.#names}`;
     const invoke = this.#world.nowUs;
     const answer = await this.#send([{ kind: 'create-entity', type: 'User', properties: { handle, name: handle } }]);
     const id = answer?.kind === 'done' ? (answer.results[0]?.id ?? null) : null;
@@ -153,9 +153,9 @@ export class ClusterClients {
   }
 
   async #rename(): Promise<number> {
-    const user = this.#dice.pick(this.#people);
+    const user = this.#random.pick(this.#people);
     const seen = this.#history.names.findLast((each) => each.user === user && each.output?.kind === 'value')?.output;
-    const ifVersion = this.#dice.chance(0.4) && seen?.kind === 'value' ? (seen.version as LogIndex) : null;
+    const ifVersion = this.#random.chance(0.4) && seen?.kind === 'value' ? (seen.version as LogIndex) : null;
     this.#names += 1;
     const name = `name ${this.#names}`;
     const input = { kind: 'write', value: name, ifVersion } as const;
@@ -202,22 +202,22 @@ export class ClusterClients {
   }
 
   #someFriendship(): Friendship | null {
-    const [from, to] = this.#dice.shuffled([...this.#people, ...this.#guests]);
+    const [from, to] = this.#random.shuffled([...this.#people, ...this.#guests]);
     if (from === undefined || to === undefined) return null;
-    return { from, to, isEnd: this.#dice.chance(0.4) };
+    return { from, to, isEnd: this.#random.chance(0.4) };
   }
 
   /** Undoes a recent change. */
   #undone(): Friendship | null {
     const { secondThoughtsShare } = this.#world.weather;
     if (this.#lastFriendships.length === 0 || secondThoughtsShare === 0) return null;
-    if (!this.#dice.chance(secondThoughtsShare)) return null;
-    const last = this.#dice.pick(this.#lastFriendships);
+    if (!this.#random.chance(secondThoughtsShare)) return null;
+    const last = this.#random.pick(this.#lastFriendships);
     return { ...last, isEnd: !last.isEnd };
   }
 
   async #delete(): Promise<number> {
-    const [id] = this.#guests.splice(this.#dice.below(this.#guests.length), 1);
+    const [id] = this.#guests.splice(this.#random.below(this.#guests.length), 1);
     if (id === undefined) return this.#create(this.#guests);
     const answer = await this.#send([{ kind: 'delete-entity', id, expectedType: null, ifVersion: null }]);
     return answer?.index ?? 0;
@@ -225,7 +225,7 @@ export class ClusterClients {
 
   /** Several operations that take effect together or not at all. */
   async #postAndLike(): Promise<number> {
-    const [author, reader] = this.#dice.shuffled([...this.#people, ...this.#guests]);
+    const [author, reader] = this.#random.shuffled([...this.#people, ...this.#guests]);
     if (author === undefined || reader === undefined) return 0;
     const answer = await this.#send([
       { kind: 'create-entity', type: 'Status', properties: { text: 'hello' } },
@@ -259,7 +259,7 @@ export class ClusterClients {
     const key = this.#key();
     let mayHappen = false;
     for (let copies = 0; copies < copiesMax;) {
-      const together = this.#dice.chance(0.2) ? 2 : 1;
+      const together = this.#random.chance(0.2) ? 2 : 1;
       copies += together;
       const sent = Array.from({ length: together }, () => this.#calls.mutate(this.#node(), command, key));
       const answers = await Promise.all(sent);
@@ -272,7 +272,7 @@ export class ClusterClients {
       }
       if (answers.some(({ kind }) => kind === 'unknown')) mayHappen = true;
       if (mayHappen && this.#asksForStatus()) await this.#askForStatus(key);
-      await this.#calls.pause(this.#dice.between(1, 200));
+      await this.#calls.pause(this.#random.between(1, 200));
     }
     this.#world.count(mayHappen ? 'unknown' : 'rejected');
     if (mayHappen) {
@@ -284,7 +284,7 @@ export class ClusterClients {
 
   #asksForStatus(): boolean {
     const { statusShare } = this.#world.weather;
-    return this.#keepsHistory && statusShare > 0 && this.#dice.chance(statusShare);
+    return this.#keepsHistory && statusShare > 0 && this.#random.chance(statusShare);
   }
 
   /** The answer is recorded for the judges. The command is sent again in any case. */
@@ -303,36 +303,36 @@ export class ClusterClients {
   /** Usually one query. Sometimes several overlapping ones to one node, like a page in a browser. */
   async #lookAround(atLeast: LogIndex): Promise<void> {
     const node = this.#node();
-    if (!this.#dice.chance(crowdShare)) return this.#look(node, atLeast);
+    if (!this.#random.chance(crowdShare)) return this.#look(node, atLeast);
     this.#world.count('crowds');
-    const looks = Array.from({ length: this.#dice.between(2, crowdMax) }, async () => {
-      await this.#calls.pause(this.#dice.below(crowdMsMax));
+    const looks = Array.from({ length: this.#random.between(2, crowdMax) }, async () => {
+      await this.#calls.pause(this.#random.below(crowdMsMax));
       await this.#look(node, atLeast);
     });
     await Promise.all(looks);
   }
 
   async #look(node: ClientPlace, atLeast: LogIndex): Promise<void> {
-    const consistency = this.#dice.pick<Consistency>(['LOCAL', 'SESSION', 'SESSION', 'LINEARIZABLE', 'LINEARIZABLE']);
-    const [one, other] = this.#dice.shuffled([...this.#people, ...this.#guests]);
+    const consistency = this.#random.pick<Consistency>(['LOCAL', 'SESSION', 'SESSION', 'LINEARIZABLE', 'LINEARIZABLE']);
+    const [one, other] = this.#random.shuffled([...this.#people, ...this.#guests]);
     if (one === undefined || other === undefined) return;
     const all: readonly CacheKey[] = [
       { kind: 'entity', id: one },
       { kind: 'count', from: one, type: friend },
-      { kind: 'list', from: one, type: friend, length: this.#dice.pick(listLengths) },
+      { kind: 'list', from: one, type: friend, length: this.#random.pick(listLengths) },
       { kind: 'association', from: one, type: friend, to: other },
       { kind: 'association', from: other, type: friend, to: one },
       {
         kind: 'list',
         from: other,
-        type: this.#dice.pick(['likes', 'posted', friend]),
-        length: this.#dice.pick(listLengths),
+        type: this.#random.pick(['likes', 'posted', friend]),
+        length: this.#random.pick(listLengths),
       },
-      { kind: 'unique', type: 'User', key: `h${this.#dice.between(1, this.#names)}` },
+      { kind: 'unique', type: 'User', key: `h${this.#random.between(1, this.#names)}` },
     ];
     // A read of one value is answered in the turn that finds it. Reads of many values take several turns, in which the
     // log may advance.
-    const keys = all.slice(0, this.#dice.pick([1, all.length, all.length]));
+    const keys = all.slice(0, this.#random.pick([1, all.length, all.length]));
     const invoke = this.#world.nowUs;
     this.#looks += 1;
     const query = this.#looks % looksPerSortedList === 0 ? lastByName : null;
@@ -363,17 +363,17 @@ export class ClusterClients {
   }
 
   #node(): ClientPlace {
-    return this.#dice.pick(this.#world.places);
+    return this.#random.pick(this.#world.places);
   }
 
   /** A UUIDv7, whose age is known from its time, or another text, which only the table of keys can recognise. */
   #key(): string {
-    const random = (digits: number): string =>
-      Array.from({ length: digits }, () => this.#dice.below(16).toString(16)).join('');
-    if (!this.#keepsHistory || this.#dice.chance(0.3)) return `key ${random(12)}`;
+    const hex = (digits: number): string =>
+      Array.from({ length: digits }, () => this.#random.below(16).toString(16)).join('');
+    if (!this.#keepsHistory || this.#random.chance(0.3)) return `key ${hex(12)}`;
     const nowMs = firstDayMs + Math.floor(this.#world.nowUs / 1000);
     const time = (nowMs + this.#world.weather.clientsAheadMs).toString(16).padStart(12, '0');
-    return `${time.slice(0, 8)}-${time.slice(8)}-7${random(3)}-8${random(3)}-${random(12)}`;
+    return `${time.slice(0, 8)}-${time.slice(8)}-7${hex(3)}-8${hex(3)}-${hex(12)}`;
   }
 }
 

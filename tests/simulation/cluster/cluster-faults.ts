@@ -1,6 +1,6 @@
 import type { NodeId } from '#consensus/core/types.ts';
 import { hungMs } from '#server/cluster/replica/replica-feed.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import type { ClusterThread } from './cluster-thread.ts';
 import { clusterFaultKinds, type ClusterFaultKind } from './cluster-weather.ts';
@@ -20,12 +20,12 @@ const heardMsMax = 1_000;
 export class ClusterFaults {
   faults = 0;
   readonly #world: ClusterWorld;
-  readonly #dice: Dice;
+  readonly #random: Random;
   #isOver = false;
 
-  constructor(world: ClusterWorld, dice: Dice) {
+  constructor(world: ClusterWorld, random: Random) {
     this.#world = world;
-    this.#dice = dice;
+    this.#random = random;
   }
 
   begin(): void {
@@ -39,13 +39,13 @@ export class ClusterFaults {
 
   #planNext(): void {
     const world = this.#world;
-    world.plan(this.#dice.between(1, 2_000 * world.weather.faultEveryMs), { node: null, label: 'fault' }, () => {
+    world.plan(this.#random.between(1, 2_000 * world.weather.faultEveryMs), { node: null, label: 'fault' }, () => {
       if (this.#isOver) return;
-      const kind = this.#dice.pickByWeight(clusterFaultKinds, world.weather.faults) ?? 'heal-links';
+      const kind = this.#random.pickByWeight(clusterFaultKinds, world.weather.faults) ?? 'heal-links';
       world.count(kind);
       // Healing does not count as a fault.
       if (kind !== 'heal-links') this.faults += 1;
-      this.#strike(kind, this.#dice.pick(world.nodes));
+      this.#strike(kind, this.#random.pick(world.nodes));
       this.#planNext();
     });
   }
@@ -73,13 +73,13 @@ export class ClusterFaults {
       case 'heal-links':
         return this.#changeLinks(kind, node);
       case 'unplug':
-        return this.#unplug(this.#dice.chance(0.5) ? leader : node);
+        return this.#unplug(this.#random.chance(0.5) ? leader : node);
       case 'transfer':
         return this.#transfer(leader, node);
       case 'calendar-jumps':
         return this.#setCalendar(node);
       case 'database-away':
-        return this.#mood(this.#dice.chance(0.5) ? 'all' : node.id, 'away');
+        return this.#mood(this.#random.chance(0.5) ? 'all' : node.id, 'away');
       case 'database-hangs':
         return this.#mood('all', 'hangs');
       case 'database-hangs-for-leader':
@@ -87,27 +87,27 @@ export class ClusterFaults {
       case 'database-goes-back':
         return this.#goBack();
       case 'connection-stalls':
-        return this.#stall(this.#dice.chance(0.7) ? leader : node);
+        return this.#stall(this.#random.chance(0.7) ? leader : node);
       case 'leader-sleeps-alone':
         return this.#sleepAlone(leader);
       case 'absent-one-leads':
         return this.#absence(node);
       case 'thread-ends':
-        return world.endThread(this.#dice.pick(world.threads));
+        return world.endThread(this.#random.pick(world.threads));
       case 'thread-hangs':
-        return this.#hang(this.#dice.pick(world.threads));
+        return this.#hang(this.#random.pick(world.threads));
     }
   }
 
   /** Jumps by seconds or minutes are as frequent as those by hours or days. Sometimes all nodes are affected. */
   #setCalendar(node: ClusterNode): void {
-    const drawn = this.#dice.between(-1_000, 1_000);
+    const drawn = this.#random.between(-1_000, 1_000);
     const offsetMs = Math.round(calendarJumpMsMax * (drawn / 1_000) ** 7);
     for (const each of drawn % 4 === 0 ? this.#world.nodes : [node]) each.calendarOffsetMs = offsetMs;
   }
 
   #how(): 'process' | 'power' {
-    return this.#dice.chance(0.5) ? 'process' : 'power';
+    return this.#random.chance(0.5) ? 'process' : 'power';
   }
 
   #pause(node: ClusterNode, onResumed: () => void = () => undefined): void {
@@ -124,7 +124,7 @@ export class ClusterFaults {
   #hang(thread: ClusterThread): void {
     const { life } = thread;
     this.#world.pause(thread);
-    this.#later(this.#dice.chance(0.2) ? 2 * hungMs : 2_000, `${thread.id} goes on`, () => {
+    this.#later(this.#random.chance(0.2) ? 2 * hungMs : 2_000, `${thread.id} goes on`, () => {
       if (thread.life === life && !thread.node.isPaused) this.#world.resume(thread);
     });
   }
@@ -133,7 +133,7 @@ export class ClusterFaults {
     const { network, nodes } = this.#world;
     if (kind === 'heal-links') return network.joinAll();
     const ids = nodes.map(({ id }) => id);
-    if (kind === 'cut-one-way') return network.cut(node.id, this.#dice.pick(ids));
+    if (kind === 'cut-one-way') return network.cut(node.id, this.#random.pick(ids));
     const left = kind === 'partition' ? this.#someOf(ids) : [(this.#world.leader() ?? node).id];
     network.partition(
       left,
@@ -142,17 +142,17 @@ export class ClusterFaults {
   }
 
   #someOf(ids: readonly NodeId[]): readonly NodeId[] {
-    return this.#dice.shuffled(ids).slice(0, this.#dice.between(1, Math.max(1, ids.length - 1)));
+    return this.#random.shuffled(ids).slice(0, this.#random.between(1, Math.max(1, ids.length - 1)));
   }
 
   /** Usually shorter than an election timeout, so that only callers that wait for this connection notice it. */
   #stall(from: ClusterNode): void {
     const { network, nodes, weather } = this.#world;
-    const to = this.#dice.pick(nodes).id;
+    const to = this.#random.pick(nodes).id;
     const timeoutMs = weather.tickMs * weather.electionTimeoutTicks;
-    const lengthMs = this.#dice.between(1, this.#dice.chance(0.8) ? timeoutMs : 3 * timeoutMs);
+    const lengthMs = this.#random.between(1, this.#random.chance(0.8) ? timeoutMs : 3 * timeoutMs);
     network.stall(
-      { from: from.id, to, channel: this.#dice.pick(['raft', 'raft', 'fill', 'forward'] as const) },
+      { from: from.id, to, channel: this.#random.pick(['raft', 'raft', 'fill', 'forward'] as const) },
       1_000 * lengthMs,
     );
   }
@@ -222,7 +222,7 @@ export class ClusterFaults {
    */
   #goBack(): void {
     const { database, weather } = this.#world;
-    const count = this.#dice.between(1, goesBackTransactionsMax);
+    const count = this.#random.between(1, goesBackTransactionsMax);
     const isKept = database.indexBefore(count) >= database.highest - weather.retainedEntries;
     if (count >= database.transactions || !isKept) return;
     this.#world.count('database went back');
@@ -230,6 +230,6 @@ export class ClusterFaults {
   }
 
   #later(mostMs: number, label: string, run: () => void): void {
-    this.#world.plan(this.#dice.between(1_000, mostMs * 1_000), { node: null, label }, run);
+    this.#world.plan(this.#random.between(1_000, mostMs * 1_000), { node: null, label }, run);
   }
 }

@@ -1,22 +1,22 @@
 import type { NodeId } from '#consensus/core/types.ts';
 import type { Channel } from '#consensus/transport/links.ts';
 import { CutLinks } from '../consensus/cut-links.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import type { ClusterWeather } from './cluster-weather.ts';
 
 /** The state of the connections between nodes, and the delay of frames. */
 export class ClusterNetwork extends CutLinks {
   readonly #weather: ClusterWeather;
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #nowUs: () => number;
   /** Arrival time of the last frame for each direction and channel. The next one arrives later. */
   readonly #arrivals = new Map<string, number>();
   isCalm = false;
 
-  constructor(options: { readonly weather: ClusterWeather; readonly dice: Dice; readonly nowUs: () => number }) {
+  constructor(options: { readonly weather: ClusterWeather; readonly random: Random; readonly nowUs: () => number }) {
     super();
     this.#weather = options.weather;
-    this.#dice = options.dice;
+    this.#random = options.random;
     this.#nowUs = options.nowUs;
   }
 
@@ -33,11 +33,11 @@ export class ClusterNetwork extends CutLinks {
   delayUs(frame: { readonly from: NodeId; readonly to: NodeId; readonly channel: Channel }): number | null {
     const { from, to } = frame;
     const { delayUs, lossProbability } = this.#weather;
-    if (this.isCut(from, to) || (!this.isCalm && this.#dice.chance(lossProbability))) return null;
+    if (this.isCut(from, to) || (!this.isCalm && this.#random.chance(lossProbability))) return null;
     const [least, most] = this.isCalm ? [50, 300] : delayUs;
     const way = wayOf(frame);
     const now = this.#nowUs();
-    const arrival = Math.max(now + this.#dice.between(least, most), (this.#arrivals.get(way) ?? 0) + 1);
+    const arrival = Math.max(now + this.#random.between(least, most), (this.#arrivals.get(way) ?? 0) + 1);
     this.#arrivals.set(way, arrival);
     return arrival - now;
   }

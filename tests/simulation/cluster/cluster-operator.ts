@@ -2,7 +2,7 @@ import { decideBootstrap, readBootstrapResponse, type BootstrapResponse } from '
 import type { MembershipChange } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import { ClusterCalls } from './cluster-calls.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import type { ClusterWorld } from './cluster-world.ts';
@@ -17,16 +17,16 @@ const askAgainMs = 100;
 /** Removes members, gives most of them a new disk, and adds them again, as described in `server/cluster/README.md`. */
 export class ClusterOperator {
   readonly #world: ClusterWorld;
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #calls: ClusterCalls;
   readonly #inWork = new Set<ClusterNode>();
   #busy = 0;
   #isOver = false;
 
-  constructor(world: ClusterWorld, dice: Dice) {
+  constructor(world: ClusterWorld, random: Random) {
     this.#world = world;
-    this.#dice = dice;
-    this.#calls = new ClusterCalls(world, dice.fork());
+    this.#random = random;
+    this.#calls = new ClusterCalls(world, random.fork());
   }
 
   begin(): void {
@@ -49,7 +49,7 @@ export class ClusterOperator {
   async #work(): Promise<void> {
     while (!this.#isOver) {
       await this.#pause();
-      await this.#alone(this.#dice.pick(this.#world.nodes), async (node) => {
+      await this.#alone(this.#random.pick(this.#world.nodes), async (node) => {
         if (await this.#change({ kind: 'remove', id: node.id })) await this.#bringBack(node);
       });
     }
@@ -70,7 +70,7 @@ export class ClusterOperator {
 
   async #bringBack(node: ClusterNode): Promise<void> {
     await this.#pause();
-    if (this.#dice.chance(newDiskShare)) {
+    if (this.#random.chance(newDiskShare)) {
       this.#world.crash(node, 'process');
       node.empty();
       void this.#letIn(node);
@@ -85,7 +85,7 @@ export class ClusterOperator {
 
   /** Whether the change is in force, through this command or an earlier one without an answer. */
   async #change(change: MembershipChange): Promise<boolean> {
-    const asked = this.#dice.pick(this.#world.nodes);
+    const asked = this.#random.pick(this.#world.nodes);
     if (!asked.isUp || asked.isPaused) return false;
     const outcome = asked.service.changeMembers(change).then(
       () => true,
@@ -127,7 +127,7 @@ export class ClusterOperator {
   }
 
   #pause(): Promise<void> {
-    return this.#calls.pause(2 * this.#world.weather.operatorPauseMs * this.#dice.random());
+    return this.#calls.pause(2 * this.#world.weather.operatorPauseMs * this.#random.next());
   }
 }
 

@@ -1,6 +1,6 @@
 import type { ChangeEvent } from '#server/cluster/node-service.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import type { ClientPlace, ClusterWorld } from './cluster-world.ts';
 import { nextAbout } from './judges/changes-are-whole.ts';
 
@@ -19,13 +19,13 @@ interface Subscriber {
 /** Clients that follow changes at any node or thread. They take part in runs with threads. */
 export class ClusterSubscribers {
   readonly #world: ClusterWorld;
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #all: Subscriber[] = [];
   #isOver = false;
 
-  constructor(world: ClusterWorld, dice: Dice) {
+  constructor(world: ClusterWorld, random: Random) {
     this.#world = world;
-    this.#dice = dice;
+    this.#random = random;
   }
 
   begin(): void {
@@ -51,8 +51,8 @@ export class ClusterSubscribers {
 
   async #live(subscriber: Subscriber): Promise<void> {
     for (;;) {
-      if (this.#dice.chance(0.2) && !this.#isOver) this.#beginAnew(subscriber);
-      const place = this.#dice.pick(this.#world.places);
+      if (this.#random.chance(0.2) && !this.#isOver) this.#beginAnew(subscriber);
+      const place = this.#random.pick(this.#world.places);
       if (place.isUp && place.service !== null) await this.#follow(subscriber, place);
       await this.#pause(noticeMs);
     }
@@ -61,12 +61,12 @@ export class ClusterSubscribers {
   async #follow(subscriber: Subscriber, place: ClientPlace): Promise<void> {
     const world = this.#world;
     const { life } = place;
-    const leaveUs = world.nowUs + 1_000 * this.#dice.between(1, stayMsMax);
+    const leaveUs = world.nowUs + 1_000 * this.#random.between(1, stayMsMax);
     const end = new AbortController();
     let isOpen = true;
     let lastUs = 0;
     const hear = (event: ChangeEvent): void => {
-      lastUs = Math.max(lastUs + 1, world.nowUs + this.#dice.between(50, 600));
+      lastUs = Math.max(lastUs + 1, world.nowUs + this.#random.between(50, 600));
       world.plan(lastUs - world.nowUs, { node: null, label: 'subscriber is told' }, () => {
         if (!isOpen) return;
         if (event.kind === 'gone') {
@@ -82,7 +82,7 @@ export class ClusterSubscribers {
         subscriber.seen = index;
       });
     };
-    world.planAt(place, this.#dice.between(50, 600), 'client subscribes', () => {
+    world.planAt(place, this.#random.between(50, 600), 'client subscribes', () => {
       const { seen, subjects } = subscriber;
       const fromCommit = seen === null ? null : ((seen + 1) as LogIndex);
       this.#send(place, { fromCommit, subjects, signal: end.signal }, hear).catch((error: unknown) => {
@@ -107,9 +107,9 @@ export class ClusterSubscribers {
     for await (const event of service.changes(options)) {
       hear(event);
       // A slow client.
-      if (this.#dice.chance(0.1))
+      if (this.#random.chance(0.1))
         await new Promise<void>((resolve) => {
-          this.#world.planAt(place, this.#dice.between(1, 50_000), 'turn of a subscription', resolve);
+          this.#world.planAt(place, this.#random.between(1, 50_000), 'turn of a subscription', resolve);
         });
     }
   }
@@ -117,7 +117,7 @@ export class ClusterSubscribers {
   #beginAnew(subscriber: Subscriber): void {
     const people = [...this.#world.graph.keys()].flatMap((key) => (key.kind === 'entity' ? [key.id] : []));
     subscriber.seen = null;
-    subscriber.subjects = this.#dice.chance(0.5) ? null : new Set(this.#dice.shuffled(people).slice(0, 3));
+    subscriber.subjects = this.#random.chance(0.5) ? null : new Set(this.#random.shuffled(people).slice(0, 3));
   }
 
   #pause(ms: number): Promise<void> {

@@ -7,7 +7,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { Log } from '#server/observability/logger.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import { Violation } from '../consensus/evidence.ts';
 import { Timeline } from '../timeline.ts';
 import { ClusterNetwork } from './cluster-network.ts';
@@ -34,7 +34,7 @@ const sweepEveryUnsaid = 400;
 
 export interface ClusterWorldOptions {
   readonly weather: ClusterWeather;
-  readonly dice: Dice;
+  readonly random: Random;
   readonly judges: readonly ClusterJudge[];
   readonly declarations: Declarations;
   readonly trace?: ((line: string) => void) | undefined;
@@ -77,7 +77,7 @@ export class ClusterWorld {
   isCalm = false;
   #ended: Violation | null = null;
   readonly seen: Record<string, number> = {};
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #judges: readonly ClusterJudge[];
   readonly #timeline = new Timeline();
   readonly #trace: ((line: string) => void) | undefined;
@@ -90,23 +90,23 @@ export class ClusterWorld {
   readonly #answered = new Map<ClusterNode, Float64Array>();
 
   constructor(options: ClusterWorldOptions) {
-    const { weather, dice } = options;
+    const { weather, random } = options;
     this.weather = weather;
     this.declarations = options.declarations;
     this.database = new SimulatedDatabase(options.declarations);
-    this.#dice = dice.fork();
+    this.#random = random.fork();
     this.#judges = options.judges;
     this.#trace = options.trace;
     this.#sweepEvery = options.sweepEvery ?? sweepEveryUnsaid;
-    this.network = new ClusterNetwork({ weather, dice: dice.fork(), nowUs: () => this.nowUs });
+    this.network = new ClusterNetwork({ weather, random: random.fork(), nowUs: () => this.nowUs });
     const ids = Array.from({ length: weather.nodes }, (_, at) => `n${at + 1}` as NodeId);
-    this.nodes = ids.map((id, at) => this.#makeNode(id, at, ids, dice));
+    this.nodes = ids.map((id, at) => this.#makeNode(id, at, ids, random));
     this.threads = this.nodes.flatMap((node) =>
       Array.from({ length: weather.threads }, (_, place) => this.#makeThread(node, place)),
     );
     this.nodes.forEach((node, at) => {
       node.start();
-      this.#tickFrom(at, node, Math.round(weather.tickMs * 1000 * 1.02 ** (2 * this.#dice.random() - 1)));
+      this.#tickFrom(at, node, Math.round(weather.tickMs * 1000 * 1.02 ** (2 * this.#random.next() - 1)));
     });
     drainMicrotasks();
   }
@@ -181,15 +181,17 @@ export class ClusterWorld {
     for (const thread of this.threadsOf(node)) thread.end();
     node.end(how);
     // The database server notices when a process ends, but not when a machine loses power. Then the locks remain.
-    if (how === 'process' && this.#dice.chance(0.7))
-      this.plan(this.#dice.between(50, 5_000), { node: null, label: 'database' }, () => this.database.hangUp(sessions));
-    this.plan(this.#dice.between(1, 1_500_000), { node: null, label: `${node.id} starts again` }, () => {
+    if (how === 'process' && this.#random.chance(0.7))
+      this.plan(this.#random.between(50, 5_000), { node: null, label: 'database' }, () =>
+        this.database.hangUp(sessions),
+      );
+    this.plan(this.#random.between(1, 1_500_000), { node: null, label: `${node.id} starts again` }, () => {
       if (!node.isUp && !node.isHeldDown) node.start();
     });
     // Most nodes with a connection to it notice that it ended.
     for (const other of this.nodes) {
-      if (other === node || !other.isUp || this.#dice.chance(0.3)) continue;
-      this.planAt(other, this.#dice.between(50, 5_000), `hears that ${node.id} is gone`, () => {
+      if (other === node || !other.isUp || this.#random.chance(0.3)) continue;
+      this.planAt(other, this.#random.between(50, 5_000), `hears that ${node.id} is gone`, () => {
         if (node.isUp || this.network.isCut(node.id, other.id)) return;
         other.links.closed(node.id);
       });
@@ -324,15 +326,15 @@ export class ClusterWorld {
     }
   }
 
-  #makeNode(id: NodeId, at: number, ids: readonly NodeId[], dice: Dice): ClusterNode {
-    const storeDice = dice.fork();
+  #makeNode(id: NodeId, at: number, ids: readonly NodeId[], random: Random): ClusterNode {
+    const storeRandom = random.fork();
     const node: ClusterNode = new ClusterNode({
       id,
       founders: ids,
       weather: this.weather,
       declarations: this.declarations,
-      disk: this.#makeDisk(at, dice.fork()),
-      random: dice.fork().random,
+      disk: this.#makeDisk(at, random.fork()),
+      random: random.fork().next,
       parts: () => {
         const { life } = node;
         const plan = (delayUs: number, label: string, run: () => void): void =>
@@ -343,13 +345,13 @@ export class ClusterWorld {
             plan,
             calendarOffsetMs: () => node.calendarOffsetMs,
             lookUs: () => (this.isCalm ? 0 : this.weather.lookUs),
-            turnUs: () => this.#dice.between(1, this.isCalm ? 1 : this.weather.turnUsMax),
+            turnUs: () => this.#random.between(1, this.isCalm ? 1 : this.weather.turnUsMax),
           }),
           links: new SimulatedLinks(id, this.#linksWorldOf(node, ids)),
           store: new SimulatedStore({
             node: id,
             database: this.database,
-            dice: storeDice,
+            random: storeRandom,
             weather: this.weather,
             mood: () => this.moods.get('all') ?? this.moods.get(id) ?? 'well',
             planAtDatabase: (delayUs, run) => this.plan(delayUs, { node: null, label: 'database' }, run),
@@ -396,7 +398,7 @@ export class ClusterWorld {
   /** After a while, in which the log may have got shorter. */
   #startThread(thread: ClusterThread): void {
     const { node } = thread;
-    const delayUs = this.#dice.between(1_000, this.isCalm ? 50_000 : 2_000_000);
+    const delayUs = this.#random.between(1_000, this.isCalm ? 50_000 : 2_000_000);
     this.planAt(node, delayUs, `${thread.id} starts`, () => {
       if (thread.isUp) return;
       this.count('threads');
@@ -407,8 +409,8 @@ export class ClusterWorld {
       thread.start({
         answered: this.#answered.get(node) ?? new Float64Array(this.weather.threads),
         carry: (to, deliver) => {
-          const longest = this.isCalm ? 50 : this.#dice.chance(0.003) ? 300_000 : 500;
-          const arrival = Math.max(this.nowUs + this.#dice.between(5, longest), arrivals[to] + 1);
+          const longest = this.isCalm ? 50 : this.#random.chance(0.003) ? 300_000 : 500;
+          const arrival = Math.max(this.nowUs + this.#random.between(5, longest), arrivals[to] + 1);
           arrivals[to] = arrival;
           if (to === 'thread') return plan(arrival - this.nowUs, 'message of the member', deliver);
           this.planAt(node, arrival - this.nowUs, `message of ${thread.id}`, () => {
@@ -420,7 +422,7 @@ export class ClusterWorld {
           plan,
           calendarOffsetMs: () => node.calendarOffsetMs,
           lookUs: () => (this.isCalm ? 0 : this.weather.lookUs),
-          turnUs: () => this.#dice.between(1, this.isCalm ? 1 : this.weather.turnUsMax),
+          turnUs: () => this.#random.between(1, this.isCalm ? 1 : this.weather.turnUsMax),
         }),
       });
     });
@@ -454,14 +456,14 @@ export class ClusterWorld {
     this.#fills.push({ from, label, keys: asked.keys, values });
   }
 
-  #makeDisk(at: number, dice: Dice): SimulatedDisk {
+  #makeDisk(at: number, random: Random): SimulatedDisk {
     const [least, most] = this.weather.diskUs;
     return new SimulatedDisk({
-      random: dice.random,
+      random: random.next,
       schedule: (step) => {
-        const slow = !this.isCalm && dice.chance(0.02) ? this.weather.slowDiskFactor : 1;
+        const slow = !this.isCalm && random.chance(0.02) ? this.weather.slowDiskFactor : 1;
         this.plan(
-          dice.between(least, this.isCalm ? Math.min(most, 500) : most) * slow,
+          random.between(least, this.isCalm ? Math.min(most, 500) : most) * slow,
           { node: at, label: 'disk' },
           step,
         );
@@ -474,7 +476,7 @@ export class ClusterWorld {
       if (node.isUp) node.driver.tick();
       this.plan(everyUs, { node: at, label: 'tick' }, tick);
     };
-    this.plan(this.#dice.between(1, everyUs), { node: at, label: 'tick' }, tick);
+    this.plan(this.#random.between(1, everyUs), { node: at, label: 'tick' }, tick);
   }
 
   #logOf(id: NodeId): Log {

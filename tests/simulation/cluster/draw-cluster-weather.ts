@@ -1,4 +1,4 @@
-import { Dice } from '../dice.ts';
+import { Random } from '../random.ts';
 import type { ClusterWeather, ClusterWeatherKind } from './cluster-weather.ts';
 import { drawAnyClusterWeather } from './weathers/any-cluster-weather.ts';
 import { drawBusyLoops } from './weathers/busy-loops.ts';
@@ -23,34 +23,34 @@ const beyondThreads = 161 * 2 ** 41;
 const preloadingShare = 0.4;
 
 /**
- * Four in ten seeds use the weather `any`. The others use kinds that create rare situations. `dice` belong to the run,
- * and the kind is drawn with separate dice. So a seed with `any` weather always gives the same run, whatever other
+ * Four in ten seeds use the weather `any`. The others use kinds that create rare situations. `random` belongs to the run,
+ * and the kind is drawn with a separate generator. So a seed with `any` weather always gives the same run, whatever other
  * kinds exist.
  */
-export function drawClusterWeather(seed: number, dice: Dice): ClusterWeather {
-  const weather = withThreads(new Dice(seed + beyondKinds), drawWithoutThreads(seed, dice));
-  return withPreloading(new Dice(seed + beyondThreads), weather);
+export function drawClusterWeather(seed: number, random: Random): ClusterWeather {
+  const weather = withThreads(new Random(seed + beyondKinds), drawWithoutThreads(seed, random));
+  return withPreloading(new Random(seed + beyondThreads), weather);
 }
 
 /** So does preloading. It may take many seconds, and the cache may fill up during it or afterwards. */
-function withPreloading(dice: Dice, weather: ClusterWeather): ClusterWeather {
-  if (!dice.chance(preloadingShare)) return weather;
-  const cacheBytesMax = dice.pick([weather.cacheBytesMax, 15_000, 40_000, 100_000, 300_000]);
-  return { ...weather, cacheBytesMax, preloadPercent: dice.pick([5, 30, 100]) };
+function withPreloading(random: Random, weather: ClusterWeather): ClusterWeather {
+  if (!random.chance(preloadingShare)) return weather;
+  const cacheBytesMax = random.pick([weather.cacheBytesMax, 15_000, 40_000, 100_000, 300_000]);
+  return { ...weather, cacheBytesMax, preloadPercent: random.pick([5, 30, 100]) };
 }
 
 /** Threads join in any kind of weather. */
-function withThreads(dice: Dice, weather: ClusterWeather): ClusterWeather {
-  if (!dice.chance(threadsShare)) return weather;
+function withThreads(random: Random, weather: ClusterWeather): ClusterWeather {
+  if (!random.chance(threadsShare)) return weather;
   const sum = Object.values(weather.faults).reduce((all, weight) => all + weight, 0);
-  const faults = { ...weather.faults, 'thread-ends': sum * dice.random(), 'thread-hangs': (sum * dice.random()) / 2 };
-  return { ...weather, threads: dice.between(1, 2), faults };
+  const faults = { ...weather.faults, 'thread-ends': sum * random.next(), 'thread-hangs': (sum * random.next()) / 2 };
+  return { ...weather, threads: random.between(1, 2), faults };
 }
 
-function drawWithoutThreads(seed: number, dice: Dice): ClusterWeather {
-  const any = drawAnyClusterWeather(dice);
-  const ofKind = new Dice(seed + beyondSeeds);
-  const kind = kindOf(ofKind.random());
+function drawWithoutThreads(seed: number, random: Random): ClusterWeather {
+  const any = drawAnyClusterWeather(random);
+  const ofKind = new Random(seed + beyondSeeds);
+  const kind = kindOf(ofKind.next());
   switch (kind) {
     case 'any':
       return any;

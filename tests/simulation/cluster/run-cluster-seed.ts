@@ -1,5 +1,5 @@
 import type { Declarations } from '#server/graph/declarations.ts';
-import { Dice } from '../dice.ts';
+import { Random } from '../random.ts';
 import { Violation } from '../consensus/evidence.ts';
 import { SeedFailed } from '../consensus/run-seed.ts';
 import { ClusterClients } from './cluster-clients.ts';
@@ -45,11 +45,11 @@ const livenessMs = 40_000;
  */
 export function runClusterSeed(seed: number, options: ClusterSeedOptions): Promise<ClusterSeedResult> {
   return inMacrotask(() => {
-    const dice = new Dice(seed);
-    const weather = drawClusterWeather(seed, dice);
+    const random = new Random(seed);
+    const weather = drawClusterWeather(seed, random);
     let run: Run | null = null;
     try {
-      run = new Run(weather, dice, options);
+      run = new Run(weather, random, options);
       run.storm();
       run.mendMajority();
       run.mendAll();
@@ -66,15 +66,15 @@ class Run {
   readonly #faults: ClusterFaults;
   readonly #operator: ClusterOperator;
   readonly #subscribers: ClusterSubscribers;
-  readonly #dice: Dice;
+  readonly #random: Random;
 
-  constructor(weather: ClusterWeather, dice: Dice, { declarations, trace, sweepEvery }: ClusterSeedOptions) {
-    this.world = new ClusterWorld({ weather, dice, judges: allClusterJudges(), declarations, trace, sweepEvery });
-    this.#clients = new ClusterClients(this.world, dice.fork());
-    this.#faults = new ClusterFaults(this.world, dice.fork());
-    this.#dice = dice.fork();
-    this.#operator = new ClusterOperator(this.world, dice.fork());
-    this.#subscribers = new ClusterSubscribers(this.world, dice.fork());
+  constructor(weather: ClusterWeather, random: Random, { declarations, trace, sweepEvery }: ClusterSeedOptions) {
+    this.world = new ClusterWorld({ weather, random, judges: allClusterJudges(), declarations, trace, sweepEvery });
+    this.#clients = new ClusterClients(this.world, random.fork());
+    this.#faults = new ClusterFaults(this.world, random.fork());
+    this.#random = random.fork();
+    this.#operator = new ClusterOperator(this.world, random.fork());
+    this.#subscribers = new ClusterSubscribers(this.world, random.fork());
   }
 
   storm(): void {
@@ -95,7 +95,7 @@ class Run {
   mendMajority(): void {
     const { nodes, network, weather } = this.world;
     const majority = weather.operatorPauseMs > 0 ? nodes.length : Math.floor(nodes.length / 2) + 1;
-    const mended = this.#dice.shuffled(nodes).slice(0, majority);
+    const mended = this.#random.shuffled(nodes).slice(0, majority);
     this.world.isCalm = true;
     network.isCalm = true;
     network.joinAll();

@@ -1,4 +1,4 @@
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import { StoreError } from '#server/graph/store-port.ts';
 import type { GraphStore, MaterializedMark, StoreAnswer, StoreRead } from '#server/graph/store-port.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
@@ -11,7 +11,7 @@ export type DatabaseMood = 'well' | 'away' | 'hangs';
 export interface SimulatedStoreOptions {
   readonly node: NodeId;
   readonly database: SimulatedDatabase;
-  readonly dice: Dice;
+  readonly random: Random;
   readonly weather: ClusterWeather;
   readonly mood: () => DatabaseMood;
   /** Runs in the simulation, even if the process ends: a statement that was sent to the database still runs there. */
@@ -69,7 +69,7 @@ export class SimulatedStore implements GraphStore {
   }
 
   #call<Result>(run: (session: DatabaseSession) => Result): Promise<Result> {
-    const { database, dice, mood, node, plan, planAtDatabase, weather } = this.#options;
+    const { database, random, mood, node, plan, planAtDatabase, weather } = this.#options;
     const state = mood();
     if (state === 'away') return this.#refused(plan, 'connection refused');
     // If the server has closed the connection, a new one is opened.
@@ -83,10 +83,10 @@ export class SimulatedStore implements GraphStore {
       const [least, most] = weather.databaseUs;
       const isHanging = state === 'hangs';
       if (isHanging) plan(weather.databaseTimeoutMs * 1000, () => fail('no answer in time'));
-      const isLostOnTheWayBack = dice.chance(weather.lostAnswerProbability);
-      const backUs = dice.between(least, most);
+      const isLostOnTheWayBack = random.chance(weather.lostAnswerProbability);
+      const backUs = random.between(least, most);
       planAtDatabase(
-        isHanging ? dice.between(1, 3 * weather.databaseTimeoutMs * 1000) : dice.between(least, most),
+        isHanging ? random.between(1, 3 * weather.databaseTimeoutMs * 1000) : random.between(least, most),
         () => {
           const outcome = session.isAlive
             ? attempt(() => run(session))

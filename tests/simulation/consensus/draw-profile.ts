@@ -1,4 +1,4 @@
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import type { FaultProfile, ProfileKind } from './fault-profile.ts';
 import { drawAnyProfile } from './fault-profiles/any-profile.ts';
 import { drawChurn } from './fault-profiles/churn.ts';
@@ -12,25 +12,25 @@ import { drawQuickSuccession } from './fault-profiles/quick-succession.ts';
  * Half of the seeds use the fault profile `any`. The others use kinds that create rare situations. With `only`, all seeds use
  * that kind.
  */
-export function drawProfile(dice: Dice, only: ProfileKind | null): FaultProfile {
-  const any = drawAnyProfile(dice);
-  const drawn = dice.random();
+export function drawProfile(random: Random, only: ProfileKind | null): FaultProfile {
+  const any = drawAnyProfile(random);
+  const drawn = random.next();
   const kind = only ?? kindOf(drawn);
   switch (kind) {
     case 'any':
       return any;
     case 'lag':
-      return { ...any, ...drawLag(dice) };
+      return { ...any, ...drawLag(random) };
     case 'late':
-      return { ...any, ...drawLateAnswers(dice) };
+      return { ...any, ...drawLateAnswers(random) };
     case 'succession':
-      return { ...any, ...drawQuickSuccession(dice) };
+      return { ...any, ...drawQuickSuccession(random) };
     case 'churn':
-      return { ...any, ...drawChurn(dice) };
+      return { ...any, ...drawChurn(random) };
     case 'new-disks':
-      return { ...any, ...drawNewDisks(dice) };
+      return { ...any, ...drawNewDisks(random) };
     case 'product':
-      return { ...any, ...drawProductTimings(dice) };
+      return { ...any, ...drawProductTimings(random) };
   }
 }
 

@@ -1,5 +1,5 @@
 import type { NodeId } from '#consensus/core/types.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import { faultKinds, type FaultKind } from './fault-profile.ts';
 import type { World } from './world.ts';
@@ -20,13 +20,13 @@ export class Faults {
     wipes: 0,
     clockFaults: 0,
   };
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #world: World;
   #isOver = false;
 
-  constructor(world: World, dice: Dice) {
+  constructor(world: World, random: Random) {
     this.#world = world;
-    this.#dice = dice;
+    this.#random = random;
   }
 
   begin(): void {
@@ -40,9 +40,9 @@ export class Faults {
 
   #planNext(): void {
     const { faultEveryUs } = this.#world.profile;
-    this.#world.plan(this.#dice.between(1, 2 * faultEveryUs), { node: null, label: 'fault' }, () => {
+    this.#world.plan(this.#random.between(1, 2 * faultEveryUs), { node: null, label: 'fault' }, () => {
       if (this.#isOver) return;
-      const kind = this.#dice.pickByWeight(faultKinds, this.#world.profile.faults) ?? 'heal-links';
+      const kind = this.#random.pickByWeight(faultKinds, this.#world.profile.faults) ?? 'heal-links';
       // Healing does not count as a fault.
       if (kind !== 'heal-links') this.seen.faults += 1;
       this.#strike(kind);
@@ -52,14 +52,14 @@ export class Faults {
 
   #strike(kind: FaultKind): void {
     const world = this.#world;
-    const node = this.#dice.pick(world.nodes);
+    const node = this.#random.pick(world.nodes);
     switch (kind) {
       case 'crash':
         return this.#crash(node);
       case 'crash-leader':
         return this.#crash(this.#leader() ?? node);
       case 'crash-in-append':
-        (this.#dice.chance(0.5) ? (this.#leader() ?? node) : node).isToCrashInAppend = true;
+        (this.#random.chance(0.5) ? (this.#leader() ?? node) : node).isToCrashInAppend = true;
         return;
       case 'lose-power-everywhere':
         for (const each of world.nodes) this.#crash(each, 'power');
@@ -78,7 +78,7 @@ export class Faults {
       case 'clock-stands':
         return this.#disturbClock(kind, node);
       default:
-        return this.#harmDisk(kind, this.#dice.chance(0.3) ? (this.#leader() ?? node) : node);
+        return this.#harmDisk(kind, this.#random.chance(0.3) ? (this.#leader() ?? node) : node);
     }
   }
 
@@ -115,10 +115,10 @@ export class Faults {
   #flipBit(node: SimulatedNode): void {
     const older = node.disk.listNow().toSorted().slice(0, -1);
     if (older.length === 0) return;
-    const name = this.#dice.pick(older);
+    const name = this.#random.pick(older);
     node.isDamaged = true;
     this.seen.bitFlips += 1;
-    node.disk.flip(name, this.#dice.below(node.disk.readNow(name).length), 1 << this.#dice.below(8));
+    node.disk.flip(name, this.#random.below(node.disk.readNow(name).length), 1 << this.#random.below(8));
   }
 
   #wipe(node: SimulatedNode): void {
@@ -141,7 +141,7 @@ export class Faults {
       node.clockStandsUntilUs = world.nowUs + this.#electionTimeouts(1, 4);
       return;
     }
-    const ticks = this.#dice.between(1, 3 * world.profile.electionTimeoutTicks);
+    const ticks = this.#random.between(1, 3 * world.profile.electionTimeoutTicks);
     for (let tick = 1; tick <= ticks; tick++)
       world.plan(tick, { node: world.nodes.indexOf(node), label: 'tick of a jump' }, () => {
         if (node.isUp) node.driver.tick();
@@ -150,7 +150,7 @@ export class Faults {
 
   #electionTimeouts(least: number, most: number): number {
     const { electionTimeoutTicks, tickUs } = this.#world.profile;
-    return this.#dice.between(least * electionTimeoutTicks, most * electionTimeoutTicks) * tickUs;
+    return this.#random.between(least * electionTimeoutTicks, most * electionTimeoutTicks) * tickUs;
   }
 
   #changeLinks(kind: LinkFault, node: SimulatedNode): void {
@@ -159,7 +159,7 @@ export class Faults {
     if (kind === 'heal-links' || kind === 'halve') network.joinAll();
     if (kind === 'heal-links') return;
     this.seen.partitions += 1;
-    if (kind === 'cut-one-way') return network.cut(node.id, this.#dice.pick(ids));
+    if (kind === 'cut-one-way') return network.cut(node.id, this.#random.pick(ids));
     const leader = this.#leader();
     if (kind === 'isolate-leader' && leader !== undefined) return this.#world.cutOff(leader);
     const left = kind === 'halve' ? this.#halfOf(ids) : kind === 'partition' ? this.#someOf(ids) : [node.id];
@@ -170,19 +170,19 @@ export class Faults {
   }
 
   #someOf(ids: readonly NodeId[]): readonly NodeId[] {
-    return this.#dice.shuffled(ids).slice(0, this.#dice.between(1, Math.max(1, ids.length - 1)));
+    return this.#random.shuffled(ids).slice(0, this.#random.between(1, Math.max(1, ids.length - 1)));
   }
 
   #halfOf(ids: readonly NodeId[]): readonly NodeId[] {
     const half = ids.length / 2;
-    return this.#dice.shuffled(ids).slice(0, this.#dice.chance(0.5) ? Math.floor(half) : Math.ceil(half));
+    return this.#random.shuffled(ids).slice(0, this.#random.chance(0.5) ? Math.floor(half) : Math.ceil(half));
   }
 
   #leader(): SimulatedNode | undefined {
     return this.#world.nodes.find((node) => node.isUp && node.status?.role === 'leader');
   }
 
-  #crash(node: SimulatedNode, how: 'process' | 'power' = this.#dice.chance(0.5) ? 'process' : 'power'): void {
+  #crash(node: SimulatedNode, how: 'process' | 'power' = this.#random.chance(0.5) ? 'process' : 'power'): void {
     if (node.isUp) this.#world.crash(node, how);
   }
 
@@ -194,7 +194,7 @@ export class Faults {
     if (!node.isUp || node.isPaused) return;
     this.seen.pauses += 1;
     this.#world.pause(node);
-    const lengthUs = this.#dice.between(1, 60) * this.#world.profile.tickUs;
+    const lengthUs = this.#random.between(1, 60) * this.#world.profile.tickUs;
     this.#world.plan(lengthUs, { node: null, label: 'resume' }, () => this.#world.resume(node));
   }
 }

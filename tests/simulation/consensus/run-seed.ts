@@ -1,5 +1,5 @@
 import { allCheckers } from './all-checkers.ts';
-import { Dice } from '../dice.ts';
+import { Random } from '../random.ts';
 import { Violation } from './evidence.ts';
 import { Faults } from './faults.ts';
 import { SimulatedClient } from './simulated-client.ts';
@@ -76,22 +76,22 @@ export interface SeedOptions {
  * One complete run: a phase with faults (the storm), then a healed majority, then everything healed. Throws SeedFailed.
  */
 export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
-  const dice = new Dice(seed);
-  const profile = drawProfile(dice, options.profile ?? null);
+  const random = new Random(seed);
+  const profile = drawProfile(random, options.profile ?? null);
   const checkers = allCheckers();
-  const client = new SimulatedClient(dice.fork());
+  const client = new SimulatedClient(random.fork());
   let world: World | null = null;
   try {
     world = new World({
       profile,
-      dice,
+      random,
       checkers,
       trace: options.trace,
       onCutOff: (leader) => world !== null && client.useWhileCutOff(leader, world),
       onRashLeader: (leader) => world !== null && client.changeMembers(leader, world),
       onApplied: (node, entries) => world !== null && client.onApplied(world, node, entries),
     });
-    const run = new Run(world, client, dice.fork());
+    const run = new Run(world, client, random.fork());
     run.storm();
     run.mendMajority();
     run.mendAll();
@@ -104,15 +104,15 @@ export function runSeed(seed: number, options: SeedOptions = {}): SeedResult {
 class Run {
   readonly #world: World;
   readonly #client: SimulatedClient;
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #faults: Faults;
   #isClientActing = true;
 
-  constructor(world: World, client: SimulatedClient, dice: Dice) {
+  constructor(world: World, client: SimulatedClient, random: Random) {
     this.#world = world;
     this.#client = client;
-    this.#dice = dice;
-    this.#faults = new Faults(world, dice.fork());
+    this.#random = random;
+    this.#faults = new Faults(world, random.fork());
   }
 
   storm(): void {
@@ -134,7 +134,7 @@ class Run {
     // leader whose links have a round trip of up to an election timeout is as slow as they are; Raft requires faster
     // ones (Raft paper 5.6).
     const isInTime = 2 * (profile.delayUs[1] + profile.lateUs) < profile.electionTimeoutTicks * profile.tickUs;
-    const isRestCutOff = !profile.preVote || !profile.checkQuorum || !isInTime || this.#dice.chance(0.5);
+    const isRestCutOff = !profile.preVote || !profile.checkQuorum || !isInTime || this.#random.chance(0.5);
     for (const node of nodes.filter((each) => !mended.includes(each))) {
       node.isHeldDown = true;
       if (isRestCutOff) network.partition([node.id], ids);
@@ -194,7 +194,7 @@ class Run {
     const { isCalm, profile } = this.#world;
     const { proposalEveryUs: stormyUs, calmProposalEveryUs: calmUs } = profile;
     const proposalEveryUs = isCalm ? Math.min(stormyUs, calmUs) : stormyUs;
-    this.#world.plan(this.#dice.between(1, 4 * proposalEveryUs), { node: null, label: 'client' }, () => {
+    this.#world.plan(this.#random.between(1, 4 * proposalEveryUs), { node: null, label: 'client' }, () => {
       if (this.#isClientActing) this.#client.act(this.#world);
       this.#planClient();
     });
@@ -203,7 +203,7 @@ class Run {
   #drawMajority(): readonly SimulatedNode[] {
     const { nodes, profile } = this.#world;
     const voters = nodes.slice(0, profile.voters);
-    const sound = this.#dice.shuffled(voters.filter((node) => !node.isLost));
+    const sound = this.#random.shuffled(voters.filter((node) => !node.isLost));
     return sound.slice(0, Math.floor(voters.length / 2) + 1);
   }
 

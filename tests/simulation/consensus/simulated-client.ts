@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { encodeConfiguration } from '#consensus/core/state/configuration.ts';
 import type { Configuration, Entry, LogIndex, NodeId } from '#consensus/core/types.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import { SimulatedOperator } from './simulated-operator.ts';
 import type { World } from './world.ts';
@@ -22,34 +22,34 @@ export class SimulatedClient {
   proposals = 0;
   transfers = 0;
   configurations = 0;
-  readonly #dice: Dice;
+  readonly #random: Random;
   /** By node and index: the entries that wait for their commit there. */
   readonly #waiting = new Map<SimulatedNode, Map<LogIndex, Proposed>>();
 
   readonly #operator: SimulatedOperator;
 
-  constructor(dice: Dice) {
-    this.#dice = dice;
-    this.#operator = new SimulatedOperator(dice);
+  constructor(random: Random) {
+    this.#random = random;
+    this.#operator = new SimulatedOperator(random);
   }
 
   /** Calls a node that considers itself leader, even if it is not. */
   act(world: World): void {
     const leaders = world.nodes.filter((node) => node.isUp && !node.isPaused && node.status?.role === 'leader');
     if (leaders.length > 0) {
-      const leader = this.#dice.pick(leaders);
-      for (let count = this.#dice.between(1, proposalsAtOnceMax); count > 0 && !isBehind(leader, world); count--)
+      const leader = this.#random.pick(leaders);
+      for (let count = this.#random.between(1, proposalsAtOnceMax); count > 0 && !isBehind(leader, world); count--)
         this.propose(leader);
-      if (this.#dice.chance(0.01)) this.#transfer(leader, world);
+      if (this.#random.chance(0.01)) this.#transfer(leader, world);
       if (world.profile.isMembershipChanging && !world.isCalm) this.#changeMembersSometimes(leader, world);
     }
-    const node = this.#dice.pick(world.nodes);
+    const node = this.#random.pick(world.nodes);
     if (!node.isUp) return;
     if (node.isPaused) return this.#readOncePaused(node, world);
     // Clients only know an earlier leader. Nodes that do not lead refuse.
-    if (!world.isCalm && this.#dice.chance(0.1)) this.propose(node);
-    if (this.#dice.chance(world.profile.readProbability)) this.#read(node, world);
-    if (this.#dice.chance(world.profile.compactProbability)) this.#compact(node);
+    if (!world.isCalm && this.#random.chance(0.1)) this.propose(node);
+    if (this.#random.chance(world.profile.readProbability)) this.#read(node, world);
+    if (this.#random.chance(world.profile.compactProbability)) this.#compact(node);
   }
 
   /**
@@ -57,12 +57,12 @@ export class SimulatedClient {
    * new one. A careless operator removes members that this leader cannot reach.
    */
   useWhileCutOff(node: SimulatedNode, world: World): void {
-    if (this.#dice.chance(world.profile.rashChangeProbability))
-      for (let count = this.#dice.between(2, 4); count > 0; count--) this.#removeOther(node);
-    for (let count = this.#dice.between(2, 20); count > 0; count--) this.propose(node);
+    if (this.#random.chance(world.profile.rashChangeProbability))
+      for (let count = this.#random.between(2, 4); count > 0; count--) this.#removeOther(node);
+    for (let count = this.#random.between(2, 20); count > 0; count--) this.propose(node);
     const { electionTimeoutTicks, tickUs } = world.profile;
-    for (let count = this.#dice.between(0, readsWhileCutOffMax); count > 0; count--) {
-      const delayUs = this.#dice.between(1, 10 * electionTimeoutTicks * tickUs);
+    for (let count = this.#random.between(0, readsWhileCutOffMax); count > 0; count--) {
+      const delayUs = this.#random.between(1, 10 * electionTimeoutTicks * tickUs);
       world.plan(delayUs, { node: world.nodes.indexOf(node), label: 'client of a node that was cut off' }, () => {
         if (node.isUp) this.#read(node, world);
       });
@@ -70,8 +70,8 @@ export class SimulatedClient {
   }
 
   propose(node: SimulatedNode): LogIndex | null {
-    const length = this.#dice.chance(0.05) ? 300 : this.#dice.between(0, 40);
-    const data = Buffer.alloc(8 + length, this.#dice.below(256));
+    const length = this.#random.chance(0.05) ? 300 : this.#random.between(0, 40);
+    const data = Buffer.alloc(8 + length, this.#random.below(256));
     data.writeDoubleBE(this.proposals);
     const answer = node.driver.propose({ kind: 'command', data });
     if ('refused' in answer) return null;
@@ -110,34 +110,34 @@ export class SimulatedClient {
   #compact(node: SimulatedNode): void {
     const { appliedIndex } = node.witness;
     if (appliedIndex > 0)
-      node.driver.compact((appliedIndex - this.#dice.below(Math.min(20, appliedIndex))) as LogIndex);
+      node.driver.compact((appliedIndex - this.#random.below(Math.min(20, appliedIndex))) as LogIndex);
   }
 
   #transfer(leader: SimulatedNode, world: World): void {
     this.transfers += 1;
-    leader.driver.transferLeadership(this.#dice.pick(world.nodes).id).catch(() => undefined);
+    leader.driver.transferLeadership(this.#random.pick(world.nodes).id).catch(() => undefined);
   }
 
   #changeMembersSometimes(leader: SimulatedNode, world: World): void {
     const { newDiskProbability, rashChangeProbability } = world.profile;
     if (newDiskProbability > 0) this.configurations += this.#operator.act(leader, world);
-    else if (this.#dice.chance(0.2 + 0.4 * rashChangeProbability)) this.changeMembers(leader, world);
+    else if (this.#random.chance(0.2 + 0.4 * rashChangeProbability)) this.changeMembers(leader, world);
   }
 
   changeMembers(leader: SimulatedNode, world: World): void {
     const current = leader.status?.configuration;
     if (current === undefined) return;
-    const next = nextConfiguration(current, this.#dice.pick(world.nodes).id);
+    const next = nextConfiguration(current, this.#random.pick(world.nodes).id);
     // Changing two voters at once is refused, because old and new majorities need not overlap.
-    const isRash = this.#dice.chance(0.3 * world.profile.rashChangeProbability);
-    this.#proposeMembers(leader, isRash ? nextConfiguration(next, this.#dice.pick(world.nodes).id) : next);
+    const isRash = this.#random.chance(0.3 * world.profile.rashChangeProbability);
+    this.#proposeMembers(leader, isRash ? nextConfiguration(next, this.#random.pick(world.nodes).id) : next);
   }
 
   #removeOther(leader: SimulatedNode): void {
     const current = leader.status?.configuration;
     const others = (current?.voters ?? []).filter((id) => id !== leader.id);
     if (current === undefined || others.length === 0) return;
-    const removed = this.#dice.pick(others);
+    const removed = this.#random.pick(others);
     this.#proposeMembers(leader, { ...current, voters: current.voters.filter((id) => id !== removed) });
   }
 

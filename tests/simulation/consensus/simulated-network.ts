@@ -1,5 +1,5 @@
 import type { Message, NodeId } from '#consensus/core/types.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import { CutLinks } from './cut-links.ts';
 import type { FaultProfile } from './fault-profile.ts';
 
@@ -9,28 +9,28 @@ import type { FaultProfile } from './fault-profile.ts';
  */
 export class SimulatedNetwork extends CutLinks {
   readonly #profile: FaultProfile;
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #deliverIn: (delayUs: number, message: Message) => void;
   /** Nodes whose links no longer lose, duplicate or delay messages. */
   #calm: ReadonlySet<NodeId> = new Set();
 
   constructor(options: {
     readonly profile: FaultProfile;
-    readonly dice: Dice;
+    readonly random: Random;
     readonly deliverIn: (delayUs: number, message: Message) => void;
   }) {
     super();
     this.#profile = options.profile;
-    this.#dice = options.dice;
+    this.#random = options.random;
     this.#deliverIn = options.deliverIn;
   }
 
   send(message: Message): void {
     const { lossProbability, duplicationProbability } = this.#profile;
     const isCalm = this.#calm.has(message.from) && this.#calm.has(message.to);
-    if (this.isCut(message.from, message.to) || (!isCalm && this.#dice.chance(lossProbability))) return;
-    this.#deliverIn(isCalm ? this.#dice.between(50, 300) : this.#delayUs(), message);
-    if (!isCalm && this.#dice.chance(duplicationProbability)) this.#deliverIn(3 * this.#delayUs(), message);
+    if (this.isCut(message.from, message.to) || (!isCalm && this.#random.chance(lossProbability))) return;
+    this.#deliverIn(isCalm ? this.#random.between(50, 300) : this.#delayUs(), message);
+    if (!isCalm && this.#random.chance(duplicationProbability)) this.#deliverIn(3 * this.#delayUs(), message);
   }
 
   /** From now on these nodes reach each other quickly and without losses. */
@@ -42,6 +42,6 @@ export class SimulatedNetwork extends CutLinks {
   #delayUs(): number {
     const { delayUs, lateProbability, lateUs } = this.#profile;
     const [least, most] = delayUs;
-    return this.#dice.between(least, most) + (this.#dice.chance(lateProbability) ? this.#dice.below(lateUs) : 0);
+    return this.#random.between(least, most) + (this.#random.chance(lateProbability) ? this.#random.below(lateUs) : 0);
   }
 }

@@ -1,6 +1,6 @@
 import { encodeConfiguration } from '#consensus/core/state/configuration.ts';
 import type { Configuration, LogIndex, RaftStatus, Term } from '#consensus/core/types.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import type { World } from './world.ts';
 
@@ -16,13 +16,13 @@ interface Change {
  * members are down in the meantime and do not know of it.
  */
 export class SimulatedOperator {
-  readonly #dice: Dice;
+  readonly #random: Random;
   /** The members after the last committed change. Null before the first. */
   #members: Configuration | null = null;
   #pending: Change | null = null;
 
-  constructor(dice: Dice) {
-    this.#dice = dice;
+  constructor(random: Random) {
+    this.#random = random;
   }
 
   /**
@@ -34,11 +34,11 @@ export class SimulatedOperator {
     if (status === null || !this.#isSettled(world)) return 0;
     // A node that lags behind could cause a member to be emptied that was already added again.
     if (this.#members !== null && said(status.configuration) !== said(this.#members)) return 0;
-    const node = this.#dice.pick(world.nodes);
+    const node = this.#random.pick(world.nodes);
     const next = node === leader ? null : nextMembers(status, node);
     if (next === null) return 0;
     const isOutsider = !isMember(status.configuration, node);
-    if (isOutsider && !node.isWiped && this.#dice.chance(world.profile.newDiskProbability)) world.wipe(node);
+    if (isOutsider && !node.isWiped && this.#random.chance(world.profile.newDiskProbability)) world.wipe(node);
     const answer = leader.driver.propose({ kind: 'configuration', data: encodeConfiguration(next) });
     if ('refused' in answer) return 0;
     this.#pending = { ...answer, configuration: next };

@@ -1,6 +1,6 @@
 import type { Entry, LogIndex, Message, NodeId, SnapshotMark, Term } from '#consensus/core/types.ts';
 import { SimulatedDisk, type DiskWork } from '#consensus/storage/testing/simulated-disk.ts';
-import type { Dice } from '../dice.ts';
+import type { Random } from '../random.ts';
 import type { SimulatedEvent } from '../event-queue.ts';
 import { Timeline } from '../timeline.ts';
 import { Evidence, type Checker } from './evidence.ts';
@@ -15,7 +15,7 @@ const spareNodes = 2;
 
 export interface WorldOptions {
   readonly profile: FaultProfile;
-  readonly dice: Dice;
+  readonly random: Random;
   readonly checkers: readonly Checker[];
   /** Called with each entry that a node applies, to inform its clients. */
   readonly onApplied: (node: SimulatedNode, entries: readonly Entry[]) => void;
@@ -47,7 +47,7 @@ export class World {
   };
   /** From now on disks are fast and no new faults occur. */
   isCalm = false;
-  readonly #dice: Dice;
+  readonly #random: Random;
   readonly #checkers: readonly Checker[];
   readonly #onCutOff: (leader: SimulatedNode) => void;
   readonly #onRashLeader: (leader: SimulatedNode) => void;
@@ -57,16 +57,16 @@ export class World {
   readonly #positions: ReadonlyMap<NodeId, number>;
 
   constructor(options: WorldOptions) {
-    const { profile, dice } = options;
+    const { profile, random } = options;
     this.profile = profile;
-    this.#dice = dice.fork();
+    this.#random = random.fork();
     this.#checkers = options.checkers;
     this.#onCutOff = options.onCutOff;
     this.#onRashLeader = options.onRashLeader;
     this.#trace = options.trace;
     this.network = new SimulatedNetwork({
       profile,
-      dice: dice.fork(),
+      random: random.fork(),
       deliverIn: (delayUs, message) => {
         const to = this.#positions.get(message.to);
         const node = to === undefined ? undefined : this.nodes[to];
@@ -77,12 +77,12 @@ export class World {
         });
       },
     });
-    this.nodes = this.#makeNodes(dice, options.onApplied);
+    this.nodes = this.#makeNodes(random, options.onApplied);
     this.#positions = new Map(this.nodes.map((node, at) => [node.id, at]));
     this.#witnesses = this.nodes.map((node) => node.witness);
     for (const [at, node] of this.nodes.entries()) {
       this.start(node);
-      const drift = profile.drift ** (2 * this.#dice.random() - 1);
+      const drift = profile.drift ** (2 * this.#random.next() - 1);
       this.#tickFrom(at, node, Math.round(profile.tickUs * drift));
     }
     this.#checker();
@@ -119,14 +119,14 @@ export class World {
     this.seen.crashes += 1;
     if (node.disk.isUnderWay('append')) this.seen.crashesInAppend += 1;
     node.crash(how);
-    const downTicks = this.#dice.between(1, this.isCalm ? 40 : this.profile.restartTicksMax);
+    const downTicks = this.#random.between(1, this.isCalm ? 40 : this.profile.restartTicksMax);
     this.plan(downTicks * this.profile.tickUs, { node: null, label: `${node.id}: restart` }, () => {
       this.start(node);
     });
     // Most nodes with a connection to it notice that it ended.
     for (const [at, other] of this.nodes.entries()) {
-      if (other === node || this.#dice.chance(0.3)) continue;
-      this.plan(this.#dice.between(50, this.profile.tickUs), { node: at, label: 'peer closed' }, () => {
+      if (other === node || this.#random.chance(0.3)) continue;
+      this.plan(this.#random.between(50, this.profile.tickUs), { node: at, label: 'peer closed' }, () => {
         if (other.isUp && !node.isUp && !this.network.isCut(node.id, other.id)) other.driver.peerClosed(node.id);
       });
     }
@@ -188,14 +188,14 @@ export class World {
     if (!node.isPaused) return;
     node.isPaused = false;
     // Events that waited in its sockets and timers are handled in any order, so clients may come before peers.
-    this.#timeline.resume(this.nodes.indexOf(node), (waited) => this.#dice.shuffled(waited));
+    this.#timeline.resume(this.nodes.indexOf(node), (waited) => this.#random.shuffled(waited));
   }
 
   /** The link was cut while this message was under way. */
   #holdUp(message: Message, { node, at }: { readonly node: SimulatedNode; readonly at: number }): void {
     const { isCutAtOnce, lateUs } = this.profile;
     if (isCutAtOnce) return;
-    this.plan(this.#dice.between(1, lateUs), { node: at, label: `late ${message.kind}` }, () => {
+    this.plan(this.#random.between(1, lateUs), { node: at, label: `late ${message.kind}` }, () => {
       if (node.isUp) node.driver.deliver(message);
     });
   }
@@ -208,10 +208,10 @@ export class World {
       const isMended = this.isCalm && !this.profile.preVote;
       this.plan(isMended ? this.profile.tickUs : everyUs, { node: at, label: 'tick' }, tick);
     };
-    this.plan(this.#dice.between(1, everyUs), { node: at, label: 'tick' }, tick);
+    this.plan(this.#random.between(1, everyUs), { node: at, label: 'tick' }, tick);
   }
 
-  #makeNodes(dice: Dice, onApplied: WorldOptions['onApplied']): readonly SimulatedNode[] {
+  #makeNodes(random: Random, onApplied: WorldOptions['onApplied']): readonly SimulatedNode[] {
     const { profile } = this;
     const count = profile.voters + profile.learners + (profile.isMembershipChanging ? spareNodes : 0);
     const ids = Array.from({ length: count }, (_, at) => `n${at + 1}` as NodeId);
@@ -221,14 +221,14 @@ export class World {
     };
     return ids.map((id, at) => {
       const witness = new Witness(id, emptyLog(initialConfiguration));
-      const disk = this.#makeDisk(at, dice.fork());
+      const disk = this.#makeDisk(at, random.fork());
       const node: SimulatedNode = new SimulatedNode({
         id,
         initialConfiguration,
         profile,
         disk,
         witness,
-        random: dice.fork().random,
+        random: random.fork().next,
         send: (message) => this.network.send(message),
         onApplied: (entries) => onApplied(node, entries),
         onDiskFailure: () =>
@@ -238,25 +238,25 @@ export class World {
     });
   }
 
-  #makeDisk(at: number, dice: Dice): SimulatedDisk {
+  #makeDisk(at: number, random: Random): SimulatedDisk {
     const [least, most] = this.profile.diskUs;
     const schedule = (step: () => void, work: DiskWork): void => {
-      const slow = !this.isCalm && dice.chance(0.03) ? this.profile.slowDiskFactor : 1;
+      const slow = !this.isCalm && random.chance(0.03) ? this.profile.slowDiskFactor : 1;
       const node = this.nodes[at];
       const calmUs = 0.2 * this.profile.tickUs;
-      const workUs = dice.between(least, this.isCalm ? Math.min(most, Math.max(least, calmUs)) : most) * slow;
+      const workUs = random.between(least, this.isCalm ? Math.min(most, Math.max(least, calmUs)) : most) * slow;
       const takesUs = Math.max(workUs, (node?.diskHangsUntilUs ?? 0) - this.nowUs);
       this.plan(takesUs, { node: at, label: `disk ${work}` }, step);
       if (node?.isToCrashInAppend !== true || work !== 'append') return;
       node.isToCrashInAppend = false;
-      const how = dice.chance(0.5) ? 'process' : 'power';
+      const how = random.chance(0.5) ? 'process' : 'power';
       this.plan(
-        dice.below(takesUs),
+        random.below(takesUs),
         { node: null, label: `${node.id}: crash in append` },
         () => node.isUp && this.crash(node, how),
       );
     };
-    return new SimulatedDisk({ schedule, random: dice.random });
+    return new SimulatedDisk({ schedule, random: random.next });
   }
 
   #checker(): void {
@@ -291,11 +291,11 @@ export class World {
     const { status, before, cycle } = node.witness;
     if (status?.role === 'leader' && before?.role !== 'leader') {
       this.seen.elections += 1;
-      if (this.#dice.chance(this.profile.newLeaderFallsProbability)) this.#failSoon(node);
-      if (!this.isCalm && this.#dice.chance(this.profile.rashChangeProbability)) this.#changeSoon(node);
+      if (this.#random.chance(this.profile.newLeaderFallsProbability)) this.#failSoon(node);
+      if (!this.isCalm && this.#random.chance(this.profile.rashChangeProbability)) this.#changeSoon(node);
     }
     if (status?.role === 'candidate' && before?.role !== 'candidate') {
-      if (this.#dice.chance(this.profile.newCandidateFallsProbability)) this.#losePowerSoon(node);
+      if (this.#random.chance(this.profile.newCandidateFallsProbability)) this.#losePowerSoon(node);
     }
     for (const write of cycle.writes) if (write.truncateFrom !== null) this.seen.truncations += 1;
     this.seen.snapshots += cycle.restarts.length;
@@ -311,14 +311,16 @@ export class World {
 
   #failSoon(leader: SimulatedNode): void {
     // Half of them fail before a peer can have received their first entries.
-    const delayUs = this.#dice.chance(0.5) ? this.#dice.between(2, this.profile.delayUs[1]) : 3 * this.profile.tickUs;
+    const delayUs = this.#random.chance(0.5)
+      ? this.#random.between(2, this.profile.delayUs[1])
+      : 3 * this.profile.tickUs;
     const event = { node: null, label: `${leader.id}: falls` };
-    this.plan(this.#dice.between(1, delayUs), event, () => {
+    this.plan(this.#random.between(1, delayUs), event, () => {
       if (this.isCalm || !leader.isUp) return;
-      if (this.#dice.chance(0.4)) return this.crash(leader, 'process');
-      if (this.#dice.chance(0.5)) this.cutOff(leader);
+      if (this.#random.chance(0.4)) return this.crash(leader, 'process');
+      if (this.#random.chance(0.5)) this.cutOff(leader);
       else this.#keepHalf(leader);
-      this.plan(this.#dice.between(2, 30) * this.profile.tickUs, { node: null, label: 'join' }, () =>
+      this.plan(this.#random.between(2, 30) * this.profile.tickUs, { node: null, label: 'join' }, () =>
         this.network.joinAll(),
       );
     });
@@ -326,7 +328,7 @@ export class World {
 
   /** Usually before its disk has written its entries. */
   #losePowerSoon(candidate: SimulatedNode): void {
-    const delayUs = this.#dice.between(1, this.profile.diskUs[1]);
+    const delayUs = this.#random.between(1, this.profile.diskUs[1]);
     this.plan(delayUs, { node: null, label: `${candidate.id}: falls as a candidate` }, () => {
       if (!this.isCalm && candidate.isUp && candidate.status?.role !== 'leader') this.crash(candidate, 'power');
     });
@@ -335,7 +337,7 @@ export class World {
   /** The leader keeps contact with half of its voters, including itself: no majority, unless the members change. */
   #keepHalf(leader: SimulatedNode): void {
     const voters = leader.status?.configuration.voters ?? [];
-    const others = this.#dice.shuffled(voters.filter((id) => id !== leader.id));
+    const others = this.#random.shuffled(voters.filter((id) => id !== leader.id));
     const kept = [leader.id, ...others.slice(0, Math.max(0, Math.floor(voters.length / 2) - 1))];
     const ids = this.nodes.map((node) => node.id);
     this.network.joinAll();

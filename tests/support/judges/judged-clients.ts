@@ -8,7 +8,7 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '#tests/simulation/random.ts';
 import type { MutationTold, ReadTold } from '#tests/simulation/cluster/judges/cluster-hearing.ts';
 import { lookThrough, refusalTold } from '../load/client-calls.ts';
 import type { VersionedInput, VersionedOutput } from './linearizability-models.ts';
@@ -42,47 +42,47 @@ export class JudgedClients {
     this.#nodes = nodes;
   }
 
-  async start(dice: Dice, users: number): Promise<void> {
-    for (let nth = 0; nth < users; nth++) await this.#create(dice, this.#users);
+  async start(random: Random, users: number): Promise<void> {
+    for (let nth = 0; nth < users; nth++) await this.#create(random, this.#users);
   }
 
   /** Runs one client for a number of steps. */
-  async client(dice: Dice, steps: number): Promise<void> {
+  async client(random: Random, steps: number): Promise<void> {
     let session = 0;
     for (let step = 0; step < steps; step++) {
       const before = this.#acknowledged;
-      if (dice.chance(0.5)) await this.#look(dice, session);
-      else session = Math.max(session, (await this.#change(dice)) ?? session);
+      if (random.chance(0.5)) await this.#look(random, session);
+      else session = Math.max(session, (await this.#change(random)) ?? session);
       if (this.#acknowledged < before) throw new Error('an acknowledged mutation is missing');
     }
   }
 
-  async #change(dice: Dice): Promise<number | null> {
-    const drawn = dice.random();
-    if (drawn < 0.1) return this.#create(dice, this.#guests);
+  async #change(random: Random): Promise<number | null> {
+    const drawn = random.next();
+    if (drawn < 0.1) return this.#create(random, this.#guests);
     if (drawn < 0.2 && this.#guests.length > 0) {
-      const [id] = this.#guests.splice(dice.below(this.#guests.length), 1);
+      const [id] = this.#guests.splice(random.below(this.#guests.length), 1);
       return id === undefined
         ? null
-        : this.#send(dice, { kind: 'delete-entity', id, expectedType: null, ifVersion: null });
+        : this.#send(random, { kind: 'delete-entity', id, expectedType: null, ifVersion: null });
     }
-    if (drawn < 0.45) return this.#rename(dice);
-    const [from, to] = dice.shuffled([...this.#users, ...this.#guests]);
+    if (drawn < 0.45) return this.#rename(random);
+    const [from, to] = random.shuffled([...this.#users, ...this.#guests]);
     if (from === undefined || to === undefined) return null;
     const edge = { from, type: friend, to };
-    return dice.chance(0.4)
-      ? this.#send(dice, { kind: 'remove-association', ...edge })
-      : this.#send(dice, { kind: 'add-association', ...edge, time: null, properties: {}, ifPresent: 'keep' });
+    return random.chance(0.4)
+      ? this.#send(random, { kind: 'remove-association', ...edge })
+      : this.#send(random, { kind: 'add-association', ...edge, time: null, properties: {}, ifPresent: 'keep' });
   }
 
-  async #create(dice: Dice, into: EntityId[]): Promise<number | null> {
+  async #create(random: Random, into: EntityId[]): Promise<number | null> {
     this.#names += 1;
     // Sometimes chooses an existing handle, which must be refused.
-    const handle = `h${dice.chance(0.2) ? dice.between(1, this.#names) : this.#names}`;
+    const handle = `h${random.chance(0.2) ? random.between(1, this.#names) : this.#names}`;
     const create = { kind: 'create-entity', type: 'User', properties: { handle, name: handle } } as const;
     const invoke = performance.now();
     let id: EntityId | null = null;
-    const index = await this.#send(dice, create, ([created]) => {
+    const index = await this.#send(random, create, ([created]) => {
       id = created?.id ?? null;
     });
     if (id === null || index === null) return index;
@@ -93,17 +93,17 @@ export class JudgedClients {
     return index;
   }
 
-  async #rename(dice: Dice): Promise<number | null> {
-    const user = dice.pick(this.#users);
+  async #rename(random: Random): Promise<number | null> {
+    const user = random.pick(this.#users);
     const seen = this.names.findLast((each) => each.user === user && each.output?.kind === 'value')?.output;
-    const ifVersion = dice.chance(0.4) && seen?.kind === 'value' ? (seen.version as LogIndex) : null;
+    const ifVersion = random.chance(0.4) && seen?.kind === 'value' ? (seen.version as LogIndex) : null;
     this.#names += 1;
     const name = `name ${this.#names}`;
     const input = { kind: 'write', value: name, ifVersion } as const;
     const invoke = performance.now();
     let refused = false;
     const index = await this.#send(
-      dice,
+      random,
       { kind: 'update-entity', id: user, expectedType: null, properties: { name }, ifVersion },
       () => undefined,
       () => (refused = true),
@@ -117,7 +117,7 @@ export class JudgedClients {
 
   /** Returns the commit index from the answer to any of the copies, or null. */
   async #send(
-    dice: Dice,
+    random: Random,
     operation: Operation,
     onDone: (results: readonly OperationResult[]) => void = () => undefined,
     onRefused: () => void = () => undefined,
@@ -125,10 +125,10 @@ export class JudgedClients {
     const command = { operations: [operation] };
     const key = v7();
     for (let copies = 0; copies < copiesMax;) {
-      const together = dice.chance(0.2) ? 2 : 1;
+      const together = random.chance(0.2) ? 2 : 1;
       copies += together;
       const answers = await Promise.all(
-        Array.from({ length: together }, () => this.#sendCopy(dice.pick(this.#nodes()), command, key)),
+        Array.from({ length: together }, () => this.#sendCopy(random.pick(this.#nodes()), command, key)),
       );
       for (const answer of answers) {
         if (answer.kind === 'done') onDone(answer.results);
@@ -163,19 +163,19 @@ export class JudgedClients {
     return refusalTold(error);
   }
 
-  async #look(dice: Dice, atLeast: number): Promise<void> {
-    const node = dice.pick(this.#nodes());
-    const consistency = dice.pick<Consistency>(['LOCAL', 'SESSION', 'SESSION', 'LINEARIZABLE', 'LINEARIZABLE']);
-    const [one, other] = dice.shuffled([...this.#users, ...this.#guests]);
+  async #look(random: Random, atLeast: number): Promise<void> {
+    const node = random.pick(this.#nodes());
+    const consistency = random.pick<Consistency>(['LOCAL', 'SESSION', 'SESSION', 'LINEARIZABLE', 'LINEARIZABLE']);
+    const [one, other] = random.shuffled([...this.#users, ...this.#guests]);
     if (one === undefined || other === undefined) return;
     const keys: readonly CacheKey[] = [
       { kind: 'entity', id: one },
       { kind: 'count', from: one, type: friend },
-      { kind: 'list', from: one, type: friend, length: dice.between(1, 8) },
+      { kind: 'list', from: one, type: friend, length: random.between(1, 8) },
       { kind: 'association', from: one, type: friend, to: other },
       { kind: 'association', from: other, type: friend, to: one },
-      { kind: 'list', from: other, type: friend, length: dice.between(1, 8) },
-      { kind: 'unique', type: 'User', key: `h${dice.between(1, this.#names)}` },
+      { kind: 'list', from: other, type: friend, length: random.between(1, 8) },
+      { kind: 'unique', type: 'User', key: `h${random.between(1, this.#names)}` },
     ];
     const invoke = performance.now();
     const before = {

@@ -1,7 +1,7 @@
 // Goal: the checker is correct. Method: compare it with a naive checker that tries every order and every subset of
 // operations with unknown outcome, on small random histories, and test hand-written histories with one mistake each.
 import { describe, expect, test } from 'vitest';
-import { Dice } from '#tests/simulation/dice.ts';
+import { Random } from '#tests/simulation/random.ts';
 import { checkByKey, checkHistory } from './linearizability.ts';
 import type { Model, Operation } from './operation.ts';
 import { countModel, edgeModel, registerModel, uniqueModel, versionedModel } from './linearizability-models.ts';
@@ -134,29 +134,33 @@ test('the result is undecided if there are more configurations than allowed', ()
 describe('equals the naive checker', () => {
   const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
   test.each(seeds)('a register, seed %i', (seed) => {
-    const draw = (dice: Dice): RegisterInput => {
-      const kind = dice.pick(['write', 'read', 'read', 'change'] as const);
+    const draw = (random: Random): RegisterInput => {
+      const kind = random.pick(['write', 'read', 'read', 'change'] as const);
       if (kind === 'read') return { kind };
-      const value = dice.pick(['a', 'b', 'c']);
-      return kind === 'write' ? { kind, value } : { kind, value, expected: dice.pick(['0', 'a', 'b']) };
+      const value = random.pick(['a', 'b', 'c']);
+      return kind === 'write' ? { kind, value } : { kind, value, expected: random.pick(['0', 'a', 'b']) };
     };
-    const answers = (dice: Dice): RegisterOutput =>
-      dice.pick([{ kind: 'written' }, { kind: 'conflict' }, { kind: 'value', value: dice.pick(['0', 'a', 'b', 'c']) }]);
+    const answers = (random: Random): RegisterOutput =>
+      random.pick([
+        { kind: 'written' },
+        { kind: 'conflict' },
+        { kind: 'value', value: random.pick(['0', 'a', 'b', 'c']) },
+      ]);
     compare(register, { seed, draw, answers });
   });
 
   test.each(seeds)('a register with versions, seed %i', (seed) => {
     compare(versionedModel({ value: '0', version: 1 }), {
       seed,
-      draw: (dice): VersionedInput =>
-        dice.chance(0.5)
+      draw: (random): VersionedInput =>
+        random.chance(0.5)
           ? { kind: 'read' }
-          : { kind: 'write', value: dice.pick(['a', 'b']), ifVersion: dice.pick([null, 1, 2, 3]) },
-      answers: (dice) =>
-        dice.pick([
-          { kind: 'written', version: dice.between(1, 4) },
+          : { kind: 'write', value: random.pick(['a', 'b']), ifVersion: random.pick([null, 1, 2, 3]) },
+      answers: (random) =>
+        random.pick([
+          { kind: 'written', version: random.between(1, 4) },
           { kind: 'conflict' },
-          { kind: 'value', value: dice.pick(['0', 'a', 'b']), version: dice.between(1, 4) },
+          { kind: 'value', value: random.pick(['0', 'a', 'b']), version: random.between(1, 4) },
         ]),
     });
   });
@@ -164,45 +168,46 @@ describe('equals the naive checker', () => {
   test.each(seeds)('an edge, seed %i', (seed) => {
     compare(edgeModel(null), {
       seed,
-      draw: (dice) => {
-        const kind = dice.pick(['read', 'remove', 'add', 'add'] as const);
+      draw: (random) => {
+        const kind = random.pick(['read', 'remove', 'add', 'add'] as const);
         if (kind !== 'add') return { kind };
-        return { kind, properties: dice.pick(['p', 'q']), ifPresent: dice.pick(['replace', 'keep'] as const) };
+        return { kind, properties: random.pick(['p', 'q']), ifPresent: random.pick(['replace', 'keep'] as const) };
       },
-      answers: (dice): EdgeOutput =>
-        dice.chance(0.5)
-          ? { kind: 'done', changed: dice.chance(0.5) }
-          : { kind: 'edge', properties: dice.pick([null, 'p', 'q']) },
+      answers: (random): EdgeOutput =>
+        random.chance(0.5)
+          ? { kind: 'done', changed: random.chance(0.5) }
+          : { kind: 'edge', properties: random.pick([null, 'p', 'q']) },
     });
   });
 
   test.each(seeds)('a count, seed %i', (seed) => {
     compare(countModel(0), {
       seed,
-      draw: (dice): CountInput => (dice.chance(0.5) ? { kind: 'read' } : { kind: 'add', by: dice.pick([1, 1, -1]) }),
-      answers: (dice): CountOutput =>
-        dice.chance(0.5) ? { kind: 'done' } : { kind: 'count', count: dice.between(-1, 2) },
+      draw: (random): CountInput =>
+        random.chance(0.5) ? { kind: 'read' } : { kind: 'add', by: random.pick([1, 1, -1]) },
+      answers: (random): CountOutput =>
+        random.chance(0.5) ? { kind: 'done' } : { kind: 'count', count: random.between(-1, 2) },
     });
   });
 
   test.each(seeds)('a unique key, seed %i', (seed) => {
     compare(uniqueModel(null), {
       seed,
-      draw: (dice) => {
-        const kind = dice.pick(['read', 'claim', 'claim', 'release'] as const);
-        return kind === 'read' ? { kind } : { kind, id: dice.pick(['x', 'y']) };
+      draw: (random) => {
+        const kind = random.pick(['read', 'claim', 'claim', 'release'] as const);
+        return kind === 'read' ? { kind } : { kind, id: random.pick(['x', 'y']) };
       },
-      answers: (dice) =>
-        dice.pick([{ kind: 'done' }, { kind: 'refused' }, { kind: 'owner', id: dice.pick([null, 'x', 'y']) }]),
+      answers: (random) =>
+        random.pick([{ kind: 'done' }, { kind: 'refused' }, { kind: 'owner', id: random.pick([null, 'x', 'y']) }]),
     });
   });
 });
 
 test('100,000 operations on 1,000 keys take seconds', () => {
-  const dice = new Dice(7);
+  const random = new Random(7);
   const operations = Array.from({ length: 1_000 }, (_, key) =>
     played(register, {
-      dice: dice.fork(),
+      random: random.fork(),
       operations: 100,
       draw: (own, place): RegisterInput =>
         own.chance(0.5)
@@ -227,8 +232,8 @@ const answerTriesMax = 40;
 
 interface Drawing<Input, Output> {
   readonly seed: number;
-  readonly draw: (dice: Dice) => Input;
-  readonly answers: (dice: Dice) => Output;
+  readonly draw: (random: Random) => Input;
+  readonly answers: (random: Random) => Output;
 }
 
 /**
@@ -236,13 +241,13 @@ interface Drawing<Input, Output> {
  * answers.
  */
 function compare<State, Input, Output>(model: Model<State, Input, Output>, drawing: Drawing<Input, Output>): void {
-  const dice = new Dice(drawing.seed);
+  const random = new Random(drawing.seed);
   const verdicts = { linearizable: 0, 'not-linearizable': 0, undecided: 0 };
   for (let nth = 0; nth < historiesPerSeed; nth++) {
-    const operations = dice.between(2, 6);
-    const history = dice.chance(0.5)
-      ? played(model, { dice, operations, draw: drawing.draw, answers: drawing.answers, spoilt: 0.05 })
-      : Array.from({ length: operations }, () => drawn(dice, drawing));
+    const operations = random.between(2, 6);
+    const history = random.chance(0.5)
+      ? played(model, { random, operations, draw: drawing.draw, answers: drawing.answers, spoilt: 0.05 })
+      : Array.from({ length: operations }, () => drawn(random, drawing));
     const { kind } = checkHistory(model, history);
     verdicts[kind] += 1;
     expect(kind, JSON.stringify(history)).toBe(isExplained(model, history) ? 'linearizable' : 'not-linearizable');
@@ -252,14 +257,14 @@ function compare<State, Input, Output>(model: Model<State, Input, Output>, drawi
   expect(verdicts['not-linearizable']).toBeGreaterThan(historiesPerSeed / 20);
 }
 
-function drawn<Input, Output>(dice: Dice, { draw, answers }: Drawing<Input, Output>): Operation<Input, Output> {
-  const invoke = dice.below(12);
-  const isEndless = dice.chance(0.2);
+function drawn<Input, Output>(random: Random, { draw, answers }: Drawing<Input, Output>): Operation<Input, Output> {
+  const invoke = random.below(12);
+  const isEndless = random.chance(0.2);
   return {
-    input: draw(dice),
-    output: isEndless || dice.chance(0.1) ? null : answers(dice),
+    input: draw(random),
+    output: isEndless || random.chance(0.1) ? null : answers(random),
     invoke,
-    return: isEndless ? Infinity : invoke + 1 + dice.below(6),
+    return: isEndless ? Infinity : invoke + 1 + random.below(6),
   };
 }
 
@@ -270,31 +275,31 @@ function drawn<Input, Output>(dice: Dice, { draw, answers }: Drawing<Input, Outp
 function played<State, Input, Output>(
   model: Model<State, Input, Output>,
   play: {
-    readonly dice: Dice;
+    readonly random: Random;
     readonly operations: number;
-    readonly draw: (dice: Dice, place: number) => Input;
+    readonly draw: (random: Random, place: number) => Input;
     /** Draws possible answers until one fits. */
-    readonly answers: (dice: Dice, state: State) => Output;
+    readonly answers: (random: Random, state: State) => Output;
     /** The probability that an answer is replaced by a wrong one. */
     readonly spoilt: number;
   },
 ): readonly Operation<Input, Output>[] {
-  const { dice, answers } = play;
+  const { random, answers } = play;
   let { initial: state } = model;
   return Array.from({ length: play.operations }, (_, place): Operation<Input, Output> => {
-    const input = play.draw(dice, place);
+    const input = play.draw(random, place);
     let output: Output | null = null;
-    for (let tries = dice.chance(0.9) ? answerTriesMax : 0; tries > 0 && output === null; tries--) {
-      const answer = answers(dice, state);
+    for (let tries = random.chance(0.9) ? answerTriesMax : 0; tries > 0 && output === null; tries--) {
+      const answer = answers(random, state);
       const [next] = model.step(state, input, answer);
       if (next === undefined) continue;
       state = next;
       output = answer;
     }
-    if (output !== null && dice.chance(play.spoilt)) output = answers(dice, state);
+    if (output !== null && random.chance(play.spoilt)) output = answers(random, state);
     const at = place * 4;
-    const end = output === null ? Infinity : at + 1 + dice.below(10);
-    return { input, output, invoke: at - dice.below(10), return: end };
+    const end = output === null ? Infinity : at + 1 + random.below(10);
+    return { input, output, invoke: at - random.below(10), return: end };
   });
 }
 

@@ -1,4 +1,4 @@
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '#tests/simulation/random.ts';
 import { noClusterFaults } from '../cluster-weather.ts';
 import type { ClusterWeather } from '../cluster-weather.ts';
 
@@ -6,37 +6,37 @@ import type { ClusterWeather } from '../cluster-weather.ts';
  * Event loops that take tens or hundreds of milliseconds to run planned work. Committed entries are applied much later,
  * and the leader may change between a request and its answer. Heartbeats continue.
  */
-export function drawBusyLoops(dice: Dice): Partial<ClusterWeather> {
+export function drawBusyLoops(random: Random): Partial<ClusterWeather> {
   return {
     kind: 'busy-loops',
-    nodes: dice.pick([3, 3, 5]),
-    clients: dice.between(4, 8),
-    thinkMs: dice.pick([5, 20, 80]),
-    readShare: dice.pick([0.3, 0.6]),
+    nodes: random.pick([3, 3, 5]),
+    clients: random.between(4, 8),
+    thinkMs: random.pick([5, 20, 80]),
+    readShare: random.pick([0.3, 0.6]),
     hubShare: 0,
-    people: dice.pick([3, 6, 20]),
-    secondThoughtsShare: dice.pick([0, 0.5]),
+    people: random.pick([3, 6, 20]),
+    secondThoughtsShare: random.pick([0, 0.5]),
     repeatShare: 0.2,
     statusShare: 0.4,
     delayUs: [50, 600],
-    turnUsMax: dice.pick([30_000, 100_000, 400_000]),
-    lookUs: dice.pick([0, 700]),
-    cacheBytesMax: dice.pick([2_000, 20_000, 1_000_000]),
-    clientsAheadMs: dice.pick([0, 59_000, 3_600_000]),
-    mutationDeadlineMs: dice.pick([600, 1_800]),
+    turnUsMax: random.pick([30_000, 100_000, 400_000]),
+    lookUs: random.pick([0, 700]),
+    cacheBytesMax: random.pick([2_000, 20_000, 1_000_000]),
+    clientsAheadMs: random.pick([0, 59_000, 3_600_000]),
+    mutationDeadlineMs: random.pick([600, 1_800]),
     readDeadlineMs: 3_000,
-    faultEveryMs: dice.pick([300, 900]),
+    faultEveryMs: random.pick([300, 900]),
     pauseMsMax: 1_500,
     faults: {
       ...noClusterFaults(),
-      'crash-leader': dice.random() / 2,
-      crash: dice.random() / 2,
-      'isolate-leader': dice.random(),
-      'connection-stalls': dice.random(),
-      'pause-leader': dice.random(),
-      'database-goes-back': dice.random() / 2,
-      'leader-sleeps-alone': dice.random(),
-      transfer: dice.random(),
+      'crash-leader': random.next() / 2,
+      crash: random.next() / 2,
+      'isolate-leader': random.next(),
+      'connection-stalls': random.next(),
+      'pause-leader': random.next(),
+      'database-goes-back': random.next() / 2,
+      'leader-sleeps-alone': random.next(),
+      transfer: random.next(),
       'heal-links': 1,
     },
   };

@@ -1,5 +1,5 @@
 import { deletionStepEffectsMax, smallDeletionEdgesMax } from '#server/graph/limits.ts';
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '#tests/simulation/random.ts';
 import { noClusterFaults } from '../cluster-weather.ts';
 import type { ClusterWeather } from '../cluster-weather.ts';
 
@@ -9,40 +9,40 @@ const stepEdgesMax = Math.floor(deletionStepEffectsMax / 3);
 /**
  * People with many edges are created and deleted. Each deletion takes several commits, and often more than one leader.
  */
-export function drawHubs(dice: Dice): Partial<ClusterWeather> {
+export function drawHubs(random: Random): Partial<ClusterWeather> {
   return {
     kind: 'hubs',
-    nodes: dice.pick([3, 3, 5]),
-    clients: dice.between(2, 4),
-    thinkMs: dice.pick([20, 80]),
+    nodes: random.pick([3, 3, 5]),
+    clients: random.between(2, 4),
+    thinkMs: random.pick([20, 80]),
     readShare: 0.1,
-    hubShare: 0.02 + 0.04 * dice.random(),
+    hubShare: 0.02 + 0.04 * random.next(),
     // One or two steps after the mark.
-    hubEdges: dice.pick([smallDeletionEdgesMax + 30, stepEdgesMax + 50]),
+    hubEdges: random.pick([smallDeletionEdgesMax + 30, stepEdgesMax + 50]),
     people: 3,
     repeatShare: 0.2,
     statusShare: 0.4,
     delayUs: [50, 600],
     lossProbability: 0,
-    turnUsMax: dice.pick([1, 20_000]),
-    databaseUs: dice.pick([
+    turnUsMax: random.pick([1, 20_000]),
+    databaseUs: random.pick([
       [100, 1_500],
       [5_000, 60_000],
     ] as const),
     databaseTimeoutMs: 300,
-    cacheBytesMax: dice.pick([2_000, 6_000, 1_000_000]),
-    retainedEntries: dice.pick([1, 4, 32]),
+    cacheBytesMax: random.pick([2_000, 6_000, 1_000_000]),
+    retainedEntries: random.pick([1, 4, 32]),
     idempotencyKeyHours: 24,
-    faultEveryMs: dice.pick([300, 900]),
+    faultEveryMs: random.pick([300, 900]),
     faults: {
       ...noClusterFaults(),
-      'crash-leader': 0.5 + dice.random(),
-      'pause-leader': dice.random() / 2,
-      partition: dice.random(),
-      'isolate-leader': dice.random(),
-      transfer: dice.random(),
-      'database-away': dice.random() / 2,
-      'database-hangs-for-leader': dice.random() / 2,
+      'crash-leader': 0.5 + random.next(),
+      'pause-leader': random.next() / 2,
+      partition: random.next(),
+      'isolate-leader': random.next(),
+      transfer: random.next(),
+      'database-away': random.next() / 2,
+      'database-hangs-for-leader': random.next() / 2,
       'heal-links': 1,
     },
   };

@@ -1,4 +1,4 @@
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '#tests/simulation/random.ts';
 import { noFaults } from '../fault-profile.ts';
 import type { FaultProfile } from '../fault-profile.ts';
 
@@ -10,40 +10,40 @@ const electionTimeoutTicks = 5;
  * process, term or campaign arrives later. Leaders fail, candidates lose power during writes, and disks are slow.
  * Usually without pre-vote, which would keep a node with a shortened log from campaigning.
  */
-export function drawLateAnswers(dice: Dice): Partial<FaultProfile> {
+export function drawLateAnswers(random: Random): Partial<FaultProfile> {
   return {
     kind: 'late',
-    voters: dice.pick([3, 3, 3, 3, 5]),
+    voters: random.pick([3, 3, 3, 3, 5]),
     learners: 0,
     isMembershipChanging: false,
     electionTimeoutTicks,
-    heartbeatTicks: dice.between(1, 2),
-    preVote: dice.chance(0.2),
-    checkQuorum: dice.chance(0.3),
-    inflightMessagesMax: dice.pick([1, 4]),
-    entriesBytesPerMessageMax: dice.pick([1, 150]),
-    lossProbability: dice.chance(0.3) ? 0.1 * dice.random() : 0,
+    heartbeatTicks: random.between(1, 2),
+    preVote: random.chance(0.2),
+    checkQuorum: random.chance(0.3),
+    inflightMessagesMax: random.pick([1, 4]),
+    entriesBytesPerMessageMax: random.pick([1, 150]),
+    lossProbability: random.chance(0.3) ? 0.1 * random.next() : 0,
     duplicationProbability: 0,
-    delayUs: [50, dice.pick([300, 900])],
-    lateProbability: 0.3 * dice.random(),
+    delayUs: [50, random.pick([300, 900])],
+    lateProbability: 0.3 * random.next(),
     lateUs: 10 * electionTimeoutTicks * tickUs,
-    isCutAtOnce: dice.chance(0.2),
-    diskUs: [10, dice.pick([0.2, 1, 4]) * tickUs],
+    isCutAtOnce: random.chance(0.2),
+    diskUs: [10, random.pick([0.2, 1, 4]) * tickUs],
     slowDiskFactor: 1,
     drift: 1.3,
-    proposalEveryUs: dice.between(1, 2) * tickUs,
+    proposalEveryUs: random.between(1, 2) * tickUs,
     readProbability: 1,
-    faultEveryUs: dice.between(10, 40) * tickUs,
-    restartTicksMax: dice.between(1, 3),
-    newLeaderFallsProbability: 0.3 * dice.random(),
-    newCandidateFallsProbability: 0.5 * dice.random(),
+    faultEveryUs: random.between(10, 40) * tickUs,
+    restartTicksMax: random.between(1, 3),
+    newLeaderFallsProbability: 0.3 * random.next(),
+    newCandidateFallsProbability: 0.5 * random.next(),
     faults: {
       ...noFaults(),
-      'crash-leader': dice.random() / 2,
-      crash: dice.random() / 4,
-      pause: dice.random() / 2,
-      'isolate-leader': 1 + dice.random(),
-      'heal-links': 0.5 + dice.random() / 2,
+      'crash-leader': random.next() / 2,
+      crash: random.next() / 4,
+      pause: random.next() / 2,
+      'isolate-leader': 1 + random.next(),
+      'heal-links': 0.5 + random.next() / 2,
     },
   };
 }

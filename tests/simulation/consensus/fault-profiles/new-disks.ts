@@ -1,4 +1,4 @@
-import type { Dice } from '#tests/simulation/dice.ts';
+import type { Random } from '#tests/simulation/random.ts';
 import { noFaults } from '../fault-profile.ts';
 import type { FaultProfile } from '../fault-profile.ts';
 
@@ -8,10 +8,10 @@ const tickUs = 1000;
  * There are few members. Some are down for long, while others are removed, emptied and added again. A node that returns
  * counts on the votes of members that have forgotten what they acknowledged.
  */
-export function drawNewDisks(dice: Dice): Partial<FaultProfile> {
+export function drawNewDisks(random: Random): Partial<FaultProfile> {
   return {
     kind: 'new-disks',
-    voters: dice.pick([2, 3, 3, 3, 4]),
+    voters: random.pick([2, 3, 3, 3, 4]),
     learners: 0,
     isMembershipChanging: true,
     newDiskProbability: 0.8,
@@ -19,23 +19,23 @@ export function drawNewDisks(dice: Dice): Partial<FaultProfile> {
     heartbeatTicks: 1,
     preVote: true,
     checkQuorum: true,
-    inflightMessagesMax: dice.pick([1, 4]),
+    inflightMessagesMax: random.pick([1, 4]),
     entriesBytesPerMessageMax: 1,
-    compactProbability: dice.pick([0, 0, 0.04]),
+    compactProbability: random.pick([0, 0, 0.04]),
     lossProbability: 0,
     duplicationProbability: 0,
-    delayUs: [50, dice.pick([300, 900])],
+    delayUs: [50, random.pick([300, 900])],
     diskUs: [10, 200],
     slowDiskFactor: 1,
     drift: 1.3,
-    proposalEveryUs: dice.between(1, 2) * tickUs,
-    faultEveryUs: dice.between(10, 30) * tickUs,
-    restartTicksMax: dice.pick([20, 80]),
+    proposalEveryUs: random.between(1, 2) * tickUs,
+    faultEveryUs: random.between(10, 30) * tickUs,
+    restartTicksMax: random.pick([20, 80]),
     faults: {
       ...noFaults(),
       crash: 1,
-      'crash-leader': 0.3 + dice.random() / 2,
-      halve: dice.random() / 2,
+      'crash-leader': 0.3 + random.next() / 2,
+      halve: random.next() / 2,
       'heal-links': 0.5,
     },
   };

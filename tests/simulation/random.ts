@@ -2,7 +2,7 @@
  * The source of all random values in a simulation, created from one seed. sfc32 by Chris Doty-Humphrey, as in
  * PractRand.
  */
-export class Dice {
+export class Random {
   #a: number;
   #b: number;
   #c: number;
@@ -16,11 +16,11 @@ export class Dice {
   }
 
   /** A uniformly distributed number in [0, 1). */
-  readonly random = (): number => this.#draw() / 2 ** 32;
+  readonly next = (): number => this.#draw() / 2 ** 32;
 
   /** A whole number from 0 to count - 1. */
   below(count: number): number {
-    return Math.floor(this.random() * count);
+    return Math.floor(this.next() * count);
   }
 
   /** A whole number from low to high, both included. */
@@ -29,7 +29,7 @@ export class Dice {
   }
 
   chance(probability: number): boolean {
-    return this.random() < probability;
+    return this.next() < probability;
   }
 
   pick<Item>(items: readonly Item[]): Item {
@@ -40,23 +40,23 @@ export class Dice {
 
   /** Draws a kind with a probability proportional to its weight. Undefined if all weights are 0. */
   pickByWeight<Kind extends string>(kinds: readonly Kind[], weights: Readonly<Record<Kind, number>>): Kind | undefined {
-    let left = this.random() * kinds.reduce((sum, kind) => sum + weights[kind], 0);
+    let left = this.next() * kinds.reduce((sum, kind) => sum + weights[kind], 0);
     return kinds.find((kind) => (left -= weights[kind]) < 0);
   }
 
   shuffled<Item>(items: readonly Item[]): Item[] {
     return items
-      .map((item) => ({ item, place: this.random() }))
-      .toSorted((a, b) => a.place - b.place)
+      .map((item) => ({ item, sortKey: this.next() }))
+      .toSorted((a, b) => a.sortKey - b.sortKey)
       .map(({ item }) => item);
   }
 
   /**
-   * Creates independent dice from these. A part that uses them can draw more or fewer numbers without changing other
+   * Creates an independent generator from this one. A part that uses it can draw more or fewer numbers without changing other
    * parts.
    */
-  fork(): Dice {
-    return new Dice(this.#draw() * 2 ** 20 + (this.#draw() >>> 12));
+  fork(): Random {
+    return new Random(this.#draw() * 2 ** 20 + (this.#draw() >>> 12));
   }
 
   #draw(): number {
