@@ -1,7 +1,7 @@
 import { impossible } from '../assert.ts';
 import type { LogIndex, SnapshotMark, EntryId, HardState, Persist } from '../types.ts';
 import { beforeFirst, plus, lesser, greater } from './log-index.ts';
-import { Log } from './raft-log.ts';
+import type { Log } from './raft-log.ts';
 
 interface Submitted {
   readonly sequence: number;

@@ -69,7 +69,7 @@ class Transcript {
     try {
       if (this.#section === 'set-up') this.#setUp.line(words);
       else if (words[0] === '=') return this.#claim(words.slice(1), number);
-      else if (words[0] === '!') this.#checkClaim(words.slice(1));
+      else if (words[0] === '!') this.#check(words.slice(1));
       else this.#commands?.run(words);
       if (this.#network !== null) checkLogMatching(atRest(this.#network));
     } catch (error) {
@@ -89,7 +89,7 @@ class Transcript {
    * `no K …`, `exactly N K …`, `at-most N K …` and `at-least N K …` count the messages sent in this step. `same-log n1
    * n2` compares logs.
    */
-  #checkClaim(words: readonly string[]): void {
+  #check(words: readonly string[]): void {
     this.#count();
     const network = this.#require();
     const [quantity = '', ...rest] = words;

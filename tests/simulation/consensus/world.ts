@@ -85,7 +85,7 @@ export class World {
       const drift = profile.drift ** (2 * this.#random.next() - 1);
       this.#tickFrom(at, node, Math.round(profile.tickUs * drift));
     }
-    this.#checker();
+    this.#checkTouched();
   }
 
   get nowUs(): number {
@@ -110,7 +110,7 @@ export class World {
     const event = this.#timeline.next();
     if (event === null) return;
     event.run();
-    this.#checker();
+    this.#checkTouched();
     if (this.#trace !== undefined) this.#traceEvent(event);
   }
 
@@ -259,7 +259,7 @@ export class World {
     return new SimulatedDisk({ schedule, random: random.next });
   }
 
-  #checker(): void {
+  #checkTouched(): void {
     // An index loop instead of an iterator, because every event goes through it.
     for (let at = 0; at < this.nodes.length; at++) {
       const node = this.nodes[at];

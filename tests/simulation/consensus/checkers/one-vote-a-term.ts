@@ -16,20 +16,20 @@ export class OneVoteATerm implements Checker {
     for (const message of cycle.sent) {
       const ballot = `${id} (disk ${disks}) in term ${message.term}`;
       if (message.kind === 'vote-request') {
-        this.#checker(ballot, life, id);
+        this.#checkVote(ballot, life, id);
         this.#candidacies.set(`${ballot} life ${life}`, id);
       } else if (message.kind === 'vote-response' && message.granted) {
-        this.#checker(ballot, life, message.to);
+        this.#checkVote(ballot, life, message.to);
         this.#votes.set(ballot, message.to);
       }
     }
     if (status?.role !== 'leader' || (before?.role === 'leader' && before.term === status.term)) return;
     const ballot = `${id} (disk ${disks}) in term ${status.term}`;
-    this.#checker(ballot, life, id);
+    this.#checkVote(ballot, life, id);
     this.#votes.set(ballot, id);
   }
 
-  #checker(ballot: string, life: number, candidate: string): void {
+  #checkVote(ballot: string, life: number, candidate: string): void {
     const other = this.#votes.get(ballot) ?? this.#candidacies.get(`${ballot} life ${life}`);
     if (other !== undefined && other !== candidate)
       throw new Violation(this.property, `${ballot} voted for ${other} and for ${candidate}`);
