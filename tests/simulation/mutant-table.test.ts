@@ -23,11 +23,11 @@ test('each planted bug has a line with the expected and the actual checker, foll
   ]);
   expect(table.split('\n')).toEqual([
     'mutant     checker named beforehand  caught by  seeds  CPU s',
-    '---------  ----------------------  ---------  -----  -----',
-    'two votes  one vote a term         as named       3    0.2',
-    'late vote  one vote a term         liveness   1,200   31.3',
-    'no vote    one vote a term         SURVIVED   4,000   60.0',
-    '---------  ----------------------  ---------  -----  -----',
+    '---------  ------------------------  ---------  -----  -----',
+    'two votes  one vote a term           as named       3    0.2',
+    'late vote  one vote a term           liveness   1,200   31.3',
+    'no vote    one vote a term           SURVIVED   4,000   60.0',
+    '---------  ------------------------  ---------  -----  -----',
     '2 of 3 caught, 1 by the checker named beforehand; median 1,200 seeds and 31.3 s; longest 1,200 seeds and 31.3 s; 91 s in all, on one core',
   ]);
 });
