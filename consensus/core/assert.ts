@@ -4,9 +4,7 @@ export class AssertionFailed extends Error {
   readonly code = 'ASSERTION_FAILED';
 }
 
-/**
- * For messages that are constant text. If the message contains values, test the condition first and call `impossible`.
- */
+/** For messages that are constant text. If the message contains values, test the condition first and call `impossible`. */
 export function assert(condition: boolean, sentence: string): asserts condition {
   if (!condition) throw new AssertionFailed(sentence);
 }

@@ -104,9 +104,7 @@ export function onReminder(raft: RaftState, message: MessageOf<'reminder'>): voi
   remember(raft, message);
 }
 
-/**
- * Sent without waiting for the disk: it shows that this node follows, and says nothing about which entries are durable.
- */
+/** Sent without waiting for the disk: it shows that this node follows, and says nothing about which entries are durable. */
 export function onHeartbeatRequest(raft: RaftState, message: MessageOf<'heartbeat-request'>): void {
   hearLeader(raft, message.from);
   // The leader sends no commit index beyond what this node acknowledged in this term, so the logs are equal up to

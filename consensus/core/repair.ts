@@ -53,9 +53,7 @@ export function remember(raft: RaftState, { index, entryTerm }: MessageOf<'remin
   noteLoss(raft, { index, term: raft.term });
 }
 
-/**
- * The heartbeat's commit index covers entries that this node acknowledged in this term, but its log ends before that.
- */
+/** The heartbeat's commit index covers entries that this node acknowledged in this term, but its log ends before that. */
 export function noteForgottenCommit(raft: RaftState, commit: LogIndex): void {
   noteLoss(raft, { index: commit, term: raft.term });
 }

@@ -61,9 +61,7 @@ export interface HardState {
   readonly votedFor: NodeId | null;
 }
 
-/**
- * Index and term of the entry just before the first one that the log still holds, and the configuration in force there.
- */
+/** Index and term of the entry just before the first one that the log still holds, and the configuration in force there. */
 export interface SnapshotMark {
   readonly index: LogIndex;
   readonly term: Term;
@@ -131,9 +129,7 @@ export type Message =
   | (Envelope & { readonly kind: 'read-index-request'; readonly request: number })
   | (Envelope & { readonly kind: 'read-index-response'; readonly request: number; readonly index: LogIndex | null })
   | (Envelope & { readonly kind: 'timeout-now' })
-  /**
-   * Sent to a peer that refuses what it acknowledged in this term: at `index` the leader has an entry of `entryTerm`.
-   */
+  /** Sent to a peer that refuses what it acknowledged in this term: at `index` the leader has an entry of `entryTerm`. */
   | (Envelope & { readonly kind: 'reminder'; readonly index: LogIndex; readonly entryTerm: Term });
 
 export type MessageKind = Message['kind'];
@@ -141,9 +137,7 @@ export type MessageOf<Kind extends MessageKind> = Extract<Message, { readonly ki
 
 /** One write to the log on disk. Its parts are carried out in the order of the fields. */
 export interface Persist {
-  /**
-   * Increases by one with each write. `persisted(sequence)` reports that this write and all earlier ones are durable.
-   */
+  /** Increases by one with each write. `persisted(sequence)` reports that this write and all earlier ones are durable. */
   readonly sequence: number;
   readonly hardState: HardState | null;
   /** Discard the whole log and continue after this mark, because the leader sent a snapshot. */
@@ -244,9 +238,7 @@ export type ProposalRefusal =
   | 'configuration-pending'
   | 'configuration-invalid';
 
-/**
- * The pure state machine. It never waits. Time is passed in as ticks, and randomness as an option of the constructor.
- */
+/** The pure state machine. It never waits. Time is passed in as ticks, and randomness as an option of the constructor. */
 export interface RaftCore {
   /** Handles one message from another node. */
   step(message: Message): void;
@@ -311,9 +303,7 @@ export interface RaftOptions {
    * this size.
    */
   readonly uncommittedBytesMax: number;
-  /**
-   * Whether a node asks for pre-votes before it campaigns, which does not raise the term (thesis 9.6). Default true.
-   */
+  /** Whether a node asks for pre-votes before it campaigns, which does not raise the term (thesis 9.6). Default true. */
   readonly preVote?: boolean;
   /**
    * Whether a leader that does not hear a majority steps down, and nodes that hear a leader refuse votes (thesis 6.2,

@@ -44,9 +44,7 @@ export interface BootstrapResponse {
   readonly members: readonly NodeId[];
   /** Sent by a leader whose cluster the asker may join as a learner. */
   readonly joining?: Joining;
-  /**
-   * Sent by a founded node: the addresses of the nodes, so that an asker that knows only one of them finds the leader.
-   */
+  /** Sent by a founded node: the addresses of the nodes, so that an asker that knows only one of them finds the leader. */
   readonly addresses?: readonly MemberAddress[];
 }
 
@@ -74,9 +72,7 @@ export type BootstrapDecision =
   | { readonly kind: 'wait'; readonly for: readonly NodeId[] }
   /** This node is empty, but its cluster is not. It must be removed and added again, as a learner. */
   | { readonly kind: 'quarantined'; readonly clusterId: string; readonly founded: readonly NodeId[] }
-  /**
-   * Members were started with different lists of members, or are prepared for different clusters. Needs an operator.
-   */
+  /** Members were started with different lists of members, or are prepared for different clusters. Needs an operator. */
   | { readonly kind: 'conflict'; readonly reason: string; readonly with: readonly NodeId[] };
 
 export interface BootstrapRound {

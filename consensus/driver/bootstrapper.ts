@@ -77,9 +77,7 @@ export class Bootstrapper {
     return this.#state.kind === 'founded' ? null : this.#waitsFor;
   }
 
-  /**
-   * Resolves with the cluster id. Waits as long as necessary and logs the reason. Rejects only if the signal aborts.
-   */
+  /** Resolves with the cluster id. Waits as long as necessary and logs the reason. Rejects only if the signal aborts. */
   async untilBootstrapped(): Promise<string> {
     for (;;) {
       this.#options.signal.throwIfAborted();

@@ -48,9 +48,7 @@ export class RaftDriver implements RaftNode {
   /** Sequence of the last persist given to the log, and of the last durable one. Invariant: durable <= handed. */
   #handedSequence = 0;
   #durableSequence = 0;
-  /**
-   * Replies that wait for a durable write, in order, with the sequence of that write. Bounded by the appends in flight.
-   */
+  /** Replies that wait for a durable write, in order, with the sequence of that write. Bounded by the appends in flight. */
   #held: { readonly sequence: number; readonly messages: readonly Message[] }[] = [];
   #reported: RaftStatus;
   #nowTick = 0;

@@ -7,9 +7,7 @@ interface WaitingRead {
   readonly reject: (error: ReadIndexFailed) => void;
   readonly deadlineTick: number;
   askAgainTick: number;
-  /**
-   * All request numbers used for this read. Each request was made after the call, so an answer to any of them is valid.
-   */
+  /** All request numbers used for this read. Each request was made after the call, so an answer to any of them is valid. */
   readonly requests: number[];
 }
 

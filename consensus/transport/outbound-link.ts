@@ -33,9 +33,7 @@ export class OutboundLink {
   #stopped = false;
   #pingNumber = 0;
   #pingSentAtMs = 0;
-  /**
-   * The last failure that was logged, so that a peer that stays unreachable is logged once and not at every attempt.
-   */
+  /** The last failure that was logged, so that a peer that stays unreachable is logged once and not at every attempt. */
   #reported: string | null = null;
 
   constructor(options: OutboundLinkOptions) {

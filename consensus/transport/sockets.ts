@@ -1,5 +1,4 @@
-import { createServer, connect as connectTcp, isIP } from 'node:net';
-import type { AddressInfo, Server, Socket } from 'node:net';
+import { createServer, connect as connectTcp, isIP, type AddressInfo, type Server, type Socket } from 'node:net';
 import { TLSSocket, connect as connectTls, createServer as createTlsServer } from 'node:tls';
 
 export interface Address {
@@ -45,9 +44,7 @@ export function addressOf(server: Server): Address {
   return { host: address.address, port: address.port };
 }
 
-/**
- * Opens a socket to a peer. `onReady` is called once it can carry frames. Errors are reported by events of the socket.
- */
+/** Opens a socket to a peer. `onReady` is called once it can carry frames. Errors are reported by events of the socket. */
 export function dial(address: Address, tls: LinkTls | null, onReady: () => void): Socket {
   if (tls === null) {
     return connectTcp({ host: address.host, port: address.port, noDelay: true }, onReady);

@@ -28,9 +28,7 @@ export class Progress {
   nextIndex: LogIndex;
   /** In probe and snapshot: a message was sent, and no other follows before the peer answers it or a heartbeat. */
   isWaiting = false;
-  /**
-   * Appends were already under way at the last heartbeat response, and none was answered since, so they may be lost.
-   */
+  /** Appends were already under way at the last heartbeat response, and none was answered since, so they may be lost. */
   isStalled = false;
   /** The greatest commit index sent with an append in state `replicate`. */
   commitSent: LogIndex = beforeFirst;
