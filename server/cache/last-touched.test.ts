@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import { subjectOfKey, subjectsOfQuery, touchSubjects } from '#server/graph/subjects.ts';
+import { dependencyOnKey, dependenciesOfQuery, touchDependencies } from '#server/graph/dependencies.ts';
 import { commandSketch } from '#server/graph/testing/arbitrary-command.ts';
 import type { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
@@ -45,12 +45,12 @@ function compare(history: History, options: { readonly bytesMax: number; readonl
   for (const { index, payload } of history.entries)
     for (const { effects } of payload?.kind === 'mutations' ? payload.records : [])
       for (const effect of effects)
-        if (effect.kind !== options.skip) touchSubjects(effect, (subject) => touched.touch(subject, index));
+        if (effect.kind !== options.skip) touchDependencies(effect, (dependency) => touched.touch(dependency, index));
   const found: Found = { changed: 0, missed: 0, same: 0, reported: 0 };
   const last = history.graphs.at(-1);
   for (let index = 0; index < history.graphs.length; index += 7) {
-    const judge = (isChanged: boolean, subjects: readonly number[]): void => {
-      const isTouched = touched.isTouched(subjects, at(index));
+    const judge = (isChanged: boolean, dependencies: readonly number[]): void => {
+      const isTouched = touched.isTouched(dependencies, at(index));
       if (isChanged) found.changed += 1;
       else found.same += 1;
       if (isChanged && !isTouched) found.missed += 1;
@@ -58,11 +58,11 @@ function compare(history: History, options: { readonly bytesMax: number; readonl
     };
     const then = history.graphs[index];
     for (const key of keysOf(history))
-      judge(!isDeepStrictEqual(then?.value(key), last?.value(key)), [subjectOfKey(key)]);
+      judge(!isDeepStrictEqual(then?.value(key), last?.value(key)), [dependencyOnKey(key)]);
     for (const type of ['User', 'Status'])
       judge(
         !isDeepStrictEqual(idsOf(then, type), idsOf(last, type)),
-        subjectsOfQuery({ kind: 'entities-of-type', type, before: null, length: 100 }) ?? [],
+        dependenciesOfQuery({ kind: 'entities-of-type', type, before: null, length: 100 }) ?? [],
       );
   }
   return found;
@@ -84,7 +84,7 @@ test.each([64, 1_000, 1_000_000])('no change goes unnoticed, with a table of %i 
 });
 
 test.each(['entity-put', 'entity-removed', 'key-put', 'association-put', 'association-removed', 'count-put'] as const)(
-  'the comparison finds it if the subjects of %s are forgotten',
+  'the comparison finds it if the dependencies of %s are forgotten',
   (skip) => {
     let missed = 0;
     const property = fc.property(histories, (history) => {

@@ -1,19 +1,19 @@
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { Subject } from '#server/graph/subjects.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 
-/** The subjects that share a place of the table. The one that was touched longest ago makes way for a new one. */
+/** The dependencies that share a place of the table. The one that was touched longest ago makes way for a new one. */
 const ways = 4;
-/** For each place: four subjects with their indexes, and the newest index that was forgotten. */
+/** For each place: four dependencies with their indexes, and the newest index that was forgotten. */
 const placeBytes = ways * (4 + 8) + 8;
 
 /**
- * For each subject, the last entry that touched it. The table has a fixed size, whatever happens to the graph. It knows the subjects that
+ * For each dependency, the last entry that touched it. The table has a fixed size, whatever happens to the graph. It knows the dependencies that
  * were touched last exactly. Of all others it knows only an upper bound: they were not touched after the newest entry that their place has
  * forgotten.
  */
 export class LastTouched {
   readonly #mask: number;
-  readonly #subjects: Int32Array;
+  readonly #dependencies: Int32Array;
   /** 0: this part of the place is free. Indexes need more than 32 bits. */
   readonly #indexes: Float64Array;
   readonly #forgotten: Float64Array;
@@ -24,7 +24,7 @@ export class LastTouched {
   constructor(bytesMax: number) {
     const places = 2 ** Math.max(0, Math.floor(Math.log2(bytesMax / placeBytes)));
     this.#mask = places - 1;
-    this.#subjects = new Int32Array(places * ways);
+    this.#dependencies = new Int32Array(places * ways);
     this.#indexes = new Float64Array(places * ways);
     this.#forgotten = new Float64Array(places);
   }
@@ -33,22 +33,22 @@ export class LastTouched {
     return this.#forgotten.length * placeBytes;
   }
 
-  /** The entry with this index has touched the subject. Indexes never go back. */
-  touch(subject: Subject, index: LogIndex): void {
-    const place = subject & this.#mask;
+  /** The entry with this index has touched the dependency. Indexes never go back. */
+  touch(dependency: Dependency, index: LogIndex): void {
+    const place = dependency & this.#mask;
     const first = place * ways;
     let chosen = first;
     for (let way = first; way < first + ways; way++) {
-      if (this.#subjects[way] === subject) {
+      if (this.#dependencies[way] === dependency) {
         chosen = way;
         break;
       }
       if ((this.#indexes[way] ?? 0) < (this.#indexes[chosen] ?? 0)) chosen = way;
     }
-    if (this.#subjects[chosen] !== subject) {
+    if (this.#dependencies[chosen] !== dependency) {
       const forgotten = this.#indexes[chosen] ?? 0;
       if (forgotten > (this.#forgotten[place] ?? 0)) this.#forgotten[place] = forgotten;
-      this.#subjects[chosen] = subject;
+      this.#dependencies[chosen] = dependency;
     }
     this.#indexes[chosen] = index;
   }
@@ -58,18 +58,18 @@ export class LastTouched {
     this.#allTo = index;
   }
 
-  /** Whether one of the subjects was touched after this index, or may have been. */
-  isTouched(subjects: ArrayLike<number>, after: LogIndex): boolean {
+  /** Whether one of the dependencies was touched after this index, or may have been. */
+  isTouched(dependencies: ArrayLike<number>, after: LogIndex): boolean {
     if (after < this.#allTo) return true;
-    for (let nth = 0; nth < subjects.length; nth++) if (this.#lastOf(subjects[nth] ?? 0) > after) return true;
+    for (let nth = 0; nth < dependencies.length; nth++) if (this.#lastOf(dependencies[nth] ?? 0) > after) return true;
     return false;
   }
 
-  #lastOf(subject: number): number {
-    const place = subject & this.#mask;
+  #lastOf(dependency: number): number {
+    const place = dependency & this.#mask;
     const first = place * ways;
     for (let way = first; way < first + ways; way++)
-      if (this.#subjects[way] === subject) return this.#indexes[way] ?? 0;
+      if (this.#dependencies[way] === dependency) return this.#indexes[way] ?? 0;
     return this.#forgotten[place] ?? 0;
   }
 }

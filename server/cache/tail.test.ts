@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Effect, AppliedEntry, Outcome } from '#server/graph/payload/log-payload.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
-import { touchOfKey, touchOfMutation } from '#server/graph/subjects.ts';
+import { touchOfKey, touchOfMutation } from '#server/graph/dependencies.ts';
 import { commandSketch } from '#server/graph/testing/arbitrary-command.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
@@ -187,9 +187,9 @@ function compare(options: { readonly tail: Tail; readonly plain: DecodedTail; re
     }
     for (const type of socialDeclarations.entities.keys())
       expect(tail.madeOrRemoved(type, after)).toEqual(plain.madeOrRemoved(type, after));
-    for (const subject of history.ids) {
-      const subjects = new Set([subject, id(1)]);
-      expect(tail.about(subjects, after, 7)).toEqual(plain.about(subjects, after).slice(0, 7));
+    for (const dependency of history.ids) {
+      const dependencies = new Set([dependency, id(1)]);
+      expect(tail.about(dependencies, after, 7)).toEqual(plain.about(dependencies, after).slice(0, 7));
     }
   }
   for (const key of keysOf(history)) {

@@ -19,8 +19,8 @@ import {
   scanPayload,
 } from '#server/graph/payload/payload-codec.ts';
 import type { PayloadHead } from '#server/graph/payload/payload-codec.ts';
-import { findTouches, touchOfEntity, touchOfKey, touchOfMutation, touchOfType } from '#server/graph/subjects.ts';
-import type { Touch, OnTouch } from '#server/graph/subjects.ts';
+import { findTouches, touchOfEntity, touchOfKey, touchOfMutation, touchOfType } from '#server/graph/dependencies.ts';
+import type { Touch, OnTouch } from '#server/graph/dependencies.ts';
 
 /** The bytes of the objects that hold an entry, here and in the log. Both share the data of the entry, which is counted separately. */
 const entryBytes = 320;

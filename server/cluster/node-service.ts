@@ -13,7 +13,7 @@ import type {
   Term,
   TimeMs,
 } from '#server/graph/identifiers.ts';
-import type { Subject } from '#server/graph/subjects.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 
 export type Consistency = 'LOCAL' | 'SESSION' | 'LINEARIZABLE';
 
@@ -92,8 +92,8 @@ export interface ReadSession {
   endRun(): Promise<boolean> | boolean;
   /** The index that the last run was at. Its answer stays true until a later entry touches something that the run has read. */
   index(): LogIndex;
-  /** Whether an entry after this index has touched one of the subjects (`server/graph/subjects.ts`), or may have. */
-  isTouched(subjects: ArrayLike<number>, after: LogIndex): boolean;
+  /** Whether an entry after this index has touched one of the dependencies (`server/graph/dependencies.ts`), or may have. */
+  isTouched(dependencies: ArrayLike<number>, after: LogIndex): boolean;
   /** The effects that entries after this index have had on the value of a key, in order. Undefined: the node no longer holds these entries. */
   effectsAfter(key: CacheKey, after: LogIndex): readonly Effect[] | undefined;
   /** The entry that marked an entity for a deletion in several commits; null: none that the node holds. */
@@ -103,8 +103,8 @@ export interface ReadSession {
 }
 
 export interface TouchOptions {
-  /** The subjects to wait for (`server/graph/subjects.ts`). Null: any entry that changes the graph. */
-  readonly subjects: ReadonlySet<Subject> | null;
+  /** The dependencies to wait for (`server/graph/dependencies.ts`). Null: any entry that changes the graph. */
+  readonly dependencies: ReadonlySet<Dependency> | null;
   /** Entries up to this index do not count. */
   readonly after: LogIndex;
   readonly signal: AbortSignal;
@@ -114,7 +114,7 @@ export interface ChangesOptions {
   /** Inclusive; null: from now on. */
   readonly fromCommit: LogIndex | null;
   /** Only commits that change one of these entities, or a list of theirs; null: all commits. */
-  readonly subjects: ReadonlySet<EntityId> | null;
+  readonly topics: ReadonlySet<EntityId> | null;
   readonly signal: AbortSignal;
 }
 
@@ -277,11 +277,11 @@ export interface NodeService {
   mutate(request: MutationRequest): Promise<MutationAnswer>;
   mutationStatus(idempotencyKey: string, client?: string | null): Promise<MutationStatusAnswer>;
   /**
-   * Applied commits from `fromCommit` on that are about the subjects, in order. Waits if this node is behind `fromCommit`. Ends with `gone`
+   * Applied commits from `fromCommit` on that are about the topics, in order. Waits if this node is behind `fromCommit`. Ends with `gone`
    * if the log does not reach back that far, or if the consumer falls `changeBufferEntriesMax` behind.
    */
   changes(options: ChangesOptions): AsyncIterable<ChangeEvent>;
-  /** Resolves when an applied entry has touched one of the subjects, or may have, and when the signal aborts. */
+  /** Resolves when an applied entry has touched one of the dependencies, or may have, and when the signal aborts. */
   untilTouched(options: TouchOptions): Promise<void>;
   clusterState(): ClusterState;
   /** Calls the listener at most ten times a second, and only when something changed. Returns a function that stops it. */

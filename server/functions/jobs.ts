@@ -5,7 +5,7 @@ import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
-import { subjectsOfQuery } from '#server/graph/subjects.ts';
+import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionsOfApp } from './functions-of-app.ts';
 import { afterFailure, attemptOf, keyOf, type Job } from './job-attempts.ts';
@@ -125,7 +125,7 @@ export class Jobs {
   async #untilChanged(after: LogIndex, waitMs: number): Promise<void> {
     const { functions, service } = this.#options;
     const { type } = functions.jobs;
-    const subjects = subjectsOfQuery({
+    const dependencies = dependenciesOfQuery({
       kind: 'indexed',
       type,
       within: null,
@@ -137,7 +137,7 @@ export class Jobs {
     const woken = this.#woken;
     if (woken.signal.aborted) return;
     const cancel = processClock.after(waitMs, () => woken.abort());
-    await service.untilTouched({ subjects: new Set(subjects), after, signal: woken.signal });
+    await service.untilTouched({ dependencies: new Set(dependencies), after, signal: woken.signal });
     cancel();
   }
 

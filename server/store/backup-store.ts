@@ -209,7 +209,7 @@ async function copyFromServer(url: string, backup: string, { timeoutMs }: OpenSt
 
 /**
  * The rows in the order of the primary key, which MySQL reads without sorting. They are read in pages, since servers limit how long a statement
- * may take. A page is never in memory: with pictures, it has up to 800 MB.
+ * may take. A page is never in memory: with the files of modules, it has up to 800 MB.
  */
 async function eachRowOf(
   session: MysqlSession,

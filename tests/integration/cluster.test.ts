@@ -270,7 +270,7 @@ describe('a cluster that loses its leader', () => {
     const abort = new AbortController();
     const timer = setTimeout(() => abort.abort(), 10_000);
     const events: ChangeEvent[] = [];
-    for await (const event of node.changes({ fromCommit: options.fromCommit, subjects: null, signal: abort.signal })) {
+    for await (const event of node.changes({ fromCommit: options.fromCommit, topics: null, signal: abort.signal })) {
       events.push(event);
       if (event.kind === 'gone' || event.commit.index >= options.until) break;
     }

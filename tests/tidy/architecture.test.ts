@@ -67,10 +67,11 @@ const moduleNames = {
   pictures: /picture/i,
   bot: /\bbots?(\b|(?=[A-Z]))|Bots?(\b|(?=[A-Z]))/,
 };
-/** Files in which the word means something else: a title of a column, a service of Keycloak. */
+/** Files in which the word means something else: a title of a column, a service of Keycloak, a statement of MySQL. */
 const otherMeanings = new Set([
   'accounts in server/files/formats/columns.ts',
   'accounts in server/gateway/http/access.ts',
+  'accounts in server/store/mysql/mysql-errors.ts',
 ]);
 const namingFilesMax = 5;
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Entry } from '#consensus/core/types.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import { LastTouched } from '#server/cache/last-touched.ts';
-import { subjectOfKey } from '#server/graph/subjects.ts';
+import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { Effect, LogPayload, ScannedEntry } from '#server/graph/payload/log-payload.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import { encodePayload } from '#server/graph/payload/payload-codec.ts';
@@ -105,9 +105,9 @@ test('what an old entry expires or deletes is found', async () => {
 
 test('it records what each entry touches, and that an entry may have touched anything if it was only noted', async () => {
   const bench = new Bench();
-  const [one, other] = [1, 2].map((number) => [subjectOfKey({ kind: 'count', from: id(number), type: 'friend' })]);
+  const [one, other] = [1, 2].map((number) => [dependencyOnKey({ kind: 'count', from: id(number), type: 'friend' })]);
   const isTouched = (after: number): readonly boolean[] =>
-    [one, other].map((subjects) => bench.touched.isTouched(subjects ?? [], after as LogIndex));
+    [one, other].map((dependencies) => bench.touched.isTouched(dependencies ?? [], after as LogIndex));
   const countOf = (from: number): Effect => ({ kind: 'count-put', from: id(from), type: 'friend', count: 1 });
   await bench.commit([mutation(1, countOf(1))]);
   expect(bench.noted).toHaveLength(1);

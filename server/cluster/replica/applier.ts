@@ -5,7 +5,7 @@ import type { AppliedEntry, ScannedEntry } from '#server/graph/payload/log-paylo
 import { LoggedEntry } from '#server/graph/payload/payload-codec.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
-import { touchSubjects } from '#server/graph/subjects.ts';
+import { touchDependencies } from '#server/graph/dependencies.ts';
 import type { Clock } from '../clock.ts';
 import { Signal } from '../signal.ts';
 
@@ -21,7 +21,7 @@ const notingMsMax = 20;
 
 interface ApplierOptions {
   readonly cache: GraphCache;
-  /** Gets the subjects of every entry together with the cache. */
+  /** Gets the dependencies of every entry together with the cache. */
   readonly touched: Pick<LastTouched, 'touch' | 'touchAll'>;
   readonly clock: Clock;
   /**
@@ -145,7 +145,7 @@ export class Applier {
     if (isNoted) touched.touchAll(index);
     else if (payload?.kind === 'mutations')
       for (const { effects } of payload.records)
-        for (const { head } of effects) touchSubjects(head, (subject) => touched.touch(subject, index));
+        for (const { head } of effects) touchDependencies(head, (dependency) => touched.touch(dependency, index));
     const bytes = { logged: entry.data.length, held: cache.tail.bytes - heldBefore };
     (isNoted ? onNoted : onApplied)(applied, { index, term, payload }, bytes);
     this.progress.advance(index);

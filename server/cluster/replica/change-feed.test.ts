@@ -19,11 +19,11 @@ class Bench {
     this.feed.onApplied();
   }
 
-  open(fromCommit: number | null, subjects: readonly number[] | null = null) {
+  open(fromCommit: number | null, topics: readonly number[] | null = null) {
     const abort = new AbortController();
     const stream = this.feed.changes({
       fromCommit: fromCommit as LogIndex | null,
-      subjects: subjects === null ? null : new Set(subjects as readonly EntityId[]),
+      topics: topics === null ? null : new Set(topics as readonly EntityId[]),
       signal: abort.signal,
     });
     const next = async (): Promise<string> => {

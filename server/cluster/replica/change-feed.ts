@@ -2,7 +2,7 @@ import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
-import type { Subject } from '#server/graph/subjects.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 import type { Clock } from '../clock.ts';
 import type { ChangeEvent, ChangesOptions, TouchOptions } from '../node-service.ts';
 import { Signal } from '../signal.ts';
@@ -17,7 +17,7 @@ const entriesPerLookMax = 256;
 export class ChangeFeed {
   readonly #cache: GraphCache;
   readonly #behindMax: number;
-  /** The news is the commit that is about the subject. */
+  /** The news is the commit that is about the topic. */
   readonly #changed: Signal<EntityId, LogIndex>;
   /** The last entry that the consumers were notified of. */
   #told: LogIndex;
@@ -35,7 +35,7 @@ export class ChangeFeed {
   onApplied(): void {
     const { appliedIndex, tail } = this.#cache;
     const entries = this.#changed.size === 0 ? [] : tail.since(this.#told);
-    // Entries that the tail no longer holds may have been about any subject.
+    // Entries that the tail no longer holds may have been about any topic.
     if (entries === undefined) this.#changed.wakeAll();
     else for (const entry of entries) this.#tell(entry);
     this.#told = appliedIndex;
@@ -58,12 +58,12 @@ export class ChangeFeed {
     if (effects.length === 0) return;
     this.#changed.wake(null, entry.index);
     for (const effect of effects) {
-      const subject = subjectOf(effect);
-      if (subject !== null) this.#changed.wake(subject, entry.index);
+      const topic = topicOf(effect);
+      if (topic !== null) this.#changed.wake(topic, entry.index);
     }
   }
 
-  async *changes({ fromCommit, signal, subjects }: ChangesOptions): AsyncGenerator<ChangeEvent> {
+  async *changes({ fromCommit, signal, topics }: ChangesOptions): AsyncGenerator<ChangeEvent> {
     const { tail } = this.#cache;
     const jumps = this.#jumps;
     /** Everything up to this index was delivered or was not asked for. */
@@ -79,17 +79,17 @@ export class ChangeFeed {
       }
       if (applied <= seen) {
         wasUpToDate = true;
-        const wokenBy = await this.#changed.wait({ topics: subjects, signal });
-        // The commits before `wokenBy` were about other subjects.
+        const wokenBy = await this.#changed.wait({ topics, signal });
+        // The commits before `wokenBy` were about other topics.
         if (wokenBy !== undefined && wokenBy > seen) seen = (wokenBy - 1) as LogIndex;
         continue;
       }
-      const { indexes, upTo } = this.#after(seen, subjects);
+      const { indexes, upTo } = this.#after(seen, topics);
       let isWhole = true;
       for (const index of indexes) {
         const event = eventOf(tail.at(index));
         seen = index;
-        if (event === null || !isAbout(event.effects, subjects)) continue;
+        if (event === null || !isAbout(event.effects, topics)) continue;
         yield event;
         // The consumer may have taken long over the event: the tail may have moved on.
         isWhole = !signal.aborted && this.#jumps === jumps && seen >= tail.horizon;
@@ -99,16 +99,16 @@ export class ChangeFeed {
     }
   }
 
-  /** Entries after `seen` that may be about the subjects. All entries up to `upTo` were considered. */
+  /** Entries after `seen` that may be about the topics. All entries up to `upTo` were considered. */
   #after(
     seen: LogIndex,
-    subjects: ChangesOptions['subjects'],
+    topics: ChangesOptions['topics'],
   ): { readonly indexes: readonly LogIndex[]; readonly upTo: LogIndex } {
     const { appliedIndex, tail } = this.#cache;
     const indexes =
-      subjects === null
+      topics === null
         ? Array.from({ length: Math.min(entriesPerLookMax, appliedIndex - seen) }, (_, i) => (seen + 1 + i) as LogIndex)
-        : tail.about(subjects, seen, entriesPerLookMax);
+        : tail.about(topics, seen, entriesPerLookMax);
     return { indexes, upTo: indexes.length < entriesPerLookMax ? appliedIndex : (indexes.at(-1) ?? appliedIndex) };
   }
 }
@@ -131,16 +131,16 @@ function effectsOf({ payload }: AppliedEntry): readonly Effect[] {
   return payload?.kind === 'mutations' ? payload.records.flatMap((record) => record.effects) : [];
 }
 
-function isAbout(effects: readonly Effect[], subjects: ChangesOptions['subjects']): boolean {
-  if (subjects === null) return true;
+function isAbout(effects: readonly Effect[], topics: ChangesOptions['topics']): boolean {
+  if (topics === null) return true;
   return effects.some((effect) => {
-    const subject = subjectOf(effect);
-    return subject !== null && subjects.has(subject);
+    const topic = topicOf(effect);
+    return topic !== null && topics.has(topic);
   });
 }
 
 /** The entity whose followers get this effect. Null for keys and counts, which only change along with an entity or an edge. */
-function subjectOf(effect: Effect): EntityId | null {
+function topicOf(effect: Effect): EntityId | null {
   switch (effect.kind) {
     case 'entity-put':
       return effect.entity.id;
@@ -157,10 +157,10 @@ function subjectOf(effect: Effect): EntityId | null {
   }
 }
 
-/** Records the subjects of each entry, and wakes the callers that wait for them. */
+/** Records the dependencies of each entry, and wakes the callers that wait for them. */
 export class TouchWatch {
   readonly #touched: LastTouched;
-  readonly #signal: Signal<Subject>;
+  readonly #signal: Signal<Dependency>;
   /** The last entry that touched something. */
   #last = 0 as LogIndex;
 
@@ -169,11 +169,11 @@ export class TouchWatch {
     this.#signal = new Signal(clock);
   }
 
-  touch(subject: Subject, index: LogIndex): void {
-    this.#touched.touch(subject, index);
+  touch(dependency: Dependency, index: LogIndex): void {
+    this.#touched.touch(dependency, index);
     if (index !== this.#last) this.#signal.wake(null);
     this.#last = index;
-    this.#signal.wake(subject);
+    this.#signal.wake(dependency);
   }
 
   /** Everything may have been touched up to this index. */
@@ -187,9 +187,9 @@ export class TouchWatch {
     this.#signal.wakeAll();
   }
 
-  /** Resolves when one of the subjects was touched, or may have been, and when the signal aborts. Null: any subject. */
-  untilTouched({ subjects, after, signal }: TouchOptions): Promise<void> {
-    const isTouched = subjects === null ? this.#last > after : this.#touched.isTouched([...subjects], after);
-    return isTouched ? Promise.resolve() : this.#signal.wait({ topics: subjects, signal });
+  /** Resolves when one of the dependencies was touched, or may have been, and when the signal aborts. Null: any dependency. */
+  untilTouched({ dependencies, after, signal }: TouchOptions): Promise<void> {
+    const isTouched = dependencies === null ? this.#last > after : this.#touched.isTouched([...dependencies], after);
+    return isTouched ? Promise.resolve() : this.#signal.wait({ topics: dependencies, signal });
   }
 }

@@ -5,7 +5,7 @@ import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/gr
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import type { CacheKey, ListStretch, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
-import { subjectsOfQuery } from '#server/graph/subjects.ts';
+import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { NodeCore } from '../node-core.ts';
@@ -299,8 +299,8 @@ export class NodeReadSession implements ReadSession {
     return this.#runIndex;
   }
 
-  isTouched(subjects: ArrayLike<number>, after: LogIndex): boolean {
-    return this.#options.touched.isTouched(subjects, after);
+  isTouched(dependencies: ArrayLike<number>, after: LogIndex): boolean {
+    return this.#options.touched.isTouched(dependencies, after);
   }
 
   effectsAfter(key: CacheKey, after: LogIndex): readonly Effect[] | undefined {
@@ -392,8 +392,8 @@ export class NodeReadSession implements ReadSession {
       return label < cache.tail.horizon
         ? undefined
         : rollResult(query, result, effectsBetween(cache, query, label, index));
-    const subjects = subjectsOfQuery(query);
-    return subjects === null || this.isTouched(subjects, label) ? undefined : result;
+    const dependencies = dependenciesOfQuery(query);
+    return dependencies === null || this.isTouched(dependencies, label) ? undefined : result;
   }
 }
 

@@ -1,31 +1,37 @@
 import { expect, test } from 'vitest';
 import { LastTouched } from '#server/cache/last-touched.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { Subject } from '#server/graph/subjects.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { TouchWatch } from './change-feed.ts';
 
 const at = (index: number): LogIndex => index as LogIndex;
-const subjects = (...numbers: readonly number[]): ReadonlySet<Subject> => new Set(numbers as readonly Subject[]);
+const dependencies = (...numbers: readonly number[]): ReadonlySet<Dependency> =>
+  new Set(numbers as readonly Dependency[]);
 
 class Bench {
   readonly watch = new TouchWatch(new LastTouched(10_000), new ManualClock());
   readonly woken: string[] = [];
 
-  wait(name: string, wanted: ReadonlySet<Subject> | null, after: number, signal = new AbortController().signal): void {
-    void this.watch.untilTouched({ subjects: wanted, after: at(after), signal }).then(() => this.woken.push(name));
+  wait(
+    name: string,
+    wanted: ReadonlySet<Dependency> | null,
+    after: number,
+    signal = new AbortController().signal,
+  ): void {
+    void this.watch.untilTouched({ dependencies: wanted, after: at(after), signal }).then(() => this.woken.push(name));
   }
 
-  async touch(subject: number, index: number): Promise<void> {
-    this.watch.touch(subject as Subject, at(index));
+  async touch(dependency: number, index: number): Promise<void> {
+    this.watch.touch(dependency as Dependency, at(index));
     await Promise.resolve();
   }
 }
 
-test('those who wait for a subject are woken once, and others are not', async () => {
+test('those who wait for a dependency are woken once, and others are not', async () => {
   const bench = new Bench();
-  bench.wait('one', subjects(1, 2), 0);
-  bench.wait('other', subjects(3), 0);
+  bench.wait('one', dependencies(1, 2), 0);
+  bench.wait('other', dependencies(3), 0);
   bench.wait('any', null, 0);
   await bench.touch(2, 1);
   await bench.touch(1, 2);
@@ -37,9 +43,9 @@ test('those who wait for a subject are woken once, and others are not', async ()
 test('who comes too late for an entry does not wait', async () => {
   const bench = new Bench();
   await bench.touch(1, 5);
-  bench.wait('late', subjects(1), 4);
+  bench.wait('late', dependencies(1), 4);
   bench.wait('late for any', null, 4);
-  bench.wait('in time', subjects(1), 5);
+  bench.wait('in time', dependencies(1), 5);
   await Promise.resolve();
   expect(bench.woken).toEqual(['late', 'late for any']);
   bench.watch.touchAll(at(9));
@@ -50,7 +56,7 @@ test('who comes too late for an entry does not wait', async () => {
 test('an end of the signal ends the wait', async () => {
   const bench = new Bench();
   const ended = new AbortController();
-  bench.wait('one', subjects(1), 0, ended.signal);
+  bench.wait('one', dependencies(1), 0, ended.signal);
   ended.abort();
   await Promise.resolve();
   expect(bench.woken).toEqual(['one']);

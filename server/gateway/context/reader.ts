@@ -4,7 +4,7 @@ import type { ListStretch, StoreQuery, StoreResult, CacheKey } from '#server/gra
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { subjectOfKey, subjectsOfQuery, type Subject } from '#server/graph/subjects.ts';
+import { dependencyOnKey, dependenciesOfQuery, type Dependency } from '#server/graph/dependencies.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
@@ -37,8 +37,8 @@ export class Reader {
   /** Null: the present run goes on to its end. */
   #search: MissSearch | null = null;
   #run = 0;
-  /** Null: subjects are not recorded (`noteSubjects`). */
-  #subjects: ReadSubjects | null = null;
+  /** Null: dependencies are not recorded (`noteDependencies`). */
+  #dependencies: ReadDependencies | null = null;
   #isInPart = false;
   /** Null: no resolver has needed it. */
   #work: LongWork | null = null;
@@ -63,7 +63,7 @@ export class Reader {
     this.#search = null;
     this.#run++;
     this.#work?.drop();
-    this.#subjects?.clear();
+    this.#dependencies?.clear();
     this.#loader?.clearAll();
     this.#session?.beginRun();
   }
@@ -92,28 +92,28 @@ export class Reader {
     if ((this.#lookups += lookups) > lookupsPerRunMax) throw this.#tooMany();
   }
 
-  /** Records the subjects of every look-up from now on. Call it before the first run. */
-  noteSubjects(): void {
-    this.#subjects = new ReadSubjects();
+  /** Records the dependencies of every look-up from now on. Call it before the first run. */
+  noteDependencies(): void {
+    this.#dependencies = new ReadDependencies();
   }
 
   /**
-   * The subjects that the last run has read, if `noteSubjects` was called. The result stays true until an entry touches one of them. Null:
-   * it may change without that, or there are too many subjects.
+   * The dependencies that the last run has read, if `noteDependencies` was called. The result stays true until an entry touches one of them. Null:
+   * it may change without that, or there are too many dependencies.
    */
-  get subjects(): ReadonlySet<Subject> | null {
-    return this.#subjects?.all ?? null;
+  get dependencies(): ReadonlySet<Dependency> | null {
+    return this.#dependencies?.all ?? null;
   }
 
-  /** Reads a part of the answer. Also returns the subjects of that part, as `subjects` does for the whole. */
-  readPart<Value>(read: () => Value): { readonly value: Value; readonly subjects: ReadonlySet<Subject> | null } {
-    const [whole, wasInPart] = [this.#subjects, this.#isInPart];
-    const part = (this.#subjects = new ReadSubjects());
+  /** Reads a part of the answer. Also returns the dependencies of that part, as `dependencies` does for the whole. */
+  readPart<Value>(read: () => Value): { readonly value: Value; readonly dependencies: ReadonlySet<Dependency> | null } {
+    const [whole, wasInPart] = [this.#dependencies, this.#isInPart];
+    const part = (this.#dependencies = new ReadDependencies());
     this.#isInPart = true;
     try {
-      return { value: read(), subjects: part.all };
+      return { value: read(), dependencies: part.all };
     } finally {
-      this.#subjects = whole;
+      this.#dependencies = whole;
       this.#isInPart = wasInPart;
       whole?.addAll(part.all);
     }
@@ -124,7 +124,10 @@ export class Reader {
   }
 
   /** Like `readPart`, for look-ups that this run has made and counted already. */
-  readAgain<Value>(read: () => Value): { readonly value: Value; readonly subjects: ReadonlySet<Subject> | null } {
+  readAgain<Value>(read: () => Value): {
+    readonly value: Value;
+    readonly dependencies: ReadonlySet<Dependency> | null;
+  } {
     const counted = this.#lookups;
     this.#lookups = 0;
     try {
@@ -135,13 +138,13 @@ export class Reader {
   }
 
   /** Notes what a kept part, or a value that was computed before, was read from. Null: that is not known. */
-  noteRead(subjects: Iterable<Subject> | null): void {
-    this.#subjects?.addAll(subjects);
+  noteRead(dependencies: Iterable<Dependency> | null): void {
+    this.#dependencies?.addAll(dependencies);
   }
 
-  /** Call this if the operation reads anything but the graph. No entry shows when that changes, so `subjects` is null from then on. */
+  /** Call this if the operation reads anything but the graph. No entry shows when that changes, so `dependencies` is null from then on. */
   readsMore(): void {
-    this.#subjects?.giveUp();
+    this.#dependencies?.giveUp();
   }
 
   /** From now on every look-up fails with this error. Fields that need no look-up are still answered. */
@@ -187,7 +190,7 @@ export class Reader {
     this.#hasLooked = true;
     this.charge(1);
     if (this.#failures.size > 0 && this.#failures.has(needText(need))) throw this.#failures.get(needText(need));
-    this.#subjects?.add(need);
+    this.#dependencies?.add(need);
     const found = find(session);
     if (found !== undefined) return this.#search === null ? found : this.#search.onFound(found);
     if (this.#memoryOnly) throw missed;
@@ -344,17 +347,17 @@ function endless(): Promise<never> {
 /** A look-up. The cache answers keys, and the database answers queries. */
 type Need = { readonly key: CacheKey } | { readonly query: StoreQuery };
 
-/** The maximum number of subjects to record. An answer with more subjects changes too often, and is too expensive to check. */
-const subjectsMax = 4_096;
+/** The maximum number of dependencies to record. An answer with more dependencies changes too often, and is too expensive to check. */
+const dependenciesMax = 4_096;
 
-/** The subjects that one run of an operation has read. */
-class ReadSubjects {
-  readonly #subjects = new Set<Subject>();
+/** The dependencies that one run of an operation has read. */
+class ReadDependencies {
+  readonly #dependencies = new Set<Dependency>();
   #isLost = false;
 
-  /** Clears the subjects for the next run. After `giveUp`, `all` stays null. */
+  /** Clears the dependencies for the next run. After `giveUp`, `all` stays null. */
   clear(): void {
-    this.#subjects.clear();
+    this.#dependencies.clear();
   }
 
   giveUp(): void {
@@ -362,29 +365,29 @@ class ReadSubjects {
   }
 
   /** Null: they are not known. */
-  addAll(subjects: Iterable<Subject> | null): void {
-    if (subjects === null) this.giveUp();
-    else if (!this.#isLost) for (const subject of subjects) this.#subjects.add(subject);
+  addAll(dependencies: Iterable<Dependency> | null): void {
+    if (dependencies === null) this.giveUp();
+    else if (!this.#isLost) for (const dependency of dependencies) this.#dependencies.add(dependency);
   }
 
   add(need: Need): void {
-    if (this.#isLost || this.#subjects.size > subjectsMax) return;
+    if (this.#isLost || this.#dependencies.size > dependenciesMax) return;
     if ('query' in need) {
-      const subjects = subjectsOfQuery(need.query);
-      if (subjects === null) return this.giveUp();
-      for (const subject of subjects) this.#subjects.add(subject);
+      const dependencies = dependenciesOfQuery(need.query);
+      if (dependencies === null) return this.giveUp();
+      for (const dependency of dependencies) this.#dependencies.add(dependency);
       return;
     }
     const { key } = need;
     // An entry that touches an edge also touches its list, so the list is enough. Searches often read a whole list first, and then
     // thousands of its edges.
     const isWithinList =
-      key.kind === 'association' && this.#subjects.has(subjectOfKey({ ...key, kind: 'list', length: 0 }));
-    if (!isWithinList) this.#subjects.add(subjectOfKey(key));
+      key.kind === 'association' && this.#dependencies.has(dependencyOnKey({ ...key, kind: 'list', length: 0 }));
+    if (!isWithinList) this.#dependencies.add(dependencyOnKey(key));
   }
 
-  /** Null: the answer may change without an entry touching its subjects, or there are too many subjects. */
-  get all(): ReadonlySet<Subject> | null {
-    return this.#isLost || this.#subjects.size > subjectsMax ? null : this.#subjects;
+  /** Null: the answer may change without an entry touching its dependencies, or there are too many dependencies. */
+  get all(): ReadonlySet<Dependency> | null {
+    return this.#isLost || this.#dependencies.size > dependenciesMax ? null : this.#dependencies;
   }
 }

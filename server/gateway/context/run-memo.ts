@@ -1,9 +1,9 @@
 /**
  * Values that are computed once in each run of an operation, such as the verdicts of rules. A cached part of an answer must depend on everything
  * that such a value was read from, also if it was computed before the part began. So the first part that uses it computes it again, which
- * repeats the same look-ups at the same log index, and the subjects of these are kept for further parts.
+ * repeats the same look-ups at the same log index, and the dependencies of these are kept for further parts.
  */
-import type { Subject } from '#server/graph/subjects.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
 import type { Reader } from './reader.ts';
 
@@ -16,7 +16,7 @@ export interface Remembered<Value> {
   /** Must not look up anything else than the value was read from: a miss would make the run fail again and again. */
   readonly read: () => MaybePromise<Value>;
   /** Undefined: no part has needed them yet. Null: they are not known. */
-  subjects: ReadonlySet<Subject> | null | undefined;
+  dependencies: ReadonlySet<Dependency> | null | undefined;
 }
 
 export class RunMemo<Key, Value> {
@@ -32,8 +32,8 @@ export class RunMemo<Key, Value> {
   known(key: Key): MaybePromise<Value> | undefined {
     const known = this.#ofRun().get(key);
     if (known === undefined || !this.#reader.isInPart || isPromise(known.value)) return known?.value;
-    if (known.subjects === undefined) Object.assign(known, this.#reader.readAgain(known.read));
-    else this.#reader.noteRead(known.subjects);
+    if (known.dependencies === undefined) Object.assign(known, this.#reader.readAgain(known.read));
+    else this.#reader.noteRead(known.dependencies);
     return known.value;
   }
 
@@ -41,7 +41,7 @@ export class RunMemo<Key, Value> {
     const known = this.known(key);
     if (known !== undefined) return known;
     const value = read();
-    this.set(key, { value, read, subjects: undefined });
+    this.set(key, { value, read, dependencies: undefined });
     return value;
   }
 

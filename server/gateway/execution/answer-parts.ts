@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import { subjectOfKey } from '#server/graph/subjects.ts';
+import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { isPromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { Reader } from '../context/reader.ts';
@@ -62,7 +62,7 @@ export class AnswerParts implements KeptParts {
     const kept = answers.findPart(key, session);
     const isAnswer = run instanceof AnswerRun;
     if (kept !== null) {
-      reader.noteRead(kept.subjects);
+      reader.noteRead(kept.dependencies);
       return isAnswer ? this.#mark(kept.data, run) : null;
     }
     if (!isAnswer || this.#isWithin || !answers.isAskedAgain(key)) return complete();
@@ -70,7 +70,7 @@ export class AnswerParts implements KeptParts {
     let isJudged = true;
     this.#isWithin = true;
     try {
-      const { value, subjects } = reader.readPart(() => {
+      const { value, dependencies } = reader.readPart(() => {
         // The entity was read before the part began, and rules have then decided which of its properties the part shows.
         if (!context.seesAll && isPromise(context.reader.entity(id))) isJudged = false;
         return complete();
@@ -78,11 +78,11 @@ export class AnswerParts implements KeptParts {
       // Errors, and fields that are completed later, have their place in the whole answer. So does the mark of a field that is cut, which
       // is set once for all parts.
       const isWhole = run.placed.length === placed && context.partial.length === 0;
-      if (subjects === null || value === null || !isWhole || !isJudged) return value;
+      if (dependencies === null || value === null || !isWhole || !isJudged) return value;
       // V8 keeps a text in the pieces that it was made of, which would have to be joined for each answer.
       const data = Buffer.from(this.textOf(value)).toString();
-      const own = subjectOfKey({ kind: 'entity', id });
-      answers.keepPart(key, { data, subjects: [own, ...subjects], trueSince: session.index() });
+      const own = dependencyOnKey({ kind: 'entity', id });
+      answers.keepPart(key, { data, dependencies: [own, ...dependencies], trueSince: session.index() });
       return this.#mark(data, run);
     } finally {
       this.#isWithin = false;

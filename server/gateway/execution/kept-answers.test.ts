@@ -1,9 +1,9 @@
 // Goal: a kept answer is never given once it is no longer true. Method: while mutations change a small graph at random, queries for every
 // field of the schema are answered twice, with and without the kept answers. The comparison must also detect a node that forgets some
-// subjects. KEPT_ANSWERS_SEED repeats a run.
+// dependencies. KEPT_ANSWERS_SEED repeats a run.
 import { expect, test, vi } from 'vitest';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import type { Subject } from '#server/graph/subjects.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 import { AnswerComparison, compareWhileChanging, drawer } from '../testing/answer-comparison.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
@@ -13,18 +13,18 @@ const seed = Number(process.env['KEPT_ANSWERS_SEED'] ?? Date.now() % 2 ** 31);
 process.stdout.write(`KEPT_ANSWERS_SEED=${seed}\n`);
 const options = { changes: 120, questionsPerChange: 30 };
 
-/** Forgets one of the subjects of each answer. */
+/** Forgets one of the dependencies of each answer. */
 class Forgetful extends KeptAnswers {
   override keep(...[question, answer]: Parameters<KeptAnswers['keep']>): void {
-    const [, ...others] = answer.subjects;
-    super.keep(question, { ...answer, subjects: new Set<Subject>(others) });
+    const [, ...others] = answer.dependencies;
+    super.keep(question, { ...answer, dependencies: new Set<Dependency>(others) });
   }
 }
 
 /** The same for the parts of answers. */
 class ForgetfulOfParts extends KeptAnswers {
   override keepPart(...[key, part]: Parameters<KeptAnswers['keepPart']>): void {
-    super.keepPart(key, { ...part, subjects: part.subjects.slice(1) });
+    super.keepPart(key, { ...part, dependencies: part.dependencies.slice(1) });
   }
 }
 

@@ -5,7 +5,7 @@ import type { Consistency, ReadSession } from '#server/cluster/node-service.ts';
 import type { ClientRole } from '#server/config/config.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { hashOfText } from '#server/graph/mix.ts';
-import type { Subject } from '#server/graph/subjects.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 import type { KeptAnswerFigures } from '#server/observability/metrics.ts';
 import { type CompiledOperation } from '../documents/compiled-document.ts';
 import { SeenRequests } from '../documents/seen-requests.ts';
@@ -65,9 +65,9 @@ export function questionFor(
 interface KeptText {
   /** JSON. */
   readonly data: string;
-  /** The subjects that it was read from. An Array takes less memory here than an Int32Array or a Set. */
-  readonly subjects: readonly Subject[];
-  /** It is true from this index on, until an entry touches one of its subjects. */
+  /** The dependencies that it was read from. An Array takes less memory here than an Int32Array or a Set. */
+  readonly dependencies: readonly Dependency[];
+  /** It is true from this index on, until an entry touches one of its dependencies. */
   trueSince: LogIndex;
 }
 
@@ -82,14 +82,14 @@ interface KeptAnswer extends KeptText {
   readonly isBound: boolean;
 }
 
-/** The memory of an answer without its texts and subjects. */
+/** The memory of an answer without its texts and dependencies. */
 const bytesOfEach = 300;
 /** The largest answer, as a share of all. A larger one would displace too many others. */
 const largestShare = 1 / 64;
 
 /**
  * The answers to questions that were asked at least twice. An answer is given again, without executing the query, until an entry of the log
- * touches one of its subjects (`server/graph/subjects.ts`). So it is the same as if the query were executed now.
+ * touches one of its dependencies (`server/graph/dependencies.ts`). So it is the same as if the query were executed now.
  */
 export class KeptAnswers {
   /** Null: there is no memory for any. */
@@ -107,7 +107,8 @@ export class KeptAnswers {
         : new LRUCache({
             maxSize,
             maxEntrySize: Math.ceil(maxSize * largestShare),
-            sizeCalculation: ({ data, subjects }, key) => bytesOfEach + key.length + data.length + 8 * subjects.length,
+            sizeCalculation: ({ data, dependencies }, key) =>
+              bytesOfEach + key.length + data.length + 8 * dependencies.length,
             disposeAfter: (_answer, _key, reason) => void (this.#crowdedOut += Number(reason === 'evict')),
           });
   }
@@ -127,10 +128,13 @@ export class KeptAnswers {
     return this.#answers === null || 2 * this.#answers.calculatedSize > this.#answers.maxSize;
   }
 
-  keep(question: Question, answer: Omit<KeptAnswer, 'subjects'> & { readonly subjects: ReadonlySet<Subject> }): void {
+  keep(
+    question: Question,
+    answer: Omit<KeptAnswer, 'dependencies'> & { readonly dependencies: ReadonlySet<Dependency> },
+  ): void {
     const { data: text } = answer;
     const data = Buffer.byteLength(text) === text.length ? text : Buffer.from(text).toString('latin1');
-    this.#answers?.set(question, { ...answer, data, subjects: [...answer.subjects] });
+    this.#answers?.set(question, { ...answer, data, dependencies: [...answer.dependencies] });
   }
 
   keepPart(key: string, part: KeptText): void {
@@ -164,7 +168,7 @@ export class KeptAnswers {
   #isUntouched(key: string, kept: KeptText, session: ReadSession): boolean {
     const [index, since] = [session.index(), kept.trueSince];
     if (since === index) return true;
-    if (since > index || session.isTouched(kept.subjects, since)) {
+    if (since > index || session.isTouched(kept.dependencies, since)) {
       this.#answers?.delete(key);
       this.#outdated += 1;
       return false;

@@ -205,7 +205,7 @@ export class OperationExecutor {
     if (kept !== null) return kept;
     const question = asked !== null && answers.isAskedAgain(asked) ? asked : null;
     const reader = new Reader(session);
-    if (question !== null || request.onRead !== undefined) reader.noteSubjects();
+    if (question !== null || request.onRead !== undefined) reader.noteDependencies();
     if (failure !== null) reader.fail(failure);
     const keyOf = idempotencyKey === null ? null : keysFromHeader(idempotencyKey, operation);
     const context = new OperationContext({
@@ -262,7 +262,7 @@ export class OperationExecutor {
     const { answers, counters, service, costMax } = this.#options;
     const answer = answers.find(question);
     if (answer === undefined || !answers.isTrueAt(question, answer, session)) return null;
-    request.onRead?.({ subjects: new Set(answer.subjects), trueSince: session?.index() ?? none });
+    request.onRead?.({ dependencies: new Set(answer.dependencies), trueSince: session?.index() ?? none });
     session?.close();
     const totalMs = performance.now() - startedMs;
     counters.operation(request.operation.type, totalMs);
@@ -353,7 +353,7 @@ export class OperationExecutor {
 
   #finish(execution: Execution, result: ProgramResult): ExecutionResult {
     const { counters, log, service, costMax } = this.#options;
-    const { failure, subjects } = execution.reader;
+    const { failure, dependencies } = execution.reader;
     const { requestId, operation } = execution.request;
     const isRefused = isTooLarge(execution);
     const errors = isRefused
@@ -361,7 +361,7 @@ export class OperationExecutor {
       : fittingErrors(result.errors.map((error) => clientError(error, log, requestId)));
     const errorsLeftOut = isRefused ? 0 : result.errorsLeftOut + result.errors.length - errors.length;
     const { session, runs, startedMs, context, plan } = execution;
-    execution.request.onRead?.({ subjects, trueSince: session?.index() ?? none });
+    execution.request.onRead?.({ dependencies, trueSince: session?.index() ?? none });
     const totalMs = performance.now() - startedMs;
     counters.operation(operation.type, totalMs);
     counters.runs(runs);
@@ -392,8 +392,8 @@ export class OperationExecutor {
   }
 
   #keep({ request, question, plan, session, reader, context, parts }: Execution, data: string): void {
-    const { subjects } = reader;
-    if (question === null || subjects === null || context.partial.length > 0) return;
+    const { dependencies } = reader;
+    if (question === null || dependencies === null || context.partial.length > 0) return;
     // An answer of kept parts is made quickly, and takes the room of many of them. So it must be asked for more often once room is scarce.
     const { answers } = this.#options;
     if (parts?.isUsed === true && answers.isCrowded && !answers.isAskedAgain(`${question} of parts`)) return;
@@ -403,7 +403,7 @@ export class OperationExecutor {
       cost: plan.cost,
       isBound: context.isBound,
       data,
-      subjects,
+      dependencies,
       trueSince: session?.index() ?? none,
     });
   }

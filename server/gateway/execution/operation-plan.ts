@@ -1,7 +1,7 @@
 import { GraphQLError, OperationTypeNode, getDirectiveValues } from 'graphql';
 import type { ClientRole } from '#server/config/config.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { Subject } from '#server/graph/subjects.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 import type { Consistency } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
@@ -35,14 +35,14 @@ export interface OperationRequest extends RequestDetails {
    * after the end. Never rejects.
    */
   readonly beforeResult?: (() => MaybePromise<void>) | undefined;
-  /** Called before the answer is returned, with the subjects that it was read from. */
+  /** Called before the answer is returned, with the dependencies that it was read from. */
   readonly onRead?: (read: WhatWasRead) => void;
 }
 
-/** The subjects that an answer was read from. The answer stays true until an entry after `trueSince` touches one of them. */
+/** The dependencies that an answer was read from. The answer stays true until an entry after `trueSince` touches one of them. */
 export interface WhatWasRead {
-  /** Null: the answer may change without an entry touching its subjects, or there are too many subjects. */
-  readonly subjects: ReadonlySet<Subject> | null;
+  /** Null: the answer may change without an entry touching its dependencies, or there are too many dependencies. */
+  readonly dependencies: ReadonlySet<Dependency> | null;
   readonly trueSince: LogIndex;
 }
 

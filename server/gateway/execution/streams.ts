@@ -83,7 +83,7 @@ const passing: ReadonlySet<unknown> = new Set<ErrorCode>([
 const retryMs = 500;
 /** After this many failures in a row, the client gets the errors. By then an election is over, if one was the reason. */
 const hiddenFailuresMax = 10;
-/** If the subjects of an answer are unknown, any commit may change it. The query is then executed at most once in this time. */
+/** If the dependencies of an answer are unknown, any commit may change it. The query is then executed at most once in this time. */
 const anyCommitMs = 1_000;
 
 interface LiveQueryOptions extends LiveOptions {
@@ -105,7 +105,7 @@ export function liveStream(options: LiveQueryOptions): ResultStream<ExecutionRes
 class LiveQuery {
   readonly #options: LiveQueryOptions;
   readonly #ended: AbortController;
-  /** The subjects of the last answer. Null: the query has not been executed yet. */
+  /** The dependencies of the last answer. Null: the query has not been executed yet. */
   #read: WhatWasRead | null = null;
   /** The digest of the last answer that the client got. */
   #told = '';
@@ -132,11 +132,11 @@ class LiveQuery {
     return null;
   }
 
-  async #untilChanged({ subjects, trueSince: after }: WhatWasRead): Promise<void> {
+  async #untilChanged({ dependencies, trueSince: after }: WhatWasRead): Promise<void> {
     const { signal } = this.#ended;
     if (this.#failures > 0) return this.#pause(retryMs);
-    await this.#options.service.untilTouched({ subjects, after, signal });
-    const restMs = subjects === null ? anyCommitMs : this.#options.throttleMs;
+    await this.#options.service.untilTouched({ dependencies, after, signal });
+    const restMs = dependencies === null ? anyCommitMs : this.#options.throttleMs;
     return this.#pause(this.#madeAtMs + restMs - performance.now());
   }
 
@@ -144,7 +144,7 @@ class LiveQuery {
   async #answer(): Promise<ExecutionResult | null> {
     this.#madeAtMs = performance.now();
     const { execute, request } = this.#options;
-    let read: WhatWasRead = { subjects: null, trueSince: 0 as LogIndex };
+    let read: WhatWasRead = { dependencies: null, trueSince: 0 as LogIndex };
     const result = await execute({ ...request, onRead: (what) => void (read = what) });
     const hasFailed = result.errors?.some(({ extensions }) => passing.has(extensions['code'])) ?? false;
     this.#failures = hasFailed ? this.#failures + 1 : 0;

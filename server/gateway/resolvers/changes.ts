@@ -42,7 +42,7 @@ export const changeResolvers: ResolverMap = {
   Subscription: {
     entityChanged: (_, args: SubscriptionEntityChangedArgs, context) => {
       const ids = new Set(boundedList(args.ids, 'ids').map((id) => decodeGlobalId(id, 'ids').id));
-      return follow(context, args, { subjects: ids, read: entityChange, isWanted: ({ id }) => ids.has(id) });
+      return follow(context, args, { topics: ids, read: entityChange, isWanted: ({ id }) => ids.has(id) });
     },
     entitiesChanged: (_, args: SubscriptionEntitiesChangedArgs, context) => {
       const names = boundedList(args.types, 'types');
@@ -55,7 +55,7 @@ export const changeResolvers: ResolverMap = {
       const chosen = types === undefined ? null : new Set(boundedList(types, 'types'));
       const known = chosen ?? context.declarations.associations;
       const isWanted = ({ from, type }: AssociationChange): boolean => ids.has(from) && known.has(type);
-      return follow(context, args, { subjects: ids, read: associationChange, isWanted });
+      return follow(context, args, { topics: ids, read: associationChange, isWanted });
     },
   },
   EntityChange: {
@@ -99,13 +99,13 @@ export function followEntities(
   args: { readonly fromCommit?: number | null },
   isWanted: (change: EntityChange) => boolean,
 ): AsyncIterable<StreamEvent<EntityChange>> {
-  return follow(context, args, { subjects: null, read: entityChange, isWanted });
+  return follow(context, args, { topics: null, read: entityChange, isWanted });
 }
 
 /** The changes to follow. */
 interface Wanted<Followed> {
   /** Only commits that are about one of these entities; null: all. */
-  readonly subjects: ReadonlySet<EntityId> | null;
+  readonly topics: ReadonlySet<EntityId> | null;
   /** `effects`: all effects of the commit. Null: the effect is not such a change. */
   readonly read: (effect: Effect, commit: Commit, effects: readonly Effect[]) => Followed | null;
   readonly isWanted: (change: Followed) => boolean;
@@ -120,7 +120,7 @@ function follow<Followed extends EntityChange | AssociationChange>(
   // Commits are counted from 1, and a client that has received none may count from 0.
   const first = args.fromCommit ?? context.fromCommit;
   const fromCommit = first === null ? null : (Math.max(1, first) as LogIndex);
-  const changes = context.service.changes({ fromCommit, subjects: wanted.subjects, signal: context.signal });
+  const changes = context.service.changes({ fromCommit, topics: wanted.topics, signal: context.signal });
   const read: typeof wanted.read = (effect, commit, effects) =>
     isOfCredentials(effect, commit, context.declarations) ? null : wanted.read(effect, commit, effects);
   return chosen(changes, { ...wanted, read }, context.heardChanges());

@@ -46,7 +46,7 @@ export class Verdicts {
 
   /** Records that the client may read where some edges lead, without judging each. `read`: repeats the look-ups that have shown this. */
   allow(edges: readonly Association[], read: () => MaybePromise<boolean>): void {
-    const allowed = { value: true, read, subjects: undefined };
+    const allowed = { value: true, read, dependencies: undefined };
     for (const { to } of edges) this.#verdicts.set(to, allowed);
   }
 

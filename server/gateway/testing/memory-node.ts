@@ -8,7 +8,7 @@ import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { evaluate } from '#server/graph/evaluation/evaluate.ts';
 import { hashCommand } from '#server/graph/evaluation/command.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
-import { touchSubjects } from '#server/graph/subjects.ts';
+import { touchDependencies } from '#server/graph/dependencies.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import { validateCommand } from '#server/graph/evaluation/validate.ts';
 import { systemClock } from '#server/cluster/clock.ts';
@@ -118,7 +118,7 @@ export class MemoryNode implements NodeService {
     return { status: recorded.outcome.kind === 'refused' ? 'REFUSED' : 'COMMITTED', recorded };
   }
 
-  /** Yields all commits and ignores `subjects`, because callers filter the effects anyway. */
+  /** Yields all commits and ignores `topics`, because callers filter the effects anyway. */
   async *changes(options: ChangesOptions): AsyncGenerator<ChangeEvent> {
     const { signal } = options;
     let next = options.fromCommit === null ? this.#log.length : options.fromCommit - 1;
@@ -142,12 +142,12 @@ export class MemoryNode implements NodeService {
     }
   }
 
-  async untilTouched({ subjects, after, signal }: TouchOptions): Promise<void> {
+  async untilTouched({ dependencies, after, signal }: TouchOptions): Promise<void> {
     const { touched } = this.state;
     const isTouched = (): boolean =>
-      subjects === null
+      dependencies === null
         ? this.state.appliedIndex > after
-        : [...subjects].some((subject) => (touched.get(subject) ?? 0) > after);
+        : [...dependencies].some((dependency) => (touched.get(dependency) ?? 0) > after);
     let wake: () => void = () => {};
     const onChange = (): void => wake();
     this.#followers.add(onChange);
@@ -248,7 +248,7 @@ export class MemoryNode implements NodeService {
       functions: this.functions,
     });
     this.state.graph.apply(effects);
-    for (const effect of effects) touchSubjects(effect, (subject) => this.state.touched.set(subject, index));
+    for (const effect of effects) touchDependencies(effect, (dependency) => this.state.touched.set(dependency, index));
     this.state.appliedIndex = index;
     const recorded: RecordedMutation = { key, hash, index, term: 1 as Term, leader: this.nodeId, time, outcome };
     this.#recorded.set(key, recorded);

@@ -19,7 +19,7 @@ export interface MemoryState {
   appliedIndex: LogIndex;
   /** All commits, the oldest first. */
   readonly log: readonly { readonly commit: Commit; readonly effects: readonly Effect[] }[];
-  /** The last commit that touched each subject. */
+  /** The last commit that touched each dependency. */
   readonly touched: Map<number, LogIndex>;
   /** The cached keys as texts, each with the cached length if it is a list. Null: everything is cached. */
   known: Map<string, number> | null;
@@ -105,8 +105,8 @@ export class MemoryReadSession implements ReadSession {
     return this.#runIndex;
   }
 
-  isTouched(subjects: ArrayLike<number>, after: LogIndex): boolean {
-    return Array.from(subjects).some((subject) => (this.#state.touched.get(subject) ?? 0) > after);
+  isTouched(dependencies: ArrayLike<number>, after: LogIndex): boolean {
+    return Array.from(dependencies).some((dependency) => (this.#state.touched.get(dependency) ?? 0) > after);
   }
 
   effectsAfter(key: CacheKey, after: LogIndex): readonly Effect[] {

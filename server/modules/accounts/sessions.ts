@@ -9,7 +9,7 @@ import type { Session } from '#server/graph/evaluation/command.ts';
 import { accountOf, isCurrentSession, nameOfPerson, sessionEnded } from './account.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { createdIn, type EntityId } from '#server/graph/identifiers.ts';
-import { subjectOfKey } from '#server/graph/subjects.ts';
+import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { KnownClient } from '#server/gateway/http/client.ts';
 import type { AccountTokens, TokenUse } from './account-tokens.ts';
@@ -109,9 +109,9 @@ export class Sessions implements SessionCheck {
     const over = new AbortController();
     const { signal } = over;
     const wait = async (): Promise<void> => {
-      const subjects = new Set([subjectOfKey({ kind: 'entity', id: person })]);
+      const dependencies = new Set([dependencyOnKey({ kind: 'entity', id: person })]);
       for (let after = service.raftStatus().appliedIndex; ; after = service.raftStatus().appliedIndex) {
-        await service.untilTouched({ subjects, after, signal });
+        await service.untilTouched({ dependencies, after, signal });
         if (signal.aborted) return;
         onChange();
       }

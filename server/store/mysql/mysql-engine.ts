@@ -261,7 +261,7 @@ interface ListedSession {
 }
 
 /**
- * Ends the sessions of this user in this schema that are not our own, and returns their ids. Every account may see and end its own sessions
+ * Ends the sessions of this user in this schema that are not our own, and returns their ids. Every user may see and end its own sessions
  * without further rights. A session that is rolling back may hold its locks for a while yet.
  * Null: a TiDB cluster could not list its sessions in time. The claim can go on then, because the compare-and-set at the start of each
  * transaction keeps a former leader from writing.

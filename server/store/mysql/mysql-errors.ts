@@ -25,8 +25,8 @@ const adviceOn: Readonly<Record<string, string>> = {
     'its certificate is not trusted: it must name the host in DATABASE_URL, and this machine must know its authority (NODE_EXTRA_CA_CERTS)',
 };
 
-/** By number: the account exists, but cannot log in. */
-const closedAccounts: Readonly<Record<number, string>> = {
+/** By number: the user exists, but cannot log in. */
+const lockedOut: Readonly<Record<number, string>> = {
   1862: 'its password has expired: set a new one (`alter user … identified by …`)',
   3118: 'the account is locked: `alter user … account unlock`',
 };
@@ -73,7 +73,7 @@ export function storeErrorOf(error: unknown, address: MysqlAddress): Error {
   if (passing.has(number) || passingOfTidb.has(number)) return unavailable(`: ${message}`);
   if (readOnly.has(number))
     return unavailable(` is read-only (${message}): point DATABASE_URL at the primary, or promote this replica`);
-  const closed = closedAccounts[number];
+  const closed = lockedOut[number];
   if (closed !== undefined) return refused(`refuses its user: ${closed}`);
   if (passwordRefused.has(number)) return refused(`refuses the user or the password (${message}): check DATABASE_URL`);
   if (number === hostRefused)

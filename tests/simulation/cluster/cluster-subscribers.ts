@@ -11,7 +11,7 @@ const noticeMs = 100;
 
 /** A client that follows changes. It goes on elsewhere after its last one. */
 interface Subscriber {
-  subjects: ReadonlySet<EntityId> | null;
+  topics: ReadonlySet<EntityId> | null;
   /** It has heard of everything up to here. Null: it has not heard of anything yet. */
   seen: LogIndex | null;
 }
@@ -31,7 +31,7 @@ export class ClusterSubscribers {
   begin(): void {
     if (this.#world.weather.threads === 0) return;
     for (let nth = 0; nth < subscribers; nth += 1) {
-      const subscriber: Subscriber = { subjects: null, seen: null };
+      const subscriber: Subscriber = { topics: null, seen: null };
       this.#all.push(subscriber);
       void this.#live(subscriber);
     }
@@ -44,9 +44,7 @@ export class ClusterSubscribers {
 
   get isUpToDate(): boolean {
     const { graph } = this.#world;
-    return this.#all.every(
-      ({ seen, subjects }) => seen === null || nextAbout(graph, { after: seen, subjects }) === null,
-    );
+    return this.#all.every(({ seen, topics }) => seen === null || nextAbout(graph, { after: seen, topics }) === null);
   }
 
   async #live(subscriber: Subscriber): Promise<void> {
@@ -76,16 +74,16 @@ export class ClusterSubscribers {
           return;
         }
         const { index } = event.commit;
-        const { seen: after, subjects } = subscriber;
-        world.told.changesTold.push({ node: place.id, subjects, after, index, effects: event.effects });
+        const { seen: after, topics } = subscriber;
+        world.told.changesTold.push({ node: place.id, topics, after, index, effects: event.effects });
         world.count('changes told');
         subscriber.seen = index;
       });
     };
     world.planAt(place, this.#random.between(50, 600), 'client subscribes', () => {
-      const { seen, subjects } = subscriber;
+      const { seen, topics } = subscriber;
       const fromCommit = seen === null ? null : ((seen + 1) as LogIndex);
-      this.#send(place, { fromCommit, subjects, signal: end.signal }, hear).catch((error: unknown) => {
+      this.#send(place, { fromCommit, topics, signal: end.signal }, hear).catch((error: unknown) => {
         world.plan(1, { node: null, label: 'a subscription fails' }, () => {
           throw error;
         });
@@ -117,7 +115,7 @@ export class ClusterSubscribers {
   #beginAnew(subscriber: Subscriber): void {
     const people = [...this.#world.graph.keys()].flatMap((key) => (key.kind === 'entity' ? [key.id] : []));
     subscriber.seen = null;
-    subscriber.subjects = this.#random.chance(0.5) ? null : new Set(this.#random.shuffled(people).slice(0, 3));
+    subscriber.topics = this.#random.chance(0.5) ? null : new Set(this.#random.shuffled(people).slice(0, 3));
   }
 
   #pause(ms: number): Promise<void> {

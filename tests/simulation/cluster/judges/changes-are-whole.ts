@@ -6,15 +6,15 @@ import type { ClusterHearing, ClusterJudge } from './cluster-hearing.ts';
 import type { CommittedGraph } from './committed-graph.ts';
 import { isSamePlainData } from './same-data.ts';
 
-/** A client that follows changes is told every commit about its subjects, in order, with all its effects. */
+/** A client that follows changes is told every commit about its topics, in order, with all its effects. */
 export class ChangesAreWhole implements ClusterJudge {
   readonly property = 'changes are whole';
 
   hear({ changesTold, graph }: ClusterHearing): void {
-    for (const { after, effects, index, node, subjects } of changesTold) {
+    for (const { after, effects, index, node, topics } of changesTold) {
       if (after !== null && index <= after)
         throw new Violation(this.property, `${node} tells ${index} after everything up to ${after}`);
-      const missed = after === null ? null : nextAbout(graph, { subjects, after });
+      const missed = after === null ? null : nextAbout(graph, { topics, after });
       if (missed !== null && missed < index)
         throw new Violation(this.property, `${node} tells ${index} after ${after}, and leaves out ${missed}`);
       const committed = effectsAt(graph, index);
@@ -27,15 +27,15 @@ export class ChangesAreWhole implements ClusterJudge {
   }
 }
 
-/** The first commit after an index that changes one of the subjects; null: none does. */
+/** The first commit after an index that changes one of the topics; null: none does. */
 export function nextAbout(
   graph: CommittedGraph,
-  { after, subjects }: { readonly after: LogIndex; readonly subjects: ReadonlySet<EntityId> | null },
+  { after, topics }: { readonly after: LogIndex; readonly topics: ReadonlySet<EntityId> | null },
 ): LogIndex | null {
   for (let index = after + 1; index <= graph.index; index += 1) {
     const effects = effectsAt(graph, index as LogIndex);
-    const changed = effects.map(subjectOf);
-    if (changed.some((id) => subjects === null || (id !== null && subjects.has(id)))) return index as LogIndex;
+    const changed = effects.map(topicOf);
+    if (changed.some((id) => topics === null || (id !== null && topics.has(id)))) return index as LogIndex;
   }
   return null;
 }
@@ -46,7 +46,7 @@ function effectsAt(graph: CommittedGraph, index: LogIndex): readonly Effect[] {
 }
 
 /** Null for keys and counts, which only change along with an entity or an edge. */
-function subjectOf(effect: Effect): EntityId | null {
+function topicOf(effect: Effect): EntityId | null {
   switch (effect.kind) {
     case 'entity-put':
       return effect.entity.id;

@@ -97,7 +97,7 @@ export interface StatusTold {
 export interface ChangeTold {
   readonly node: NodeId;
   /** Null: all. */
-  readonly subjects: ReadonlySet<EntityId> | null;
+  readonly topics: ReadonlySet<EntityId> | null;
   /** The client has heard of everything up to this commit. Null: it follows changes from now on. */
   readonly after: LogIndex | null;
   readonly index: LogIndex;

@@ -358,12 +358,12 @@ describe('changes are whole', () => {
   const told = (index: number, over: Partial<ChangeTold> = {}): Hearings => {
     const payload = graphOf(smallLog()).entryAt(at(index))?.payload;
     const effects = payload?.kind === 'mutations' ? payload.records.flatMap((each) => each.effects) : [];
-    return [hearing({ changesTold: [{ node: n1, subjects: null, after: at(2), index: at(index), effects, ...over }] })];
+    return [hearing({ changesTold: [{ node: n1, topics: null, after: at(2), index: at(index), effects, ...over }] })];
   };
   test('the next commit passes', () => passes(new ChangesAreWhole(), ...told(3)));
   test('a commit that is left out is caught', () => catches(new ChangesAreWhole(), ...told(4)));
   test('a commit about others may be left out', () =>
-    passes(new ChangesAreWhole(), ...told(4, { after: at(1), subjects: new Set([idOf(9)]) })));
+    passes(new ChangesAreWhole(), ...told(4, { after: at(1), topics: new Set([idOf(9)]) })));
   test('a commit that is told twice is caught', () => catches(new ChangesAreWhole(), ...told(2)));
   test('a commit with other effects is caught', () => catches(new ChangesAreWhole(), ...told(3, { effects: [] })));
 });

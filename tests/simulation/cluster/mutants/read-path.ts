@@ -73,7 +73,7 @@ export const readPathMutants: readonly Mutant[] = [
     checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
     file: 'server/cluster/replica/read-session.ts',
-    find: 'return subjects === null || this.isTouched(subjects, label) ? undefined : result;',
+    find: 'return dependencies === null || this.isTouched(dependencies, label) ? undefined : result;',
     replace: 'return result;',
   }),
   mutant({

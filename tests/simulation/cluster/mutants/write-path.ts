@@ -12,7 +12,7 @@ export const writePathMutants: readonly Mutant[] = [
     name: 'idempotency looked up but not logged',
     checker: 'exactly once',
     source: thesisClients,
-    file: 'server/graph/subjects.ts',
+    file: 'server/graph/dependencies.ts',
     find: 'onTouch(ofMutation(key), recorded, place);',
     replace: 'void place;',
   }),

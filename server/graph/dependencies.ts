@@ -1,13 +1,13 @@
 /**
- * Subjects connect answers with the entries of the log. A subject is one thing that an answer was read from: an entity, a list, a count, a
+ * Dependencies connect answers with the entries of the log. A dependency is one thing that an answer was read from: an entity, a list, a count, a
  * single edge, a unique key, or all entities of a type. It does not matter whether the thing exists. An answer stays true until an entry
- * touches one of its subjects.
+ * touches one of its dependencies.
  *
- * A subject is a number of 32 bits, so that thousands of them can be kept and compared cheaply. Two things may have the same number. So a
- * subject may seem to be touched when it was not, and never the other way round.
+ * A dependency is a number of 32 bits, so that thousands of them can be kept and compared cheaply. Two things may have the same number. So a
+ * dependency may seem to be touched when it was not, and never the other way round.
  *
- * A reader of the graph notes `subjectOfKey` for each look-up and `subjectsOfQuery` for each query of the database. `touchSubjects` finds
- * the subjects that the effects of a log entry touch.
+ * A reader of the graph notes `dependencyOnKey` for each look-up and `dependenciesOfQuery` for each query of the database. `touchDependencies` finds
+ * the dependencies that the effects of a log entry touch.
  */
 import type { CacheKey, StoreQuery } from './cache-key.ts';
 import { typesIn } from './declarations.ts';
@@ -16,9 +16,9 @@ import { touchedBy, type AnyIndexedQuery } from './indexed-query.ts';
 import { hashOfName, hashOfText, mix } from './mix.ts';
 import type { EffectHead, ScannedRecord } from './payload/log-payload.ts';
 
-export type Subject = number & { readonly __brand: 'Subject' };
+export type Dependency = number & { readonly __brand: 'Dependency' };
 
-/** Seeds of the hashes, so that subjects of different kinds differ. */
+/** Seeds of the hashes, so that dependencies of different kinds differ. */
 const seeds = {
   entity: 0x3c6e_f372,
   list: 0x1b87_3593,
@@ -32,9 +32,9 @@ const seeds = {
 } as const;
 
 /** Any removal of an entity, of whatever type. */
-const removals = subjectOf(seeds.removals);
+const removals = dependencyOf(seeds.removals);
 
-export function subjectOfKey(key: CacheKey): Subject {
+export function dependencyOnKey(key: CacheKey): Dependency {
   switch (key.kind) {
     case 'entity':
       return ofEntity(key.id);
@@ -49,8 +49,8 @@ export function subjectOfKey(key: CacheKey): Subject {
   }
 }
 
-/** The subjects of a query that only the database can answer. Null: its result may change without an entry, as that of a random choice. */
-export function subjectsOfQuery(query: StoreQuery): readonly Subject[] | null {
+/** The dependencies of a query that only the database can answer. Null: its result may change without an entry, as that of a random choice. */
+export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | null {
   switch (query.kind) {
     case 'page':
       return [ofList(query.from, query.type)];
@@ -63,11 +63,11 @@ export function subjectsOfQuery(query: StoreQuery): readonly Subject[] | null {
     case 'find-where':
     case 'count-found':
     case 'count-found-where':
-      return subjectsOfIndexed({ kind: 'count-indexed', type: query.type, within: null, where: query.where ?? [] });
+      return dependenciesOfIndexed({ kind: 'count-indexed', type: query.type, within: null, where: query.where ?? [] });
     case 'indexed':
     case 'count-indexed':
     case 'groups':
-      return subjectsOfIndexed(query);
+      return dependenciesOfIndexed(query);
     case 'most-connected':
       return [ofType(query.type, seeds.edges), removals];
     case 'random':
@@ -77,9 +77,9 @@ export function subjectsOfQuery(query: StoreQuery): readonly Subject[] | null {
   }
 }
 
-function subjectsOfIndexed(query: AnyIndexedQuery): readonly Subject[] {
+function dependenciesOfIndexed(query: AnyIndexedQuery): readonly Dependency[] {
   const { type, within } = query;
-  const touched = touchedBy(query).flatMap((each): readonly Subject[] => {
+  const touched = touchedBy(query).flatMap((each): readonly Dependency[] => {
     // The properties of associations change with their edges.
     if (each.kind === 'association')
       return [ofType(each.type, seeds.edges), ...typesIn(each.toType).map((to) => ofType(to, seeds.contents))];
@@ -89,69 +89,69 @@ function subjectsOfIndexed(query: AnyIndexedQuery): readonly Subject[] {
   return [...new Set([...touched, ofType(type, seeds.contents)])];
 }
 
-/** Calls `onSubject` for each subject that the effect touches: for everything whose value may differ after it. */
-export function touchSubjects(effect: EffectHead, onSubject: (subject: Subject) => void): void {
+/** Calls `onDependency` for each dependency that the effect touches: for everything whose value may differ after it. */
+export function touchDependencies(effect: EffectHead, onDependency: (dependency: Dependency) => void): void {
   switch (effect.kind) {
     case 'entity-put': {
       const { id, type } = effect.entity;
-      onSubject(ofEntity(id));
-      onSubject(ofType(type, seeds.contents));
-      if (effect.created) onSubject(ofType(type, seeds.members));
+      onDependency(ofEntity(id));
+      onDependency(ofType(type, seeds.contents));
+      if (effect.created) onDependency(ofType(type, seeds.members));
       return;
     }
     case 'entity-removed':
-      onSubject(ofEntity(effect.id));
-      onSubject(ofType(effect.type, seeds.contents));
-      onSubject(ofType(effect.type, seeds.members));
-      return onSubject(removals);
+      onDependency(ofEntity(effect.id));
+      onDependency(ofType(effect.type, seeds.contents));
+      onDependency(ofType(effect.type, seeds.members));
+      return onDependency(removals);
     case 'key-put':
     case 'key-removed':
-      return onSubject(ofUnique(effect.type, effect.key));
+      return onDependency(ofUnique(effect.type, effect.key));
     case 'association-put':
-      return touchEdge(effect.association, onSubject);
+      return touchEdge(effect.association, onDependency);
     case 'association-removed':
-      return touchEdge(effect, onSubject);
+      return touchEdge(effect, onDependency);
     case 'count-put':
-      return onSubject(ofCount(effect.from, effect.type));
+      return onDependency(ofCount(effect.from, effect.type));
   }
 }
 
 function touchEdge(
   { from, type, to }: { readonly from: EntityId; readonly type: AssociationType; readonly to: EntityId },
-  onSubject: (subject: Subject) => void,
+  onDependency: (dependency: Dependency) => void,
 ): void {
   const list = ofList(from, type);
-  onSubject(list);
-  onSubject(ofType(type, seeds.edges));
-  onSubject(ofEdge(list, to));
+  onDependency(list);
+  onDependency(ofType(type, seeds.edges));
+  onDependency(ofEdge(list, to));
 }
 
-function ofEntity(id: EntityId): Subject {
-  return subjectOf(hashOfId(id) ^ seeds.entity);
+function ofEntity(id: EntityId): Dependency {
+  return dependencyOf(hashOfId(id) ^ seeds.entity);
 }
 
-function ofList(from: EntityId, type: AssociationType): Subject {
-  return subjectOf(hashOfId(from) ^ hashOfName(type) ^ seeds.list);
+function ofList(from: EntityId, type: AssociationType): Dependency {
+  return dependencyOf(hashOfId(from) ^ hashOfName(type) ^ seeds.list);
 }
 
-function ofCount(from: EntityId, type: AssociationType): Subject {
-  return subjectOf(hashOfId(from) ^ hashOfName(type) ^ seeds.count);
+function ofCount(from: EntityId, type: AssociationType): Dependency {
+  return dependencyOf(hashOfId(from) ^ hashOfName(type) ^ seeds.count);
 }
 
-function ofEdge(list: Subject, to: EntityId): Subject {
-  return subjectOf(Math.imul(list, 31) ^ hashOfId(to));
+function ofEdge(list: Dependency, to: EntityId): Dependency {
+  return dependencyOf(Math.imul(list, 31) ^ hashOfId(to));
 }
 
-function ofUnique(type: EntityType, key: string): Subject {
-  return subjectOf(hashOfText(key) ^ hashOfName(type) ^ seeds.unique);
+function ofUnique(type: EntityType, key: string): Dependency {
+  return dependencyOf(hashOfText(key) ^ hashOfName(type) ^ seeds.unique);
 }
 
-function ofType(type: string, seed: number): Subject {
-  return subjectOf(hashOfName(type) ^ seed);
+function ofType(type: string, seed: number): Dependency {
+  return dependencyOf(hashOfName(type) ^ seed);
 }
 
-function subjectOf(hash: number): Subject {
-  return mix(hash) as Subject;
+function dependencyOf(hash: number): Dependency {
+  return mix(hash) as Dependency;
 }
 
 /** Ids have up to 53 bits. */
@@ -188,7 +188,7 @@ export function touchOfKey(key: CacheKey): Touch {
     case 'unique':
       return { identity: ofUnique(key.type, key.key), aspect: own };
     case 'association':
-      return { identity: subjectOfKey(key), aspect: edge };
+      return { identity: dependencyOnKey(key), aspect: edge };
     case 'count':
     case 'list':
       return { identity: hashOfId(key.from), aspect: aspectOf(key.type) };
