@@ -22,10 +22,10 @@ export type Account = {
   readonly passkeys?: readonly Passkey[];
   /** The challenges of passkeys that were answered and end last, in the order of their ends. */
   readonly challenges?: readonly Challenge[];
-  /** For mixed nodes: it counts the changes, so that one which a node of 0.2.1 has computed from an earlier state is refused. */
+  /** For mixed nodes of 0.2.1: it counts the changes, so that one which such a node has computed from an earlier state is refused. */
   readonly version?: number;
   /**
-   * The idempotency keys of the person belong to their id. For stored data: with an account of 0.2.1 they belong to its name, until that changes. So
+   * The idempotency keys of the person belong to their id. For stored data of 0.2.1: with such an account they belong to its name, until that changes. So
    * a retry across the upgrade is recognised.
    */
   readonly ownsKeysById?: true;

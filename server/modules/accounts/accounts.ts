@@ -36,7 +36,7 @@ export interface Caller {
 
 /** An import may take hours. */
 const operatorSeconds = 24 * 3_600;
-/** How often a change is sent to a leader of 0.2.1, which refuses it if the profile has changed in the meantime. */
+/** For mixed nodes of 0.2.1: how often a change is sent to such a leader, which refuses it if the profile has changed in the meantime. */
 const formerAttemptsMax = 5;
 
 /** A token for commands on a machine with the secret of the cluster: whoever may read that may do everything. */
@@ -216,7 +216,7 @@ export class Accounts implements ModuleService {
   }
 
   /**
-   * Neither rules nor functions judge it: none may keep a person from changing their password. It is not sent under the idempotency key of the client,
+   * Neither rules nor triggers apply: none may keep a person from changing their password. It is not sent under the idempotency key of the client,
    * with which a replayed answer of a passkey would count as a success.
    */
   async #send({ requestId, session, traceparent }: Caller, operation: Operation): Promise<void> {

@@ -77,7 +77,7 @@ async function hashed(password: string, options: Omit<Argon2Input, 'message' | '
     // Composed, so that it is the same on every keyboard.
     return await argon2id({ ...options, message: Buffer.from(password.normalize('NFC')), tagLength });
   } finally {
-    // The next one takes this place, so that no newcomer can take it as well.
+    // The next one takes this slot, so that no newcomer can take it as well.
     const next = waiting.shift();
     if (next === undefined) running -= 1;
     else next();

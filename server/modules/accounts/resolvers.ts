@@ -14,7 +14,7 @@ interface Password {
   readonly password: string;
 }
 
-interface PasskeyPlace {
+interface PasskeySite {
   readonly site: string;
   readonly password?: string | null;
 }
@@ -46,7 +46,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
       ),
       signOutEverywhere: accountMutation((accounts, caller) => accounts.signOutEverywhere(caller)),
       passkeyOptions: forVisitors(
-        accountMutation((accounts, caller, { password = null, site }: PasskeyPlace) =>
+        accountMutation((accounts, caller, { password = null, site }: PasskeySite) =>
           accounts.passkeyOptions(caller, site, password),
         ),
       ),

@@ -24,7 +24,7 @@ import {
   type OperationContext,
 } from '#server/graph/evaluation/graph-draft.ts';
 
-/** 0.2.1 knows both under these names. */
+/** For mixed nodes of 0.2.1: they know both under these names. */
 export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
   'add-picture': { check: checkPicture, evaluate: addPicture },
   'expire-pictures': { check: checkExpiry, evaluate: expirePictures },
@@ -109,7 +109,7 @@ export function followPictures(draft: GraphDraft, view: GraphView): void {
   ]);
   for (const { entity, isAdded, picture } of edges) {
     const edge = { from: picture.id, declaration: pictureUse, to: entity };
-    // A version that does not know of pictures may have written the reference without its edge.
+    // For stored data of 0.1.0: it may have written the reference without its edge.
     const isThere = draft.association(edge.from, pictureUse.type, edge.to) !== null;
     if (isAdded && !isThere) draft.putEdge(edge, { time: draft.now, properties: {}, isNew: true });
     if (!isAdded && isThere) draft.removeEdge(edge);

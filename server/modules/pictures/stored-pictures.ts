@@ -3,7 +3,7 @@
  * is stored once, and an address always leads to the same bytes.
  *
  * A picture is itself an entity that no schema declares, with its hash as the key. So the log, the caches, the database and backups hold it like any
- * other, and versions that do not know of it keep it.
+ * other.
  */
 import { hash } from 'node:crypto';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
@@ -65,7 +65,7 @@ export function picturesIn(properties: Properties): ReadonlySet<string> {
 
 const none: ReadonlySet<string> = new Set();
 
-/** How files of each type begin (WHATWG MIME Sniffing, 6.1, and for AVIF its brand in the first box). The first byte is at place `at`. */
+/** How files of each type begin (WHATWG MIME Sniffing, 6.1, and for AVIF its brand in the first box). `at` is the offset of the first byte. */
 const signatures = [
   { type: 'image/jpeg', at: 0, begin: '\xFF\xD8\xFF' },
   { type: 'image/png', at: 0, begin: '\x89PNG\r\n\x1A\n' },

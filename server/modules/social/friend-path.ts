@@ -128,11 +128,11 @@ function goFurther(
   { side, counts, other }: { readonly side: Side; readonly counts: readonly number[]; readonly other: Side },
 ): MaybePromise<EntityId | null> {
   // Asks for count + 1 edges: only a page that ends early proves to the cache that the list is complete.
-  const lists = allOf(side.frontier.map((id, place) => reader.list(id, 'friend', (counts[place] ?? 0) + 1)));
+  const lists = allOf(side.frontier.map((id, index) => reader.list(id, 'friend', (counts[index] ?? 0) + 1)));
   return andThen(lists, (stretches) => {
     const met: EntityId[] = [];
-    for (const [place, id] of side.frontier.entries())
-      for (const { to } of stretches[place]?.edges ?? []) {
+    for (const [index, id] of side.frontier.entries())
+      for (const { to } of stretches[index]?.edges ?? []) {
         if (side.metThrough.has(to)) continue;
         side.metThrough.set(to, id);
         if (other.metThrough.has(to)) return to;

@@ -33,9 +33,9 @@ export const userResolvers: ResolverMap = {
       return new Connection({ page: () => mutualFriends(reader, other, wanted) });
     },
     timeline: (user: Entity, args: UserTimelineArgs, { reader }) => {
-      const after = typeof args.after === 'string' ? decodePlace(args.after) : null;
+      const after = typeof args.after === 'string' ? decodePosition(args.after) : null;
       const wanted = { user: user.id, first: pageLength(args.first), after };
-      return new Connection<TimelinePlace>({ page: () => timeline(reader, wanted), cursor: encodePlace });
+      return new Connection<TimelinePosition>({ page: () => timeline(reader, wanted), cursor: encodePosition });
     },
     feed: (user: Entity, args: UserFeedArgs, context) => {
       const wanted = { user: user.id, first: pageLength(args.first), after: cursorOf(args.after) };
@@ -43,11 +43,11 @@ export const userResolvers: ResolverMap = {
     },
   },
   TimelineEdge: {
-    cursor: (place: TimelinePlace) => encodePlace(place),
-    node: (place: TimelinePlace) => place,
+    cursor: (position: TimelinePosition) => encodePosition(position),
+    node: (position: TimelinePosition) => position,
   },
   TimelineItem: {
-    status: ({ to }: TimelinePlace, _args, { reader }) => reader.entity(to),
+    status: ({ to }: TimelinePosition, _args, { reader }) => reader.entity(to),
   },
 };
 
@@ -77,7 +77,7 @@ function mutualFriends(
     const page = readPage(reader, { from, type: 'friend', first: listLengthMax, after: last });
     return andThen(page, ({ edges, hasNextPage }) =>
       andThen(allOf(edges.map(({ to }) => reader.association(other, 'friend', to))), (others) => {
-        const all = [...found, ...edges.filter((_edge, place) => others[place] !== null)];
+        const all = [...found, ...edges.filter((_edge, index) => others[index] !== null)];
         return all.length > first || !hasNextPage ? all : collect(all, edges.at(-1) ?? null, seen + edges.length);
       }),
     );
@@ -114,43 +114,43 @@ type TimelineKind = (typeof kinds)[number];
 const listOf: Readonly<Record<TimelineKind, string>> = { POSTED: 'posted', LIKED: 'likes' };
 
 /** A position in the timeline. A user may like a status in the same commit that posts it, so the kind is part of the position. */
-interface TimelinePlace extends ListPosition {
+interface TimelinePosition extends ListPosition {
   readonly kind: TimelineKind;
 }
 
 /** The statuses that the user posted or liked, in one list, newest first. */
 function timeline(
   reader: GraphReader,
-  { user, first, after }: WantedPage<TimelinePlace>,
-): MaybePromise<Page<TimelinePlace>> {
+  { user, first, after }: WantedPage<TimelinePosition>,
+): MaybePromise<Page<TimelinePosition>> {
   const pages = kinds.map((kind) =>
-    andThen(readPage(reader, { from: user, type: listOf[kind], first, after: placeIn(kind, after) }), (page) => ({
+    andThen(readPage(reader, { from: user, type: listOf[kind], first, after: positionIn(kind, after) }), (page) => ({
       ...page,
-      edges: page.edges.map(({ time, to }): TimelinePlace => ({ time, to, kind })),
+      edges: page.edges.map(({ time, to }): TimelinePosition => ({ time, to, kind })),
     })),
   );
-  return andThen(allOf(pages), (read) => mergedPage({ pages: read, first, compare: comparePlaces }));
+  return andThen(allOf(pages), (read) => mergedPage({ pages: read, first, compare: compareItems }));
 }
 
 /** By position in the list, then POSTED before LIKED. */
-function comparePlaces(left: TimelinePlace, right: TimelinePlace): number {
+function compareItems(left: TimelinePosition, right: TimelinePosition): number {
   return comparePositions(left, right) || kinds.indexOf(left.kind) - kinds.indexOf(right.kind);
 }
 
 /** The position after which the list of this kind continues. A like of the same status at the same time still follows its post. */
-function placeIn(kind: TimelineKind, after: TimelinePlace | null): ListPosition | null {
+function positionIn(kind: TimelineKind, after: TimelinePosition | null): ListPosition | null {
   if (after === null || kinds.indexOf(kind) <= kinds.indexOf(after.kind)) return after;
   return { time: after.time, to: (after.to + 1) as EntityId };
 }
 
-function encodePlace(place: TimelinePlace): string {
-  return `${encodeCursor(place)}.${kinds.indexOf(place.kind)}`;
+function encodePosition(position: TimelinePosition): string {
+  return `${encodeCursor(position)}.${kinds.indexOf(position.kind)}`;
 }
 
-function decodePlace(text: string): TimelinePlace {
-  const place = text.lastIndexOf('.');
-  const kind = kinds.find((_kind, number) => text.slice(place + 1) === String(number));
+function decodePosition(text: string): TimelinePosition {
+  const dot = text.lastIndexOf('.');
+  const kind = kinds.find((_kind, number) => text.slice(dot + 1) === String(number));
   if (kind === undefined)
     throw new GraphError('BAD_INPUT', `${JSON.stringify(text.slice(0, 200))} is not a valid cursor of a timeline`);
-  return { ...decodeCursor(text.slice(0, place)), kind };
+  return { ...decodeCursor(text.slice(0, dot)), kind };
 }
