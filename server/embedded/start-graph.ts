@@ -18,10 +18,10 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { impossible } from '#consensus/core/assert.ts';
 import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
-import type { Refusal } from '#server/gateway/execution/operation-executor.ts';
+import type { RequestErrorResult } from '#server/gateway/execution/operation-executor.ts';
 import type { OperationRequest } from '#server/gateway/execution/operation-plan.ts';
-import { ResultStream, type Results } from '#server/gateway/execution/streams.ts';
-import { RequestIds } from '#server/gateway/http/read-request.ts';
+import { ResultStream, type Results } from '#server/gateway/execution/result-stream.ts';
+import { RequestIds } from '#server/gateway/http/request-ids.ts';
 import { addPicture } from '#server/modules/pictures/picture-files.ts';
 import type { Graph, StartOptions, GraphResult, OperationOptions } from './start.ts';
 
@@ -292,7 +292,12 @@ export class EmbeddedGraph implements Graph {
     return { errors: [badInput(`this is a ${type}: call execute() for it`)] };
   }
 
-  #prepare({ document, variables, options = {}, isLive = false }: LocalOperation): OperationRequest | Refusal {
+  #prepare({
+    document,
+    variables,
+    options = {},
+    isLive = false,
+  }: LocalOperation): OperationRequest | RequestErrorResult {
     try {
       const sent = {
         query: textOf(document),

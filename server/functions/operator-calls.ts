@@ -1,6 +1,6 @@
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
 import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
-import { RequestIds } from '#server/gateway/http/read-request.ts';
+import { RequestIds } from '#server/gateway/http/request-ids.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { JobError, SentByJob } from './job-process.ts';
 import { mutateOnce, type Receipts } from './job-receipts.ts';

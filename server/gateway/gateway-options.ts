@@ -2,11 +2,11 @@ import type { DocumentNode } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
-import type { KeptAnswerFigures } from '#server/observability/metrics.ts';
+import type { ResponseCacheStats } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import type { GatewayConfig } from './gateway-config.ts';
 import type { GatewayModule } from './gateway-module.ts';
-import type { ClientFigures } from './http/client-limits.ts';
+import type { ClientCounts } from './http/client-counts.ts';
 import type { StaticFiles } from './http/static-files.ts';
 
 /** Counts operations as they happen. None of these functions may fail. */
@@ -19,7 +19,7 @@ export interface GatewayCounters {
   subscriptionOpened(): void;
   subscriptionClosed(): void;
   /** Connects the figures of the kept answers, which are only read on request. Called once. */
-  exposeAnswers(read: () => KeptAnswerFigures): void;
+  exposeResponseCache(read: () => ResponseCacheStats): void;
 }
 
 /** The source of `/metrics`, such as a prom-client registry. */
@@ -48,6 +48,6 @@ export interface GatewayOptions {
 /** One of several gateways of a node. */
 export interface GatewayThread {
   /** From 0. */
-  readonly place: number;
-  readonly clients: ClientFigures;
+  readonly position: number;
+  readonly clients: ClientCounts;
 }

@@ -10,14 +10,10 @@ import { Access, bearerToken, type Credentials } from './http/access.ts';
 import { isPromise } from './context/maybe-promise.ts';
 import { GraphqlRoute } from './http/graphql-route.ts';
 import { AllowedOrigins } from './http/allowed-origins.ts';
-import {
-  ClientAddresses,
-  clientAt,
-  newClientFigures,
-  RateLimit,
-  SlowConsumers,
-  takenBytes,
-} from './http/client-limits.ts';
+import { RateLimit } from './http/rate-limit.ts';
+import { newClientCounts } from './http/client-counts.ts';
+import { ClientAddresses, clientAt } from './http/client-addresses.ts';
+import { SlowConsumers, takenBytes } from './http/slow-consumers.ts';
 import { endSocket, PublicPort, replyJson, waitingHandlers, type NotReady } from './http/public-port.ts';
 import {
   refuse,
@@ -33,7 +29,8 @@ import {
   clientPolicy,
 } from './http/reply.ts';
 import type { Exchange } from './http/reply.ts';
-import { RequestIds, wholeBody } from './http/read-request.ts';
+import { RequestIds } from './http/request-ids.ts';
+import { wholeBody } from './http/request-body.ts';
 import { untilAllRead } from './http/request-stages.ts';
 import { StaticFiles } from './http/static-files.ts';
 import { WebSocketEndpoint } from './http/web-socket-endpoint.ts';
@@ -96,12 +93,12 @@ class Gateway {
     const { log, config, service } = options;
     this.#addresses = new ClientAddresses(config.trustedProxies);
     this.#origins = new AllowedOrigins(config, service);
-    const { place, clients: figures } = options.thread ?? { place: 0, clients: newClientFigures() };
+    const { position, clients: counts } = options.thread ?? { position: 0, clients: newClientCounts() };
     const services = openModules(options, (origin) => this.#origins.isNamed(origin));
     this.#access = new Access(config, log, sessionsOf(services));
-    this.#rate = new RateLimit({ ...config.limits, figures });
+    this.#rate = new RateLimit({ ...config.limits, counts });
     this.engine = new OperationEngine(options, services);
-    this.#requestIds = new RequestIds(service.nodeId, { first: place, step: figures.connections.length });
+    this.#requestIds = new RequestIds(service.nodeId, { first: position, step: counts.connections.length });
     this.#graphql = new GraphqlRoute({
       engine: this.engine,
       access: this.#access,
@@ -116,7 +113,7 @@ class Gateway {
       slowConsumers: this.#slowConsumers,
       messageBytesMax: config.limits.requestBodyBytesMax,
       operationsPerConnectionMax: config.limits.subscriptionsPerConnectionMax,
-      connections: { max: config.limits.connectionsPerClientMax, figures, kind: 'connections', row: place },
+      connections: { max: config.limits.connectionsPerClientMax, counts, kind: 'connections', row: position },
       nextRequestId: () => this.#requestIds.next(),
     });
     this.#server = port.server;

@@ -1,7 +1,8 @@
 import { BroadcastChannel } from 'node:worker_threads';
 import type { ModuleHost, ModuleService } from './context/module-services.ts';
 import type { GatewayOptions } from './gateway-options.ts';
-import { newClientFigures, rateLimitsOfModules } from './http/client-limits.ts';
+import { rateLimitsOfModules } from './http/rate-limit.ts';
+import { newClientCounts } from './http/client-counts.ts';
 
 /** What the modules keep in one gateway. */
 export function openModules(
@@ -9,14 +10,14 @@ export function openModules(
   isAllowedOrigin: ModuleHost['isAllowedOrigin'] = null,
 ): readonly ModuleService[] {
   const { config, declarations, modules, service, thread } = options;
-  const figures = thread?.clients ?? newClientFigures();
+  const counts = thread?.clients ?? newClientCounts();
   // A process may run several nodes. The threads of one share its seed.
-  const threadChannel = (name: string): BroadcastChannel => new BroadcastChannel(`${figures.seed} ${name}`).unref();
+  const threadChannel = (name: string): BroadcastChannel => new BroadcastChannel(`${counts.seed} ${name}`).unref();
   const host: ModuleHost = {
     service,
     declarations,
     config,
-    rateLimit: rateLimitsOfModules(figures),
+    rateLimit: rateLimitsOfModules(counts),
     isAllowedOrigin,
     threadChannel: thread === undefined ? null : threadChannel,
   };

@@ -7,7 +7,7 @@ import { cacheParts } from '#server/config/memory.ts';
 import type { Credentials } from '#server/config/credentials.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { openPublicPort, readWebClient, startGateway } from '#server/gateway/http-server.ts';
-import { unhandledRejection } from '#server/gateway/execution/client-errors.ts';
+import { unhandledRejection } from '#server/gateway/execution/unhandled-rejections.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { createThreadMetrics } from '#server/observability/metrics.ts';
@@ -78,7 +78,7 @@ const gateway = await startGateway(
     counters: metrics.gateway,
     metrics: { contentType: metrics.registry.contentType, metrics: () => host.metrics() },
     webFiles,
-    thread: { place, clients: shared.clients },
+    thread: { position: place, clients: shared.clients },
   },
   port,
 );

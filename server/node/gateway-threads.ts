@@ -11,7 +11,7 @@ import { hungMs } from '#server/cluster/replica/replica-feed.ts';
 import type { Config } from '#server/config/config.ts';
 import type { ExecuteAsOperator } from '#server/functions/operator-calls.ts';
 import type { Credentials } from '#server/config/credentials.ts';
-import { newClientFigures, type ClientFigures } from '#server/gateway/http/client-limits.ts';
+import { newClientCounts, type ClientCounts } from '#server/gateway/http/client-counts.ts';
 import type { PublicPort } from '#server/gateway/http/public-port.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { Log } from '#server/observability/logger.ts';
@@ -32,7 +32,7 @@ export interface ThreadStart {
 export interface SharedFigures {
   /** The latest commit that each thread has answered with. */
   readonly answered: Float64Array;
-  readonly clients: ClientFigures;
+  readonly clients: ClientCounts;
 }
 
 /** What a gateway thread may call in the thread of the consensus, beside its member. */
@@ -98,7 +98,7 @@ export class GatewayThreads {
     this.#options = options;
     this.#shared = {
       answered: new Float64Array(new SharedArrayBuffer(8 * options.count)),
-      clients: newClientFigures(options.count),
+      clients: newClientCounts(options.count),
     };
   }
 

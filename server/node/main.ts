@@ -4,7 +4,7 @@ import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { openConfig } from '#server/config/open-config.ts';
 import { ownVersion } from '#server/config/program-folder.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
-import { unhandledRejection } from '#server/gateway/execution/client-errors.ts';
+import { unhandledRejection } from '#server/gateway/execution/unhandled-rejections.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';

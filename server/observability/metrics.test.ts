@@ -47,7 +47,7 @@ const quiet: MetricSources = {
 describe('metrics', () => {
   it('count the answers that are given again, and why others are dropped', async () => {
     const metrics = newMetrics();
-    metrics.gateway.exposeAnswers(() => ({ answers: 1, bytes: 2, hits: 3, outdated: 4, crowdedOut: 5 }));
+    metrics.gateway.exposeResponseCache(() => ({ answers: 1, bytes: 2, hits: 3, outdated: 4, crowdedOut: 5 }));
     expect(await valueOf(metrics, 'instaface_kept_answers')).toBe(1);
     expect(await valueOf(metrics, 'instaface_kept_answer_bytes')).toBe(2);
     expect(await valueOf(metrics, 'instaface_kept_answer_hits_total')).toBe(3);

@@ -159,7 +159,7 @@ function gatewayMetrics(registry: Registry) {
     subscriptionOpened: (): void => subscriptions.inc(),
     subscriptionClosed: (): void => subscriptions.dec(),
     /** Connects the figures of the kept answers, which are only read on request. Call it once. */
-    exposeAnswers: (read: () => KeptAnswerFigures): void => exposeAnswers(registry, read),
+    exposeResponseCache: (read: () => ResponseCacheStats): void => exposeResponseCache(registry, read),
   };
 }
 
@@ -296,7 +296,7 @@ const ofDisk = {
 
 export type DiskFigures = FiguresOf<typeof ofDisk>;
 
-export interface KeptAnswerFigures extends FiguresOf<typeof ofAnswers> {
+export interface ResponseCacheStats extends FiguresOf<typeof ofAnswers> {
   /** Answers that were outdated when they were requested, because a log entry had touched the data behind them. */
   readonly outdated: number;
   /** Answers that were dropped to make room for newer ones. */
@@ -326,7 +326,7 @@ function exposeSources(registry: Registry, sources: MetricSources): void {
   exposeLinks(registry, sources.links);
 }
 
-function exposeAnswers(registry: Registry, read: () => KeptAnswerFigures): void {
+function exposeResponseCache(registry: Registry, read: () => ResponseCacheStats): void {
   exposeFigures(registry, ofAnswers, read);
   const drops: Counter<'reason'> = new Counter({
     name: 'instaface_kept_answer_drops_total',

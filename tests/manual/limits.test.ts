@@ -9,10 +9,11 @@ import { heldBytesMax } from '#server/cluster/replica/held-values.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { AccountLimits } from '#server/modules/accounts/account-limits.ts';
-import * as documents from '#server/gateway/documents/document-checks.ts';
+import * as documents from '#server/gateway/documents/document-limits.ts';
 import * as inputs from '#server/gateway/documents/input-limits.ts';
 import { answerBytesMax, errorsMax } from '#server/gateway/execution/program-run.ts';
-import { newClientFigures, rateLimitsOfModules } from '#server/gateway/http/client-limits.ts';
+import { rateLimitsOfModules } from '#server/gateway/http/rate-limit.ts';
+import { newClientCounts } from '#server/gateway/http/client-counts.ts';
 import { pathBounds } from '#server/modules/social/friend-path.ts';
 import { changedAccount, type Account } from '#server/modules/accounts/account.ts';
 import { smallDeletionEdgesMax } from '#server/graph/limits.ts';
@@ -158,7 +159,7 @@ async function logsLines(count: number): Promise<void> {
 function attemptsOf(address: 'same' | 'any', name: 'same' | 'any'): (count: number) => void {
   return (count) => {
     const limits = new AccountLimits({
-      rateLimit: rateLimitsOfModules(newClientFigures()),
+      rateLimit: rateLimitsOfModules(newClientCounts()),
       limits: { signUpsPerHourMax: 0 },
     });
     for (const any of times(count, String))

@@ -5,7 +5,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import type { KnownClient } from '../http/client.ts';
-import type { RateLimit } from '../http/client-limits.ts';
+import type { RateLimit } from '../http/rate-limit.ts';
 import type { Exchange } from '../http/reply.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 

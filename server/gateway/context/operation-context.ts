@@ -7,7 +7,7 @@ import { toStoredNames } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, MutationRequest, NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Actor } from '../rules/actors.ts';
 import { visibleGraph } from '../rules/visible-graph.ts';
-import { HeardChanges } from '../rules/heard-changes.ts';
+import { VisibleChanges } from '../rules/visible-changes.ts';
 import { OwnRights } from '../rules/own-rights.ts';
 import type { ModuleService, SessionCheck } from './module-services.ts';
 import { sessionsOf } from './module-services.ts';
@@ -91,7 +91,7 @@ export class OperationContext {
 
   /** From now on, the operation reads what this person may read: its client has signed in as them. */
   readAs({ name, person }: { readonly name: string; readonly person: EntityId }): void {
-    this.reader = this.#seenBy({ subject: name, person, audience: '' });
+    this.reader = this.#seenBy({ subject: name, person, cacheScope: '' });
   }
 
   /** False: rules hide some entities from the client. */
@@ -190,9 +190,9 @@ export class OperationContext {
   }
 
   /** Decides which changes the client receives; null: all of them. */
-  heardChanges(): HeardChanges | null {
+  visibleChanges(): VisibleChanges | null {
     const { actor } = this.#options.request;
-    return this.seesAll || actor === undefined ? null : new HeardChanges(this.service, this.declarations, actor);
+    return this.seesAll || actor === undefined ? null : new VisibleChanges(this.service, this.declarations, actor);
   }
 
   /** Marks a field whose list may be incomplete, since finding all items would take too long. */

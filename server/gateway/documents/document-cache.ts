@@ -4,7 +4,7 @@ import { LRUCache } from 'lru-cache';
 import { hashOfText } from '#server/graph/mix.ts';
 import { located, withReason } from '../execution/client-errors.ts';
 import { CompiledDocument } from './compiled-document.ts';
-import { documentLinesMax, limitExceeded, documentLimitErrors, documentTokensMax } from './document-checks.ts';
+import { documentLinesMax, limitExceeded, documentLimitErrors, documentTokensMax } from './document-limits.ts';
 import { rulesWithoutConflicts, fieldConflicts } from './field-conflicts.ts';
 import { literalLimitErrors } from './input-limits.ts';
 import { SeenRequests } from './seen-requests.ts';

@@ -7,7 +7,7 @@ import {
   documentFieldsMax,
   documentLimitErrors,
   mutationsPerDocumentMax,
-} from './document-checks.ts';
+} from './document-limits.ts';
 
 const depthMax = 6;
 

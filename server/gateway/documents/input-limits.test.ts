@@ -1,7 +1,7 @@
 // Goal: each limit on what a client sends holds at its value, and wrong values get few and short errors. Method: a node in memory.
 import { expect, test } from 'vitest';
 import { TestGateway } from '../testing/test-gateway.ts';
-import { documentLinesMax } from './document-checks.ts';
+import { documentLinesMax } from './document-limits.ts';
 import { jsonTextError, inputDepthMax, inputTextLengthMax, inputValuesMax, objectMembersMax } from './input-limits.ts';
 
 const gateway = new TestGateway();

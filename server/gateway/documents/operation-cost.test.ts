@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { gatewayConfig, serveGateway } from '../testing/served-gateway.ts';
 import { executableSchema } from '../execution/executable-schema.ts';
-import { documentAliasesMax, documentBreadthMax, mutationsPerDocumentMax } from './document-checks.ts';
+import { documentAliasesMax, documentBreadthMax, mutationsPerDocumentMax } from './document-limits.ts';
 import { estimateCost } from './operation-cost.ts';
 
 const schema = executableSchema({ ...readNodeSchema() });

@@ -22,7 +22,7 @@ import {
   getNullableType,
 } from 'graphql';
 import { listLengthDefault } from '#server/graph/limits.ts';
-import { limitExceeded } from './document-checks.ts';
+import { limitExceeded } from './document-limits.ts';
 import { fragmentOf } from './root-fields.ts';
 
 /** The assumed length of a list without a length argument, such as the nodes of the cluster. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { RememberedDocuments } from './trusted-documents.ts';
+import { RememberedDocuments } from './remembered-documents.ts';
 
 const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 

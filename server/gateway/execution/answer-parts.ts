@@ -5,8 +5,8 @@ import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { isPromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { Reader } from '../context/reader.ts';
-import type { KeptAnswers } from './kept-answers.ts';
-import { AnswerRun, type KeptParts, type ProgramRun } from './program-run.ts';
+import type { ResponseCache } from './response-cache.ts';
+import { AnswerRun, type CachedParts, type ProgramRun } from './program-run.ts';
 
 /** Data that is sent as JSON, and was written as such. */
 export class JsonText {
@@ -33,19 +33,19 @@ const mark = randomUUID();
 const quotedMark = `"${mark}`;
 
 interface AnswerPartsOptions {
-  readonly answers: KeptAnswers;
+  readonly responseCache: ResponseCache;
   readonly reader: Reader;
   readonly session: ReadSession;
   readonly context: OperationContext;
   /** Names all clients that see the same graph. */
-  readonly audience: string;
+  readonly cacheScope: string;
 }
 
 /**
  * The parts of one answer that are equal in other answers: an entity of a list, with lists of its own, as one selection set shows it. A person
  * is in the lists of many friends, so the JSON of such a part is kept once for all of them. In the data, a mark stands for it.
  */
-export class AnswerParts implements KeptParts {
+export class AnswerParts implements CachedParts {
   readonly #options: AnswerPartsOptions;
   readonly #texts: string[] = [];
   /** A part within a part belongs to its text, and is not kept by itself. */
@@ -56,16 +56,16 @@ export class AnswerParts implements KeptParts {
   }
 
   complete(selection: number, { id }: Entity, run: ProgramRun, complete: () => unknown): unknown {
-    const { answers, audience, context, reader, session } = this.#options;
-    const key = `${selection}${audience} ${id}`;
+    const { responseCache, cacheScope, context, reader, session } = this.#options;
+    const key = `${selection}${cacheScope} ${id}`;
     // Also within another part: the search for missing values skips every kept part, so the answer must not need what is in one.
-    const kept = answers.findPart(key, session);
+    const cached = responseCache.findPart(key, session);
     const isAnswer = run instanceof AnswerRun;
-    if (kept !== null) {
-      reader.noteRead(kept.dependencies);
-      return isAnswer ? this.#mark(kept.data, run) : null;
+    if (cached !== null) {
+      reader.noteRead(cached.dependencies);
+      return isAnswer ? this.#mark(cached.data, run) : null;
     }
-    if (!isAnswer || this.#isWithin || !answers.isAskedAgain(key)) return complete();
+    if (!isAnswer || this.#isWithin || !responseCache.isRequestedAgain(key)) return complete();
     const placed = run.placed.length;
     let isJudged = true;
     this.#isWithin = true;
@@ -82,7 +82,7 @@ export class AnswerParts implements KeptParts {
       // V8 keeps a text in the pieces that it was made of, which would have to be joined for each answer.
       const data = Buffer.from(this.textOf(value)).toString();
       const own = dependencyOnKey({ kind: 'entity', id });
-      answers.keepPart(key, { data, dependencies: [own, ...dependencies], trueSince: session.index() });
+      responseCache.setPart(key, { data, dependencies: [own, ...dependencies], trueSince: session.index() });
       return this.#mark(data, run);
     } finally {
       this.#isWithin = false;

@@ -11,14 +11,16 @@ import type { KnownClient } from '../http/client.ts';
 import { openModules } from '../open-modules.ts';
 import { Actors, isSameActor, type Actor } from '../rules/actors.ts';
 import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
-import { ClientShares, newClientFigures } from '../http/client-limits.ts';
+import { newClientCounts } from '../http/client-counts.ts';
+import { OpenLimit } from '../http/open-limit.ts';
 import { CompiledDocument } from '../documents/compiled-document.ts';
-import { KeptAnswers, type Question } from './kept-answers.ts';
-import { liveOptionsOf, liveStream, ResultStream, type Results } from './streams.ts';
+import { ResponseCache, type ResponseCacheKey } from './response-cache.ts';
+import { ResultStream, type Results } from './result-stream.ts';
+import { liveOptionsOf, liveStream } from './live-queries.ts';
 import { badRequest } from './client-errors.ts';
 import { answerInParts } from './deferral.ts';
 import { executableSchema } from './executable-schema.ts';
-import { OperationExecutor, type Refusal, type RepeatedAnswer } from './operation-executor.ts';
+import { OperationExecutor, type RequestErrorResult, type ResponseText } from './operation-executor.ts';
 import { planOperation, type OperationRequest } from './operation-plan.ts';
 import type { ResponseReport } from './response-report.ts';
 
@@ -44,10 +46,10 @@ export class OperationEngine {
   readonly #documents: DocumentCache;
   readonly #trusted: TrustedDocuments;
   readonly #executor: OperationExecutor;
-  readonly #answers: KeptAnswers;
+  readonly #responseCache: ResponseCache;
   readonly #actors: Actors;
   readonly #streams = new Set<ResultStream<ExecutionResult>>();
-  readonly #subscribed: ClientShares;
+  readonly #subscribed: OpenLimit;
   #clusterId: string | null = null;
 
   /** Throws SchemaContradiction if a field of the schema has no resolver, or if a trusted document does not fit the schema. */
@@ -65,14 +67,14 @@ export class OperationEngine {
     this.#documents = new DocumentCache({ schema, depthMax: limits.queryDepthMax });
     this.#checkDocuments(trustedDocuments?.texts ?? new Map());
     this.#trusted = new TrustedDocuments(trustedDocuments);
-    this.#subscribed = new ClientShares({
+    this.#subscribed = new OpenLimit({
       max: limits.subscriptionsPerClientMax,
-      figures: thread?.clients ?? newClientFigures(),
+      counts: thread?.clients ?? newClientCounts(),
       kind: 'subscriptions',
-      row: thread?.place ?? 0,
+      row: thread?.position ?? 0,
     });
-    this.#answers = new KeptAnswers(cacheParts(limits.cacheBytesMax).answers);
-    counters.exposeAnswers(() => this.#answers.figures());
+    this.#responseCache = new ResponseCache(cacheParts(limits.cacheBytesMax).answers);
+    counters.exposeResponseCache(() => this.#responseCache.stats());
     this.#executor = new OperationExecutor({
       service,
       declarations,
@@ -81,7 +83,7 @@ export class OperationEngine {
       costMax: limits.operationCostMax,
       log,
       counters,
-      answers: this.#answers,
+      responseCache: this.#responseCache,
     });
   }
 
@@ -106,7 +108,7 @@ export class OperationEngine {
   }
 
   /** Finds and checks the document that a client has sent, and selects the operation. Every route of every protocol begins here. */
-  prepare(sent: SentOperation, from: RequestOrigin): OperationRequest | Refusal {
+  prepare(sent: SentOperation, from: RequestOrigin): OperationRequest | RequestErrorResult {
     try {
       const { operationName, variables } = checkedMembers(sent);
       const text = this.#trusted.textOf(sent, from.role);
@@ -120,14 +122,14 @@ export class OperationEngine {
   }
 
   /** The result of an operation that is not executed, with the errors as clients see them. `reason`: one or several errors. */
-  refused(reason: unknown): Refusal {
+  refused(reason: unknown): RequestErrorResult {
     return this.#executor.refused(reason);
   }
 
   /** Answers a repeated request without parsing it. Null: it must be parsed and executed. `atLeast`: the header `instaface-at-least`. */
-  answerAgain(question: Question, atLeast: LogIndex): RepeatedAnswer | null {
+  cachedResponse(cacheKey: ResponseCacheKey, atLeast: LogIndex): ResponseText | null {
     // A trace contains the name of the operation, so the request must be parsed.
-    return this.#options.tracing === null ? this.#executor.answerAgain(question, atLeast) : null;
+    return this.#options.tracing === null ? this.#executor.cachedResponse(cacheKey, atLeast) : null;
   }
 
   /**
@@ -159,7 +161,7 @@ export class OperationEngine {
     return andThen(result, (made) => andThen(beforeResult(), () => made));
   }
 
-  async #subscribe(request: OperationRequest): Promise<ResultStream<ExecutionResult> | Refusal> {
+  async #subscribe(request: OperationRequest): Promise<ResultStream<ExecutionResult> | RequestErrorResult> {
     const { client, subscriptions } = request;
     if (!this.#subscribed.take(client)) return this.#tooMany();
     subscriptions?.add(request);
@@ -171,7 +173,7 @@ export class OperationEngine {
   }
 
   /** Null: the query is answered once. */
-  #live(request: OperationRequest): ResultStream<ExecutionResult> | Refusal | null {
+  #live(request: OperationRequest): ResultStream<ExecutionResult> | RequestErrorResult | null {
     const { service, config } = this.#options;
     try {
       const live = liveOptionsOf(request);
@@ -207,7 +209,7 @@ export class OperationEngine {
     }
   }
 
-  #tooMany(): Refusal {
+  #tooMany(): RequestErrorResult {
     const { subscriptionsPerClientMax } = this.#options.config.limits;
     const message = `a client may have at most ${subscriptionsPerClientMax} subscriptions at once`;
     return this.refused(new GraphError('LIMIT_EXCEEDED', message));

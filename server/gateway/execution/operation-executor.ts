@@ -17,9 +17,9 @@ import { asRequestError, clientError, fittingErrors } from './client-errors.ts';
 import { planOperation, keysFromHeader, type OperationPlan, type OperationRequest } from './operation-plan.ts';
 import type { StartedProgram } from './operation-program.ts';
 import { oversized, type ProgramResult } from './program-run.ts';
-import { keptReportText, reportOf } from './response-report.ts';
-import { endedWith, ResultStream } from './streams.ts';
-import { questionFor, type KeptAnswers, type Question } from './kept-answers.ts';
+import { cachedReportText, reportOf } from './response-report.ts';
+import { endedWith, ResultStream } from './result-stream.ts';
+import { cacheKeyFor, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
 
 /** How many runs of a query may be given up. Each may find only some of what is missing, so the later runs go on to their end. */
 const givenUpRunsMax = 3;
@@ -35,7 +35,7 @@ interface Begun {
 interface Execution extends Begun {
   readonly session: ReadSession | null;
   /** The key under which the answer will be kept; null: it will not be kept. */
-  readonly question: Question | null;
+  readonly cacheKey: ResponseCacheKey | null;
   readonly reader: Reader;
   readonly context: OperationContext;
   readonly program: StartedProgram;
@@ -44,12 +44,12 @@ interface Execution extends Begun {
 }
 
 /** The result of an operation that was not executed. */
-export interface Refusal {
+export interface RequestErrorResult {
   readonly errors: readonly GraphQLError[];
 }
 
 /** Both parts are JSON. Each character stands for one byte of the UTF-8 text. */
-export interface RepeatedAnswer {
+export interface ResponseText {
   readonly data: string;
   readonly extensions: string;
 }
@@ -63,7 +63,7 @@ interface ExecutorOptions {
   readonly costMax: number;
   readonly log: Log;
   readonly counters: GatewayCounters;
-  readonly answers: KeptAnswers;
+  readonly responseCache: ResponseCache;
 }
 
 /**
@@ -99,12 +99,12 @@ export class OperationExecutor {
   }
 
   /** Starts a subscription. Resolves to its results, one for each event, or to the errors if it cannot start. Never rejects. */
-  async subscribe(request: OperationRequest): Promise<ResultStream<ExecutionResult> | Refusal> {
+  async subscribe(request: OperationRequest): Promise<ResultStream<ExecutionResult> | RequestErrorResult> {
     const { service, declarations, moduleServices, readDeadlineMs, costMax, log } = this.#options;
     const { definition, document } = request.operation;
     const ended = endedWith(request.signal);
     const { signal } = ended;
-    const refused = (reason: unknown): Refusal => {
+    const refused = (reason: unknown): RequestErrorResult => {
       ended.abort();
       return this.refused(reason);
     };
@@ -151,10 +151,10 @@ export class OperationExecutor {
    * Answers a request that is equal to an earlier one, byte for byte, without parsing it. Null: it must be executed, since its answer is not
    * kept or no longer true, or the read has to wait or fails. `atLeast`: the header `instaface-at-least`.
    */
-  answerAgain(question: Question, atLeast: LogIndex): RepeatedAnswer | null {
+  cachedResponse(cacheKey: ResponseCacheKey, atLeast: LogIndex): ResponseText | null {
     const startedMs = performance.now();
-    const { answers, counters, service, costMax } = this.#options;
-    const answer = answers.find(question);
+    const { responseCache, counters, service, costMax } = this.#options;
+    const answer = responseCache.find(cacheKey);
     // A LINEARIZABLE read always waits.
     if (answer === undefined || answer.consistency === 'LINEARIZABLE') return null;
     const opened = this.#open(answer.readsGraph, { consistency: answer.consistency, atLeast });
@@ -163,11 +163,11 @@ export class OperationExecutor {
       return null;
     }
     const { session, failure } = opened;
-    const isTrue = failure === null && answers.isTrueAt(question, answer, session);
+    const isTrue = failure === null && responseCache.isTrueAt(cacheKey, answer, session);
     session?.close();
     if (!isTrue) return null;
     const totalMs = performance.now() - startedMs;
-    const report = keptReportText(
+    const report = cachedReportText(
       service,
       session?.index() ?? service.raftStatus().appliedIndex,
       totalMs,
@@ -199,13 +199,13 @@ export class OperationExecutor {
   #begin(begun: Begun, { session, failure }: Opened, rootValue: unknown): MaybePromise<ExecutionResult> {
     const { request } = begun;
     const { operation, variableValues, idempotencyKey = null } = request;
-    const { service, declarations, moduleServices, readDeadlineMs, answers } = this.#options;
-    const asked = failure === null ? questionFor(request) : null;
-    const kept = asked === null ? null : this.#again(asked, begun, session);
-    if (kept !== null) return kept;
-    const question = asked !== null && answers.isAskedAgain(asked) ? asked : null;
+    const { service, declarations, moduleServices, readDeadlineMs, responseCache } = this.#options;
+    const requested = failure === null ? cacheKeyFor(request) : null;
+    const cached = requested === null ? null : this.#fromCache(requested, begun, session);
+    if (cached !== null) return cached;
+    const cacheKey = requested !== null && responseCache.isRequestedAgain(requested) ? requested : null;
     const reader = new Reader(session);
-    if (question !== null || request.onRead !== undefined) reader.noteDependencies();
+    if (cacheKey !== null || request.onRead !== undefined) reader.noteDependencies();
     if (failure !== null) reader.fail(failure);
     const keyOf = idempotencyKey === null ? null : keysFromHeader(idempotencyKey, operation);
     const context = new OperationContext({
@@ -221,13 +221,13 @@ export class OperationExecutor {
     let result: MaybePromise<ExecutionResult>;
     try {
       const isWhole = request.asText === true && operation.type === OperationTypeNode.QUERY;
-      const audience = request.actor?.audience ?? '';
+      const cacheScope = request.actor?.cacheScope ?? '';
       const parts =
-        isWhole && session !== null ? new AnswerParts({ answers, reader, session, context, audience }) : null;
+        isWhole && session !== null ? new AnswerParts({ responseCache, reader, session, context, cacheScope }) : null;
       const program = operation.program.start({ rootValue, context, variableValues, parts });
       if (!('run' in program)) result = this.refused(program);
       else {
-        const execution: Execution = { ...begun, session, question, reader, context, program, parts, runs: 0 };
+        const execution: Execution = { ...begun, session, cacheKey, reader, context, program, parts, runs: 0 };
         const isMutation = operation.type === OperationTypeNode.MUTATION;
         result = isMutation
           ? andThen(
@@ -258,10 +258,14 @@ export class OperationExecutor {
   }
 
   /** The kept answer, if it is still true. */
-  #again(question: Question, { request, plan, startedMs }: Begun, session: ReadSession | null): ExecutionResult | null {
-    const { answers, counters, service, costMax } = this.#options;
-    const answer = answers.find(question);
-    if (answer === undefined || !answers.isTrueAt(question, answer, session)) return null;
+  #fromCache(
+    cacheKey: ResponseCacheKey,
+    { request, plan, startedMs }: Begun,
+    session: ReadSession | null,
+  ): ExecutionResult | null {
+    const { responseCache, counters, service, costMax } = this.#options;
+    const answer = responseCache.find(cacheKey);
+    if (answer === undefined || !responseCache.isTrueAt(cacheKey, answer, session)) return null;
     request.onRead?.({ dependencies: new Set(answer.dependencies), trueSince: session?.index() ?? none });
     session?.close();
     const totalMs = performance.now() - startedMs;
@@ -286,8 +290,8 @@ export class OperationExecutor {
     execution.runs++;
     const { program, reader } = execution;
     reader.beginRun({ memoryOnly: true });
-    const judge = (result: ProgramResult | null): MaybePromise<ExecutionResult> =>
-      result === null ? this.#load(execution) : this.#judge(execution, result);
+    const end = (result: ProgramResult | null): MaybePromise<ExecutionResult> =>
+      result === null ? this.#load(execution) : this.#endRun(execution, result);
     const failed = (error: unknown): MaybePromise<ExecutionResult> => {
       if (error === oversized) return this.#giveUp(execution, oversized);
       throw error;
@@ -299,7 +303,7 @@ export class OperationExecutor {
       return failed(error);
     }
     // Writing a long answer as JSON takes a time slice too.
-    return isPromise(result) ? result.then((made) => inSlice(() => judge(made)), failed) : judge(result);
+    return isPromise(result) ? result.then((made) => inSlice(() => end(made)), failed) : end(result);
   }
 
   /** Loads what is missing in memory, and runs the operation again. */
@@ -307,11 +311,11 @@ export class OperationExecutor {
     const { program, reader } = execution;
     reader.beginRun({ memoryOnly: false, isFindingMore: () => program.isFindingMore });
     await program.search(mayGiveUp(execution) ? reader.untilGivenUp() : null);
-    return this.#judge(execution, null);
+    return this.#endRun(execution, null);
   }
 
   /** Finishes the operation if the run read everything at one log index. Otherwise runs it again. `result`: null if something was missing. */
-  #judge(execution: Execution, result: ProgramResult | null): MaybePromise<ExecutionResult> {
+  #endRun(execution: Execution, result: ProgramResult | null): MaybePromise<ExecutionResult> {
     const { session, reader, request } = execution;
     const { failure, hasLooked } = reader;
     if (result !== null && (failure !== null || !hasLooked)) return this.#finish(execution, result);
@@ -382,22 +386,23 @@ export class OperationExecutor {
     };
     if (isRefused) return { errors, data: null, extensions };
     const { data } = result;
-    const { parts, question } = execution;
+    const { parts, cacheKey } = execution;
     if (errors.length > 0)
       return { errors, data: parts === null || data === null ? data : parts.plain(data), extensions };
-    if (data === null || (parts === null && question === null)) return { data, extensions };
+    if (data === null || (parts === null && cacheKey === null)) return { data, extensions };
     const text = parts?.textOf(data) ?? JSON.stringify(data);
-    this.#keep(execution, text);
+    this.#cache(execution, text);
     return { data: parts === null ? data : new JsonText(text).asData, extensions };
   }
 
-  #keep({ request, question, plan, session, reader, context, parts }: Execution, data: string): void {
+  #cache({ request, cacheKey, plan, session, reader, context, parts }: Execution, data: string): void {
     const { dependencies } = reader;
-    if (question === null || dependencies === null || context.partial.length > 0) return;
+    if (cacheKey === null || dependencies === null || context.partial.length > 0) return;
     // An answer of kept parts is made quickly, and takes the room of many of them. So it must be asked for more often once room is scarce.
-    const { answers } = this.#options;
-    if (parts?.isUsed === true && answers.isCrowded && !answers.isAskedAgain(`${question} of parts`)) return;
-    answers.keep(question, {
+    const { responseCache } = this.#options;
+    if (parts?.isUsed === true && responseCache.isCrowded && !responseCache.isRequestedAgain(`${cacheKey} of parts`))
+      return;
+    responseCache.set(cacheKey, {
       readsGraph: request.operation.readsGraph,
       consistency: plan.consistency,
       cost: plan.cost,
@@ -409,7 +414,7 @@ export class OperationExecutor {
   }
 
   /** The result of an operation that was not executed. GraphQL over HTTP then requires another status. `reason`: one or several errors. */
-  refused(reason: unknown): Refusal {
+  refused(reason: unknown): RequestErrorResult {
     const { counters, log } = this.#options;
     const refusals = (Array.isArray(reason) ? reason : [reason]).map((error) => clientError(error, log));
     for (const { extensions } of refusals) counters.error(String(extensions['code']));

@@ -9,7 +9,7 @@ import type { RequestDetails } from '../context/operation-context.ts';
 import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { checkCost } from '../documents/operation-cost.ts';
 import { checkRole } from '../rules/roles.ts';
-import type { Question } from './kept-answers.ts';
+import type { ResponseCacheKey } from './response-cache.ts';
 
 /** An operation that a client has sent, or that is executed for an event of a subscription. */
 export interface OperationRequest extends RequestDetails {
@@ -27,7 +27,7 @@ export interface OperationRequest extends RequestDetails {
   /** The open subscriptions of its connection. The engine adds and removes them. */
   readonly subscriptions?: Set<OperationRequest> | undefined;
   /** The key of its kept answer, made from the request as sent. Undefined: unknown. Null: the request is too long. */
-  readonly question?: Question | null | undefined;
+  readonly cacheKey?: ResponseCacheKey | null | undefined;
   /** The data is sent as JSON, and nothing else is done with it: it may be a `JsonText`. */
   readonly asText?: boolean;
   /**

@@ -55,7 +55,7 @@ import {
   Paused,
   SearchRun,
 } from './program-run.ts';
-import type { KeptParts, ProgramResult, ProgramRun, RunParts } from './program-run.ts';
+import type { CachedParts, ProgramResult, ProgramRun, RunParts } from './program-run.ts';
 
 export interface OperationProgram {
   /** Checks their size before anything else. */
@@ -68,7 +68,7 @@ export interface ProgramInput {
   readonly rootValue: unknown;
   readonly context: OperationContext;
   readonly variableValues: Readonly<Record<string, unknown>> | null | undefined;
-  readonly parts: KeptParts | null;
+  readonly parts: CachedParts | null;
 }
 
 type Complete = (value: unknown, run: ProgramRun) => unknown;

@@ -49,7 +49,7 @@ interface Postponed extends Placed {
 }
 
 /** Parts of the answer that may be kept (`AnswerParts`). */
-export interface KeptParts {
+export interface CachedParts {
   /** `selection`: identifies the selection set. `complete`: makes the part if it is not kept. */
   complete(selection: number, entity: Entity, run: ProgramRun, complete: () => unknown): unknown;
 }
@@ -60,14 +60,14 @@ export interface RunParts {
   /** Arguments with variables are evaluated once for all objects on which a field is read. */
   readonly args: (Inputs | undefined)[];
   /** Null: the answer is not sent as JSON, or reads no graph. */
-  readonly parts: KeptParts | null;
+  readonly parts: CachedParts | null;
 }
 
 export abstract class ProgramRun {
   readonly context: OperationContext;
   readonly variables: Inputs;
   readonly args: (Inputs | undefined)[];
-  readonly parts: KeptParts | null;
+  readonly parts: CachedParts | null;
   readonly placed: Placed[] = [];
   /** An estimate of the memory that the data takes. */
   bytes = 0;

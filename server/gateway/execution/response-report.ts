@@ -84,7 +84,7 @@ export function reportOf(options: {
  * The report on an answer that was kept, as JSON. It has the fields of `reportOf`. The whole answer counts as one cache hit, and nothing
  * was run. Writing the text directly takes a fraction of the time.
  */
-export function keptReportText(service: NodeService, index: LogIndex, totalMs: number, isBound: boolean): string {
+export function cachedReportText(service: NodeService, index: LogIndex, totalMs: number, isBound: boolean): string {
   const { role, term, leaderHeardMs } = service.raftStatus();
   const head = `{"node":${JSON.stringify(service.nodeId)},"role":"${role}","term":${term},"index":"${index}","leaderHeardMs":${leaderHeardMs},`;
   if (isBound) return head + hiddenFiguresText;

@@ -2,7 +2,7 @@ import { GraphQLError } from 'graphql';
 import { expect, test } from 'vitest';
 import { AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import { recordingLog } from '../testing/test-gateway.ts';
-import { unhandledRejection } from './client-errors.ts';
+import { unhandledRejection } from './unhandled-rejections.ts';
 
 function nodeWith(reason: unknown) {
   const log = recordingLog();

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { expect, test } from 'vitest';
 import { gatewayConfig, serveGateway } from '../testing/served-gateway.ts';
-import { ClientAddresses } from './client-limits.ts';
+import { ClientAddresses } from './client-addresses.ts';
 
 const addresses = new ClientAddresses(['10.0.0.0/8', '192.168.1.1', 'fd00::/8']);
 

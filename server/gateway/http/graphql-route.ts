@@ -4,19 +4,21 @@ import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import { OperationTypeNode, type ExecutionResult } from 'graphql';
 import { createYoga, type Plugin } from 'graphql-yoga';
-import { questionOf, type Audience, type Question } from '../execution/kept-answers.ts';
+import { cacheKeyOf, type CacheScope, type ResponseCacheKey } from '../execution/response-cache.ts';
 import { isPromise } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
 import { badRequest } from '../execution/client-errors.ts';
 import { JsonText } from '../execution/answer-parts.ts';
 import type { OperationEngine } from '../execution/operation-engine.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
-import { ResultStream } from '../execution/streams.ts';
+import { ResultStream } from '../execution/result-stream.ts';
 import { eventStream, namesOneOf, takesOneOf, wholeAnswerType, memoized } from './accepted-types.ts';
 import type { Access, Held } from './access.ts';
 import type { KnownClient } from './client.ts';
-import { clientAt } from './client-limits.ts';
-import { atLeastOf, traceparentOf, sentOperation } from './read-request.ts';
+import { clientAt } from './client-addresses.ts';
+import { sentOperation } from './read-request.ts';
+import { atLeastOf } from './request-options.ts';
+import { traceparentOf } from './request-ids.ts';
 import { nextStage } from './request-stages.ts';
 import { commonHeaders, refuseStranger, type Exchange } from './reply.ts';
 
@@ -62,19 +64,19 @@ export class GraphqlRoute {
     let result: ExecutionResult | AsyncIterable<ExecutionResult>;
     try {
       const atLeast = atLeastOf(request.headers['instaface-at-least']);
-      const audience = { role: client.role, actor: engine.actorOf(client) };
-      const question = questionIn(request, body, audience);
-      const kept = type === null || !question ? null : engine.answerAgain(question, atLeast);
+      const cacheScope = { role: client.role, actor: engine.actorOf(client) };
+      const cacheKey = cacheKeyIn(request, body, cacheScope);
+      const cached = type === null || !cacheKey ? null : engine.cachedResponse(cacheKey, atLeast);
       await nextStage;
-      if (type !== null && kept !== null)
+      if (type !== null && cached !== null)
         return this.#writeWhole(exchange, asked, {
-          data: kept.data,
-          extensions: kept.extensions,
+          data: cached.data,
+          extensions: cached.extensions,
           type,
           encoding: 'latin1',
         });
       const prepared = await inSlice(() =>
-        this.#prepare(exchange, asked, { actor: audience.actor, question, atLeast, asText: type !== null }),
+        this.#prepare(exchange, asked, { actor: cacheScope.actor, cacheKey, atLeast, asText: type !== null }),
       );
       if (response.destroyed) return;
       const answer = 'errors' in prepared ? prepared : this.#answer(exchange, asked, prepared);
@@ -108,7 +110,7 @@ export class GraphqlRoute {
   #prepare(
     { request }: Exchange,
     { address, body, client, requestId }: GraphqlRequest,
-    { actor, asText, atLeast, question }: Required<Pick<OperationRequest, 'actor' | 'question' | 'atLeast' | 'asText'>>,
+    { actor, asText, atLeast, cacheKey }: Required<Pick<OperationRequest, 'actor' | 'cacheKey' | 'atLeast' | 'asText'>>,
   ): ReturnType<OperationEngine['prepare']> {
     const { headers, socket } = request;
     return this.#options.engine.prepare(sentOperation(request, body), {
@@ -124,7 +126,7 @@ export class GraphqlRoute {
       signal: closingOf(socket),
       role: client.role,
       actor,
-      question,
+      cacheKey,
       atLeast,
       asText,
     });
@@ -204,13 +206,13 @@ function takenBy(
 }
 
 /** The key of a kept answer, if the bytes of the request say all that is asked for. */
-function questionIn(
+function cacheKeyIn(
   { url = '', headers }: IncomingMessage,
   body: Buffer | null,
-  audience: Audience,
-): Question | null | undefined {
-  if (body === null) return questionOf('url', url, audience);
-  return url === '/graphql' && isJson(headers['content-type']) ? questionOf('body', body, audience) : undefined;
+  cacheScope: CacheScope,
+): ResponseCacheKey | null | undefined {
+  if (body === null) return cacheKeyOf('url', url, cacheScope);
+  return url === '/graphql' && isJson(headers['content-type']) ? cacheKeyOf('body', body, cacheScope) : undefined;
 }
 
 /** 128 bits. */

@@ -5,7 +5,10 @@ import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { gatewayConfig, serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
-import { clientAt, ClientShares, newClientFigures, RateLimit } from './client-limits.ts';
+import { RateLimit } from './rate-limit.ts';
+import { newClientCounts } from './client-counts.ts';
+import { clientAt } from './client-addresses.ts';
+import { OpenLimit } from './open-limit.ts';
 
 /** A rate limit whose clock moves only when the test moves it. */
 function limitAt(operationsPerSecondMax: number) {
@@ -41,16 +44,16 @@ test('over a long time a client that asks without pause gets its rate', () => {
 });
 
 test('the gateways of a node count a client together, and a million others do not push it out', () => {
-  const figures = newClientFigures(2);
-  const [one, other] = [0, 1].map(() => new RateLimit({ operationsPerSecondMax: 0.001, figures, now: () => 1_000 }));
+  const counts = newClientCounts(2);
+  const [one, other] = [0, 1].map(() => new RateLimit({ operationsPerSecondMax: 0.001, counts, now: () => 1_000 }));
   expect([one?.take('a'), other?.take('a')]).toEqual([0, 1_000]);
   for (let client = 0; client < 1_000_000; client++) other?.take(`c${client}`);
   expect([one?.take('a'), other?.take('a')]).toEqual([1_000, 1_000]);
 });
 
 test('connections of a client are counted in all gateways of a node, until one of them is started again', () => {
-  const figures = newClientFigures(2);
-  const open = (row: number) => new ClientShares({ max: 2, figures, kind: 'connections', row });
+  const counts = newClientCounts(2);
+  const open = (row: number) => new OpenLimit({ max: 2, counts, kind: 'connections', row });
   const [one, other] = [open(0), open(1)];
   expect([one.take('a'), other.take('a'), one.take('a'), one.take('b')]).toEqual([true, true, false, true]);
   other.giveBack('a');

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ErrorCode, GraphError } from '#server/graph/errors.ts';
-import { rateLimitedMessage } from './client-limits.ts';
+import { rateLimitedMessage } from './rate-limit.ts';
 
 const headerNamesCharactersMax = 1_000;
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { serveGateway } from '../testing/served-gateway.ts';
-import { SlowConsumers, behindMsMax, takenBytes } from './client-limits.ts';
+import { SlowConsumers, behindMsMax, takenBytes } from './slow-consumers.ts';
 
 test('a consumer is cut off when it has taken nothing for long, and forgiven when it takes something', () => {
   let now = 0;

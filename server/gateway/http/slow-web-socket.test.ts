@@ -9,7 +9,9 @@ import { OperationEngine } from '../execution/operation-engine.ts';
 import { MemoryNode } from '../testing/memory-node.ts';
 import { noCounters, recordingLog } from '../testing/test-gateway.ts';
 import { Access } from './access.ts';
-import { newClientFigures, RateLimit, SlowConsumers, behindMsMax } from './client-limits.ts';
+import { RateLimit } from './rate-limit.ts';
+import { newClientCounts } from './client-counts.ts';
+import { SlowConsumers, behindMsMax } from './slow-consumers.ts';
 import { WebSocketEndpoint } from './web-socket-endpoint.ts';
 
 test('a client that stops reading is cut off, and nothing piles up for it until then', async () => {
@@ -53,7 +55,7 @@ test('a client that stops reading is cut off, and nothing piles up for it until 
     slowConsumers,
     messageBytesMax: 1e6,
     operationsPerConnectionMax: 3,
-    connections: { max: 1, figures: newClientFigures(), kind: 'connections', row: 0 },
+    connections: { max: 1, counts: newClientCounts(), kind: 'connections', row: 0 },
     nextRequestId: () => 'r',
   });
   const server = createServer();

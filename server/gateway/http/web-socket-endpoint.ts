@@ -17,14 +17,18 @@ import type { Log } from '#server/observability/logger.ts';
 import { jsonTextError } from '../documents/input-limits.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationEngine, SentOperation } from '../execution/operation-engine.ts';
-import type { Refusal } from '../execution/operation-executor.ts';
+import type { RequestErrorResult } from '../execution/operation-executor.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
-import type { Results } from '../execution/streams.ts';
+import type { Results } from '../execution/result-stream.ts';
 import { bearerToken, type Access, type Held } from './access.ts';
 import type { KnownClient } from './client.ts';
-import { ClientShares, clientAt, rateLimitedMessage, takenBytes } from './client-limits.ts';
-import type { RateLimit, Consumer, SlowConsumers } from './client-limits.ts';
-import { optionsIn } from './read-request.ts';
+import { rateLimitedMessage } from './rate-limit.ts';
+import { clientAt } from './client-addresses.ts';
+import { OpenLimit } from './open-limit.ts';
+import { takenBytes } from './slow-consumers.ts';
+import type { RateLimit } from './rate-limit.ts';
+import type { Consumer, SlowConsumers } from './slow-consumers.ts';
+import { optionsIn } from './request-options.ts';
 import { endSocket } from './public-port.ts';
 import { tokenProblems, type TokenProblem } from './reply.ts';
 
@@ -58,7 +62,7 @@ export interface WebSocketOptions {
   readonly slowConsumers: SlowConsumers;
   readonly messageBytesMax: number;
   readonly operationsPerConnectionMax: number;
-  readonly connections: ConstructorParameters<typeof ClientShares>[0];
+  readonly connections: ConstructorParameters<typeof OpenLimit>[0];
   /** Creates a request id for an operation, for logs. */
   readonly nextRequestId: () => string;
 }
@@ -100,7 +104,7 @@ export class WebSocketEndpoint {
   readonly #sockets: WebSocketServer;
   readonly #protocol: Server<Extra>;
   /** Connections of each client, counted by address until the client has identified itself. */
-  readonly #connected: ClientShares;
+  readonly #connected: OpenLimit;
   /** Queries and mutations that are being executed. */
   readonly #running = new Set<Promise<unknown>>();
 
@@ -112,7 +116,7 @@ export class WebSocketEndpoint {
       // Without an accepted subprotocol, clients would report a failed handshake and not what is wrong.
       handleProtocols: (offered) => handleProtocols(offered) || (offered.has(formerProtocol) && formerProtocol),
     });
-    this.#connected = new ClientShares(options.connections);
+    this.#connected = new OpenLimit(options.connections);
     const { engine, access, rate } = options;
     const refused = (message: string, extensions: GraphQLErrorExtensions): readonly GraphQLError[] =>
       engine.refused(new GraphQLError(message, { extensions })).errors;
@@ -206,7 +210,7 @@ export class WebSocketEndpoint {
     const { engine, nextRequestId } = this.#options;
     const { name, owner, role, session, subject } = client;
     const { address, beforeResult, origin, signal, subscriptions } = extra;
-    let prepared: OperationRequest | Refusal;
+    let prepared: OperationRequest | RequestErrorResult;
     try {
       prepared = engine.prepare(sent, {
         ...optionsIn(sent.extensions),

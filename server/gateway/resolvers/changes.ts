@@ -14,7 +14,7 @@ import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { associationTypeName } from '#server/graph/schema-names.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import type { HeardChanges } from '../rules/heard-changes.ts';
+import type { VisibleChanges } from '../rules/visible-changes.ts';
 import { boundedList, declaredAssociation, declaredEntity } from './arguments.ts';
 import { StreamEnd, type ResolverMap, type StreamEvent } from './resolver.ts';
 
@@ -123,7 +123,7 @@ function follow<Followed extends EntityChange | AssociationChange>(
   const changes = context.service.changes({ fromCommit, topics: wanted.topics, signal: context.signal });
   const read: typeof wanted.read = (effect, commit, effects) =>
     isOfCredentials(effect, commit, context.declarations) ? null : wanted.read(effect, commit, effects);
-  return chosen(changes, { ...wanted, read }, context.heardChanges());
+  return chosen(changes, { ...wanted, read }, context.visibleChanges());
 }
 
 /** Whether only the credentials of a person have changed, as when they sign in. The entity then keeps its version, as it does for a computed value. */
@@ -137,7 +137,7 @@ function isOfCredentials(effect: Effect, { index }: Commit, declarations: Declar
 async function* chosen<Followed extends EntityChange | AssociationChange>(
   changes: AsyncIterable<ChangeEvent>,
   { read, isWanted }: Wanted<Followed>,
-  heard: HeardChanges | null,
+  heard: VisibleChanges | null,
 ): AsyncGenerator<StreamEvent<Followed>> {
   for await (const event of changes) {
     if (event.kind === 'gone')
@@ -151,7 +151,7 @@ async function* chosen<Followed extends EntityChange | AssociationChange>(
       if (value === null || !isWanted(value)) continue;
       const about = 'id' in value ? [value.id] : [value.from, value.to];
       const change = { about, isRemoval: value.kind === 'REMOVED' };
-      if (heard === null || (await heard.isHeard(change, commit.index))) yield { value, atLeast: commit.index };
+      if (heard === null || (await heard.isVisible(change, commit.index))) yield { value, atLeast: commit.index };
     }
   }
 }

@@ -12,11 +12,11 @@ export interface Actor {
   /** For a person who has signed in: their entity. It counts instead of the subject, which can pass to somebody else. */
   readonly person?: EntityId;
   /** A short ASCII text. Clients with the same text and role get the same answers. Empty: everybody may read everything. */
-  readonly audience: string;
+  readonly cacheScope: string;
 }
 
 const knownMax = 10_000;
-const audienceCharacters = 22;
+const cacheScopeCharacters = 22;
 
 /** Decides which clients are bound by rules: all except operators, if the schema has rules. */
 export class Actors {
@@ -38,12 +38,12 @@ export class Actors {
     const { role, session, subject: named } = client;
     if (this.#rules === undefined || role === 'operate') return undefined;
     if (session !== undefined)
-      return { subject: named, person: session.person, audience: this.#hidesAny ? `#${session.person}` : '' };
+      return { subject: named, person: session.person, cacheScope: this.#hidesAny ? `#${session.person}` : '' };
     const subject = this.#rules.subject === null ? null : named;
     const known = this.#known.get(subject);
     if (known !== undefined) return known;
-    const digest = subject === null ? 'nobody' : hash('sha256', subject, 'base64url').slice(0, audienceCharacters);
-    const actor = { subject, audience: this.#hidesAny ? digest : '' };
+    const digest = subject === null ? 'nobody' : hash('sha256', subject, 'base64url').slice(0, cacheScopeCharacters);
+    const actor = { subject, cacheScope: this.#hidesAny ? digest : '' };
     if (this.#known.size >= knownMax) this.#known.clear();
     // Longer subjects are not cached. They cannot be keys, so no entity has them.
     if (subject === null || subject.length <= keyCharactersMax) this.#known.set(subject, actor);

@@ -50,7 +50,7 @@ test.each([
   const query = `query ($key: String!) { person(login: $key) { id } ${fields} }`;
   const ask = (key: string, node = gateway) => Object.assign(node, { subject: 'ada' }).data(query, { key });
   const before = [await ask('a'), await ask('b'), await ask('c'), await ask('d')];
-  expect(gateway.answers.figures().answers).toBeGreaterThan(1);
+  expect(gateway.responseCache.stats().answers).toBeGreaterThan(1);
   gateway.subject = undefined;
   const removals = [
     { from: team, type: 'has', to: ada },

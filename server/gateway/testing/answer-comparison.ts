@@ -3,7 +3,7 @@ import { getNamedType, type ExecutionResult } from 'graphql';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { DocumentCache } from '../documents/document-cache.ts';
-import { KeptAnswers } from '../execution/kept-answers.ts';
+import { ResponseCache } from '../execution/response-cache.ts';
 import { BotControl } from '#server/modules/bot/bot-control.ts';
 import { CompiledDocument } from '../documents/compiled-document.ts';
 import { OperationExecutor } from '../execution/operation-executor.ts';
@@ -52,16 +52,16 @@ export async function compareWhileChanging(
     /** A whole number below `max`. */
     readonly draw: (max: number) => number;
     readonly changes: number;
-    readonly questionsPerChange: number;
+    readonly queriesPerChange: number;
   },
 ): Promise<readonly string[]> {
-  const { draw, changes, questionsPerChange } = options;
+  const { draw, changes, queriesPerChange } = options;
   const graph = new RandomChanges(draw);
   const queries = comparedQueries(draw);
   const differences: string[] = [];
   for (let change = 0; change < changes; change++) {
     await graph.next(nodes[draw(nodes.length)]?.send ?? refuse);
-    for (let question = 0; question < questionsPerChange; question++) {
+    for (let question = 0; question < queriesPerChange; question++) {
       const text = queries[draw(queries.length)] ?? '';
       const variables = { one: graph.users[draw(2)], other: graph.users[draw(2)], present: graph.users[0] };
       const named = Object.entries(variables).filter(([name]) => text.includes(`$${name}`));
@@ -97,11 +97,11 @@ export class AnswerComparison {
   /** How many of the compared answers had been kept. */
   again = 0;
 
-  constructor(service: NodeService, answers: KeptAnswers) {
+  constructor(service: NodeService, responseCache: ResponseCache) {
     const options = { service, declarations, moduleServices: [new BotControl()], readDeadlineMs: 10_000 };
     const more = { costMax: 1e12, log: recordingLog(), counters: noCounters };
-    this.#kept = new OperationExecutor({ ...options, ...more, answers });
-    this.#fresh = new OperationExecutor({ ...options, ...more, answers: new KeptAnswers(0) });
+    this.#kept = new OperationExecutor({ ...options, ...more, responseCache });
+    this.#fresh = new OperationExecutor({ ...options, ...more, responseCache: new ResponseCache(0) });
   }
 
   /** Null: the answers are equal, or belong to different log indexes. Otherwise says how they differ. */

@@ -23,7 +23,7 @@ import type {
   OperationDefinitionNode,
 } from 'graphql';
 import { listLengthMax } from '#server/graph/limits.ts';
-import { documentAliasesMax, documentLimitErrors, documentTokensMax } from '../documents/document-checks.ts';
+import { documentAliasesMax, documentLimitErrors, documentTokensMax } from '../documents/document-limits.ts';
 import { estimateCost } from '../documents/operation-cost.ts';
 import { fieldDocuments, objectTypesOf } from './field-documents.ts';
 

@@ -7,7 +7,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { DocumentCache } from '../documents/document-cache.ts';
-import { KeptAnswers } from '../execution/kept-answers.ts';
+import { ResponseCache } from '../execution/response-cache.ts';
 import { BotControl } from '#server/modules/bot/bot-control.ts';
 import { CompiledDocument } from '../documents/compiled-document.ts';
 import { answerInParts, type IncrementalResult } from '../execution/deferral.ts';
@@ -15,7 +15,7 @@ import { executableSchema } from '../execution/executable-schema.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { OperationExecutor } from '../execution/operation-executor.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
-import type { ResultStream } from '../execution/streams.ts';
+import type { ResultStream } from '../execution/result-stream.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { Actors } from '../rules/actors.ts';
 import { MemoryNode } from './memory-node.ts';
@@ -50,7 +50,7 @@ export const noCounters: GatewayCounters = {
   runs: () => {},
   subscriptionOpened: () => {},
   subscriptionClosed: () => {},
-  exposeAnswers: () => {},
+  exposeResponseCache: () => {},
 };
 
 /** A log that records its messages. */
@@ -67,7 +67,7 @@ export class TestGateway {
   readonly node: MemoryNode;
   readonly log = recordingLog();
   readonly botControl = new BotControl();
-  readonly answers = new KeptAnswers(2 ** 20);
+  readonly responseCache = new ResponseCache(2 ** 20);
   /** The signal of the one connection that all subscriptions share. */
   readonly connection = new AbortController().signal;
   /** The subject of the token with which operations are sent; null: it has none. Undefined: that of an operator. */
@@ -91,7 +91,7 @@ export class TestGateway {
       costMax,
       log: this.log,
       counters: noCounters,
-      answers: this.answers,
+      responseCache: this.responseCache,
     });
   }
 

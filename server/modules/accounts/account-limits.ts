@@ -3,7 +3,7 @@ import { foldedName } from './folded-names.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import type { GatewayConfig } from '#server/gateway/gateway-config.ts';
-import type { RateLimit } from '#server/gateway/http/client-limits.ts';
+import type { RateLimit } from '#server/gateway/http/rate-limit.ts';
 
 export interface AccountLimitsOptions extends Pick<ModuleHost, 'rateLimit'> {
   readonly limits: Pick<GatewayConfig['limits'], 'signUpsPerHourMax'>;

@@ -1,11 +1,12 @@
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { ModuleService, Route, ModuleHost } from '#server/gateway/context/module-services.ts';
-import { RateLimit } from '#server/gateway/http/client-limits.ts';
+import { RateLimit } from '#server/gateway/http/rate-limit.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
 import { pictureBytesMax, pictureKey, pictureMediaType } from './stored-pictures.ts';
 import { addPicture, findPicture } from './picture-files.ts';
 import type { KnownClient } from '#server/gateway/http/client.ts';
-import { traceparentOf, wholeBody } from '#server/gateway/http/read-request.ts';
+import { traceparentOf } from '#server/gateway/http/request-ids.ts';
+import { wholeBody } from '#server/gateway/http/request-body.ts';
 import { refuse, refuseHaste, reply, type Exchange } from '#server/gateway/http/reply.ts';
 
 /** How many pictures a node sends to the leader at once. Each takes its size several times until it is in the log. */

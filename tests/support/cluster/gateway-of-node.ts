@@ -1,7 +1,7 @@
 import type { ExecutionResult, GraphQLSchema } from 'graphql';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import { DocumentCache } from '#server/gateway/documents/document-cache.ts';
-import { KeptAnswers } from '#server/gateway/execution/kept-answers.ts';
+import { ResponseCache } from '#server/gateway/execution/response-cache.ts';
 import { BotControl } from '#server/modules/bot/bot-control.ts';
 import { CompiledDocument } from '#server/gateway/documents/compiled-document.ts';
 import { OperationExecutor } from '#server/gateway/execution/operation-executor.ts';
@@ -28,7 +28,7 @@ export function gatewayOf(
     costMax: 1e12,
     log: recordingLog(),
     counters: noCounters,
-    answers: new KeptAnswers(2 ** 20),
+    responseCache: new ResponseCache(2 ** 20),
   });
   return async (subject, text) => {
     const role = subject === undefined ? 'operate' : 'write';

@@ -6,13 +6,13 @@ import type { ClientRole } from '#server/config/config.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { hashOfText } from '#server/graph/mix.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
-import type { KeptAnswerFigures } from '#server/observability/metrics.ts';
+import type { ResponseCacheStats } from '#server/observability/metrics.ts';
 import { type CompiledOperation } from '../documents/compiled-document.ts';
 import { SeenRequests } from '../documents/seen-requests.ts';
 import type { Actor } from '../rules/actors.ts';
 
 /** Answers to longer questions are not kept: making the key takes time even if there is no kept answer. */
-const questionBytesMax = 16_384;
+const requestBytesMax = 16_384;
 
 /** What a question was made from: the body of a POST request, the parameters of a URL, or an operation that was already parsed. */
 const forms = { body: 'b', url: 'u', operation: 'o' } as const;
@@ -21,48 +21,48 @@ const forms = { body: 'b', url: 'u', operation: 'o' } as const;
  * The key of a kept answer: a digest of the request, and everything about the client that the answer may depend on. Equal questions have the
  * same answer at the same log index. A digest takes less memory than the request, and is found faster.
  */
-export type Question = string;
+export type ResponseCacheKey = string;
 
 /** Everything about a client that an answer may depend on: its role, and its subject if the rules of the schema hide something. */
-export interface Audience {
+export interface CacheScope {
   readonly role: ClientRole;
   readonly actor?: Actor | undefined;
 }
 
 /** `sent`: the body or the URL, as the client sent it. Null: it is too long. */
-export function questionOf(
+export function cacheKeyOf(
   form: keyof typeof forms,
   sent: Buffer | string,
-  { role, actor }: Audience,
-): Question | null {
-  if (sent.length > questionBytesMax) return null;
-  return `${forms[form]}${role}${actor?.audience ?? ''}\n${hash('sha256', sent, 'binary')}`;
+  { role, actor }: CacheScope,
+): ResponseCacheKey | null {
+  if (sent.length > requestBytesMax) return null;
+  return `${forms[form]}${role}${actor?.cacheScope ?? ''}\n${hash('sha256', sent, 'binary')}`;
 }
 
 /**
  * Decides which answers may be kept and given again. Null: not that of this request. What an answer was read from is decided by
- * `OperationContext`, and whether it is still true by `KeptAnswers`.
+ * `OperationContext`, and whether it is still true by `ResponseCache`.
  */
-export function questionFor(
-  request: Audience & {
+export function cacheKeyFor(
+  request: CacheScope & {
     readonly operation: CompiledOperation;
     readonly variableValues?: Readonly<Record<string, unknown>> | null | undefined;
-    readonly question?: Question | null | undefined;
+    readonly cacheKey?: ResponseCacheKey | null | undefined;
     readonly settled?: unknown;
   },
-): Question | null {
+): ResponseCacheKey | null {
   const { document, definition, type } = request.operation;
   // The parts of an answer (`@defer`) share what was settled, such as random numbers.
   if (type !== OperationTypeNode.QUERY || request.settled !== undefined) return null;
   // The bytes of a request do not say whether its client takes an answer in parts.
-  if (request.question !== undefined && !document.mayDefer) return request.question;
-  if (document.text.length > questionBytesMax) return null;
+  if (request.cacheKey !== undefined && !document.mayDefer) return request.cacheKey;
+  if (document.text.length > requestBytesMax) return null;
   const parts = [document.text, definition.name?.value ?? null, request.variableValues ?? null];
-  return questionOf('operation', JSON.stringify(parts), request);
+  return cacheKeyOf('operation', JSON.stringify(parts), request);
 }
 
 /** An answer, or a part of answers. */
-interface KeptText {
+interface CachedText {
   /** JSON. */
   readonly data: string;
   /** The dependencies that it was read from. An Array takes less memory here than an Int32Array or a Set. */
@@ -72,7 +72,7 @@ interface KeptText {
 }
 
 /** In its data, each character stands for one byte of the UTF-8 text, so it can be sent without encoding it again. */
-interface KeptAnswer extends KeptText {
+interface CachedResponse extends CachedText {
   /** False: the query reads only the schema (introspection), so it needs no read session. */
   readonly readsGraph: boolean;
   readonly consistency: Consistency;
@@ -91,9 +91,9 @@ const largestShare = 1 / 64;
  * The answers to questions that were asked at least twice. An answer is given again, without executing the query, until an entry of the log
  * touches one of its dependencies (`server/graph/dependencies.ts`). So it is the same as if the query were executed now.
  */
-export class KeptAnswers {
+export class ResponseCache {
   /** Null: there is no memory for any. */
-  readonly #answers: LRUCache<string, KeptText> | null;
+  readonly #entries: LRUCache<string, CachedText> | null;
   readonly #seen = new SeenRequests();
   #hits = 0;
   #outdated = 0;
@@ -101,7 +101,7 @@ export class KeptAnswers {
 
   constructor(bytesMax: number) {
     const maxSize = Math.floor(bytesMax);
-    this.#answers =
+    this.#entries =
       maxSize < bytesOfEach
         ? null
         : new LRUCache({
@@ -113,42 +113,42 @@ export class KeptAnswers {
           });
   }
 
-  figures(): KeptAnswerFigures {
-    const { size: answers = 0, calculatedSize: bytes = 0 } = this.#answers ?? {};
+  stats(): ResponseCacheStats {
+    const { size: answers = 0, calculatedSize: bytes = 0 } = this.#entries ?? {};
     return { answers, bytes, hits: this.#hits, outdated: this.#outdated, crowdedOut: this.#crowdedOut };
   }
 
   /** Whether the question was asked before, so that its answer is worth keeping. */
-  isAskedAgain(question: Question): boolean {
-    return this.#seen.ask(hashOfText(question)) || this.#answers?.has(question) === true;
+  isRequestedAgain(cacheKey: ResponseCacheKey): boolean {
+    return this.#seen.ask(hashOfText(cacheKey)) || this.#entries?.has(cacheKey) === true;
   }
 
   /** Whether more than half of the memory is taken. */
   get isCrowded(): boolean {
-    return this.#answers === null || 2 * this.#answers.calculatedSize > this.#answers.maxSize;
+    return this.#entries === null || 2 * this.#entries.calculatedSize > this.#entries.maxSize;
   }
 
-  keep(
-    question: Question,
-    answer: Omit<KeptAnswer, 'dependencies'> & { readonly dependencies: ReadonlySet<Dependency> },
+  set(
+    cacheKey: ResponseCacheKey,
+    answer: Omit<CachedResponse, 'dependencies'> & { readonly dependencies: ReadonlySet<Dependency> },
   ): void {
     const { data: text } = answer;
     const data = Buffer.byteLength(text) === text.length ? text : Buffer.from(text).toString('latin1');
-    this.#answers?.set(question, { ...answer, data, dependencies: [...answer.dependencies] });
+    this.#entries?.set(cacheKey, { ...answer, data, dependencies: [...answer.dependencies] });
   }
 
-  keepPart(key: string, part: KeptText): void {
-    this.#answers?.set(key, part);
+  setPart(key: string, part: CachedText): void {
+    this.#entries?.set(key, part);
   }
 
   /** An answer that may still be true. */
-  find(question: Question): KeptAnswer | undefined {
-    return this.#answers?.get(question) as KeptAnswer | undefined;
+  find(cacheKey: ResponseCacheKey): CachedResponse | undefined {
+    return this.#entries?.get(cacheKey) as CachedResponse | undefined;
   }
 
   /** A part that is true in the present run of the session. */
-  findPart(key: string, session: ReadSession): KeptText | null {
-    const part = this.#answers?.get(key);
+  findPart(key: string, session: ReadSession): CachedText | null {
+    const part = this.#entries?.get(key);
     return part !== undefined && this.#isUntouched(key, part, session) ? part : null;
   }
 
@@ -156,24 +156,24 @@ export class KeptAnswers {
    * Whether the answer may be given again, which counts as a hit: begins a run of the session, and compares the answer with the log up to
    * the index of this run. `session` null: the operation needs none.
    */
-  isTrueAt(question: Question, answer: KeptAnswer, session: ReadSession | null): boolean {
+  isTrueAt(cacheKey: ResponseCacheKey, answer: CachedResponse, session: ReadSession | null): boolean {
     if (session !== null) {
       session.beginRun();
-      if (!this.#isUntouched(question, answer, session)) return false;
+      if (!this.#isUntouched(cacheKey, answer, session)) return false;
     }
     this.#hits += 1;
     return true;
   }
 
-  #isUntouched(key: string, kept: KeptText, session: ReadSession): boolean {
-    const [index, since] = [session.index(), kept.trueSince];
+  #isUntouched(key: string, cached: CachedText, session: ReadSession): boolean {
+    const [index, since] = [session.index(), cached.trueSince];
     if (since === index) return true;
-    if (since > index || session.isTouched(kept.dependencies, since)) {
-      this.#answers?.delete(key);
+    if (since > index || session.isTouched(cached.dependencies, since)) {
+      this.#entries?.delete(key);
       this.#outdated += 1;
       return false;
     }
-    kept.trueSince = index;
+    cached.trueSince = index;
     return true;
   }
 }

@@ -8,67 +8,7 @@ import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
 import { badRequest } from './client-errors.ts';
 import { directiveValues, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
-
-/** The results of an operation that has several. */
-export type Results = AsyncGenerator<ExecutionResult, void, void>;
-
-/**
- * Results that come one after the other: the events of a subscription, or the answers to a live query. A result is made only when the client
- * takes it, so a slow client holds up its own source.
- *
- * This is a class and not a generator function, because a generator that waits cannot be ended from outside.
- */
-export class ResultStream<Result> implements AsyncGenerator<Result, void, void> {
-  readonly #ended: AbortController;
-  readonly #make: () => Promise<Result | null>;
-  readonly #release: () => unknown;
-
-  /** `ended`: ends the stream when it is aborted. `make`: makes the next result; null: there is none. `release`: ends what `make` waits for. */
-  constructor(ended: AbortController, make: () => Promise<Result | null>, release: () => unknown = () => undefined) {
-    this.#ended = ended;
-    this.#make = make;
-    this.#release = release;
-  }
-
-  /** The listener is called once, when the stream has ended for any reason. */
-  onEnd(listener: () => void): void {
-    const { signal } = this.#ended;
-    // The client may have disconnected while the stream was starting.
-    if (signal.aborted) listener();
-    else signal.addEventListener('abort', listener, { once: true });
-  }
-
-  async next(): Promise<IteratorResult<Result, void>> {
-    const value = this.#ended.signal.aborted ? null : await this.#make();
-    return value === null ? this.return() : { done: false, value };
-  }
-
-  async return(): Promise<IteratorResult<Result, void>> {
-    this.#ended.abort();
-    await this.#release();
-    return { done: true, value: undefined };
-  }
-
-  throw(): Promise<IteratorResult<Result, void>> {
-    return this.return();
-  }
-
-  [Symbol.asyncIterator](): this {
-    return this;
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.return();
-  }
-}
-
-/** A controller that is aborted with the signal. It removes its listener when it ends, since one connection carries many streams. */
-export function endedWith(signal: AbortSignal): AbortController {
-  const ended = new AbortController();
-  if (signal.aborted) ended.abort();
-  else signal.addEventListener('abort', () => ended.abort(), { signal: ended.signal });
-  return ended;
-}
+import { endedWith, ResultStream } from './result-stream.ts';
 
 /** Temporary errors. They end without an action of the client, for example when a new leader is elected. */
 const passing: ReadonlySet<unknown> = new Set<ErrorCode>([

@@ -1,41 +1,41 @@
 // Goal: a kept answer is never given once it is no longer true. Method: while mutations change a small graph at random, queries for every
 // field of the schema are answered twice, with and without the kept answers. The comparison must also detect a node that forgets some
-// dependencies. KEPT_ANSWERS_SEED repeats a run.
+// dependencies. RESPONSE_CACHE_SEED repeats a run.
 import { expect, test, vi } from 'vitest';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
 import { AnswerComparison, compareWhileChanging, drawer } from '../testing/answer-comparison.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
-import { KeptAnswers } from './kept-answers.ts';
+import { ResponseCache } from './response-cache.ts';
 
-const seed = Number(process.env['KEPT_ANSWERS_SEED'] ?? Date.now() % 2 ** 31);
-process.stdout.write(`KEPT_ANSWERS_SEED=${seed}\n`);
-const options = { changes: 120, questionsPerChange: 30 };
+const seed = Number(process.env['RESPONSE_CACHE_SEED'] ?? Date.now() % 2 ** 31);
+process.stdout.write(`RESPONSE_CACHE_SEED=${seed}\n`);
+const options = { changes: 120, queriesPerChange: 30 };
 
 /** Forgets one of the dependencies of each answer. */
-class Forgetful extends KeptAnswers {
-  override keep(...[question, answer]: Parameters<KeptAnswers['keep']>): void {
+class Forgetful extends ResponseCache {
+  override set(...[key, answer]: Parameters<ResponseCache['set']>): void {
     const [, ...others] = answer.dependencies;
-    super.keep(question, { ...answer, dependencies: new Set<Dependency>(others) });
+    super.set(key, { ...answer, dependencies: new Set<Dependency>(others) });
   }
 }
 
 /** The same for the parts of answers. */
-class ForgetfulOfParts extends KeptAnswers {
-  override keepPart(...[key, part]: Parameters<KeptAnswers['keepPart']>): void {
-    super.keepPart(key, { ...part, dependencies: part.dependencies.slice(1) });
+class ForgetfulOfParts extends ResponseCache {
+  override setPart(...[key, part]: Parameters<ResponseCache['setPart']>): void {
+    super.setPart(key, { ...part, dependencies: part.dependencies.slice(1) });
   }
 }
 
 test.each([2 ** 24, 2 ** 18])(
   'a kept answer is the same as a fresh one, whatever has changed, with %i bytes',
   async (bytesMax) => {
-    const answers = new KeptAnswers(bytesMax);
-    const node = new AnswerComparison(new TestGateway().node, answers);
+    const cache = new ResponseCache(bytesMax);
+    const node = new AnswerComparison(new TestGateway().node, cache);
     expect(await compareWhileChanging([node], { ...options, draw: drawer(seed) })).toEqual([]);
     expect(node.again).toBeGreaterThan(200);
-    expect(answers.figures().outdated).toBeGreaterThan(50);
+    expect(cache.stats().outdated).toBeGreaterThan(50);
   },
   120_000,
 );
@@ -72,7 +72,7 @@ test('a kept page of a sorted list changes when something beyond the page moves 
   ];
   const sizes = (size: number) => [{ album: { photos: { nodes: [{ size }] } } }, { photos: { nodes: [{ size }] } }];
   for (let times = 0; times < 3; times += 1) expect(await smallest()).toEqual(sizes(1));
-  expect(gateway.answers.figures().hits).toBe(2);
+  expect(gateway.responseCache.stats().hits).toBe(2);
   await gateway.data(`mutation { updatePhoto(input: { id: "${photos[2]}", size: 0 }) { commit { index } } }`);
   expect(await smallest()).toEqual(sizes(0));
 });
@@ -90,7 +90,7 @@ test('the node of an edge is a part, and is made again when its list changes', a
   };
   // The second query keeps the document, and the third one the part.
   for (const handle of ['bob', 'cyd', 'dan']) await askAsNewFriend(handle);
-  const findPart = vi.spyOn(gateway.answers, 'findPart');
+  const findPart = vi.spyOn(gateway.responseCache, 'findPart');
   expect(await askAsNewFriend('eve')).toEqual(counted(0));
   expect(findPart).toHaveLastReturnedWith(expect.objectContaining({ data: '{"statuses":{"totalCount":0}}' }));
   await gateway.status(ada, 'Hello');
@@ -108,12 +108,12 @@ test('a part is made around a kept part whose values are no longer in memory', a
   // Parts belong to a compiled document, which is kept when its text comes again.
   await gateway.data(query);
   // At first only the inner part is kept. Then that of Bob is, which holds it.
-  const askedAgain = vi.spyOn(gateway.answers, 'isAskedAgain');
+  const askedAgain = vi.spyOn(gateway.responseCache, 'isRequestedAgain');
   askedAgain.mockImplementation((key) => key.endsWith(` ${decodeGlobalId(cyd).id}`));
   const first = await gateway.data(query);
   askedAgain.mockImplementation((key) => key.endsWith(` ${decodeGlobalId(bob).id}`));
   gateway.node.forget();
   await gateway.data('{ user(handle: "bob") { friends { nodes { name } } } }');
   expect([await gateway.data(query), await gateway.data(query)]).toEqual([first, first]);
-  expect(gateway.answers.figures().answers).toBe(2);
+  expect(gateway.responseCache.stats().answers).toBe(2);
 });

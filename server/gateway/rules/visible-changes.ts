@@ -23,13 +23,13 @@ import { visibleGraph } from './visible-graph.ts';
 /** As queries have by default. */
 const deadlineMs = 5_000;
 
-export interface HeardChange {
+export interface ChangeToCheck {
   /** The entities that it is about. */
   readonly about: readonly EntityId[];
   readonly isRemoval: boolean;
 }
 
-export class HeardChanges {
+export class VisibleChanges {
   readonly #service: Pick<NodeService, 'openRead'>;
   readonly #declarations: Declarations;
   readonly #actor: Actor;
@@ -44,7 +44,7 @@ export class HeardChanges {
    * Whether the subscriber can see the changed entities; for a removal, whether it could see them before the commit. Rejects with a
    * GraphError if this cannot be decided: HISTORY_GONE, or a passing one, after which the subscriber can continue from this commit.
    */
-  async isHeard(change: HeardChange, commit: LogIndex): Promise<boolean> {
+  async isVisible(change: ChangeToCheck, commit: LogIndex): Promise<boolean> {
     const session = await this.#service.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex, deadlineMs });
     try {
       await session.advance(commit);
@@ -52,13 +52,13 @@ export class HeardChanges {
       session.close();
       throw error;
     }
-    return readAtOneIndex(session, (reader) => inSlice(() => this.#isVisible(reader, session, change, commit)));
+    return readAtOneIndex(session, (reader) => inSlice(() => this.#isVisibleIn(reader, session, change, commit)));
   }
 
-  async #isVisible(
+  async #isVisibleIn(
     reader: Reader,
     session: ReadSession,
-    { about, isRemoval }: HeardChange,
+    { about, isRemoval }: ChangeToCheck,
     commit: LogIndex,
   ): Promise<boolean> {
     const visible = visibleGraph({

@@ -1,0 +1,78 @@
+import type { Duplex } from 'node:stream';
+
+/** A client that results are pushed to. */
+export interface Consumer {
+  /** Whether some of the written data is still unsent. */
+  isBehind(): boolean;
+  /** How many bytes the client has taken so far. */
+  taken(): number;
+  cutOff(): void;
+}
+
+/** How long a consumer that is behind may take nothing before it is disconnected. */
+export const behindMsMax = 15_000;
+const sweepMs = 1_000;
+
+/** When a consumer that is behind last took something, and how much it had taken by then. */
+interface Halt {
+  readonly sinceMs: number;
+  readonly taken: number;
+}
+
+/**
+ * Disconnects clients that have stopped reading, since unsent results would fill the memory of this process. Each stream creates a result
+ * only after the last one was sent, so at most a few results are waiting for a consumer. A client that reads slowly gets all the time that
+ * it needs: after a disconnection it would only ask for the same large answer again.
+ */
+export class SlowConsumers {
+  /** Null: the consumer is not behind. */
+  readonly #halts = new Map<Consumer, Halt | null>();
+  readonly #nowMs: () => number;
+  #timer: NodeJS.Timeout | null = null;
+
+  constructor(nowMs: () => number = () => performance.now()) {
+    this.#nowMs = nowMs;
+  }
+
+  watch(consumer: Consumer): void {
+    this.#halts.set(consumer, null);
+    this.#timer ??= setInterval(() => this.sweep(), sweepMs).unref();
+  }
+
+  forget(consumer: Consumer): void {
+    this.#halts.delete(consumer);
+    if (this.#halts.size > 0 || this.#timer === null) return;
+    clearInterval(this.#timer);
+    this.#timer = null;
+  }
+
+  sweep(): void {
+    const now = this.#nowMs();
+    for (const [consumer, halt] of this.#halts) {
+      if (!consumer.isBehind()) {
+        this.#halts.set(consumer, null);
+        continue;
+      }
+      const taken = consumer.taken();
+      if (halt === null || taken !== halt.taken) {
+        this.#halts.set(consumer, { sinceMs: now, taken });
+      } else if (now - halt.sinceMs >= behindMsMax) {
+        this.forget(consumer);
+        consumer.cutOff();
+      }
+    }
+  }
+}
+
+interface SocketHandle {
+  readonly bytesWritten: number;
+  readonly writeQueueSize: number;
+}
+
+/**
+ * How many bytes of a socket the operating system has accepted. The public members of a socket count a write only once it is complete, and
+ * a large answer is one write.
+ */
+export function takenBytes({ _handle: handle }: Duplex & { readonly _handle?: SocketHandle | null }): number {
+  return handle ? handle.bytesWritten - handle.writeQueueSize : 0;
+}
