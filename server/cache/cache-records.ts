@@ -1,4 +1,4 @@
-import type { CacheKey, CacheValue, ListStretch } from '#server/graph/cache-key.ts';
+import type { CacheKey, CacheValue, ListPrefix } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
@@ -119,13 +119,13 @@ export class CacheRecords {
   }
 
   /** The newest edges; `length` of them at most. */
-  stretchAt(record: number, length: number): ListStretch {
+  prefixAt(record: number, length: number): ListPrefix {
     const held = this.lengthAt(record);
     const edges = this.#lists.newest(this.#ownerOf(record), this.#second(record), length);
     return { edges, complete: this.isComplete(record) && length >= held };
   }
 
-  /** An edge of a list, or null if the stretch does not hold it. */
+  /** An edge of a list, or null if the prefix does not hold it. */
   edgeAt(record: number, to: EntityId): Association | null {
     return this.#lists.edge(this.#ownerOf(record), this.#second(record), to);
   }
@@ -139,10 +139,10 @@ export class CacheRecords {
     this.table.setMarks(record, on ? before | mark : before & ~mark);
   }
 
-  /** Adds or replaces a value. Returns -1 if it is an empty, incomplete stretch of a list, which says nothing. Evicts nothing yet. */
+  /** Adds or replaces a value. Returns -1 if it is an empty, incomplete prefix of a list, which says nothing. Evicts nothing yet. */
   put(key: CacheKey, value: CacheValue): number {
     assert(key.kind === value.kind, `a value of the kind ${value.kind} under a key of the kind ${key.kind}`);
-    if (value.kind === 'list' && value.stretch.edges.length === 0 && !value.stretch.complete) return -1;
+    if (value.kind === 'list' && value.prefix.edges.length === 0 && !value.prefix.complete) return -1;
     const known = this.recordOf(key);
     const record = known < 0 ? this.#add(key, value) : known;
     const before = this.bytesOf(record);
@@ -219,7 +219,7 @@ export class CacheRecords {
       case recordKinds.count:
         return { kind: 'count', count: this.countAt(record) };
       default:
-        return { kind: 'list', stretch: this.stretchAt(record, length) };
+        return { kind: 'list', prefix: this.prefixAt(record, length) };
     }
   }
 
@@ -265,7 +265,7 @@ export class CacheRecords {
       case 'count':
         return this.table.setSecond(record, value.count);
       case 'list': {
-        const { edges, complete } = value.stretch;
+        const { edges, complete } = value.prefix;
         this.table.setSecond(record, this.#lists.add(edges));
         this.mark(record, marks.yes, complete && this.lengthAt(record) === edges.length);
       }
@@ -282,7 +282,7 @@ export class CacheRecords {
     if (change !== 0) this.eviction.resized(record, change);
   }
 
-  /** An empty, incomplete stretch says nothing about the list, so it is dropped. */
+  /** An empty, incomplete prefix says nothing about the list, so it is dropped. */
   #dropIfUnknown(record: number): void {
     if (this.lengthAt(record) === 0 && !this.isComplete(record)) this.drop(record);
   }

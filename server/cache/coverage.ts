@@ -117,7 +117,7 @@ export class Coverage {
     this.#unloaded.delete(record);
   }
 
-  /** For a list that is longer than a stretch may be: from now on, each edge that an entry changes gets a record of its own. */
+  /** For a list that is longer than a prefix may be: from now on, each edge that an entry changes gets a record of its own. */
   trackEdges(from: EntityId, type: AssociationType): void {
     const count = this.#records.countRecord(from, type);
     if (count >= 0) this.#records.mark(count, marks.tracked, true);

@@ -1,5 +1,5 @@
 /**
- * Goal: whatever happens to a cache, in whatever order, every value it holds equals replay(log up to max(label, P)) of its key, and every
+ * Goal: whatever happens to a cache, in whatever order, every value it holds equals replay(log up to max(asOfIndex, P)) of its key, and every
  * look-up answers what the log says at P.
  * Method: a log of random real commands, and random events: the next entry is applied, a fill comes from a source that is behind or ahead,
  * a snapshot arrives, the tail is trimmed. In some runs memory is so small that values are evicted all the time. After each event a checker
@@ -38,7 +38,7 @@ const scenario = fc.record({
 });
 
 const faults = [
-  'label later than truth',
+  'asOfIndex later than truth',
   'accept before the horizon',
   'accept over a newer effect',
   'P before rolling',
@@ -138,12 +138,12 @@ class Run {
   #fillAt(key: CacheKey, index: LogIndex): void {
     const cache = this.#cache;
     const value = this.#truth(key, index);
-    let label: number = index;
-    if (this.#fault === 'label later than truth') label += 1;
-    if (this.#fault === 'accept before the horizon') label = Math.max(label, cache.horizon);
-    if (this.#fault === 'accept over a newer effect') label = Math.max(label, cache.appliedIndex);
+    let asOfIndex: number = index;
+    if (this.#fault === 'asOfIndex later than truth') asOfIndex += 1;
+    if (this.#fault === 'accept before the horizon') asOfIndex = Math.max(asOfIndex, cache.horizon);
+    if (this.#fault === 'accept over a newer effect') asOfIndex = Math.max(asOfIndex, cache.appliedIndex);
     const before = cache.stats().entries;
-    const accepted = cache.fill(key, value, label as LogIndex);
+    const accepted = cache.fill(key, value, asOfIndex as LogIndex);
     if (cache.stats().entries < before) this.#seen.evicted += 1;
     if (index < cache.horizon && this.#fault === null) expect(accepted).toBe(false);
     this.#seen[accepted ? 'accepted' : 'refused'] += 1;
@@ -159,8 +159,8 @@ class Run {
       this.#checkPast(key, event.pick);
       const answered = cache.valueAt(key);
       if (answered === undefined) continue;
-      expect(answered.label).toBeGreaterThanOrEqual(cache.appliedIndex);
-      assertTrue(key, answered.value, this.#truth(key, answered.label), answered.label);
+      expect(answered.asOfIndex).toBeGreaterThanOrEqual(cache.appliedIndex);
+      assertTrue(key, answered.value, this.#truth(key, answered.asOfIndex), answered.asOfIndex);
       this.#checkLookUp(key);
     }
   }
@@ -170,15 +170,15 @@ class Run {
     const { appliedIndex, horizon } = this.#cache;
     const index = (appliedIndex - (pick % (appliedIndex - horizon + 1))) as LogIndex;
     const value = this.#cache.pastValue(key, index);
-    if (value === undefined || (value.kind === 'list' && value.stretch.edges.length === 0 && !value.stretch.complete))
+    if (value === undefined || (value.kind === 'list' && value.prefix.edges.length === 0 && !value.prefix.complete))
       return;
     const expected = this.#truth(key, index);
     // More edges may be known than were asked for.
     const whole = value.kind === 'list' ? this.#truth({ ...key, length: 1_000 } as CacheKey, index) : expected;
     if (value.kind === 'list' && whole.kind === 'list') {
-      const { edges, complete } = value.stretch;
-      expect(edges, `was answered for ${index}`).toEqual(whole.stretch.edges.slice(0, edges.length));
-      if (complete) expect(edges).toHaveLength(whole.stretch.edges.length);
+      const { edges, complete } = value.prefix;
+      expect(edges, `was answered for ${index}`).toEqual(whole.prefix.edges.slice(0, edges.length));
+      if (complete) expect(edges).toHaveLength(whole.prefix.edges.length);
     } else expect(value, `was answered for ${index}`).toEqual(expected);
     if (index < appliedIndex) this.#seen.past += 1;
   }
@@ -190,9 +190,9 @@ class Run {
       const count = cache.count(key.from, key.type);
       if (count !== undefined) expect(count, 'was answered').toBe(truth?.count(key.from, key.type));
     } else if (key.kind === 'list') {
-      const stretch = cache.list(key.from, key.type, key.length);
+      const prefix = cache.list(key.from, key.type, key.length);
       const expected = truth?.list(key.from, key.type, key.length);
-      if (stretch !== undefined) expect(stretch.edges, 'was answered').toEqual(expected?.edges);
+      if (prefix !== undefined) expect(prefix.edges, 'was answered').toEqual(expected?.edges);
     }
   }
 
@@ -249,7 +249,7 @@ test('what entries say that were only noted is answered when it is asked for', (
         // The log holds everything about entities that were created in it.
         if (key.kind === 'entity' && made.has(key.id)) expect(answered).toBeDefined();
         if (answered === undefined || truth === undefined) continue;
-        assertTrue(key, answered.value, truth, answered.label);
+        assertTrue(key, answered.value, truth, answered.asOfIndex);
         recalled += 1;
       }
     },

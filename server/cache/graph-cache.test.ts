@@ -52,7 +52,7 @@ test('absent and empty are values, not misses', () => {
   const cache = cacheAt(5);
   cache.fill({ kind: 'entity', id: ann }, { kind: 'entity', entity: null }, at(5));
   cache.fill({ kind: 'unique', type: 'User', key: 'ann' }, { kind: 'unique', id: null }, at(5));
-  cache.fill(friends, { kind: 'list', stretch: { edges: [], complete: true } }, at(5));
+  cache.fill(friends, { kind: 'list', prefix: { edges: [], complete: true } }, at(5));
   expect([cache.entity(ann), cache.unique('User', 'ann')]).toEqual([null, null]);
   expect(cache.list(ann, 'friend', 20)).toEqual({ edges: [], complete: true });
   expect([cache.entity(bob), cache.unique('Photo', 'ann')]).toEqual([undefined, undefined]);
@@ -61,9 +61,9 @@ test('absent and empty are values, not misses', () => {
 
 test('a list answers counts and single edges: present in it, absent from a complete one, unknown past the end of another', () => {
   const cache = cacheAt(5);
-  cache.fill(friends, { kind: 'list', stretch: { edges: [edge(1, 3, 30), edge(1, 2, 20)], complete: true } }, at(5));
+  cache.fill(friends, { kind: 'list', prefix: { edges: [edge(1, 3, 30), edge(1, 2, 20)], complete: true } }, at(5));
   const cut: CacheKey = { ...friends, from: bob };
-  cache.fill(cut, { kind: 'list', stretch: { edges: [edge(2, 3, 30)], complete: false } }, at(5));
+  cache.fill(cut, { kind: 'list', prefix: { edges: [edge(2, 3, 30)], complete: false } }, at(5));
   expect([cache.count(ann, 'friend'), cache.count(bob, 'friend')]).toEqual([2, undefined]);
   expect(cache.association(ann, 'friend', bob)).toEqual(edge(1, 2, 20));
   expect([cache.association(ann, 'friend', id(9)), cache.association(bob, 'friend', id(9))]).toEqual([null, undefined]);
@@ -72,7 +72,7 @@ test('a list answers counts and single edges: present in it, absent from a compl
 test('a list answers as far as it reaches', () => {
   const cache = cacheAt(5);
   const edges = [edge(1, 4, 40), edge(1, 3, 30), edge(1, 2, 20)];
-  cache.fill(friends, { kind: 'list', stretch: { edges, complete: false } }, at(5));
+  cache.fill(friends, { kind: 'list', prefix: { edges, complete: false } }, at(5));
   expect(cache.list(ann, 'friend', 2)).toEqual({ edges: edges.slice(0, 2), complete: false });
   expect(cache.list(ann, 'friend', 3)).toEqual({ edges, complete: false });
   expect(cache.list(ann, 'friend', 4)).toBeUndefined();
@@ -168,7 +168,7 @@ test('a value from behind is rolled forward, and refused where the tail does not
   const cache = cacheAt(10);
   apply(cache, entry(11, put(edge(1, 2, 20))));
   apply(cache, entry(12, put(edge(1, 3, 30))));
-  const old = { kind: 'list', stretch: { edges: [], complete: true } } as const;
+  const old = { kind: 'list', prefix: { edges: [], complete: true } } as const;
   expect(cache.fill(friends, old, at(9))).toBe(false);
   expect(cache.fill(friends, old, at(11))).toBe(true);
   expect(cache.list(ann, 'friend', 5)?.edges.map(({ to }) => to)).toEqual([id(3)]);
@@ -180,19 +180,21 @@ test('a value from ahead is a miss until its index is applied, and no earlier en
   const cache = cacheAt(10);
   cache.fill({ kind: 'count', from: ann, type: 'friend' }, { kind: 'count', count: 5 }, at(12));
   expect(cache.count(ann, 'friend')).toBeUndefined();
-  expect(cache.labelOf({ kind: 'count', from: ann, type: 'friend' })).toBe(12);
+  expect(cache.asOfIndexOf({ kind: 'count', from: ann, type: 'friend' })).toBe(12);
   apply(cache, entry(11, { kind: 'count-put', from: ann, type: 'friend', count: 4 }));
-  expect([...cache.cachedValues()]).toMatchObject([{ value: { kind: 'count', count: 5 }, label: 12 }]);
+  expect([...cache.cachedValues()]).toMatchObject([{ value: { kind: 'count', count: 5 }, asOfIndex: 12 }]);
   apply(cache, entry(12, { kind: 'count-put', from: ann, type: 'friend', count: 5 }));
   expect(cache.count(ann, 'friend')).toBe(5);
   apply(cache, entry(13, { kind: 'count-put', from: ann, type: 'friend', count: 6 }));
-  expect([cache.count(ann, 'friend'), cache.labelOf({ kind: 'count', from: ann, type: 'friend' })]).toEqual([6, 13]);
+  expect([cache.count(ann, 'friend'), cache.asOfIndexOf({ kind: 'count', from: ann, type: 'friend' })]).toEqual([
+    6, 13,
+  ]);
 });
 
-test('a stretch that lost its last edge says nothing, unless it was complete', () => {
+test('a prefix that lost its last edge says nothing, unless it was complete', () => {
   const cache = cacheAt(10);
-  cache.fill(friends, { kind: 'list', stretch: { edges: [edge(1, 2, 20)], complete: false } }, at(10));
-  cache.fill({ ...friends, from: bob }, { kind: 'list', stretch: { edges: [edge(2, 1, 20)], complete: true } }, at(10));
+  cache.fill(friends, { kind: 'list', prefix: { edges: [edge(1, 2, 20)], complete: false } }, at(10));
+  cache.fill({ ...friends, from: bob }, { kind: 'list', prefix: { edges: [edge(2, 1, 20)], complete: true } }, at(10));
   const gone = (from: number, to: number): Effect => ({
     kind: 'association-removed',
     from: id(from),
@@ -205,16 +207,16 @@ test('a stretch that lost its last edge says nothing, unless it was complete', (
     undefined,
     { edges: [], complete: true },
   ]);
-  expect(cache.fill(friends, { kind: 'list', stretch: { edges: [], complete: false } }, at(11))).toBe(false);
+  expect(cache.fill(friends, { kind: 'list', prefix: { edges: [], complete: false } }, at(11))).toBe(false);
 });
 
 test('a shorter answer does not replace a longer one', () => {
   const cache = cacheAt(10);
   const edges = [edge(1, 3, 30), edge(1, 2, 20)];
-  cache.fill(friends, { kind: 'list', stretch: { edges, complete: false } }, at(10));
+  cache.fill(friends, { kind: 'list', prefix: { edges, complete: false } }, at(10));
   cache.fill(
     { ...friends, length: 1 },
-    { kind: 'list', stretch: { edges: edges.slice(0, 1), complete: false } },
+    { kind: 'list', prefix: { edges: edges.slice(0, 1), complete: false } },
     at(10),
   );
   expect(cache.list(ann, 'friend', 2)?.edges).toEqual(edges);

@@ -1,4 +1,4 @@
-import { absentValue, isAbsent, type CacheKey, type CacheValue, type ListStretch } from '#server/graph/cache-key.ts';
+import { absentValue, isAbsent, type CacheKey, type CacheValue, type ListPrefix } from '#server/graph/cache-key.ts';
 import { changedKey, type Effect, type ScannedEffect, type ScannedPayload } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
@@ -13,9 +13,9 @@ import { marks } from './record-table.ts';
 import { PastValues, rollForward, valueInTail, valueOf } from './values-in-tail.ts';
 import { Tail } from './tail.ts';
 
-export interface LabelledValue {
+export interface ValueAsOf {
   readonly value: CacheValue;
-  readonly label: LogIndex;
+  readonly asOfIndex: LogIndex;
 }
 
 export interface CacheStats {
@@ -25,15 +25,15 @@ export interface CacheStats {
   readonly misses: number;
 }
 
-const noEdges: ListStretch = { edges: [], complete: true };
+const noEdges: ListPrefix = { edges: [], complete: true };
 
 /**
- * The part of the graph that a node caches, kept true by the log. Invariant: every cached value equals replay(log up to max(label, P)) of
- * its key, where P is the applied index and the label is the index at which a loaded value was true. Each entry that is applied updates the
- * cached values that it changes. So all values are true at P, except those that a fill brought from ahead of P; only these keep a label.
+ * The part of the graph that a node caches, kept true by the log. Invariant: every cached value equals replay(log up to max(asOfIndex, P)) of
+ * its key, where P is the applied index and the `asOfIndex` is the index at which a loaded value was true. Each entry that is applied updates the
+ * cached values that it changes. So all values are true at P, except those that a fill brought from ahead of P; only these keep an `asOfIndex`.
  *
  * A look-up answers what is true at P: a value, null for known absence, undefined for a miss. A value from ahead is a miss until P reaches
- * its label. So everything that a reader finds without waiting in between belongs to one log index.
+ * its `asOfIndex`. So everything that a reader finds without waiting in between belongs to one log index.
  */
 export class GraphCache implements GraphView {
   readonly tail: Tail;
@@ -41,8 +41,8 @@ export class GraphCache implements GraphView {
   readonly bytesMax: number;
   readonly #records: CacheRecords;
   readonly #past: PastValues;
-  /** The labels of records marked as ahead. Invariant: each is greater than P. */
-  readonly #labels = new Map<number, LogIndex>();
+  /** The indexes of records marked as ahead. Invariant: each is greater than P. */
+  readonly #asOfIndexes = new Map<number, LogIndex>();
   #appliedIndex: LogIndex;
   /** Lists that are not cached, of entities that got an edge in the entry that is being applied. */
   #grown: CacheKey[] = [];
@@ -58,7 +58,7 @@ export class GraphCache implements GraphView {
     this.#records = new CacheRecords({
       bytesMax,
       onForgotten: (record) => {
-        this.#labels.delete(record);
+        this.#asOfIndexes.delete(record);
         this.coverage.onForgotten(record);
       },
       onFull: () => this.coverage.end(),
@@ -71,15 +71,15 @@ export class GraphCache implements GraphView {
     return this.#appliedIndex;
   }
 
-  /** H, the horizon of the tail. Fills with an older label are refused. */
+  /** H, the horizon of the tail. Fills with an older `asOfIndex` are refused. */
   get horizon(): LogIndex {
     return this.tail.horizon;
   }
 
   /** Whether no cached value can change with this entry: nothing is cached, or only values from ahead that include it. */
   includes(index: LogIndex): boolean {
-    if (this.coverage.isTracking || this.#labels.size < this.#records.table.size) return false;
-    for (const label of this.#labels.values()) if (label < index) return false;
+    if (this.coverage.isTracking || this.#asOfIndexes.size < this.#records.table.size) return false;
+    for (const asOfIndex of this.#asOfIndexes.values()) if (asOfIndex < index) return false;
     return true;
   }
 
@@ -111,8 +111,8 @@ export class GraphCache implements GraphView {
     return this.#counted(isRecalled ? this.#count(from, type) : found);
   }
 
-  /** The newest `length` edges, or all of them; undefined if the cached stretch is too short. */
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
+  /** The newest `length` edges, or all of them; undefined if the cached prefix is too short. */
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
     const found = this.#list(from, type, length);
     const isRecalled = found === undefined && this.#recall({ kind: 'list', from, type, length });
     return this.#counted(isRecalled ? this.#list(from, type, length) : found);
@@ -132,7 +132,7 @@ export class GraphCache implements GraphView {
       for (const { effects } of scanned.records) for (const effect of effects) this.#roll(effect, index);
     }
     this.#appliedIndex = index;
-    this.#reachLabels();
+    this.#reachAsOfIndexes();
     for (const list of this.#grown) if (this.#records.recordOf(list) < 0) this.#recall(list);
     this.#grown = [];
     this.#records.eviction.makeRoom();
@@ -146,29 +146,29 @@ export class GraphCache implements GraphView {
     assert(this.includes(index), `entry ${index} is only noted, and may change a cached value`);
     const scanned = this.tail.append(entry);
     this.#appliedIndex = index;
-    this.#reachLabels();
+    this.#reachAsOfIndexes();
     return scanned;
   }
 
   /**
-   * Caches a value that was true at `label`, according to its source. If the label is behind P, the value is first brought up to date with
-   * the entries since then. Returns false if the label is older than the horizon, so that these entries are no longer held, or if the value
-   * cannot be cached (`CacheRecords.put`). Then load it again, with a later label.
+   * Caches a value that was true at `asOfIndex`, according to its source. If the `asOfIndex` is behind P, the value is first brought up to date with
+   * the entries since then. Returns false if the `asOfIndex` is older than the horizon, so that these entries are no longer held, or if the value
+   * cannot be cached (`CacheRecords.put`). Then load it again, with a later `asOfIndex`.
    */
-  fill(key: CacheKey, value: CacheValue, label: LogIndex): boolean {
-    const rolled = this.rollForward({ key, value, from: label });
+  fill(key: CacheKey, value: CacheValue, asOfIndex: LogIndex): boolean {
+    const rolled = this.rollForward({ key, value, from: asOfIndex });
     if (rolled === undefined) return false;
     const found = this.#records.recordOf(key);
     if (found < 0 && this.coverage.covers(key)) return true;
     const isNews = found < 0 || this.#records.has(found, marks.ahead) || this.#saysMore(rolled, found);
     const record = isNews ? this.#records.put(key, rolled) : found;
     if (record < 0) return false;
-    if (isNews) this.#setLabel(record, label);
+    if (isNews) this.#setLabel(record, asOfIndex);
     this.#records.eviction.makeRoom();
     return true;
   }
 
-  /** Whether the value is cached, perhaps from ahead or as a shorter stretch, or is known to be absent. Eviction does not count this as a use. */
+  /** Whether the value is cached, perhaps from ahead or as a shorter prefix, or is known to be absent. Eviction does not count this as a use. */
   holds(key: CacheKey): boolean {
     return this.#records.recordOf(key) >= 0 || this.coverage.covers(key);
   }
@@ -194,50 +194,50 @@ export class GraphCache implements GraphView {
   pastValue(key: CacheKey, index: LogIndex): CacheValue | undefined {
     const current = (wanted: CacheKey): CacheValue | undefined => {
       const found = this.valueAt(wanted);
-      return found?.label === this.#appliedIndex ? found.value : undefined;
+      return found?.asOfIndex === this.#appliedIndex ? found.value : undefined;
     };
     return this.#counted(this.#past.valueAt(key, index, current));
   }
 
-  /** Answers another node's fill: the cached value and max(label, P), read together. For a list: as many edges as asked for, or all. */
-  valueAt(key: CacheKey): LabelledValue | undefined {
+  /** Answers another node's fill: the cached value and max(asOfIndex, P), read together. For a list: as many edges as asked for, or all. */
+  valueAt(key: CacheKey): ValueAsOf | undefined {
     const found = this.#valueAtApplied(key);
     const value = found === undefined && this.#recall(key) ? this.#valueAtApplied(key) : found;
-    if (value !== undefined) return { value, label: this.#appliedIndex };
+    if (value !== undefined) return { value, asOfIndex: this.#appliedIndex };
     const record = this.#records.recordOf(key);
-    const label = this.#labels.get(record);
-    if (label === undefined || (key.kind === 'list' && !this.#reaches(record, key.length))) return undefined;
-    return { value: this.#records.valueAt(record, key.kind === 'list' ? key.length : undefined), label };
+    const asOfIndex = this.#asOfIndexes.get(record);
+    if (asOfIndex === undefined || (key.kind === 'list' && !this.#reaches(record, key.length))) return undefined;
+    return { value: this.#records.valueAt(record, key.kind === 'list' ? key.length : undefined), asOfIndex };
   }
 
   /** The index at which look-ups can answer: P if they can now, a later one for a value from ahead, undefined for a miss. */
-  labelOf(key: CacheKey): LogIndex | undefined {
-    return this.valueAt(key)?.label;
+  asOfIndexOf(key: CacheKey): LogIndex | undefined {
+    return this.valueAt(key)?.asOfIndex;
   }
 
   /** Forgets everything and continues after `horizon`, after a snapshot or a gap in the log. */
   clear(horizon: LogIndex): void {
     this.#records.clear();
     this.coverage.end();
-    this.#labels.clear();
+    this.#asOfIndexes.clear();
     this.tail.clear(horizon);
     this.#past.clear();
     this.#appliedIndex = horizon;
   }
 
   /** Everything that is cached, for checks in tests. */
-  *cachedValues(): Generator<LabelledValue & { readonly key: CacheKey }> {
+  *cachedValues(): Generator<ValueAsOf & { readonly key: CacheKey }> {
     for (const record of this.#records.table.records()) {
-      const label = this.#labels.get(record) ?? this.#appliedIndex;
-      yield { key: this.#records.keyOf(record), value: this.#records.valueAt(record), label };
+      const asOfIndex = this.#asOfIndexes.get(record) ?? this.#appliedIndex;
+      yield { key: this.#records.keyOf(record), value: this.#records.valueAt(record), asOfIndex };
     }
   }
 
   /** For tests: walks through everything. */
   assertInvariants(): void {
     this.#records.eviction.assertInvariants();
-    for (const label of this.#labels.values()) {
-      assert(label > this.#appliedIndex, `the label ${label} was reached at ${this.#appliedIndex}`);
+    for (const asOfIndex of this.#asOfIndexes.values()) {
+      assert(asOfIndex > this.#appliedIndex, `the asOfIndex ${asOfIndex} was reached at ${this.#appliedIndex}`);
     }
   }
 
@@ -292,7 +292,7 @@ export class GraphCache implements GraphView {
     return this.#reached(record) ? this.#records.uniqueAt(record) : undefined;
   }
 
-  /** From the edge's own record, or from its list: an edge in the stretch exists, and one that a complete stretch lacks does not. */
+  /** From the edge's own record, or from its list: an edge in the prefix exists, and one that a complete prefix lacks does not. */
   #association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
     const record = this.#records.associationRecord(from, type, to);
     if (this.#reached(record)) return this.#records.associationAt(record);
@@ -312,11 +312,11 @@ export class GraphCache implements GraphView {
       : undefined;
   }
 
-  #list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
+  #list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
     const record = this.#records.listRecord(from, type);
     if (record < 0) return this.coverage.isEmpty(from, type) ? noEdges : undefined;
     if (!this.#reaches(record, length) || !this.#reached(record)) return undefined;
-    return this.#records.stretchAt(record, length);
+    return this.#records.prefixAt(record, length);
   }
 
   #reaches(record: number, length: number): boolean {
@@ -342,8 +342,8 @@ export class GraphCache implements GraphView {
         return count === undefined ? undefined : { kind: 'count', count };
       }
       case 'list': {
-        const stretch = this.#list(key.from, key.type, key.length);
-        return stretch === undefined ? undefined : { kind: 'list', stretch };
+        const prefix = this.#list(key.from, key.type, key.length);
+        return prefix === undefined ? undefined : { kind: 'list', prefix };
       }
     }
   }
@@ -386,7 +386,7 @@ export class GraphCache implements GraphView {
     else if (list >= 0) this.#records.drop(list);
   }
 
-  /** A record that is still marked as ahead has a label of at least the entry's index, so its value includes the effect already. */
+  /** A record that is still marked as ahead has an `asOfIndex` of at least the entry's index, so its value includes the effect already. */
   #isRolled(record: number): boolean {
     return record >= 0 && !this.#records.has(record, marks.ahead);
   }
@@ -439,21 +439,21 @@ export class GraphCache implements GraphView {
   /** Whether a value has more edges than the cached one, or is complete. Both are true at P, so only lists can differ. */
   #saysMore(value: CacheValue, record: number): boolean {
     if (value.kind !== 'list' || this.#records.isComplete(record)) return false;
-    return value.stretch.complete || value.stretch.edges.length > this.#records.lengthAt(record);
+    return value.prefix.complete || value.prefix.edges.length > this.#records.lengthAt(record);
   }
 
-  #setLabel(record: number, label: LogIndex): void {
-    const isAhead = label > this.#appliedIndex;
+  #setLabel(record: number, asOfIndex: LogIndex): void {
+    const isAhead = asOfIndex > this.#appliedIndex;
     this.#records.mark(record, marks.ahead, isAhead);
-    if (isAhead) this.#labels.set(record, label);
-    else this.#labels.delete(record);
+    if (isAhead) this.#asOfIndexes.set(record, asOfIndex);
+    else this.#asOfIndexes.delete(record);
   }
 
-  #reachLabels(): void {
-    for (const [record, label] of this.#labels) {
-      if (label > this.#appliedIndex) continue;
+  #reachAsOfIndexes(): void {
+    for (const [record, asOfIndex] of this.#asOfIndexes) {
+      if (asOfIndex > this.#appliedIndex) continue;
       this.#records.mark(record, marks.ahead, false);
-      this.#labels.delete(record);
+      this.#asOfIndexes.delete(record);
     }
   }
 }

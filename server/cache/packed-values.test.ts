@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import * as fc from 'fast-check';
 import type { Entity, Properties, Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import type { CacheValue, ListStretch } from '#server/graph/cache-key.ts';
+import type { CacheValue, ListPrefix } from '#server/graph/cache-key.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { PackedEntities, EdgeLists, edgesHeldMax } from './packed-values.ts';
 import { rollForward } from './values-in-tail.ts';
@@ -61,7 +61,7 @@ test('the properties of a large entity are parsed once, when they are first read
   expect(Math.floor(parsedCharacters() / JSON.stringify(large.properties).length)).toBe(1);
 });
 
-/** Goal: packed stretches behave like the plain ones of `rollForward`. Method: the same random edges are put and removed in both. */
+/** Goal: packed prefixes behave like the plain ones of `rollForward`. Method: the same random edges are put and removed in both. */
 
 const from = 1 as EntityId;
 const owner = { from, type: 'friend' };
@@ -76,7 +76,7 @@ const change = fc.record({
   kind: fc.constantFrom('put', 'put', 'put', 'put with properties', 'remove'),
 });
 
-test('a packed stretch is rolled forward as a plain one is', () => {
+test('a packed prefix is rolled forward as a plain one is', () => {
   const edges = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 100, max: 200 })), {
     selector: ([to]) => to,
     maxLength: 80,
@@ -87,7 +87,7 @@ test('a packed stretch is rolled forward as a plain one is', () => {
     const sorted = pairs
       .map(([to, time]) => edge(to, time))
       .sort((left, right) => right.time - left.time || right.to - left.to);
-    let plain: CacheValue = { kind: 'list', stretch: { edges: sorted, complete } };
+    let plain: CacheValue = { kind: 'list', prefix: { edges: sorted, complete } };
     const lists = new EdgeLists();
     let list = lists.add(sorted);
     for (const step of steps) {
@@ -103,13 +103,13 @@ test('a packed stretch is rolled forward as a plain one is', () => {
         step.kind === 'remove'
           ? lists.remove(list, association.to)
           : lists.put(list, association, { complete, isNew }).place;
-      expect(lists.newest(owner, list, 1000)).toEqual((plain as { stretch: ListStretch }).stretch.edges);
+      expect(lists.newest(owner, list, 1000)).toEqual((plain as { prefix: ListPrefix }).prefix.edges);
     }
-    // Edges that left the stretch take no memory any more.
+    // Edges that left the prefix take no memory any more.
     const fresh = new EdgeLists();
-    expect(lists.bytes(list)).toBe(fresh.bytes(fresh.add((plain as { stretch: ListStretch }).stretch.edges)));
+    expect(lists.bytes(list)).toBe(fresh.bytes(fresh.add((plain as { prefix: ListPrefix }).prefix.edges)));
     expect(lists.edge(owner, list, 50 as EntityId)).toEqual(
-      (plain as { stretch: ListStretch }).stretch.edges.find(({ to }) => to === 50) ?? null,
+      (plain as { prefix: ListPrefix }).prefix.edges.find(({ to }) => to === 50) ?? null,
     );
   });
   fc.assert(property, { numRuns: 60 });

@@ -100,7 +100,7 @@ function entityOf(text: string): Entity {
 }
 
 /**
- * The edges of a list stretch as one array of plain numbers, three to an edge: to, time, version. Oldest first, so that a new edge, which
+ * The edges of a list prefix as one array of plain numbers, three to an edge: to, time, version. Oldest first, so that a new edge, which
  * nearly always is the newest, goes to the end. V8 keeps such an array as bare doubles: 24 bytes an edge and 48 for the array.
  */
 type PackedEdges = number[];
@@ -152,7 +152,7 @@ function bytesOf(properties: HeldProperties): number {
   return 40 + (typeof properties === 'string' ? textBytes(properties) : propertiesBytes(properties));
 }
 
-/** Stretches of lists, each found by a number, its place. The few properties of edges are kept beside their list. */
+/** Prefixes of lists, each found by a number, its place. The few properties of edges are kept beside their list. */
 export class EdgeLists {
   readonly #packed = new ValuePool<PackedEdges>();
   readonly #properties = new Map<number, EdgeProperties>();
@@ -193,19 +193,19 @@ export class EdgeLists {
   }
 
   /**
-   * Adds an edge or moves it to its new time. An edge past the end of an incomplete stretch is left out. Returns the new place of the
-   * stretch, and whether it is still complete. `isNew`: the stretch does not hold the edge, so it need not be searched.
+   * Adds an edge or moves it to its new time. An edge past the end of an incomplete prefix is left out. Returns the new place of the
+   * prefix, and whether it is still complete. `isNew`: the prefix does not hold the edge, so it need not be searched.
    */
   put(
     list: number,
     edge: Association,
-    stretch: { readonly complete: boolean; readonly isNew: boolean },
+    prefix: { readonly complete: boolean; readonly isNew: boolean },
   ): { readonly place: number; readonly complete: boolean } {
     let packed = this.#get(list);
     const oldest = packed.length === 0 ? null : positionAt(packed, 0);
-    const present = stretch.isNew ? -1 : placeOfEdge(packed, edge.to);
+    const present = prefix.isNew ? -1 : placeOfEdge(packed, edge.to);
     if (present >= 0) packed = withoutEdge(packed, present);
-    const isInside = stretch.complete || (oldest !== null && comparePositions(edge, oldest) <= 0);
+    const isInside = prefix.complete || (oldest !== null && comparePositions(edge, oldest) <= 0);
     if (isInside) packed = withEdge(packed, placeFor(packed, edge), edge);
 
     const tooLong = edgesIn(packed) > edgesHeldMax;
@@ -214,7 +214,7 @@ export class EdgeLists {
     if (isInside) this.#keepProperties(place, edge);
     else this.#properties.get(place)?.delete(edge.to);
     if (tooLong) this.#dropPropertiesOf(place, packed, cut);
-    return { place, complete: stretch.complete && !tooLong };
+    return { place, complete: prefix.complete && !tooLong };
   }
 
   remove(list: number, to: EntityId): number {

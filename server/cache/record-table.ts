@@ -12,7 +12,7 @@ export const usesMask = 7;
 export const marks = {
   /** For a list: it is complete. For a count: each edge of its list has a record of its own. */
   yes: 8,
-  /** True at a label that this node has not reached yet. */
+  /** True at an `asOfIndex` that this node has not reached yet. */
   ahead: 16,
   /** Cannot be found any more. Its number is freed when eviction reaches it. */
   dead: 32,

@@ -20,16 +20,16 @@ class Source {
     },
   });
 
-  land(turn: number, label: number): void {
+  land(turn: number, asOfIndex: number): void {
     const { keys, answer } = this.asked[turn] ?? {};
-    answer?.resolve({ label: at(label), values: (keys ?? []).map((key) => valueOf(key, label)) });
+    answer?.resolve({ asOfIndex: at(asOfIndex), values: (keys ?? []).map((key) => valueOf(key, asOfIndex)) });
   }
 }
 
-function valueOf(key: CacheKey, label: number): CacheValue {
-  if (key.kind !== 'list') return { kind: 'count', count: label };
+function valueOf(key: CacheKey, asOfIndex: number): CacheValue {
+  if (key.kind !== 'list') return { kind: 'count', count: asOfIndex };
   const edge = { from: key.from, type: key.type, to: id(7), time: 1, properties: {}, version: at(1) };
-  return { kind: 'list', stretch: { edges: Array.from({ length: key.length }, () => edge), complete: false } };
+  return { kind: 'list', prefix: { edges: Array.from({ length: key.length }, () => edge), complete: false } };
 }
 
 const at = (index: number): LogIndex => index as LogIndex;
@@ -44,7 +44,7 @@ test('ten thousand readers of a cold list cost one fetch', async () => {
   const loads = Array.from({ length: 10_000 }, () => source.flights.load([list(1, 20)], at(0)));
   expect(source.asked.length).toBe(1);
   source.land(0, 5);
-  for (const { labels } of await Promise.all(loads)) expect(labels).toEqual([5]);
+  for (const { asOfIndexes } of await Promise.all(loads)) expect(asOfIndexes).toEqual([5]);
   expect(source.flights.size).toBe(0);
 });
 
@@ -58,38 +58,38 @@ test('one call starts what is not under way in one fetch, and gets everything in
   ]);
   source.land(1, 9);
   source.land(0, 4);
-  expect((await first).labels).toEqual([4, 4]);
-  expect((await second).labels).toEqual([9, 4, 9]);
+  expect((await first).asOfIndexes).toEqual([4, 4]);
+  expect((await second).asOfIndexes).toEqual([9, 4, 9]);
 });
 
-test('a joiner that needs a later label starts the next flight, and others join that one', async () => {
+test('a joiner that needs a later `asOfIndex` starts the next flight, and others join that one', async () => {
   const source = new Source();
   const early = source.flights.load([count(1)], at(3));
   const late = source.flights.load([count(1)], at(8));
   const latest = source.flights.load([count(1)], at(9));
   source.land(0, 5);
-  expect((await early).labels).toEqual([5]);
+  expect((await early).asOfIndexes).toEqual([5]);
   await settle();
   expect(source.asked.map(({ min }) => min)).toEqual([3, 8]);
   source.land(1, 8);
-  expect((await late).labels).toEqual([8]);
+  expect((await late).asOfIndexes).toEqual([8]);
   await settle();
   expect(source.asked.map(({ min }) => min)).toEqual([3, 8, 9]);
   source.land(2, 10);
-  expect((await latest).labels).toEqual([10]);
+  expect((await latest).asOfIndexes).toEqual([10]);
 });
 
-test('a joiner that needs a longer stretch asks again, and one that needs a shorter one does not', async () => {
+test('a joiner that needs a longer prefix asks again, and one that needs a shorter one does not', async () => {
   const source = new Source();
   const twenty = source.flights.load([list(1, 20)], at(0));
   const ten = source.flights.load([list(1, 10)], at(0));
   const fifty = source.flights.load([list(1, 50)], at(0));
   source.land(0, 5);
-  expect((await twenty).labels).toEqual(await ten.then(({ labels }) => labels));
+  expect((await twenty).asOfIndexes).toEqual(await ten.then(({ asOfIndexes }) => asOfIndexes));
   await settle();
   expect(source.asked[1]?.keys).toEqual([list(1, 50)]);
   source.land(1, 6);
-  expect((await fifty).labels).toEqual([6]);
+  expect((await fifty).asOfIndexes).toEqual([6]);
 });
 
 test('the same list asked for twice in one call is asked for once, as long as the longer', async () => {
@@ -97,7 +97,7 @@ test('the same list asked for twice in one call is asked for once, as long as th
   const load = source.flights.load([list(1, 10), list(1, 30)], at(0));
   expect(source.asked.map(({ keys }) => keys)).toEqual([[list(1, 30)]]);
   source.land(0, 5);
-  expect((await load).labels).toEqual([5, 5]);
+  expect((await load).asOfIndexes).toEqual([5, 5]);
 });
 
 test('a flight that fails fails everyone in it, and the next one starts anew', async () => {
@@ -123,7 +123,7 @@ test('another leader fails all flights, and what still lands is not listened to'
   await settle();
   expect(source.flights.size).toBe(1);
   source.land(1, 7);
-  expect((await after).labels).toEqual([7]);
+  expect((await after).asOfIndexes).toEqual([7]);
 });
 
 test('a source that never gets fresh enough is given up', async () => {

@@ -2,37 +2,37 @@ import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { cacheKeyText, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { LabelledValue } from './graph-cache.ts';
+import type { ValueAsOf } from './graph-cache.ts';
 
-/** Values in the order of the keys, all true at `label`. */
+/** Values in the order of the keys, all true at `asOfIndex`. */
 export interface Fetched {
-  readonly label: LogIndex;
+  readonly asOfIndex: LogIndex;
   readonly values: readonly CacheValue[];
 }
 
-/** Asks the next level: the leader, or the database. The label must be at least `min`. */
+/** Asks the next level: the leader, or the database. The `asOfIndex` must be at least `min`. */
 export type Fetch = (keys: readonly CacheKey[], min: LogIndex) => Promise<Fetched>;
 
-/** Values and labels in the order of the keys. Different fetches may have brought them, so each value has its own label. */
+/** Values and indexes in the order of the keys. Different fetches may have brought them, so each value has its own `asOfIndex`. */
 export interface Loaded {
   readonly values: readonly CacheValue[];
-  readonly labels: readonly LogIndex[];
+  readonly asOfIndexes: readonly LogIndex[];
 }
 
 interface Flight {
-  /** For a list: the length of the stretch that was asked for; else 0. */
+  /** For a list: the length of the prefix that was asked for; else 0. */
   readonly length: number;
   readonly place: number;
   /** The answer to the fetch, which all of its keys share. */
   readonly fetched: PromiseWithResolvers<Fetched>;
 }
 
-/** The most fetches that one call waits for: while the label of an answer is too old, it joins or starts the next one. */
+/** The most fetches that one call waits for: while the `asOfIndex` of an answer is too old, it joins or starts the next one. */
 const roundsMax = 8;
 
 /**
  * Fetches values, with at most one fetch under way for each key. A caller that wants a key under way waits for that fetch. The key is
- * fetched again only if the answer has too old a label, or too short a stretch. The new keys of one call go into one fetch. Nothing is kept
+ * fetched again only if the answer has too old an `asOfIndex`, or too short a prefix. The new keys of one call go into one fetch. Nothing is kept
  * after the answer, so memory is bounded by the keys that callers wait for.
  */
 export class SingleFlight {
@@ -48,12 +48,12 @@ export class SingleFlight {
   }
 
   /**
-   * Values with their labels, none below `min`, in the order of the keys. Rejects with the error of the fetch or of `failAll`, or with BUSY
+   * Values with their indexes, none below `min`, in the order of the keys. Rejects with the error of the fetch or of `failAll`, or with BUSY
    * after `roundsMax` answers that did not suffice.
    */
   async load(keys: readonly CacheKey[], min: LogIndex): Promise<Loaded> {
     const values: CacheValue[] = [];
-    const labels: LogIndex[] = [];
+    const asOfIndexes: LogIndex[] = [];
     let missing = keys.map((key, place) => ({ key, place }));
     for (let round = 0; missing.length > 0; round++) {
       if (round === roundsMax) {
@@ -65,14 +65,14 @@ export class SingleFlight {
       );
       const landed = await Promise.all(flights.map((flight) => flight.fetched.promise));
       missing = missing.filter(({ key, place }, turn) => {
-        const { value, label, length } = valueOf(flights[turn], landed[turn]);
-        if (label < min || !isLongEnough(key, value, length)) return true;
+        const { value, asOfIndex, length } = valueOf(flights[turn], landed[turn]);
+        if (asOfIndex < min || !isLongEnough(key, value, length)) return true;
         values[place] = value;
-        labels[place] = label;
+        asOfIndexes[place] = asOfIndex;
         return false;
       });
     }
-    return { values, labels };
+    return { values, asOfIndexes };
   }
 
   /** For when the leader changed and the source must not be used any more: every flight fails, and late answers are ignored. */
@@ -127,18 +127,15 @@ export class SingleFlight {
   }
 }
 
-function valueOf(
-  flight: Flight | undefined,
-  fetched: Fetched | undefined,
-): LabelledValue & { readonly length: number } {
+function valueOf(flight: Flight | undefined, fetched: Fetched | undefined): ValueAsOf & { readonly length: number } {
   const value = fetched?.values[flight?.place ?? -1];
   assert(value !== undefined && fetched !== undefined && flight !== undefined, 'a flight landed without its value');
-  return { value, label: fetched.label, length: flight.length };
+  return { value, asOfIndex: fetched.asOfIndex, length: flight.length };
 }
 
 function isLongEnough(key: CacheKey, value: CacheValue, length: number): boolean {
   if (key.kind !== 'list' || value.kind !== 'list') return true;
-  return length >= key.length || value.stretch.complete || value.stretch.edges.length >= key.length;
+  return length >= key.length || value.prefix.complete || value.prefix.edges.length >= key.length;
 }
 
 function lengthOf(key: CacheKey): number {

@@ -242,7 +242,7 @@ test('an effect of a record with thousands of them is found without reading the 
   }
 });
 
-test('touches of one entry and of many go on over any number of stretches', () => {
+test('touches of one entry and of many go on over any number of segments', () => {
   const tail = new Tail(at(0));
   const edges = Array.from({ length: 30_000 }, (_, place) => count(place + 1, 'friend', place));
   for (let index = 1; index <= 9; index++) {

@@ -354,18 +354,18 @@ class RecentEntries {
 /** An index of the tail's effects by the things they are about, so that a fill of hundreds of keys does not read thousands of entries. */
 class TouchedIndex {
   /** The oldest first. Invariant: each begins with the last entry of the one before, or later. */
-  #stretches: TouchedStretch[] = [];
-  /** The touches of the oldest stretch whose entries are no longer held. */
+  #segments: TouchedSegment[] = [];
+  /** The touches of the oldest segment whose entries are no longer held. */
   #gone = 0;
   size = 0;
 
   /** Returns the function that adds the touches of an entry. Entries must come in the order of the log. */
   adding(index: LogIndex): OnTouch {
-    let stretch = this.#stretches.at(-1) ?? this.#begin(index);
+    let segment = this.#segments.at(-1) ?? this.#begin(index);
     return (identity, aspect, place) => {
-      if (!stretch.add({ identity, aspect, index, place })) {
-        stretch = this.#begin(index);
-        stretch.add({ identity, aspect, index, place });
+      if (!segment.add({ identity, aspect, index, place })) {
+        segment = this.#begin(index);
+        segment.add({ identity, aspect, index, place });
       }
       this.size += 1;
     };
@@ -373,27 +373,27 @@ class TouchedIndex {
 
   /** Calls `onFound` once for each effect with this touch in entries after an index, the newest first, until it returns true. */
   visit(touch: Touch, after: LogIndex, onFound: OnFound): void {
-    // Two things that an effect is about may have the same numbers. Its touches then follow each other, also across stretches.
+    // Two things that an effect is about may have the same numbers. Its touches then follow each other, also across segments.
     let last: { readonly index: LogIndex; readonly place: number } | null = null;
     const onTouch: OnFound = (index, place) => {
       if (last !== null && last.index === index && last.place === place) return false;
       last = { index, place };
       return onFound(index, place);
     };
-    for (let place = this.#stretches.length - 1; place >= 0; place--) {
-      const stretch = this.#stretches[place];
-      if (stretch === undefined || stretch.last <= after || stretch.visit(touch, after, onTouch)) return;
+    for (let place = this.#segments.length - 1; place >= 0; place--) {
+      const segment = this.#segments[place];
+      if (segment === undefined || segment.last <= after || segment.visit(touch, after, onTouch)) return;
     }
   }
 
-  /** Forgets the entries up to an index. The newest stretch is kept, because it has room for more. */
+  /** Forgets the entries up to an index. The newest segment is kept, because it has room for more. */
   trim(horizon: LogIndex): void {
-    let [oldest] = this.#stretches;
-    while (oldest !== undefined && oldest.last <= horizon && this.#stretches.length > 1) {
+    let [oldest] = this.#segments;
+    while (oldest !== undefined && oldest.last <= horizon && this.#segments.length > 1) {
       this.size -= oldest.size - this.#gone;
       this.#gone = 0;
-      this.#stretches.shift();
-      [oldest] = this.#stretches;
+      this.#segments.shift();
+      [oldest] = this.#segments;
     }
     if (oldest === undefined) return;
     const gone = oldest.countTo(horizon);
@@ -402,15 +402,15 @@ class TouchedIndex {
   }
 
   clear(): void {
-    this.#stretches = [];
+    this.#segments = [];
     this.#gone = 0;
     this.size = 0;
   }
 
-  #begin(index: LogIndex): TouchedStretch {
-    const stretch = new TouchedStretch(index);
-    this.#stretches.push(stretch);
-    return stretch;
+  #begin(index: LogIndex): TouchedSegment {
+    const segment = new TouchedSegment(index);
+    this.#segments.push(segment);
+    return segment;
   }
 }
 
@@ -432,10 +432,10 @@ interface AddedTouch {
 }
 
 /**
- * Up to 65,535 touches of consecutive entries, in typed arrays, so that the garbage collector has nothing to traverse. The whole stretch is
+ * Up to 65,535 touches of consecutive entries, in typed arrays, so that the garbage collector has nothing to traverse. The whole segment is
  * released with its last entry. Touches whose identities have the same low 16 bits form a chain, from the newest to the oldest.
  */
-class TouchedStretch {
+class TouchedSegment {
   /** The index that entries are counted from. */
   readonly first: LogIndex;
   last: LogIndex;
@@ -453,7 +453,7 @@ class TouchedStretch {
     this.last = first;
   }
 
-  /** Adds a touch. They must come in the order of the log. False: the stretch is full, and a new one has to begin. */
+  /** Adds a touch. They must come in the order of the log. False: the segment is full, and a new one has to begin. */
   add(touch: AddedTouch): boolean {
     const { identity, aspect, index, place } = touch;
     const entry = index - this.first;

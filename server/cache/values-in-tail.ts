@@ -16,7 +16,7 @@ export function rollForward(value: CacheValue, effects: readonly Effect[]): Cach
     if (effect.kind === 'association-put') changes.set(effect.association.to, effect.association);
     if (effect.kind === 'association-removed') changes.set(effect.to, null);
   }
-  return { kind: 'list', stretch: withChanges(value.stretch, changes) };
+  return { kind: 'list', prefix: withChanges(value.prefix, changes) };
 }
 
 /**

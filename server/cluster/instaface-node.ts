@@ -7,9 +7,9 @@ import type { Channel, Payload } from '#consensus/transport/links.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import { readMemberAddress } from './membership/address-book.ts';
-import { isHeardByParts, type OnEntry } from './replica/applier.ts';
-import type { MemberCalls } from './replica/remote-member.ts';
-import { ReplicaFeed, SharedEntries, type ReplicaFeedOptions } from './replica/replica-feed.ts';
+import { isReadByParts, type OnEntry } from './read-view/applier.ts';
+import type { MemberCalls } from './read-view/remote-member.ts';
+import { ReadViewFeed, SharedEntries, type ReadViewFeedOptions } from './read-view/read-view-feed.ts';
 import { CommittedBefore, bestSuccessor, nodeRoleOf, type RaftStatusWatch } from './raft-status.ts';
 import type {
   ClusterEventsOptions,
@@ -31,7 +31,7 @@ import { tellOfRepairs } from './telemetry/own-events.ts';
 const handOverMsMax = 800;
 /** How long a node that stops as the leader may take to write the rest of the log to the database. */
 const lastWriteMsMax = 1_000;
-/** How much of the log may wait for a replica in another thread, as a part of the memory for its cache. */
+/** How much of the log may wait for a read view in another thread, as a part of the memory for its cache. */
 const unappliedShare = 1 / 4;
 
 /**
@@ -46,32 +46,32 @@ export class InstafaceNode implements NodeService {
   readonly #startedWith: LogIndex;
   readonly #committedBefore: CommittedBefore;
   #hasBeenReady = false;
-  /** Replicas in other threads, which follow this member. */
-  readonly #feeds = new Set<ReplicaFeed>();
+  /** Read views in other threads, which follow this member. */
+  readonly #feeds = new Set<ReadViewFeed>();
   readonly #shared = new SharedEntries();
   readonly #toldWarnings = new LogPauses();
 
   // What one part does alone.
-  readonly openRead: NodeService['openRead'] = (options) => this.#parts.replica.openRead(options);
-  readonly mutate: NodeService['mutate'] = (request) => this.#parts.replica.mutate(request);
+  readonly openRead: NodeService['openRead'] = (options) => this.#parts.readView.openRead(options);
+  readonly mutate: NodeService['mutate'] = (request) => this.#parts.readView.mutate(request);
   readonly mutationStatus: NodeService['mutationStatus'] = (key, client) =>
-    this.#parts.replica.mutationStatus(key, client);
-  readonly changes: NodeService['changes'] = (options) => this.#parts.replica.changes(options);
-  readonly untilTouched: NodeService['untilTouched'] = (options) => this.#parts.replica.untilTouched(options);
+    this.#parts.readView.mutationStatus(key, client);
+  readonly changes: NodeService['changes'] = (options) => this.#parts.readView.changes(options);
+  readonly untilTouched: NodeService['untilTouched'] = (options) => this.#parts.readView.untilTouched(options);
   readonly setPlugged: NodeService['setPlugged'] = (...node) => this.#parts.operator.setPlugged(...node);
   readonly setLink: NodeService['setLink'] = (...link) => this.#parts.operator.setLink(...link);
   readonly transferLeadership: NodeService['transferLeadership'] = (to) => this.#parts.operator.transferLeadership(to);
   readonly changeMembers: NodeService['changeMembers'] = (change) => this.#parts.operator.changeMembers(change);
-  readonly storedTypes: NodeService['storedTypes'] = () => this.#parts.replica.storedTypes();
-  readonly isPaired: NodeService['isPaired'] = (type) => this.#parts.replica.isPaired(type);
-  readonly isComputed: NodeService['isComputed'] = (computation) => this.#parts.replica.isComputed(computation);
+  readonly storedTypes: NodeService['storedTypes'] = () => this.#parts.readView.storedTypes();
+  readonly isPaired: NodeService['isPaired'] = (type) => this.#parts.readView.isPaired(type);
+  readonly isComputed: NodeService['isComputed'] = (computation) => this.#parts.readView.isComputed(computation);
   /** Calls the listener at each change of the leader or of its term. */
-  readonly onLeadership = (listener: () => void): void => this.#parts.replica.raftStatus.onChange(listener);
+  readonly onLeadership = (listener: () => void): void => this.#parts.readView.raftStatus.onChange(listener);
   /** This node's report about itself. */
   readonly report = (): NodeReport => this.#parts.report.build();
-  readonly cacheFigures = () => this.#parts.replica.cacheFigures;
+  readonly cacheStats = () => this.#parts.readView.cacheStats;
   readonly databaseReport = (): DatabaseReport => this.#parts.database();
-  readonly hasQuorum = (): boolean => this.#parts.replica.raftStatus.now.hasQuorum;
+  readonly hasQuorum = (): boolean => this.#parts.readView.raftStatus.now.hasQuorum;
 
   constructor(options: InstafaceNodeOptions) {
     const { links, log, metrics } = options;
@@ -91,8 +91,8 @@ export class InstafaceNode implements NodeService {
       monitor: () => this.#parts.monitor,
     });
     this.#startedWith = this.#raft.status().lastIndex;
-    const { ownEvents, replica } = this.#parts;
-    const { raftStatus } = replica;
+    const { ownEvents, readView } = this.#parts;
+    const { raftStatus } = readView;
     options.addresses.onConfiguration(raftStatus.now.configuration);
     raftStatus.onChange((status) => {
       options.addresses.onConfiguration(status.configuration);
@@ -108,7 +108,7 @@ export class InstafaceNode implements NodeService {
     this.#raft.start();
     this.#parts.ownEvents.start();
     this.#parts.monitor.start();
-    this.#parts.replica.preload();
+    this.#parts.readView.preload();
   }
 
   /** Hands leadership over if it can, then stops the parts, each before those that it needs. The owner of the links closes them. */
@@ -123,7 +123,7 @@ export class InstafaceNode implements NodeService {
     this.#parts.deletions.stop();
     this.#parts.background.stop();
     this.#parts.schemaChanges.stop();
-    this.#parts.replica.stopChanges();
+    this.#parts.readView.stopChanges();
     this.#parts.events.stop();
     this.#parts.ownEvents.stop();
     this.#parts.relay.stop();
@@ -131,17 +131,17 @@ export class InstafaceNode implements NodeService {
     this.#parts.notices.stop();
     this.#parts.databaseHandOver.stop();
     await this.#raft.stop();
-    this.#parts.replica.stop();
+    this.#parts.readView.stop();
     await this.#parts.materializer.stop();
   }
 
-  /** Lets a replica in another thread follow this member. `name`: what the leader calls it. */
-  feed(options: Pick<ReplicaFeedOptions, 'replica' | 'name' | 'onHung'>): {
+  /** Lets a read view in another thread follow this member. `name`: what the leader calls it. */
+  feed(options: Pick<ReadViewFeedOptions, 'readView' | 'name' | 'onHung'>): {
     readonly calls: MemberCalls;
     readonly stop: () => void;
   } {
     const { cache, clock, config, ended, links } = this.#options;
-    const feed = new ReplicaFeed({
+    const feed = new ReadViewFeed({
       ...options,
       raft: this.#raft,
       links,
@@ -182,7 +182,7 @@ export class InstafaceNode implements NodeService {
 
   health(): NodeHealth {
     const { cache, clusterId, links } = this.#options;
-    const { replica, schemaChanges } = this.#parts;
+    const { readView, schemaChanges } = this.#parts;
     const health = healthOf({
       id: this.nodeId,
       cluster: clusterId,
@@ -196,14 +196,14 @@ export class InstafaceNode implements NodeService {
       database: this.#databaseTrouble(),
       // A node that has been ready stays ready while a changed schema rewrites stored keys or computes properties.
       isAdaptingData: !this.#hasBeenReady && schemaChanges.isBusy,
-      warnings: [...replica.schema.warnings, ...this.#warnings()],
+      warnings: [...readView.schema.warnings, ...this.#warnings()],
     });
     this.#hasBeenReady ||= health.ready;
     return health;
   }
 
   raftStatus(): ReturnType<NodeService['raftStatus']> {
-    const { now, hasKnownLeader } = this.#parts.replica.raftStatus;
+    const { now, hasKnownLeader } = this.#parts.readView.raftStatus;
     const { role, term } = now;
     const heardMs = (): number => this.#raft.status().ticksSinceLeader * this.#options.config.timings.tickMs;
     return {
@@ -250,16 +250,16 @@ export class InstafaceNode implements NodeService {
     return {
       onCommitted: (entries) => {
         const seen = this.#feeds.size === 0 ? entries : this.#shared.copy(entries);
-        this.#parts.replica.onCommitted(seen);
+        this.#parts.readView.onCommitted(seen);
         for (const feed of this.#feeds) feed.onCommitted(seen);
       },
       onRestart: (mark) => {
-        this.#parts.replica.onSnapshot(mark);
+        this.#parts.readView.onSnapshot(mark);
         for (const feed of this.#feeds) feed.onRestart(mark);
       },
       onStatus: (status) => {
         if (status.role === 'leader') this.#committedBefore.note(status.commitIndex);
-        this.#parts.replica.onStatus(status);
+        this.#parts.readView.onStatus(status);
         for (const feed of this.#feeds) feed.onStatus(status);
       },
     };
@@ -285,10 +285,10 @@ export class InstafaceNode implements NodeService {
     });
   }
 
-  /** Answers another node, or a replica in another thread of this one. */
+  /** Answers another node, or a read view in another thread of this one. */
   #onRequest(channel: Channel, from: NodeId, payload: Payload): Promise<Payload> {
-    const { databaseHandOver, fillAnswers, operator, relay, replica } = this.#parts;
-    if (channel === 'forward') return replica.forwarder.answer(from, payload);
+    const { databaseHandOver, fillAnswers, operator, relay, readView } = this.#parts;
+    if (channel === 'forward') return readView.forwarder.answer(from, payload);
     if (channel === 'fill') return fillAnswers.answer(payload);
     if (isBootstrapRequest(payload)) return this.#answerFounding(from, payload);
     if (isProbeQuestion(payload)) return databaseHandOver.answer();
@@ -318,7 +318,7 @@ export class InstafaceNode implements NodeService {
     if (payload !== null) this.#parts.retention.onDated(index);
     this.#parts.keys.onApplied(scanned);
     this.#parts.expiry.onApplied(scanned);
-    if (isHeardByParts(scanned)) this.#parts.deletions.onApplied(entry);
+    if (isReadByParts(scanned)) this.#parts.deletions.onApplied(entry);
   }
 
   /** Wakes the parts of the member that read the log themselves. */
@@ -337,11 +337,11 @@ export class InstafaceNode implements NodeService {
 
   /** Answers a node with an empty data folder. It may have been added to the cluster, and may know no other node than this one. */
   async #answerFounding(from: NodeId, { address }: BootstrapRequest): Promise<BootstrapResponse> {
-    const { addresses, foundingAnswer } = this.#options;
+    const { addresses, bootstrapResponse } = this.#options;
     const told = readMemberAddress(from, address);
-    if (told !== null) addresses.onHeard(told);
+    if (told !== null) addresses.onReceived(told);
     const joining = await this.#parts.joining.of(from);
-    return { ...foundingAnswer(), addresses: addresses.all(), ...(joining === null ? {} : { joining }) };
+    return { ...bootstrapResponse(), addresses: addresses.all(), ...(joining === null ? {} : { joining }) };
   }
 
   async #handOver(): Promise<void> {

@@ -16,7 +16,7 @@ import type { Clock } from './clock.ts';
 import type { LeaderTools, LeaderTask } from './leader/background-work.ts';
 import type { AddressBook } from './membership/address-book.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
-import type { AppliedProgress } from './replica/applier.ts';
+import type { AppliedProgress } from './read-view/applier.ts';
 
 /** The consensus under a node: a RaftDriver in production. */
 export interface RaftMember extends RaftNode {
@@ -62,7 +62,7 @@ export interface InstafaceNodeOptions {
   /** Null: nothing is traced. */
   readonly tracing: Tracing | null;
   /** This node's answer to a node that has an empty data folder and asks how to begin. */
-  readonly foundingAnswer: () => BootstrapResponse;
+  readonly bootstrapResponse: () => BootstrapResponse;
   /** Problems outside the cluster's own parts that an operator should know of, such as a certificate that expires soon. */
   readonly warnings?: () => readonly string[];
   /** An assertion failed, or the log cannot be written: the process must end. */

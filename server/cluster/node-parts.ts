@@ -5,7 +5,7 @@ import { BackgroundWork, type LeaderTools } from './leader/background-work.ts';
 import { DatabaseHandOver } from './leader/database-hand-over.ts';
 import { Expiry, KeyMemory } from './leader/key-memory.ts';
 import { FillAnswers } from './leader/fill-answers.ts';
-import { KeyJudge, MutationStatus } from './leader/key-judge.ts';
+import { Deduplicator, MutationStatus } from './leader/deduplicator.ts';
 import { LargeDeletions } from './leader/large-deletions.ts';
 import { LeaderQueue } from './leader/leader-queue.ts';
 import { LogRetention, MaterializedNotices } from './leader/log-retention.ts';
@@ -16,8 +16,8 @@ import { JoiningAnswers, Membership } from './membership/membership-changes.ts';
 import { Operator } from './membership/operator.ts';
 import type { InstafaceNodeOptions, NodeCore, RaftMember } from './node-core.ts';
 import type { DatabaseReport } from './node-service.ts';
-import type { OnEntry } from './replica/applier.ts';
-import { Replica } from './replica/replica.ts';
+import type { OnEntry } from './read-view/applier.ts';
+import { ReadView } from './read-view/read-view.ts';
 import { EventFeed, eventBounds } from './telemetry/event-feed.ts';
 import { EventRelay } from './telemetry/event-relay.ts';
 import { Monitor } from './telemetry/monitor.ts';
@@ -39,7 +39,7 @@ interface NodeHooks {
 const taskQueryMsMax = 10_000;
 
 type Memory = ReturnType<typeof buildMemory>;
-type Reading = ReturnType<typeof buildReplica>;
+type Reading = ReturnType<typeof buildReadView>;
 export type NodeParts = ReturnType<typeof buildParts>;
 
 /**
@@ -48,7 +48,7 @@ export type NodeParts = ReturnType<typeof buildParts>;
  */
 export function buildParts(options: InstafaceNodeOptions, hooks: NodeHooks) {
   const memory = buildMemory(options);
-  const reading = buildReplica(options, hooks, { ...memory, queue: () => writing.queue });
+  const reading = buildReadView(options, hooks, { ...memory, queue: () => writing.queue });
   const writing: ReturnType<typeof buildWriting> = buildWriting(options, hooks, { ...memory, ...reading });
   const database = buildDatabase(options, hooks, { ...memory, ...reading, queue: writing.queue });
   const view = buildView(options, hooks, { ...memory, ...reading, ...database });
@@ -68,8 +68,8 @@ function buildMemory({ cache, clock, config, links }: InstafaceNodeOptions) {
   };
 }
 
-/** The replica, and the database as a leader reads it. `queue`: exists when the first command arrives. */
-function buildReplica(
+/** The read view, and the database as a leader reads it. `queue`: exists when the first command arrives. */
+function buildReadView(
   options: InstafaceNodeOptions,
   { raft, onApplied, onNoted, onRestart }: NodeHooks,
   { retention, keys, queue }: Memory & { readonly queue: () => LeaderQueue },
@@ -83,12 +83,12 @@ function buildReplica(
     timeoutMs: config.timings.databaseTimeoutMs,
     materialized: () => retention.materialized,
   });
-  const replica: Replica = new Replica({
+  const readView: ReadView = new ReadView({
     ...options,
     nodeId: self,
     raft,
     leaderBeside: {
-      submit: (command) => replica.traced.commit((request, waitMs) => queue().submit(request, waitMs), command),
+      submit: (command) => readView.traced.commit((request, waitMs) => queue().submit(request, waitMs), command),
       status: (key, client, waitMs) => status.answer(key, client, waitMs),
       storeReads,
     },
@@ -98,21 +98,21 @@ function buildReplica(
     onRestart,
     onSchema: () => queue().scheduleOwn(),
   });
-  const { fills, progress, raftStatus, reads } = replica;
+  const { fills, progress, raftStatus, reads } = readView;
   const members = (): readonly NodeId[] => [...new Set([...membersOf(raft.status().configuration), self])].sort();
   const core: NodeCore = { self, links, cache, clock, declarations, log, ended, raftStatus, progress, members };
-  const keyJudge = new KeyJudge({ cache, keys, storeReads });
-  const status = new MutationStatus({ ...core, keyJudge, readIndex: () => reads.readIndex() });
-  return { core, replica, storeReads, keyJudge, fillAnswers: new FillAnswers({ ...core, fills }) };
+  const deduplicator = new Deduplicator({ cache, keys, storeReads });
+  const status = new MutationStatus({ ...core, deduplicator, readIndex: () => reads.readIndex() });
+  return { core, readView, storeReads, deduplicator, fillAnswers: new FillAnswers({ ...core, fills }) };
 }
 
 function buildWriting(
   { config, functions = null, metrics, modules = [] }: InstafaceNodeOptions,
   { monitor, raft }: NodeHooks,
-  { commits, core, expiry, keyJudge, keys, replica, retention, storeReads }: Memory & Reading,
+  { commits, core, expiry, deduplicator, keys, readView, retention, storeReads }: Memory & Reading,
 ) {
   const { declarations, members, self } = core;
-  const { fills, schema } = replica;
+  const { fills, schema } = readView;
   const schedule = (): void => queue.scheduleOwn();
   const common = { ...core, schema, keys, fills, functions, storeReads, schedule };
   const deletions = new LargeDeletions(common);
@@ -122,14 +122,14 @@ function buildWriting(
     return digests.includes(undefined) ? null : true;
   };
   const schemaChanges = new SchemaChanges({ ...common, isDeclaredByAll });
-  const leader = leaderTools(core, replica, storeReads);
+  const leader = leaderTools(core, readView, storeReads);
   const background = new BackgroundWork(
     modules.flatMap((module) => module.leaderTasks?.(leader) ?? []),
     core,
   );
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
-    keyJudge,
+    deduplicator,
     raft,
     retention,
     limits: config.limits,
@@ -144,7 +144,7 @@ function buildWriting(
 
 function leaderTools(
   { clock, declarations, progress }: NodeCore,
-  replica: Replica,
+  readView: ReadView,
   storeReads: StoreReads,
 ): LeaderTools {
   return {
@@ -152,13 +152,13 @@ function leaderTools(
     declarations,
     query: async (query) => {
       const options = { min: progress.applied, deadline: clock.monotonicMs() + taskQueryMsMax };
-      return (await replica.fills.query([query], options)).results[0];
+      return (await readView.fills.query([query], options)).results[0];
     },
     read: async (keys) =>
       keys.length === 0 ? [] : (await storeReads.read({ keys, queries: [], mutations: [] })).values,
     commit: async (name, input) => {
       const command = { operations: [{ kind: 'module', name, input }] } as const;
-      await replica.mutate({ command, idempotencyKey: null, requestId: name, traceparent: null });
+      await readView.mutate({ command, idempotencyKey: null, requestId: name, traceparent: null });
     },
   };
 }
@@ -166,10 +166,10 @@ function leaderTools(
 function buildDatabase(
   { clusterId, config, probeDatabase, store }: InstafaceNodeOptions,
   { monitor, raft }: NodeHooks,
-  { core, queue, replica, retention, storeReads }: Memory & Reading & { readonly queue: LeaderQueue },
+  { core, queue, readView, retention, storeReads }: Memory & Reading & { readonly queue: LeaderQueue },
 ) {
   const { retainedEntries } = config.limits;
-  const trimTail = (keepAfter: LogIndex): void => replica.trimTail(keepAfter);
+  const trimTail = (keepAfter: LogIndex): void => readView.trimTail(keepAfter);
   const notices = new MaterializedNotices({ ...core, raft, retention, retainedEntries, reads: storeReads, trimTail });
   const materializer: Materializer = new Materializer({
     ...core,
@@ -217,7 +217,7 @@ function buildDatabase(
 function buildView(
   { addresses, clusterId, config, incarnation, modules = [], version }: InstafaceNodeOptions,
   { problems, raft }: NodeHooks,
-  { commits, core, database, replica }: Memory & Reading & ReturnType<typeof buildDatabase>,
+  { commits, core, database, readView }: Memory & Reading & ReturnType<typeof buildDatabase>,
 ) {
   const { self } = core;
   const { publicUrl } = config;
@@ -228,7 +228,7 @@ function buildView(
     version,
     hasFunctions: config.schema?.functions !== undefined,
     raft,
-    fetches: () => replica.fills.totals,
+    fetches: () => readView.fills.totals,
     database,
     commits: () => commits.report(),
     problems,
@@ -246,7 +246,7 @@ function buildView(
     report: () => report.build(),
     flags: modules.flatMap(({ reportFlags = [] }) => reportFlags),
     address: { id: self, peer: writeAddress(config.peerAddress), publicUrl },
-    onAddress: (address) => addresses.onHeard(address),
+    onAddress: (address) => addresses.onReceived(address),
     events: () => relay.head(),
     onEvents: (from, head) => relay.onHead(from, head),
   });

@@ -1,5 +1,5 @@
 /** The interface between the gateway and a node. These are only types, without details of how the cluster works. */
-import type { CacheKey, ListStretch, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { AssociationDeclaration, Computation } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { Command } from '#server/graph/evaluation/command.ts';
@@ -74,7 +74,7 @@ export interface ReadSession {
   unique(type: EntityType, key: string): EntityId | null | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
   count(from: EntityId, type: AssociationType): number | undefined;
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined;
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   query(query: StoreQuery): StoreResult | undefined;
   /** One fill. Rejects with a GraphError (NO_LEADER, DATABASE_UNAVAILABLE, DATABASE_BEHIND, DEADLINE_EXCEEDED, OVERLOADED). */
   fetch(keys: readonly CacheKey[], queries: readonly StoreQuery[]): Promise<void>;
@@ -87,7 +87,7 @@ export interface ReadSession {
   /** The run goes on in later macrotasks. It still reads everything as it is at `index()`, or misses it. */
   takeTurns(): void;
   /**
-   * True: the run is an answer at `index()`. False: run again. This node has then applied the log up to the labels of the fetched values.
+   * True: the run is an answer at `index()`. False: run again. This node has then applied the log up to the indexes of the fetched values.
    */
   endRun(): Promise<boolean> | boolean;
   /** The index that the last run was at. Its answer stays true until a later entry touches something that the run has read. */

@@ -21,19 +21,19 @@ export type CacheKey =
     };
 
 /** The newest edges of a list. Invariant: newest first, without duplicates. `complete`: the list has no older edges. */
-export interface ListStretch {
+export interface ListPrefix {
   readonly edges: readonly Association[];
   readonly complete: boolean;
 }
 
 /**
  * Applies changes to a list. `changes`: the edges that were put, by the entities to which they lead; null for removed ones. An edge past the
- * end of an incomplete stretch is left out, because the edges in between are not known. Such a stretch may become shorter, and even empty.
+ * end of an incomplete prefix is left out, because the edges in between are not known. Such a prefix may become shorter, and even empty.
  */
 export function withChanges(
-  { edges, complete }: ListStretch,
+  { edges, complete }: ListPrefix,
   changes: ReadonlyMap<EntityId, Association | null>,
-): ListStretch {
+): ListPrefix {
   const end = complete ? undefined : edges.at(-1);
   const changed = edges.filter((edge) => !changes.has(edge.to));
   for (const edge of changes.values())
@@ -47,7 +47,7 @@ export type CacheValue =
   | { readonly kind: 'unique'; readonly id: EntityId | null }
   | { readonly kind: 'association'; readonly association: Association | null }
   | { readonly kind: 'count'; readonly count: number }
-  | { readonly kind: 'list'; readonly stretch: ListStretch };
+  | { readonly kind: 'list'; readonly prefix: ListPrefix };
 
 /** The value of a key that no entry has ever mentioned. */
 export function absentValue({ kind }: CacheKey): CacheValue {
@@ -61,7 +61,7 @@ export function absentValue({ kind }: CacheKey): CacheValue {
     case 'count':
       return { kind, count: 0 };
     case 'list':
-      return { kind, stretch: { edges: [], complete: true } };
+      return { kind, prefix: { edges: [], complete: true } };
   }
 }
 
@@ -76,7 +76,7 @@ export function isAbsent(value: CacheValue): boolean {
     case 'count':
       return value.count === 0;
     case 'list':
-      return value.stretch.complete && value.stretch.edges.length === 0;
+      return value.prefix.complete && value.prefix.edges.length === 0;
   }
 }
 
@@ -139,7 +139,7 @@ export function idsIn(result: StoreResult): readonly EntityId[] {
   return result.kind === 'page' ? result.edges.map(({ to }) => to) : [];
 }
 
-/** A key as text. The length of a list is left out, because a longer stretch includes a shorter one. */
+/** A key as text. The length of a list is left out, because a longer prefix includes a shorter one. */
 export function cacheKeyText(key: CacheKey): string {
   switch (key.kind) {
     case 'entity':

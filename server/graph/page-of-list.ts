@@ -1,4 +1,4 @@
-import type { ListStretch, StoreQuery } from './cache-key.ts';
+import type { ListPrefix, StoreQuery } from './cache-key.ts';
 import type { Association } from './entity.ts';
 import { comparePositions } from './opaque-text.ts';
 
@@ -6,7 +6,7 @@ import { comparePositions } from './opaque-text.ts';
 export function pageOfList(
   edges: readonly Association[],
   { after, since, until, length }: Extract<StoreQuery, { kind: 'page' }>,
-): ListStretch & { readonly kind: 'page' } {
+): ListPrefix & { readonly kind: 'page' } {
   const found = edges
     .filter((edge) => after === null || comparePositions(edge, after) > 0)
     .filter((edge) => (since === null || edge.time >= since) && (until === null || edge.time < until));

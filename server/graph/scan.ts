@@ -2,7 +2,7 @@
  * Answers indexed queries by looking at entities one by one: for clients that may read only a part of the graph, and for tests, where it is
  * compared with the databases.
  */
-import type { ListStretch } from './cache-key.ts';
+import type { ListPrefix } from './cache-key.ts';
 import { oncePer } from './once-per.ts';
 import type { Declarations, PropertyDeclaration } from './declarations.ts';
 import type { Association, Entity } from './entity.ts';
@@ -24,7 +24,7 @@ import { sortInSteps, type Steps } from './answers/steps.ts';
 export interface ScannedGraph {
   entity(id: EntityId): Entity | null | undefined;
   /** At least the newest `length` edges, or all. */
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined;
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
 }
 
 export const noOthers: ScannedGraph = { entity: () => null, list: () => ({ edges: [], complete: true }) };
@@ -121,16 +121,16 @@ export class Scan {
   }
 
   #leadsTo(id: EntityId, { association, where }: AssociatedCondition): boolean | undefined {
-    const stretch = this.#graph.list(id, association, associatedMax);
-    if (stretch === undefined) return undefined;
-    const verdicts = stretch.edges.map((edge): boolean | undefined => {
+    const prefix = this.#graph.list(id, association, associatedMax);
+    if (prefix === undefined) return undefined;
+    const verdicts = prefix.edges.map((edge): boolean | undefined => {
       const entity = this.#graph.entity(edge.to);
       if (entity === undefined || entity === null) return entity === null ? false : undefined;
       return this.meets({ entity, edge }, where);
     });
     const isNone = allOf(verdicts.map(negated));
     if (isNone !== true) return negated(isNone);
-    if (stretch.complete) return false;
+    if (prefix.complete) return false;
     throw tooManyAssociated();
   }
 }

@@ -26,9 +26,9 @@ export interface StoreRead {
   readonly isShort?: boolean;
 }
 
-/** Values in the order of the request, true together at `label`. */
+/** Values in the order of the request, true together at `asOfIndex`. */
 export interface StoreAnswer {
-  readonly label: LogIndex;
+  readonly asOfIndex: LogIndex;
   readonly values: readonly CacheValue[];
   readonly results: readonly StoreResult[];
   readonly mutations: readonly (RecordedMutation | null)[];
@@ -57,7 +57,7 @@ export interface GraphStore {
     readonly after: LogIndex;
     readonly entries: readonly AppliedEntry[];
   }): Promise<void>;
-  /** One statement, which also reads the label. If it cannot take all keys, several statements read one snapshot, the label first. */
+  /** One statement, which also reads the `asOfIndex`. If it cannot take all keys, several statements read one snapshot, the `asOfIndex` first. */
   read(request: StoreRead): Promise<StoreAnswer>;
   /** Why tables or columns of this version could not be added. Null: nothing is missing. Each claim tries again. */
   readonly refusal?: string | null;

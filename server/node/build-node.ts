@@ -168,7 +168,7 @@ function answerWhileWaiting(parts: {
   links.onRequest('monitor', async (from, payload) => {
     if (!isBootstrapRequest(payload)) return null;
     const told = readMemberAddress(from, payload.address);
-    if (told !== null) book.onHeard(told);
+    if (told !== null) book.onReceived(told);
     return founding.answer();
   });
 }
@@ -218,7 +218,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     incarnation: randomUUID(),
     metrics,
     tracing,
-    foundingAnswer: () => founding.answer(),
+    bootstrapResponse: () => founding.answer(),
     warnings: () => [certificateWarning(peerTls()), ...(options.warnings?.() ?? [])].filter((text) => text !== null),
     ended,
   });
@@ -229,7 +229,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     health: () => service.health(),
     links: () => links.states(),
     ask: (to) => ask(links, to, questionOf(config)),
-    onAddresses: (told) => told.forEach((address) => addresses.onHeard(address)),
+    onAddresses: (told) => told.forEach((address) => addresses.onReceived(address)),
     log,
   });
   let closing: Promise<void> | null = null;
@@ -251,7 +251,7 @@ function statsOf(
   }: { readonly config: Config; readonly links: Links; readonly peerTls: () => Config['peerTls'] },
 ): Parameters<Metrics['expose']>[0] {
   return {
-    cache: service.cacheFigures,
+    cache: service.cacheStats,
     log: () => {
       const { role, ...report } = service.report();
       return { ...report, leading: role === 'LEADER', hasQuorum: service.hasQuorum() };
@@ -324,7 +324,7 @@ function openFounding(
       addresses()
         ?.all()
         .map(({ id }) => id) ?? [],
-    onAddresses: (told) => told.forEach((address) => addresses()?.onHeard(address)),
+    onAddresses: (told) => told.forEach((address) => addresses()?.onReceived(address)),
     newClusterId: randomUUID,
     log: options.log,
     signal: options.signal,

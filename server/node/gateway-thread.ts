@@ -1,8 +1,8 @@
-// A thread that serves the clients of a node: a gateway, and a replica that follows the log of the member in the thread of the consensus.
+// A thread that serves the clients of a node: a gateway, and a read view that follows the log of the member in the thread of the consensus.
 import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock } from '#server/cluster/clock.ts';
-import { openRemoteReplica } from '#server/cluster/replica/remote-member.ts';
+import { openRemoteReadView } from '#server/cluster/read-view/remote-member.ts';
 import { cacheParts } from '#server/config/memory.ts';
 import type { Credentials } from '#server/config/credentials.ts';
 import { programFolder } from '#server/config/program-folder.ts';
@@ -44,7 +44,7 @@ const schema = readNodeSchema(config.schema);
 const webFiles = readWebClient(join(programFolder, 'web', 'dist'));
 const tracing = await tracingOf({ config, log, version });
 
-const { replica, service } = await openRemoteReplica({
+const { readView, service } = await openRemoteReadView({
   config,
   clusterId,
   member: host,
@@ -58,7 +58,7 @@ const { replica, service } = await openRemoteReplica({
   listen: (calls) => Object.assign(own, calls),
   ended,
 });
-metrics.exposeCache(() => replica.cacheFigures);
+metrics.exposeCache(() => readView.cacheStats);
 
 await host.mayListen();
 const port = await openPublicPort({
@@ -85,7 +85,7 @@ const gateway = await startGateway(
 gateway.renewCredentials(credentials);
 own.onCredentials = gateway.renewCredentials;
 own.stop = () => {
-  replica.stopChanges();
+  readView.stopChanges();
   void gateway
     .close()
     .then(() => tracing?.close())

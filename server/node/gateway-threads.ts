@@ -6,8 +6,8 @@ import { Worker } from 'node:worker_threads';
 import type { BirpcReturn } from 'birpc';
 import { retry } from '#consensus/collections/retry.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
-import type { MemberCalls, ReplicaCalls } from '#server/cluster/replica/remote-member.ts';
-import { hungMs } from '#server/cluster/replica/replica-feed.ts';
+import type { MemberCalls, ReadViewCalls } from '#server/cluster/read-view/remote-member.ts';
+import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Config } from '#server/config/config.ts';
 import type { ExecuteAsOperator } from '#server/functions/operator-calls.ts';
 import type { Credentials } from '#server/config/credentials.ts';
@@ -16,7 +16,7 @@ import type { PublicPort } from '#server/gateway/http/public-port.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { mergedMetrics, totalsOf, type Metrics, type SentMetrics } from '#server/observability/metrics.ts';
-import { callsBetween, replicaEvents } from './thread-calls.ts';
+import { callsBetween, readViewEvents } from './thread-calls.ts';
 
 /** What a gateway thread gets at its start. */
 export interface ThreadStart {
@@ -43,7 +43,7 @@ export interface HostCalls extends MemberCalls {
   metrics(): Promise<string>;
 }
 
-export interface ThreadCalls extends ReplicaCalls {
+export interface ThreadCalls extends ReadViewCalls {
   onCredentials(credentials: Credentials): void;
   metrics(): Promise<SentMetrics>;
   /** Executes an operation of the app's jobs. */
@@ -62,7 +62,7 @@ interface GatewayThreadsOptions extends Pick<ThreadStart, 'config' | 'clusterId'
 }
 
 /** Nobody waits for an answer to these. */
-const threadEvents = [...replicaEvents, 'onCredentials', 'stop'] as const;
+const threadEvents = [...readViewEvents, 'onCredentials', 'stop'] as const;
 const threadFile = new URL(`gateway-thread${extname(import.meta.url)}`, import.meta.url);
 const restartPauses = { firstMs: 50, maxMs: 5_000 };
 /** How long a thread may take to answer its running requests. */
@@ -177,7 +177,7 @@ export class GatewayThreads {
     let reason = 'has failed, and the log of this node has the error';
     const feed = service.feed({
       name: `${config.nodeId}/${place + 1}` as NodeId,
-      replica: calls,
+      readView: calls,
       onHung: () => {
         reason = `did not answer for ${hungMs / 1_000} s`;
         failure = new Error(`the thread ${reason}`);

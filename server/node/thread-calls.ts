@@ -1,7 +1,7 @@
 import { createBirpc, type BirpcReturn } from 'birpc';
 import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import { LinkError } from '#consensus/transport/links.ts';
-import type { ReplicaCalls } from '#server/cluster/replica/remote-member.ts';
+import type { ReadViewCalls } from '#server/cluster/read-view/remote-member.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
 
 /** Either end of a channel between threads: a Worker, or the `parentPort` in it. */
@@ -44,8 +44,8 @@ export function callsBetween<Theirs extends object, Own extends object>(
   });
 }
 
-/** What a replica is told without an answer. It only answers views. */
-export const replicaEvents = ['onCommitted', 'onRestart', 'onStatus'] as const satisfies (keyof ReplicaCalls)[];
+/** What a read view is told without an answer. It only answers views. */
+export const readViewEvents = ['onCommitted', 'onRestart', 'onStatus'] as const satisfies (keyof ReadViewCalls)[];
 
 interface SentError {
   readonly name: string;

@@ -44,7 +44,7 @@ function compileKeys(db: Kysely<Tables>) {
     .where('time', '>=', mark.select('expired_before'));
   const recorded = { n1: 'log_index', n2: 'log_term', n3: 'time', t2: 'outcome', t3: 'hash', t4: 'leader' };
   return {
-    label: whole(mark.select(columns({ n1: 'log_index' }, sql`0`)), []),
+    asOfIndex: whole(mark.select(columns({ n1: 'log_index' }, sql`0`)), []),
     /** …ids */
     entities: whole(
       entities.select(columns({ n1: 'id', ...dates, t1: 'type', t2: 'properties', t3: 'deleting_key' })),

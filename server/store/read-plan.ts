@@ -56,9 +56,9 @@ export class ReadPlan {
     this.#results = request.queries.map((query) => queries.want(query));
   }
 
-  /** The first one begins with the label. */
+  /** The first one begins with the `asOfIndex`. */
   reads(): readonly JoinedSelects[] {
-    let selects: Statement[] = [{ sql: this.#templates.label, parameters: [] }];
+    let selects: Statement[] = [{ sql: this.#templates.asOfIndex, parameters: [] }];
     const reads = [selects];
     let parameters = 0;
     for (const [at, branch] of this.#branches.entries()) {
@@ -75,18 +75,18 @@ export class ReadPlan {
   }
 
   answer(rowsOfStatements: readonly (readonly SqlRow[])[]): StoreAnswer {
-    let label: LogIndex | null = null;
+    let asOfIndex: LogIndex | null = null;
     for (const rows of rowsOfStatements) {
       for (const row of rows) {
         const tag = numberAt(row, 0);
-        if (tag === 0) label = numberAt(row, 1) as LogIndex;
+        if (tag === 0) asOfIndex = numberAt(row, 1) as LogIndex;
         else this.#branches[tag - 1]?.take(row);
       }
     }
-    if (label === null)
+    if (asOfIndex === null)
       throw new StoreError('corrupt', 'the table "materialized" has lost its row: restore the database');
     return {
-      label,
+      asOfIndex,
       values: this.#values.map((value) => value()),
       results: this.#results.map((result) => result()),
       mutations: this.#mutations.map((mutation) => mutation()),
@@ -186,7 +186,7 @@ class KeyBranches {
     const edges = this.#shortLists.has(key) ? this.#allEdges(key) : this.#newestEdges(key);
     return () => ({
       kind: 'list',
-      stretch: { edges: newestFirst(edges).slice(0, key.length), complete: edges.length <= key.length },
+      prefix: { edges: newestFirst(edges).slice(0, key.length), complete: edges.length <= key.length },
     });
   }
 

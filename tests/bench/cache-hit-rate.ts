@@ -87,7 +87,7 @@ function itemsOf(random: () => number): Item[] {
       properties: {},
       version: 1 as LogIndex,
     }));
-    add({ kind: 'list', from, type: 'friend', length }, { kind: 'list', stretch: { edges, complete: false } });
+    add({ kind: 'list', from, type: 'friend', length }, { kind: 'list', prefix: { edges, complete: false } });
     const properties = {
       handle: `person${number}`,
       name: `Person ${number}`,

@@ -110,7 +110,7 @@ function fillEdges(cache: GraphCache): void {
       return { from, type: 'friend', to: id(number + place), time: 1.7e12 - place, properties: {}, version };
     });
     const key = { kind: 'list', from, type: 'friend', length: friendsPerPerson } as const;
-    cache.fill(key, { kind: 'list', stretch: { edges, complete: true } }, horizon);
+    cache.fill(key, { kind: 'list', prefix: { edges, complete: true } }, horizon);
   }
 }
 
@@ -119,7 +119,7 @@ function applyEdges(cache: GraphCache): void {
   const people = Math.round((2 * million) / friendsPerPerson);
   for (let number = 0; number < people; number++) {
     const key = { kind: 'list', from: id(number), type: 'friend', length: 1 } as const;
-    cache.fill(key, { kind: 'list', stretch: { edges: [], complete: true } }, horizon);
+    cache.fill(key, { kind: 'list', prefix: { edges: [], complete: true } }, horizon);
   }
   for (let round = 0; round < friendsPerPerson; round++) {
     const index = (cache.appliedIndex + 1) as LogIndex;

@@ -55,7 +55,7 @@ async function check(store: GraphStore, graph: NaiveGraph, last: number): Promis
   const queries = [...generalQueries, ...users.flatMap((id) => pagesOf(graph, id))];
   const mutations = Array.from({ length: 8 }, (_, number) => `key ${number}`);
   const answer = await store.read({ keys, queries, mutations });
-  expect(answer.label).toBe(last);
+  expect(answer.asOfIndex).toBe(last);
   expect(answer.values).toEqual(keys.map((key) => graph.value(key)));
   expect(answer.results).toEqual(queries.map((query) => graph.result(query)));
   expect(answer.mutations).toEqual(mutations.map((key) => graph.mutation(key)));

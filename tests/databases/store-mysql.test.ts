@@ -32,7 +32,7 @@ describeWithService('a store in MySQL', database, (service) => {
         expect(results).toMatchObject([{ kind: 'found', places: [{ id: 1 }] }]);
         const removed = { kind: 'entity-removed', id: 1 as EntityId, type: 'User' } as const;
         await store.materialize({ ...third, after: at(1), entries: [entryWith(2, [removed])] });
-        expect(await labelOf(store)).toBe(2);
+        expect(await asOfIndexOf(store)).toBe(2);
       });
     });
   });
@@ -177,12 +177,12 @@ describeWithService('a store in MySQL', database, (service) => {
             const entries = [entryWith(1, [userPut(1, { handle: 'h', name: '' })])];
             await store.materialize({ ...first, after: at(0), entries });
             expect(proxy.frozen).toBe(1);
-            const { label, results } = await store.read({
+            const { asOfIndex, results } = await store.read({
               keys: [],
               queries: [{ kind: 'count-of-type', type: 'User' }],
               mutations: [],
             });
-            expect({ label, results }).toEqual({ label: 1, results: [{ kind: 'number', value: 1 }] });
+            expect({ asOfIndex, results }).toEqual({ asOfIndex: 1, results: [{ kind: 'number', value: 1 }] });
           },
           { timeoutMs: 1_500 },
         );
@@ -210,12 +210,12 @@ describeWithService('a store in MySQL', database, (service) => {
       onTestFinished(() => proxy.close());
       old.port = String(proxy.port);
       await withStore(old.href, async (store) => {
-        const labels = () => Promise.all([labelOf(store), labelOf(store)]);
+        const asOfIndexes = () => Promise.all([asOfIndexOf(store), asOfIndexOf(store)]);
         await store.claim(first);
-        expect(await labels()).toEqual([0, 0]);
+        expect(await asOfIndexes()).toEqual([0, 0]);
         proxy.switchTo(promoted);
         expect((await store.claim(claimOf(2))).index).toBe(2);
-        expect(await labels()).toEqual([2, 2]);
+        expect(await asOfIndexes()).toEqual([2, 2]);
       });
     },
   );
@@ -231,12 +231,12 @@ describeWithService('a store in MySQL', database, (service) => {
         await admin(url, async (connection) => {
           for (const statement of statements) await connection.query(statement);
         });
-        await expect(labelOf(store)).rejects.toMatchObject({ kind: 'refused' });
+        await expect(asOfIndexOf(store)).rejects.toMatchObject({ kind: 'refused' });
         const claim = claimOf(2 + nth);
         await store.open();
         expect((await store.claim(claim)).index).toBe(0);
         await store.materialize({ ...claim, after: at(0), entries });
-        expect(await labelOf(store)).toBe(1);
+        expect(await asOfIndexOf(store)).toBe(1);
       }
       await admin(url, async (connection) => void (await connection.query(`drop table ${schemaOf(url)}.entity_word`)));
       await expect(store.claim(claimOf(4))).rejects.toMatchObject({
@@ -249,10 +249,10 @@ describeWithService('a store in MySQL', database, (service) => {
   it('does not end the sessions of its other connections', async () => {
     await withStore(service.freshUrl(), async (store) => {
       await store.claim(first);
-      await Promise.all(Array.from({ length: 20 }, () => labelOf(store)));
+      await Promise.all(Array.from({ length: 20 }, () => asOfIndexOf(store)));
       for (let index = 1; index <= 20; index++) {
         const write = store.materialize({ ...first, after: at(index - 1), entries: [entryWith(index, [])] });
-        await Promise.all([write, labelOf(store), labelOf(store)]);
+        await Promise.all([write, asOfIndexOf(store), asOfIndexOf(store)]);
       }
     });
   });
@@ -264,13 +264,13 @@ describeWithService('a store in MySQL', database, (service) => {
         service.freshUrl(),
         async (store) => {
           await store.claim(first);
-          await labelOf(store);
+          await asOfIndexOf(store);
           await service.pause();
           const start = performance.now();
           try {
             const entries = [entryWith(1, [])];
             const calls = [
-              labelOf(store),
+              asOfIndexOf(store),
               store.materialize({ ...first, after: at(0), entries }),
               store.claim(claimOf(2)),
             ];
@@ -296,9 +296,9 @@ describeWithService('a store in MySQL', database, (service) => {
         await store.claim(first);
         await store.materialize({ ...first, after: at(0), entries: [entryWith(1, [friendPut(1, 2, 3)])] });
         await service.kill();
-        await expect(labelOf(store)).rejects.toMatchObject({ kind: 'unavailable' });
+        await expect(asOfIndexOf(store)).rejects.toMatchObject({ kind: 'unavailable' });
         await service.restart();
-        expect(await labelOf(store)).toBe(1);
+        expect(await asOfIndexOf(store)).toBe(1);
         await store.materialize({ ...first, after: at(1), entries: [entryWith(2, [])] });
       });
     },
@@ -311,8 +311,8 @@ function at(index: number): LogIndex {
 
 async function nothing(): Promise<void> {}
 
-async function labelOf(store: GraphStore): Promise<number> {
-  return (await store.read({ keys: [], queries: [], mutations: [] })).label;
+async function asOfIndexOf(store: GraphStore): Promise<number> {
+  return (await store.read({ keys: [], queries: [], mutations: [] })).asOfIndex;
 }
 
 function schemaOf(url: string): string {

@@ -1,5 +1,5 @@
 /**
- * Requirements for every database: it knows its owner, rejects writes of others, labels each read with its log index, and answers pages at
+ * Requirements for every database: it knows its owner, rejects writes of others, returns each read with its log index, and answers pages at
  * constant cost.
  */
 import { expect, it } from 'vitest';
@@ -11,7 +11,7 @@ import { countPut, entryWith, expiryEntry, friendPut, userPut } from '#tests/sup
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
 
 const first = claimOf(1);
-const labelsWanted = 8;
+const indexesWanted = 8;
 
 await describeEveryStore('a store', (databases) => {
   it('creates its tables, and finds its data when it is opened again', async () => {
@@ -77,8 +77,11 @@ await describeEveryStore('a store', (databases) => {
       const entries = [1, 2, 3].map((index) => entryWith(index, [userPut(index, { handle: `h${index}`, name: '' })]));
       await store.materialize({ ...first, after: at(0), entries: entries.slice(0, 2) });
       await store.materialize({ ...first, after: at(0), entries });
-      const { label, results } = await store.read({ ...nothing, queries: [{ kind: 'count-of-type', type: 'User' }] });
-      expect({ label, results }).toEqual({ label: 3, results: [{ kind: 'number', value: 3 }] });
+      const { asOfIndex, results } = await store.read({
+        ...nothing,
+        queries: [{ kind: 'count-of-type', type: 'User' }],
+      });
+      expect({ asOfIndex, results }).toEqual({ asOfIndex: 3, results: [{ kind: 'number', value: 3 }] });
       // The database is behind the index that the caller expects: it was reset to an earlier state.
       const ahead = store.materialize({ ...first, after: at(7), entries: [entryWith(8, [])] });
       await expect(ahead).rejects.toMatchObject({ kind: 'fenced', message: expect.stringMatching(/is at 3/) });
@@ -146,11 +149,11 @@ await describeEveryStore('a store', (databases) => {
     });
   }, 60_000);
 
-  it('labels each read with the log index at which it is true, even during writes', async () => {
+  it('returns each read with the log index at which it is true, even during writes', async () => {
     await withStore(databases.freshUrl(), async (store) => {
       await store.claim(first);
       const readers = [new Set<number>(), new Set<number>()] as const;
-      const goesOn = () => readers.some((labels) => labels.size < labelsWanted);
+      const goesOn = () => readers.some((asOfIndexes) => asOfIndexes.size < indexesWanted);
       const people = Array.from({ length: 320 }, (_, from) => id(from + 2));
       const lists = people.map((from) => ({ kind: 'list', from, type: 'friend', length: 1 }) as const);
       const writing = async () => {
@@ -159,16 +162,16 @@ await describeEveryStore('a store', (databases) => {
           await store.materialize({ ...first, after: at(index - 1), entries: [entryWith(index, effects)] });
         }
       };
-      const reading = async (labels: Set<number>) => {
+      const reading = async (asOfIndexes: Set<number>) => {
         while (goesOn()) {
           const key = { from: id(1), type: 'friend' };
           const keys = [{ kind: 'count', ...key } as const, { kind: 'list', ...key, length: 50 } as const, ...lists];
-          const { label, values } = await store.read({ ...nothing, keys });
+          const { asOfIndex, values } = await store.read({ ...nothing, keys });
           const [count, list, ...back] = values;
-          expect(count).toEqual({ kind: 'count', count: label });
-          expect(edgesIn(list)).toBe(Math.min(label, 50));
-          expect(back.filter((value) => edgesIn(value) === 1)).toHaveLength(Math.min(label, people.length));
-          labels.add(label);
+          expect(count).toEqual({ kind: 'count', count: asOfIndex });
+          expect(edgesIn(list)).toBe(Math.min(asOfIndex, 50));
+          expect(back.filter((value) => edgesIn(value) === 1)).toHaveLength(Math.min(asOfIndex, people.length));
+          asOfIndexes.add(asOfIndex);
         }
       };
       await Promise.all([reading(readers[0]), reading(readers[1]), writing()]);
@@ -270,7 +273,7 @@ await describeEveryStore('a store', (databases) => {
 });
 
 function edgesIn(value: CacheValue | undefined): number {
-  return value?.kind === 'list' ? value.stretch.edges.length : -1;
+  return value?.kind === 'list' ? value.prefix.edges.length : -1;
 }
 
 const nothing: StoreRead = { keys: [], queries: [], mutations: [] };
@@ -289,7 +292,7 @@ async function friendsOf(store: GraphStore, from: number): Promise<readonly numb
     keys: [{ kind: 'list', from: id(from), type: 'friend', length: 10 }],
   });
   const [list] = values;
-  return list?.kind === 'list' ? list.stretch.edges.map(({ to }) => to) : [];
+  return list?.kind === 'list' ? list.prefix.edges.map(({ to }) => to) : [];
 }
 
 /** A session that another owner ended fails once. The next call connects again. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decodeJwt } from 'jose';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { heldBytesMax } from '#server/cluster/replica/held-values.ts';
+import { pinnedBytesMax } from '#server/cluster/read-view/pinned-values.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
 import { AccountLimits } from '#server/modules/accounts/account-limits.ts';
@@ -281,7 +281,7 @@ test.each<[string, string, number]>([
   ['queries', '# members', inputs.objectMembersMax],
   ['queries', 'nested # deep', inputs.inputDepthMax],
   ['queries', 'loaded for it | # MiB', answerBytesMax / 2 ** 20],
-  ['queries', 'MiB; # MiB', heldBytesMax / 2 ** 20],
+  ['queries', 'MiB; # MiB', pinnedBytesMax / 2 ** 20],
   ['queries', 'errors of an answer | #', errorsMax],
   ['queries', '# friends read', pathBounds.friendsMax],
   ['queries', '# people visited', pathBounds.peopleMax],

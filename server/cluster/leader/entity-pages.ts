@@ -1,6 +1,6 @@
 /** Loads the stored entities of a type page by page, for the entries by which the leader adapts them to a changed schema. */
 import { rollForward } from '#server/cache/values-in-tail.ts';
-import type { CacheKey, ListStretch, StoreQuery } from '#server/graph/cache-key.ts';
+import type { CacheKey, ListPrefix, StoreQuery } from '#server/graph/cache-key.ts';
 import { talliedEdgesMax, type ListPart } from '#server/graph/computed/tally-page.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
@@ -8,9 +8,9 @@ import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-draf
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { NodeCore } from '../node-core.ts';
-import type { Fills } from '../replica/fills.ts';
-import { HeldValues } from '../replica/held-values.ts';
-import type { SchemaWatch } from '../replica/schema-watch.ts';
+import type { Fills } from '../read-view/fills.ts';
+import { PinnedValues } from '../read-view/pinned-values.ts';
+import type { SchemaWatch } from '../read-view/schema-watch.ts';
 import type { StoreReads } from './store-reads.ts';
 
 export interface EntityPagesOptions extends Pick<NodeCore, 'cache' | 'clock'> {
@@ -45,13 +45,13 @@ type ListQuery = Extract<StoreQuery, { kind: 'page' }>;
 
 interface Loaded {
   readonly ids: readonly EntityId[];
-  /** As the database had them at `label`. */
-  readonly lists: readonly { readonly query: ListQuery; readonly stretch: ListStretch; readonly label: LogIndex }[];
+  /** As the database had them at `asOfIndex`. */
+  readonly lists: readonly { readonly query: ListQuery; readonly prefix: ListPrefix; readonly asOfIndex: LogIndex }[];
 }
 
 interface Slot {
   readonly name: string;
-  readonly held: HeldValues;
+  readonly pinned: PinnedValues;
   /** Null: being loaded. */
   loaded: Loaded | null;
 }
@@ -85,32 +85,32 @@ export class EntityPages {
     const { cache } = this.#options;
     const name = JSON.stringify(wanted);
     const slot = this.#slot;
-    const isTooOld = slot?.loaded?.lists.some(({ label }) => label < cache.tail.horizon) === true;
+    const isTooOld = slot?.loaded?.lists.some(({ asOfIndex }) => asOfIndex < cache.tail.horizon) === true;
     if (slot?.name !== name || isTooOld) {
-      const held = new HeldValues(cache);
-      this.#slot = { name, held, loaded: null };
-      return this.#fetch(this.#slot, this.#load(wanted, held));
+      const pinned = new PinnedValues(cache);
+      this.#slot = { name, pinned, loaded: null };
+      return this.#fetch(this.#slot, this.#load(wanted, pinned));
     }
-    const { held, loaded } = slot;
+    const { pinned, loaded } = slot;
     if (loaded === null) return null;
     try {
-      return step({ view: held, ids: loaded.ids, lists: loaded.lists.map((list) => this.#upToDate(list)) });
+      return step({ view: pinned, ids: loaded.ids, lists: loaded.lists.map((list) => this.#upToDate(list)) });
     } catch (error) {
       if (!(error instanceof KeysMissing)) throw error;
       return this.#fetch(
         slot,
-        this.#hold(held, error.keys).then(() => loaded),
+        this.#pin(pinned, error.keys).then(() => loaded),
       );
     }
   }
 
-  #upToDate({ query, stretch, label }: Loaded['lists'][number]): ListPart {
+  #upToDate({ query, prefix, asOfIndex }: Loaded['lists'][number]): ListPart {
     const { from, type, after } = query;
-    const changes = this.#options.cache.tail.touched({ kind: 'list', from, type, length: 0 }, label);
-    const now = rollForward({ kind: 'list', stretch }, changes);
+    const changes = this.#options.cache.tail.touched({ kind: 'list', from, type, length: 0 }, asOfIndex);
+    const now = rollForward({ kind: 'list', prefix }, changes);
     assert(now.kind === 'list', 'a list stays a list');
-    const last = stretch.complete ? undefined : stretch.edges.at(-1);
-    const edges = now.stretch.edges.filter((edge) => after === null || comparePositions(edge, after) > 0);
+    const last = prefix.complete ? undefined : prefix.edges.at(-1);
+    const edges = now.prefix.edges.filter((edge) => after === null || comparePositions(edge, after) > 0);
     return { from, after, upTo: last === undefined ? null : { time: last.time, to: last.to }, edges };
   }
 
@@ -136,28 +136,28 @@ export class EntityPages {
     return null;
   }
 
-  async #load({ type, before, length, lists }: WantedPage, held: HeldValues): Promise<Loaded> {
+  async #load({ type, before, length, lists }: WantedPage, pinned: PinnedValues): Promise<Loaded> {
     const { results } = await this.#query([{ kind: 'entities-of-type', type, before, length }]);
     const ids = results[0]?.kind === 'ids' ? results[0].ids : [];
     const entities = ids.map((id): CacheKey => ({ kind: 'entity', id }));
     const counts = lists === undefined ? [] : ids.map((from): CacheKey => ({ kind: 'count', from, type: lists.type }));
-    await this.#hold(held, [...entities, ...counts]);
+    await this.#pin(pinned, [...entities, ...counts]);
     if (lists === undefined) return { ids, lists: [] };
     const queries: ListQuery[] = [];
     let left = talliedEdgesMax;
     for (const from of ids) {
       // The count only says how much to ask for. A list that has grown since is continued by the next page.
-      const wanted = Math.min(left, (held.count(from, lists.type) ?? left) + 1);
+      const wanted = Math.min(left, (pinned.count(from, lists.type) ?? left) + 1);
       const after = from + 1 === before ? lists.after : null;
       queries.push({ kind: 'page', from, type: lists.type, after, since: null, until: null, length: wanted });
       left -= wanted;
       if (left === 0) break;
     }
-    const { label, results: pages } = await this.#query(queries);
+    const { asOfIndex, results: pages } = await this.#query(queries);
     const loaded = queries.map((query, place) => {
-      const stretch = pages[place];
-      assert(stretch?.kind === 'page', 'the database answers with a page of each list');
-      return { query, stretch, label };
+      const prefix = pages[place];
+      assert(prefix?.kind === 'page', 'the database answers with a page of each list');
+      return { query, prefix, asOfIndex };
     });
     return { ids, lists: loaded };
   }
@@ -168,12 +168,12 @@ export class EntityPages {
     return fills.query(queries, { min: schema.recordedAt, deadline: clock.monotonicMs() + fetchMsMax });
   }
 
-  async #hold(held: HeldValues, keys: readonly CacheKey[]): Promise<void> {
+  async #pin(pinned: PinnedValues, keys: readonly CacheKey[]): Promise<void> {
     if (keys.length === 0) return;
-    const { label, values } = await this.#options.storeReads.read({ keys, queries: [], mutations: [] });
+    const { asOfIndex, values } = await this.#options.storeReads.read({ keys, queries: [], mutations: [] });
     keys.forEach((key, place) => {
       const value = values[place];
-      if (value !== undefined) held.hold(key, value, label);
+      if (value !== undefined) pinned.pin(key, value, asOfIndex);
     });
   }
 }

@@ -5,9 +5,9 @@ import { GraphCache } from '#server/cache/graph-cache.ts';
 import { fillWeightMax, type CacheKey } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
-import { AppliedProgress } from '../replica/applier.ts';
-import type { Fills } from '../replica/fills.ts';
-import type { HeldValues } from '../replica/held-values.ts';
+import { AppliedProgress } from '../read-view/applier.ts';
+import type { Fills } from '../read-view/fills.ts';
+import type { PinnedValues } from '../read-view/pinned-values.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
 import { FillAnswers } from './fill-answers.ts';
@@ -21,11 +21,11 @@ function bench(bytesMax: number) {
   const cache = new GraphCache({ bytesMax, horizon: index });
   const fill = (key: CacheKey) => cache.fill(key, { kind: 'count', count: 1 }, index);
   const fills = {
-    query: () => Promise.resolve({ label: index, results: [] }),
-    load: (held: HeldValues, keys: readonly CacheKey[]) => {
+    query: () => Promise.resolve({ asOfIndex: index, results: [] }),
+    load: (pinned: PinnedValues, keys: readonly CacheKey[]) => {
       for (const key of keys) {
         fill(key);
-        held.hold(key, { kind: 'count', count: 1 }, index);
+        pinned.pin(key, { kind: 'count', count: 1 }, index);
       }
       return Promise.resolve(index);
     },

@@ -2,9 +2,9 @@ import { fillWeightMax, weightOf, type CacheKey } from '#server/graph/cache-key.
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeCore } from '../node-core.ts';
-import { readFillRequest, sentFillAnswer, type FillAnswer } from '../protocol/fill-protocol.ts';
-import { behind, type FetchCost, type Fills } from '../replica/fills.ts';
-import { HeldValues } from '../replica/held-values.ts';
+import { readFillRequest, sentFillAnswer, type SentFillAnswer } from '../protocol/fill-protocol.ts';
+import { behind, type FetchCost, type Fills } from '../read-view/fills.ts';
+import { PinnedValues } from '../read-view/pinned-values.ts';
 
 interface FillAnswersOptions extends Pick<NodeCore, 'cache' | 'clock' | 'raftStatus' | 'progress'> {
   readonly fills: Fills;
@@ -23,7 +23,7 @@ export class FillAnswers {
     this.#options = options;
   }
 
-  async answer(payload: unknown): Promise<FillAnswer> {
+  async answer(payload: unknown): Promise<SentFillAnswer> {
     const { raftStatus, clock, progress, fills, cache } = this.#options;
     const request = readFillRequest(payload);
     const { keys, queries, min, waitMs } = request;
@@ -33,20 +33,20 @@ export class FillAnswers {
     await progress.whenApplied(min, deadline);
     const weight = keys.reduce((sum, key) => sum + weightOf(key), 0);
     await this.#turnFor(weight);
-    const held = new HeldValues(cache);
+    const pinned = new PinnedValues(cache);
     const [asked, isLoaded] = await Promise.all([
       fills.query(queries, { min, deadline, cost }),
-      this.#loadMissing(held, keys, { min, deadline, cost }),
+      this.#loadMissing(pinned, keys, { min, deadline, cost }),
     ]);
     if (isLoaded) await this.#turnFor(weight);
-    // From here to the return nothing waits, so all values are true at the label.
-    const values = keys.map((key) => held.valueOf(key)).filter((value) => value !== undefined);
+    // From here to the return nothing waits, so all values are true at the applied index.
+    const values = keys.map((key) => pinned.valueOf(key)).filter((value) => value !== undefined);
     if (values.length < keys.length) throw behind();
     const answer = {
       values,
-      label: cache.appliedIndex,
+      asOfIndex: cache.appliedIndex,
       results: asked.results,
-      resultsLabel: asked.label,
+      resultsAsOfIndex: asked.asOfIndex,
       statements: cost.databaseFetches,
     };
     return sentFillAnswer(answer, request);
@@ -64,20 +64,20 @@ export class FillAnswers {
 
   /** Resolves to false if all of them were known. */
   async #loadMissing(
-    held: HeldValues,
+    pinned: PinnedValues,
     keys: readonly CacheKey[],
     options: { readonly min: LogIndex; readonly deadline: number; readonly cost: FetchCost },
   ): Promise<boolean> {
     const { fills, cache } = this.#options;
     for (let round = 0; round < roundsMax; round++) {
-      const known = keys.map((key) => ({ key, value: held.valueOf(key) }));
+      const known = keys.map((key) => ({ key, value: pinned.valueOf(key) }));
       const missing = known.flatMap(({ key, value }) => (value === undefined ? [key] : []));
       if (missing.length === 0) return round > 0;
       // What is loaded may push the others out of the cache.
       for (const { key, value } of round === 0 ? known : [])
-        if (value !== undefined) held.hold(key, value, cache.appliedIndex);
+        if (value !== undefined) pinned.pin(key, value, cache.appliedIndex);
       const min = Math.max(options.min, cache.tail.horizon) as LogIndex;
-      await fills.load(held, missing, { ...options, min });
+      await fills.load(pinned, missing, { ...options, min });
     }
     return true;
   }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { v7 } from 'uuid';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { futureMsMax, clockSkewMsMax, judgeUnknownKey, futureStamp, uuidV7TimeMs } from './key-memory.ts';
+import { futureMsMax, clockSkewMsMax, checkUnknownKey, futureStamp, uuidV7TimeMs } from './key-memory.ts';
 
 const hour = 3_600_000;
 const now = 1_790_000_000_000;
@@ -24,52 +24,52 @@ describe('the time of a UUIDv7', () => {
 
 describe('a key that is not in memory', () => {
   test('is new when it was stamped well after the oldest entry in memory', () =>
-    expect(judgeUnknownKey(keyAt(now - hour / 2), memory)).toBe('new'));
+    expect(checkUnknownKey(keyAt(now - hour / 2), memory)).toBe('new'));
 
   test('is looked for in the table when it was stamped within a minute of the oldest entry', () => {
-    expect(judgeUnknownKey(keyAt(now - hour + clockSkewMsMax), memory)).toBe('ask-table');
-    expect(judgeUnknownKey(keyAt(now - hour + clockSkewMsMax + 1), memory)).toBe('new');
+    expect(checkUnknownKey(keyAt(now - hour + clockSkewMsMax), memory)).toBe('ask-table');
+    expect(checkUnknownKey(keyAt(now - hour + clockSkewMsMax + 1), memory)).toBe('new');
   });
 
   test('is new where only the recent keys reach back to it, and it is none of them', () => {
     const used = keyAt(now - 2 * hour);
     const recentKeys = { isWhole: false, oldestTime: now - 3 * hour, mayHold: (key: string) => key === used };
-    expect(judgeUnknownKey(keyAt(now - 2 * hour), { ...memory, recentKeys })).toBe('new');
-    expect(judgeUnknownKey(used, { ...memory, recentKeys })).toBe('ask-table');
-    expect(judgeUnknownKey(keyAt(now - 3 * hour + clockSkewMsMax), { ...memory, recentKeys })).toBe('ask-table');
-    expect(judgeUnknownKey(keyAt(now - 3 * hour + clockSkewMsMax + 1), { ...memory, recentKeys })).toBe('new');
-    expect(judgeUnknownKey('order-17', { ...memory, recentKeys })).toBe('ask-table');
+    expect(checkUnknownKey(keyAt(now - 2 * hour), { ...memory, recentKeys })).toBe('new');
+    expect(checkUnknownKey(used, { ...memory, recentKeys })).toBe('ask-table');
+    expect(checkUnknownKey(keyAt(now - 3 * hour + clockSkewMsMax), { ...memory, recentKeys })).toBe('ask-table');
+    expect(checkUnknownKey(keyAt(now - 3 * hour + clockSkewMsMax + 1), { ...memory, recentKeys })).toBe('new');
+    expect(checkUnknownKey('order-17', { ...memory, recentKeys })).toBe('ask-table');
   });
 
   test('is looked for in the table when nothing in memory is dated', () =>
-    expect(judgeUnknownKey(keyAt(now), { ...memory, oldestTime: null })).toBe('ask-table'));
+    expect(checkUnknownKey(keyAt(now), { ...memory, oldestTime: null })).toBe('ask-table'));
 
   test('is looked for in the table when it has no time of its own', () =>
-    expect(judgeUnknownKey('order-17', memory)).toBe('ask-table'));
+    expect(checkUnknownKey('order-17', memory)).toBe('ask-table'));
 
   test('is new, whatever it is, while memory holds the whole log', () => {
-    expect(judgeUnknownKey('order-17', { ...memory, horizon: 0 as LogIndex })).toBe('new');
-    expect(judgeUnknownKey(keyAt(now - 2 * hour), { ...memory, horizon: 0 as LogIndex })).toBe('new');
+    expect(checkUnknownKey('order-17', { ...memory, horizon: 0 as LogIndex })).toBe('new');
+    expect(checkUnknownKey(keyAt(now - 2 * hour), { ...memory, horizon: 0 as LogIndex })).toBe('new');
   });
 
   test('is new, whatever it is, while every key of the log is remembered and it is none of them', () => {
     const used = ['order-17', keyAt(now)];
     const recentKeys = { isWhole: true, oldestTime: now, mayHold: (key: string) => used.includes(key) };
-    for (const key of used) expect(judgeUnknownKey(key, { ...memory, recentKeys })).toBe('ask-table');
+    for (const key of used) expect(checkUnknownKey(key, { ...memory, recentKeys })).toBe('ask-table');
     for (const key of ['order-18', keyAt(now + 1), keyAt(now - 2 * hour)])
-      expect(judgeUnknownKey(key, { ...memory, recentKeys })).toBe('new');
+      expect(checkUnknownKey(key, { ...memory, recentKeys })).toBe('new');
   });
 
   test('is looked for in the table when it may be one of those from ahead of their entry', () => {
     const ahead = keyAt(now - hour / 2);
     const futureKeys = { mayHold: (key: string) => key === ahead };
-    expect(judgeUnknownKey(ahead, { ...memory, futureKeys })).toBe('ask-table');
-    expect(judgeUnknownKey(keyAt(now - hour / 2), { ...memory, futureKeys })).toBe('new');
+    expect(checkUnknownKey(ahead, { ...memory, futureKeys })).toBe('ask-table');
+    expect(checkUnknownKey(keyAt(now - hour / 2), { ...memory, futureKeys })).toBe('new');
   });
 
   test('is refused only when it is from more than 30 days ahead', () => {
-    expect(judgeUnknownKey(keyAt(now + futureMsMax), memory)).toBe('new');
-    expect(judgeUnknownKey(keyAt(now + futureMsMax + 1), memory)).toBe('too-far-ahead');
+    expect(checkUnknownKey(keyAt(now + futureMsMax), memory)).toBe('new');
+    expect(checkUnknownKey(keyAt(now + futureMsMax + 1), memory)).toBe('too-far-ahead');
   });
 });
 

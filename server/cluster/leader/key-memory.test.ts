@@ -12,7 +12,7 @@ import { ManualClock } from '../testing/manual-clock.ts';
 import { Expiry, KeyMemory } from './key-memory.ts';
 import type { StoreReads } from './store-reads.ts';
 import { Batch } from './batch.ts';
-import { KeyJudge, SentKey } from './key-judge.ts';
+import { Deduplicator, SentKey } from './deduplicator.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;
@@ -37,14 +37,14 @@ class Node {
   readonly cache: GraphCache;
   readonly keys: KeyMemory;
   readonly expiry: Expiry;
-  readonly judge: KeyJudge;
+  readonly judge: Deduplicator;
 
   constructor(clock: { nowMs(): number; monotonicMs(): number }, horizon: LogIndex) {
     this.cache = new GraphCache({ bytesMax: 1_000_000, horizon });
     this.keys = new KeyMemory({ self, cache: this.cache, clock, idempotencyKeyMs: day, recentKeysMax: 10 });
     this.expiry = new Expiry({ self, keys: this.keys, idempotencyKeyMs: day });
     // The test itself answers for the table.
-    this.judge = new KeyJudge({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads });
+    this.judge = new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads });
   }
 
   apply(entry: LoggedEntry): void {
@@ -74,11 +74,11 @@ class Cluster {
     const node = this.#node(leader);
     const request = { idempotencyKey: command.key, hash: command.key, command: { operations: [] } };
     const key = new SentKey(command.key);
-    let verdict = node.judge.judge(key);
+    let verdict = node.judge.check(key);
     if (verdict === 'ask-table') {
       this.looksAtTable += 1;
-      key.table = { label: this.#log.length as LogIndex, records: this.#table };
-      verdict = node.judge.judge(key);
+      key.table = { asOfIndex: this.#log.length as LogIndex, records: this.#table };
+      verdict = node.judge.check(key);
     }
     if (verdict === 'expired' || verdict === 'too-far-ahead') return 'refused';
     if (verdict !== 'new') return 'replayed';
@@ -228,7 +228,7 @@ describe('a command', () => {
   test('is looked up in the table if it may be in the part of the log that a snapshot replaced', () => {
     const clock = new ManualClock();
     const node = new Node(clock, 0 as LogIndex);
-    const verdictOf = (key: string): unknown => node.judge.judge(new SentKey(key));
+    const verdictOf = (key: string): unknown => node.judge.check(new SentKey(key));
     expect(verdictOf('order-2')).toBe('new');
     const batch = new Batch({
       ...node.keys.now,

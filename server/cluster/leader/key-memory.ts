@@ -73,7 +73,7 @@ interface LogMemory {
  * Whether a key that is not in memory may be in an older entry. A key that is in no entry is new only if `KeyMemory.mayBeForgotten` returns
  * false for it.
  */
-export function judgeUnknownKey(key: string, memory: LogMemory): 'new' | 'ask-table' | 'too-far-ahead' {
+export function checkUnknownKey(key: string, memory: LogMemory): 'new' | 'ask-table' | 'too-far-ahead' {
   const stamped = uuidV7TimeMs(key);
   if (stamped !== null && stamped > memory.now + futureMsMax) return 'too-far-ahead';
   // The whole log, from its first entry, is in memory.
@@ -190,8 +190,8 @@ export class KeyMemory {
     return stamped <= keyTimes.futureUntil && stamped <= Math.min(date, time) - this.#keyMs;
   }
 
-  judge(key: string): ReturnType<typeof judgeUnknownKey> {
-    return judgeUnknownKey(key, {
+  check(key: string): ReturnType<typeof checkUnknownKey> {
+    return checkUnknownKey(key, {
       horizon: this.#cache.tail.horizon,
       oldestTime: this.#cache.tail.oldestTime,
       recentKeys: this.recent,

@@ -10,9 +10,9 @@ import type { LogPayload } from '#server/graph/payload/log-payload.ts';
 import { LoggedEntry } from '#server/graph/payload/payload-codec.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { createLogger } from '#server/observability/logger.ts';
-import { AppliedProgress } from '../replica/applier.ts';
-import type { Fills } from '../replica/fills.ts';
-import type { HeldValues } from '../replica/held-values.ts';
+import { AppliedProgress } from '../read-view/applier.ts';
+import type { Fills } from '../read-view/fills.ts';
+import type { PinnedValues } from '../read-view/pinned-values.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
@@ -109,20 +109,21 @@ class Bench {
     this.#unheard = [];
   }
 
-  async #load(held: HeldValues, keys: Parameters<Fills['load']>[1]): Promise<LogIndex> {
+  async #load(pinned: PinnedValues, keys: Parameters<Fills['load']>[1]): Promise<LogIndex> {
     this.fetching += 1;
     this.mostFetching = Math.max(this.mostFetching, this.fetching);
     await Promise.resolve();
     this.fetching -= 1;
     if (this.isAway) throw new GraphError('DATABASE_UNAVAILABLE', 'away');
-    const label = (this.cache.appliedIndex + this.aheadBy) as LogIndex;
+    const asOfIndex = (this.cache.appliedIndex + this.aheadBy) as LogIndex;
     for (const key of keys) {
-      if (key.kind === 'entity') held.hold(key, { kind: 'entity', entity: this.#entity(key.id) }, label);
-      if (key.kind === 'count') held.hold(key, { kind: 'count', count: this.broken.has(key.from) ? 1 : 0 }, label);
-      if (key.kind === 'list') held.hold(key, { kind: 'list', stretch: { edges: [], complete: true } }, label);
-      if (key.kind === 'unique') held.hold(key, { kind: 'unique', id: Number(key.key.slice(1)) as EntityId }, label);
+      if (key.kind === 'entity') pinned.pin(key, { kind: 'entity', entity: this.#entity(key.id) }, asOfIndex);
+      if (key.kind === 'count') pinned.pin(key, { kind: 'count', count: this.broken.has(key.from) ? 1 : 0 }, asOfIndex);
+      if (key.kind === 'list') pinned.pin(key, { kind: 'list', prefix: { edges: [], complete: true } }, asOfIndex);
+      if (key.kind === 'unique')
+        pinned.pin(key, { kind: 'unique', id: Number(key.key.slice(1)) as EntityId }, asOfIndex);
     }
-    return label;
+    return asOfIndex;
   }
 
   #entity(id: EntityId): Entity | null {
@@ -139,7 +140,7 @@ class Bench {
       return { kind: 'ids', ids: [...this.marked].slice(0, query.length) };
     });
     const found = mutations.map((key) => ({ key, hash: 'h', outcome: { kind: 'pending' } }));
-    return { label: this.cache.appliedIndex, values: [], results, mutations: found, statements: 1 };
+    return { asOfIndex: this.cache.appliedIndex, values: [], results, mutations: found, statements: 1 };
   }
 }
 
@@ -152,7 +153,7 @@ describe('a new leader', () => {
     expect(bench.mostFetching).toBeLessThanOrEqual(16);
   });
 
-  test('does so in each of its tenures, also when the database answers late', async () => {
+  test('does so in each of its terms, also when the database answers late', async () => {
     const bench = new Bench(30);
     for (const left of [20, 10, 0]) {
       bench.isAway = true;

@@ -8,9 +8,9 @@ import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
 import { encodePayload } from '#server/graph/payload/payload-codec.ts';
 import type { NodeCore } from '../node-core.ts';
-import type { Fills } from '../replica/fills.ts';
-import { HeldValues } from '../replica/held-values.ts';
-import type { SchemaWatch } from '../replica/schema-watch.ts';
+import type { Fills } from '../read-view/fills.ts';
+import { PinnedValues } from '../read-view/pinned-values.ts';
+import type { SchemaWatch } from '../read-view/schema-watch.ts';
 import type { EntryHead, KeyMemory } from './key-memory.ts';
 import type { OwnEntries } from './leader-queue.ts';
 import type { StoreReads } from './store-reads.ts';
@@ -32,7 +32,7 @@ interface Deletion {
   hash: string | null;
   /** The client that sent that command. */
   client: string | undefined;
-  held: HeldValues;
+  pinned: PinnedValues;
   isFetching: boolean;
   /** How many edges of a list the next step removes at most. It adapts to the time that the functions of the app take. */
   edgesMax: number;
@@ -140,7 +140,7 @@ export class LargeDeletions implements OwnEntries {
       }
       const { cache, self } = this.#options;
       // The next step does not need the values of this one.
-      deletion.held = new HeldValues(cache);
+      deletion.pinned = new PinnedValues(cache);
       const { index, time, keyTimes } = entry;
       return encodePayload({ kind: 'mutations', time, leader: self, records: [record], keyTimes }, index);
     }
@@ -151,12 +151,12 @@ export class LargeDeletions implements OwnEntries {
   #begin(id: EntityId): boolean {
     if (this.#deletions.has(id)) return true;
     if (this.#deletions.size === rememberedMax) return false;
-    const held = new HeldValues(this.#options.cache);
+    const pinned = new PinnedValues(this.#options.cache);
     this.#deletions.set(id, {
       id,
       hash: null,
       client: undefined,
-      held,
+      pinned,
       isFetching: false,
       edgesMax: deletionStepEffectsMax,
     });
@@ -165,10 +165,10 @@ export class LargeDeletions implements OwnEntries {
 
   #step(deletion: Deletion, entry: EntryHead): CommandRecord | null {
     const { keys, schema } = this.#options;
-    const { id, held } = deletion;
+    const { id, pinned } = deletion;
     let key: string | null = null;
     try {
-      const entity = held.entity(id);
+      const entity = pinned.entity(id);
       if (entity === undefined) throw new KeysMissing([{ kind: 'entity', id }]);
       key = entity?.deletingKey ?? null;
       if (key === null) {
@@ -182,7 +182,7 @@ export class LargeDeletions implements OwnEntries {
       const { hash, client } = deletion;
       if (hash === null) throw new KeysMissing([]);
       const { effects, finished } = deletionStep({
-        view: held,
+        view: pinned,
         id,
         declarations: schema.declarations,
         index: entry.index,
@@ -232,7 +232,7 @@ export class LargeDeletions implements OwnEntries {
       if (error instanceof FunctionFailed) checkTime();
       failures.push(error);
     };
-    judgeDeletionStep(draft, { functions: withCheck(functions, checkTime), view: deletion.held, nextId, onFailure });
+    judgeDeletionStep(draft, { functions: withCheck(functions, checkTime), view: deletion.pinned, nextId, onFailure });
     if (clock.monotonicMs() - beganMs < functionsMsMax / 2)
       deletion.edgesMax = Math.min(2 * deletion.edgesMax, deletionStepEffectsMax);
     const [failure] = failures;
@@ -265,9 +265,9 @@ export class LargeDeletions implements OwnEntries {
     const { cache, clock, fills, functions, progress, storeReads } = this.#options;
     if (functions?.loading) await functions.loading;
     const options = { min: cache.tail.horizon, deadline: clock.monotonicMs() + fetchMsMax };
-    const label = await fills.load(deletion.held, missing, options);
+    const asOfIndex = await fills.load(deletion.pinned, missing, options);
     // The database may be ahead of a node that has just started.
-    await progress.whenApplied(label, options.deadline);
+    await progress.whenApplied(asOfIndex, options.deadline);
     if (deletion.hash !== null || key === null) return;
     const { mutations } = await storeReads.read({ keys: [], queries: [], mutations: [key] });
     // The hash is empty if the key has been forgotten since. It is not needed then, because the command can no longer be retried.
@@ -292,10 +292,10 @@ export class LargeDeletions implements OwnEntries {
     // More than can be remembered, so that the answer also contains marks that are not remembered yet.
     const length = 2 * rememberedMax;
     storeReads.read({ keys: [], queries: [{ kind: 'deleting', length }], mutations: [] }).then(
-      ({ label, results: [found] }) => {
+      ({ asOfIndex, results: [found] }) => {
         const ids = found?.kind === 'ids' ? found.ids : [];
         const begun = ids.filter((id) => this.#begin(id));
-        this.#mayBeMore = ids.length === length || begun.length < ids.length || label < this.#skippedAt;
+        this.#mayBeMore = ids.length === length || begun.length < ids.length || asOfIndex < this.#skippedAt;
         schedule();
         again();
       },

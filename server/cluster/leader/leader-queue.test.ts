@@ -12,16 +12,16 @@ import { socialDeclarations } from '#server/graph/testing/social-declarations.ts
 import { AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import { LoggedEntry, encodePayload } from '#server/graph/payload/payload-codec.ts';
-import { AppliedProgress } from '../replica/applier.ts';
+import { AppliedProgress } from '../read-view/applier.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
-import type { Fills } from '../replica/fills.ts';
-import type { HeldValues } from '../replica/held-values.ts';
+import type { Fills } from '../read-view/fills.ts';
+import type { PinnedValues } from '../read-view/pinned-values.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
 import { LogRetention } from './log-retention.ts';
 import type { StoreReads } from './store-reads.ts';
-import { KeyJudge } from './key-judge.ts';
+import { Deduplicator } from './deduplicator.ts';
 import { KeyMemory } from './key-memory.ts';
 import { LeaderQueue, type OwnEntries } from './leader-queue.ts';
 
@@ -63,7 +63,7 @@ class Bench {
       },
       raftStatus: this.raftStatus,
       keys: this.keys,
-      keyJudge: new KeyJudge({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads }),
+      deduplicator: new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads }),
       retention: this.retention,
       // Only `load` is used: every key is absent in an empty database.
       fills: { load: this.#load } as unknown as Fills,
@@ -80,10 +80,10 @@ class Bench {
     this.raftStatus.update(this.raft.status());
   }
 
-  readonly #load = async (held: HeldValues, keys: Parameters<Fills['load']>[1]): Promise<LogIndex> => {
+  readonly #load = async (pinned: PinnedValues, keys: Parameters<Fills['load']>[1]): Promise<LogIndex> => {
     await Promise.resolve();
     if (this.database === 'away' && keys.length > 0) throw new GraphError('DATABASE_UNAVAILABLE', 'away');
-    for (const key of keys) held.hold(key, absentValue(key), this.databaseIndex);
+    for (const key of keys) pinned.pin(key, absentValue(key), this.databaseIndex);
     return this.databaseIndex;
   };
 

@@ -19,14 +19,14 @@ import type { KeyedEntry, RecordedMutation } from '#server/graph/payload/log-pay
 import { validateCommand } from '#server/graph/evaluation/validate.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
-import { HeldValues } from '../replica/held-values.ts';
+import { PinnedValues } from '../read-view/pinned-values.ts';
 import type { Leadership } from '../raft-status.ts';
 import type { LogRetention } from './log-retention.ts';
 import type { StoreReads } from './store-reads.ts';
 import { Batch, EntriesInFlight, type EntryInFlight } from './batch.ts';
 import { PendingCommand, copiesMax, CommandPreparation, type CommandPreparationOptions } from './pending-command.ts';
 import type { EntryHead } from './key-memory.ts';
-import { SentKey } from './key-judge.ts';
+import { SentKey } from './deduplicator.ts';
 
 /** Entries that the leader makes without a command: schema changes, steps of large deletions, the expiry of keys. */
 export interface OwnEntries {
@@ -73,7 +73,7 @@ export class LeaderQueue {
   readonly #options: LeaderQueueOptions;
   readonly #preparation: CommandPreparation;
   /** The term in which this node leads; null: it does not. */
-  #tenure: Term | null = null;
+  #leaderTerm: Term | null = null;
   /** Every command under way, by its client's key. Bounded by `queueCommandsMax`. */
   readonly #commands = new BriefMap<string, PendingCommand>();
   /** The large deletions among them. */
@@ -97,7 +97,7 @@ export class LeaderQueue {
     this.#due = new Set(options.ownEntries);
     this.#preparation = new CommandPreparation({
       ...options,
-      isCurrent: (pending) => this.#tenure !== null && this.#commands.get(pending.key.own) === pending,
+      isCurrent: (pending) => this.#leaderTerm !== null && this.#commands.get(pending.key.own) === pending,
     });
     this.#timer = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
     options.raftStatus.onChange((now) => this.#onRaftStatus(now));
@@ -109,7 +109,7 @@ export class LeaderQueue {
 
   /** Never rejects. `waitMs`: how long the caller will wait for the answer. */
   submit(request: CommandRequest, waitMs: number): Promise<CommandAnswer> {
-    if (this.#tenure === null) return Promise.resolve({ kind: 'moved', appended: false });
+    if (this.#leaderTerm === null) return Promise.resolve({ kind: 'moved', appended: false });
     try {
       validateCommand(request.command, this.#options.schema.own);
       const key = new SentKey(request.idempotencyKey, request.client);
@@ -137,7 +137,7 @@ export class LeaderQueue {
 
   /** Plans the next append. */
   schedule(): void {
-    if (this.#scheduled || this.#tenure === null) return;
+    if (this.#scheduled || this.#leaderTerm === null) return;
     this.#scheduled = true;
     this.#options.clock.soon(() => {
       this.#scheduled = false;
@@ -173,14 +173,14 @@ export class LeaderQueue {
   }
 
   stop(): void {
-    this.#endTenure();
+    this.#stepDown();
   }
 
   #begin(request: CommandRequest, key: SentKey): PendingCommand {
     const { limits, cache, clock } = this.#options;
     if (this.#commands.size >= limits.queueCommandsMax)
       throw new GraphError('OVERLOADED', `${this.#commands.size} commands are already waiting at the leader`);
-    const pending = new PendingCommand({ request, key, held: new HeldValues(cache), clock });
+    const pending = new PendingCommand({ request, key, pinned: new PinnedValues(cache), clock });
     this.#commands.set(key.own, pending);
     return pending;
   }
@@ -230,7 +230,7 @@ export class LeaderQueue {
     return (
       // In the term that this queue knows of, once an entry of it is committed,
       status.role === 'leader' &&
-      status.term === this.#tenure &&
+      status.term === this.#leaderTerm &&
       status.ownTermCommitted &&
       // not while it hands over: waiting commands then go to the next leader at once, or continue here if no node takes over,
       status.transferringTo === null &&
@@ -319,7 +319,7 @@ export class LeaderQueue {
     const { name } = pending.key;
     // Another client has used the key. Once its mutation is applied, this one gets a key of its own.
     if (this.#keysInFlight.has(name)) return 'later';
-    const added = batch.add({ ...pending.request, idempotencyKey: name }, pending.held);
+    const added = batch.add({ ...pending.request, idempotencyKey: name }, pending.pinned);
     if (added.kind === 'added') this.#keysInFlight.add(name);
     if (added.kind !== 'missing') return added.kind;
     pending.wanted = added.keys;
@@ -413,7 +413,7 @@ export class LeaderQueue {
   /** The last commit of a large deletion answers all requests that wait for it. */
   #settleDeletions(): void {
     for (const pending of this.#deleting) {
-      const recorded = this.#options.keyJudge.judge(pending.key);
+      const recorded = this.#options.deduplicator.check(pending.key);
       if (typeof recorded === 'object') this.#settleRecorded(pending, recorded);
     }
   }
@@ -457,18 +457,18 @@ export class LeaderQueue {
   }
 
   #onRaftStatus({ role, term, ownTermCommitted }: Leadership): void {
-    const tenure = role === 'leader' ? term : null;
-    if (tenure !== this.#tenure) {
-      this.#endTenure();
-      this.#tenure = tenure;
+    const leaderTerm = role === 'leader' ? term : null;
+    if (leaderTerm !== this.#leaderTerm) {
+      this.#stepDown();
+      this.#leaderTerm = leaderTerm;
       this.scheduleOwn();
     }
     if (ownTermCommitted) this.schedule();
   }
 
   /** Commands in the log may still be committed by the next leader; the others are dropped. */
-  #endTenure(): void {
-    this.#tenure = null;
+  #stepDown(): void {
+    this.#leaderTerm = null;
     this.#inFlight.clear();
     this.#keysInFlight.clear();
     this.#deleting.clear();

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { EntryBytes } from '../replica/applier.ts';
+import type { EntryBytes } from '../read-view/applier.ts';
 import { LogRetention } from './log-retention.ts';
 
 const at = (index: number): LogIndex => index as LogIndex;

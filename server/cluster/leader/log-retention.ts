@@ -1,7 +1,7 @@
 import { assert } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
-import type { EntryBytes } from '../replica/applier.ts';
+import type { EntryBytes } from '../read-view/applier.ts';
 import type { NodeCore } from '../node-core.ts';
 import { isMaterializedNotice, type MaterializedNotice } from '../protocol/fill-protocol.ts';
 

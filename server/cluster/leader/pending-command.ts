@@ -9,10 +9,10 @@ import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { Clock } from '../clock.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
-import type { HeldValues } from '../replica/held-values.ts';
-import type { Fills } from '../replica/fills.ts';
-import type { SchemaInForce } from '../replica/schema-watch.ts';
-import type { SentKey, KeyJudge } from './key-judge.ts';
+import type { PinnedValues } from '../read-view/pinned-values.ts';
+import type { Fills } from '../read-view/fills.ts';
+import type { SchemaInForce } from '../read-view/schema-watch.ts';
+import type { SentKey, Deduplicator } from './deduplicator.ts';
 import type { KeyMemory } from './key-memory.ts';
 
 /**
@@ -36,7 +36,7 @@ export const copiesMax = 64;
 export class PendingCommand {
   readonly request: CommandRequest;
   readonly key: SentKey;
-  readonly held: HeldValues;
+  readonly pinned: PinnedValues;
   readonly arrivedAt: number;
   state: PendingCommandState = 'preparing';
   /** How many rounds of loading it has taken. */
@@ -53,12 +53,12 @@ export class PendingCommand {
   constructor(options: {
     readonly request: CommandRequest;
     readonly key: SentKey;
-    readonly held: HeldValues;
+    readonly pinned: PinnedValues;
     readonly clock: Clock;
   }) {
     this.request = options.request;
     this.key = options.key;
-    this.held = options.held;
+    this.pinned = options.pinned;
     this.arrivedAt = options.clock.monotonicMs();
   }
 
@@ -111,7 +111,7 @@ export class PendingCommand {
 export interface CommandPreparationOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progress'> {
   readonly schema: SchemaInForce;
   readonly keys: Pick<KeyMemory, 'now'>;
-  readonly keyJudge: KeyJudge;
+  readonly deduplicator: Deduplicator;
   readonly fills: Fills;
   /** Null: the app has none. */
   readonly functions?: AppFunctions | null;
@@ -143,7 +143,7 @@ export class CommandPreparation {
    * not get there. Each round checks everything again, since anything may have changed while the last one waited.
    */
   async prepare(pending: PendingCommand): Promise<'ready' | 'gone' | RecordedMutation> {
-    const { cache, fills, functions = null, clock, isCurrent, keyJudge, progress, schema } = this.#options;
+    const { cache, fills, functions = null, clock, isCurrent, deduplicator, progress, schema } = this.#options;
     for (;;) {
       // Only a batch knows whether the command needs functions. The others do not wait while they are loaded again.
       if (pending.wasEvaluated && functions?.loading) await functions.loading;
@@ -152,11 +152,11 @@ export class CommandPreparation {
       if (verdict !== 'new' && verdict !== 'ask-table') return verdict;
       refuseLargeTargets(pending);
       const missing = [
-        ...keysOfCommand(pending.request.command, schema.declarations, pending.held),
-        ...pending.wanted.filter((key) => pending.held.valueOf(key) === undefined),
+        ...keysOfCommand(pending.request.command, schema.declarations, pending.pinned),
+        ...pending.wanted.filter((key) => pending.pinned.valueOf(key) === undefined),
       ];
       if (verdict === 'new' && missing.length === 0) {
-        if (schema.isReadyFor(pending.request.command, pending.held)) return 'ready';
+        if (schema.isReadyFor(pending.request.command, pending.pinned)) return 'ready';
         await schema.changed();
         continue;
       }
@@ -164,12 +164,12 @@ export class CommandPreparation {
       if (pending.rounds > (functions === null ? roundsMax : functionRoundsMax))
         throw new GraphError('BUSY', 'the data that this mutation depends on keeps changing: try again');
       const options = { min: cache.tail.horizon, deadline: clock.monotonicMs() + fetchMsMax };
-      const [label] = await Promise.all([
-        fills.load(pending.held, missing, options),
-        verdict === 'ask-table' ? keyJudge.askTable(pending.key) : null,
+      const [asOfIndex] = await Promise.all([
+        fills.load(pending.pinned, missing, options),
+        verdict === 'ask-table' ? deduplicator.askTable(pending.key) : null,
       ]);
       // The database may be ahead of a node that has just started. This node then waits until it has applied as much.
-      await progress.whenApplied(label, options.deadline)?.catch(() => undefined);
+      await progress.whenApplied(asOfIndex, options.deadline)?.catch(() => undefined);
     }
   }
 
@@ -179,7 +179,7 @@ export class CommandPreparation {
    */
   verdictAtAppend(pending: PendingCommand): 'new' | 'ask-table' | RecordedMutation {
     const verdict = this.#keyVerdict(pending);
-    const isReady = this.#options.schema.isReadyFor(pending.request.command, pending.held);
+    const isReady = this.#options.schema.isReadyFor(pending.request.command, pending.pinned);
     return verdict === 'new' && !isReady ? 'ask-table' : verdict;
   }
 
@@ -188,8 +188,8 @@ export class CommandPreparation {
    * be made.
    */
   #keyVerdict({ key }: PendingCommand): 'new' | 'ask-table' | RecordedMutation {
-    const { keyJudge, keys } = this.#options;
-    const verdict = keyJudge.judge(key);
+    const { deduplicator, keys } = this.#options;
+    const verdict = deduplicator.check(key);
     if (verdict === 'too-far-ahead')
       throw new GraphError(
         'BAD_INPUT',
@@ -212,13 +212,13 @@ const targetSignsMax = 250_000;
 const signsOfOneMax = propertiesBytesMax;
 
 /** Throws TOO_LARGE if the entities that a command changes or deletes would take too long to parse. It parses none of them. */
-function refuseLargeTargets({ request, held }: PendingCommand): void {
+function refuseLargeTargets({ request, pinned }: PendingCommand): void {
   const { operations } = request.command;
   if (operations.length * signsOfOneMax <= targetSignsMax) return;
   let signs = 0;
   for (const operation of operations) {
     if (operation.kind !== 'update-entity' && operation.kind !== 'delete-entity') continue;
-    const entity = typeof operation.id === 'number' ? held.entity(operation.id) : null;
+    const entity = typeof operation.id === 'number' ? pinned.entity(operation.id) : null;
     if (entity && (signs += unparsedSigns(entity)) > targetSignsMax)
       throw new GraphError(
         'TOO_LARGE',

@@ -38,17 +38,26 @@ class Bench {
 }
 
 /**
- * How often a read that is true at `label` raises the alarm. The database was known to be at `known` when it was asked, and at `later` when
+ * How often a read that is true at `asOfIndex` raises the alarm. The database was known to be at `known` when it was asked, and at `later` when
  * it answered.
  */
-async function alarms(at: { readonly known: number; readonly label: number; readonly later: number }): Promise<number> {
+async function alarms(at: {
+  readonly known: number;
+  readonly asOfIndex: number;
+  readonly later: number;
+}): Promise<number> {
   let materialized = at.known as LogIndex;
   const bench: Bench = new Bench({
     read: async () => {
       materialized = at.later as LogIndex;
       // The log after this index is kept until the answer has been brought forward.
       expect(bench.reads.readFrom).toBe(at.known);
-      return { label: at.label as LogIndex, values: [{ kind: 'entity', entity: null }], results: [], mutations: [] };
+      return {
+        asOfIndex: at.asOfIndex as LogIndex,
+        values: [{ kind: 'entity', entity: null }],
+        results: [],
+        mutations: [],
+      };
     },
     materialized: () => materialized,
   });
@@ -57,12 +66,12 @@ async function alarms(at: { readonly known: number; readonly label: number; read
   return bench.alarms;
 }
 
-test('a label below what the database held when it was asked means that it went back', async () => {
-  expect(await alarms({ known: 7, label: 5, later: 7 })).toBe(1);
+test('an `asOfIndex` below what the database held when it was asked means that it went back', async () => {
+  expect(await alarms({ known: 7, asOfIndex: 5, later: 7 })).toBe(1);
 });
 
-test('a label below what was written while the answer came means nothing', async () => {
-  expect(await alarms({ known: 5, label: 5, later: 9 })).toBe(0);
+test('an `asOfIndex` below what was written while the answer came means nothing', async () => {
+  expect(await alarms({ known: 5, asOfIndex: 5, later: 9 })).toBe(0);
 });
 
 test.each(['refused', 'unavailable'] as const)('a read that is %s raises it too, whatever is wrong', async (kind) => {
@@ -77,7 +86,7 @@ test('a query that the database refuses fails alone', async () => {
     read: async ({ queries }) => {
       if (queries.some((query) => 'type' in query && query.type === 'Bad')) throw new StoreError('refused', 'too deep');
       return {
-        label: 7 as LogIndex,
+        asOfIndex: 7 as LogIndex,
         values: [],
         results: queries.map(() => ({ kind: 'number', value: 1 })),
         mutations: [],
@@ -106,7 +115,7 @@ function withLongReads() {
           ? ({ kind: 'too-many', checked: 0 } as const)
           : ({ kind: 'number', value: 1 } as const),
       );
-      return { label: 7 as LogIndex, values: [], results, mutations: [] };
+      return { asOfIndex: 7 as LogIndex, values: [], results, mutations: [] };
     },
     materialized: () => 7 as LogIndex,
   });

@@ -33,9 +33,9 @@ export interface Lookups {
   readonly mutations: readonly string[];
 }
 
-/** The answers, in the order of the look-ups, all true at `label`. */
+/** The answers, in the order of the look-ups, all true at `asOfIndex`. */
 interface LookedUp {
-  readonly label: LogIndex;
+  readonly asOfIndex: LogIndex;
   readonly values: readonly CacheValue[];
   readonly results: readonly StoreResult[];
   readonly mutations: readonly (RecordedMutation | null)[];
@@ -120,7 +120,7 @@ export class StoreReads {
     return this.#options.materialized();
   }
 
-  /** Sets what is called when the database does not answer, or holds less than before because a lagging replica or a backup replaced it. */
+  /** Sets what is called when the database does not answer, or holds less than before because a lagging read view or a backup replaced it. */
   whenInDoubt(handler: () => void): void {
     this.#onDoubt = handler;
   }
@@ -246,7 +246,7 @@ export class StoreReads {
         mutations: different.flatMap(({ lookups }) => lookups.mutations),
         isShort: !isLong,
       });
-      if (answer.label < least && this.#state.kind === 'ready') this.#onDoubt();
+      if (answer.asOfIndex < least && this.#state.kind === 'ready') this.#onDoubt();
       const statements = Math.max(1, store.statements - before);
       for (const callers of isLong ? asked.map((one) => [one]) : [asked]) handOut(callers, answer, statements);
     } catch (error) {
@@ -343,7 +343,7 @@ function handOut(asked: readonly Waiting[], answer: StoreAnswer, statements: num
   let [key, query, mutation] = [0, 0, 0];
   for (const { lookups, resolve } of asked) {
     resolve({
-      label: answer.label,
+      asOfIndex: answer.asOfIndex,
       values: answer.values.slice(key, (key += lookups.keys.length)),
       results: answer.results.slice(query, (query += lookups.queries.length)),
       mutations: answer.mutations.slice(mutation, (mutation += lookups.mutations.length)),

@@ -43,9 +43,9 @@ test('a member that the configuration names is dialled there, whatever was told 
   const bench = new Bench();
   const { book, dialled } = bench;
   expect(book.of(id('n2'))).toEqual({ id: 'n2', peer: '127.0.0.1:4102', publicUrl: 'http://n2:4002' });
-  book.onHeard(at('n4', 1));
+  book.onReceived(at('n4', 1));
   bench.configure(at('n4', 4104), at('n2', 4202));
-  book.onHeard(at('n4', 2));
+  book.onReceived(at('n4', 2));
   expect(dialled).toEqual(['n4 1', 'n4 4104', 'n2 4202']);
   book.onDirectory(at('n4', 4304));
   expect(book.of(id('n4'))?.peer).toBe('127.0.0.1:4304');
@@ -54,9 +54,9 @@ test('a member that the configuration names is dialled there, whatever was told 
 
 test('hearsay counts only for a node that nobody else named, and no more strangers are dialled than a bound', () => {
   const { book, dialled } = new Bench();
-  book.onHeard(at('n2', 9));
+  book.onReceived(at('n2', 9));
   expect(dialled).toEqual([]);
-  for (let stranger = 0; stranger < 80; stranger++) book.onHeard(at(`s${stranger}`, 1_000 + stranger));
+  for (let stranger = 0; stranger < 80; stranger++) book.onReceived(at(`s${stranger}`, 1_000 + stranger));
   expect(book.of(id('s0'))).toBeNull();
   expect(book.of(id('s79'))).not.toBeNull();
   expect(book.all()).toHaveLength(2 + 64);
@@ -78,8 +78,8 @@ test('a node that left is dialled a while longer, to be told, and one that was a
 test('an address that the links refuse is not believed by hearsay, and does not end the node where it was agreed', () => {
   const bench = new Bench();
   const outside = { ...at('n4', 1), peer: '10.0.0.1:4104' };
-  expect(() => bench.book.onHeard(outside)).toThrow('secret');
-  expect(() => bench.book.onHeard(outside)).toThrow('secret');
+  expect(() => bench.book.onReceived(outside)).toThrow('secret');
+  expect(() => bench.book.onReceived(outside)).toThrow('secret');
   expect(bench.book.of(id('n4'))).toBeNull();
   bench.configure(outside);
   expect(bench.warned).toHaveLength(1);

@@ -95,7 +95,7 @@ export class AddressBook {
    * An address that a node gives for itself. It counts only if no other source has one. A node that has the cluster secret is trusted this
    * far. Throws the error of the links if they refuse to dial the address.
    */
-  onHeard(address: MemberAddress): void {
+  onReceived(address: MemberAddress): void {
     const { heard } = this.#entries;
     if (this.of(address.id) !== null && !heard.has(address.id)) return;
     const [oldest] = heard.keys();

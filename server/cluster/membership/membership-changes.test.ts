@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { decodeConfiguration } from '#consensus/core/state/configuration.ts';
 import type { PeerProgress, RaftStatus, Term } from '#consensus/core/types.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
-import { AppliedProgress } from '../replica/applier.ts';
+import { AppliedProgress } from '../read-view/applier.ts';
 import type { MembershipChange } from '../node-service.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble } from '../testing/raft-double.ts';

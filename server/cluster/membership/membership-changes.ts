@@ -83,7 +83,7 @@ export class Membership {
   /** Dials the node before it becomes a member: a node that may not be dialled should not become one. */
   #dial(address: MemberAddress): void {
     try {
-      this.#options.addresses.onHeard(address);
+      this.#options.addresses.onReceived(address);
     } catch (error) {
       throw new GraphError('BAD_INPUT', error instanceof Error ? error.message : String(error));
     }

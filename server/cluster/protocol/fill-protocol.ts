@@ -1,6 +1,6 @@
 /** Messages on the `fill` channel: requests for values that a node lacks, and the leader's notices of how far the database is. */
 import * as is from '#consensus/collections/checks.ts';
-import type { CacheKey, CacheValue, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { CacheKey, CacheValue, StoreQuery, StoreResult, ListPrefix } from '#server/graph/cache-key.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
@@ -22,7 +22,10 @@ const isCacheKey: is.Check<CacheKey> = is.variants('kind', {
   list: { from: isEntity, type: is.string, length: is.count, isShort: is.optional(is.flag) },
 });
 
-const isCacheValue: is.Check<CacheValue> = is.variants('kind', {
+/** A value as it is sent: the prefix of a list is called `stretch` there. */
+type SentValue = Exclude<CacheValue, { kind: 'list' }> | { readonly kind: 'list'; readonly stretch: ListPrefix };
+
+const isSentValue: is.Check<SentValue> = is.variants('kind', {
   entity: { entity: is.orNull(is.recordOf<Entity>()) },
   unique: { id: is.orNull(isEntity) },
   association: { association: is.orNull(is.recordOf<Association>()) },
@@ -117,22 +120,31 @@ const isRequest = is.fields({
   /** The answer must be true at this index or a later one. */
   min: isIndex,
   waitMs: is.number,
-  /** Large properties may be sent as JSON (`sentFillAnswer`). For mixed nodes: absent up to 0.2.1. */
+  /** Large properties may be sent as JSON (`sentFillAnswer`). For mixed nodes of 0.2.1: they leave it out. */
   takesJson: is.optional(is.flag),
 });
 export type FillRequest = is.Checked<typeof isRequest>;
 
-const isAnswer = is.fields({
-  /** In the order of the keys, all true at `label`. */
-  values: is.listOf(isCacheValue),
+export interface FillAnswer {
+  /** In the order of the keys, all true at `asOfIndex`. */
+  readonly values: readonly CacheValue[];
+  readonly asOfIndex: LogIndex;
+  /** In the order of the queries, all true at `resultsAsOfIndex`. */
+  readonly results: readonly StoreResult[];
+  readonly resultsAsOfIndex: LogIndex;
+  /** SQL statements that this answer took. */
+  readonly statements: number;
+}
+
+/** An answer as it is sent: its indexes are called labels there. */
+const isSentAnswer = is.fields({
+  values: is.listOf(isSentValue),
   label: isIndex,
-  /** In the order of the queries, all true at `resultsLabel`. */
   results: is.listOf(isStoreResult),
   resultsLabel: isIndex,
-  /** SQL statements that this answer took. */
   statements: is.count,
 });
-export type FillAnswer = is.Checked<typeof isAnswer>;
+export type SentFillAnswer = is.Checked<typeof isSentAnswer>;
 
 /** The leader's notice to all nodes: how far the database is, and up to where the log may be dropped. */
 export const isMaterializedNotice = is.variants('kind', {
@@ -148,22 +160,39 @@ export function readFillRequest(payload: unknown): FillRequest {
 /** Checks that every value has the kind of its key. Another kind would be misread later on. */
 export function readFillAnswer(payload: unknown, { keys, queries }: FillRequest): FillAnswer {
   const isWhole =
-    isAnswer(payload) &&
+    isSentAnswer(payload) &&
     payload.values.length === keys.length &&
     payload.results.length === queries.length &&
-    payload.values.every(({ kind }, place) => kind === keys[place]?.kind);
-  if (isWhole) return withEach(payload, received);
-  throw new Error('the answer of the leader to a request for values is not valid');
+    payload.values.every(({ kind }, position) => kind === keys[position]?.kind);
+  if (!isWhole) throw new Error('the answer of the leader to a request for values is not valid');
+  return {
+    values: payload.values.map((value) =>
+      value.kind === 'list' ? { kind: 'list', prefix: withEdges(value.stretch, received) } : converted(value, received),
+    ),
+    asOfIndex: payload.label,
+    results: payload.results.map((result) => (result.kind === 'page' ? withEdges(result, received) : result)),
+    resultsAsOfIndex: payload.resultsLabel,
+    statements: payload.statements,
+  };
 }
 
-/** The answer as it is sent. Large properties that were not parsed here are not parsed for the journey either. */
-export function sentFillAnswer(answer: FillAnswer, { takesJson }: FillRequest): FillAnswer {
-  return takesJson ? withEach(answer, sent) : answer;
+/** The answer as it is sent. Large properties that were not parsed here are sent as JSON. */
+export function sentFillAnswer(answer: FillAnswer, { takesJson }: FillRequest): SentFillAnswer {
+  const convert: Convert = takesJson ? sent : (holder) => holder;
+  return {
+    values: answer.values.map((value) =>
+      value.kind === 'list' ? { kind: 'list', stretch: withEdges(value.prefix, convert) } : converted(value, convert),
+    ),
+    label: answer.asOfIndex,
+    results: answer.results.map((result) => (result.kind === 'page' ? withEdges(result, convert) : result)),
+    resultsLabel: answer.resultsAsOfIndex,
+    statements: answer.statements,
+  };
 }
 
 /** An entity or an association in an answer. On the way, `json` stands for its properties. */
 type Holder = (Entity | Association) & { readonly json?: string };
-type Convert = <Held extends Holder>(holder: Held) => Held;
+type Convert = <Given extends Holder>(holder: Given) => Given;
 
 const sent: Convert = (holder) => {
   const json = unparsedProperties(holder);
@@ -177,17 +206,14 @@ const received: Convert = (holder) => {
   return withProperties(holder, json);
 };
 
-function withEach(answer: FillAnswer, convert: Convert): FillAnswer {
-  const values = answer.values.map((value): CacheValue => {
-    if (value.kind === 'entity') return { ...value, entity: value.entity && convert(value.entity) };
-    if (value.kind === 'association') return { ...value, association: value.association && convert(value.association) };
-    if (value.kind !== 'list') return value;
-    return { ...value, stretch: { ...value.stretch, edges: value.stretch.edges.map(convert) } };
-  });
-  const results = answer.results.map((result) =>
-    result.kind === 'page' ? { ...result, edges: result.edges.map(convert) } : result,
-  );
-  return { ...answer, values, results };
+function converted(value: Exclude<CacheValue, { kind: 'list' }>, convert: Convert): typeof value {
+  if (value.kind === 'entity') return { ...value, entity: value.entity && convert(value.entity) };
+  if (value.kind === 'association') return { ...value, association: value.association && convert(value.association) };
+  return value;
+}
+
+function withEdges<List extends ListPrefix>(list: List, convert: Convert): List {
+  return { ...list, edges: list.edges.map(convert) };
 }
 
 /** The error for a query that reads many entities, and was not answered in time. */

@@ -8,8 +8,8 @@ import { schemaEntityId } from '#server/graph/stored-schema.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { Clock } from '../clock.ts';
-import type { EntryBytes } from '../replica/applier.ts';
-import type { FetchCost } from '../replica/fills.ts';
+import type { EntryBytes } from '../read-view/applier.ts';
+import type { FetchCost } from '../read-view/fills.ts';
 import type { CommitReport, DatabaseReport, LogEntryReport, NodeReport } from '../node-service.ts';
 import { nodeRoleOf } from '../raft-status.ts';
 

@@ -1,6 +1,6 @@
 import DataLoader from 'dataloader';
 import { cacheKeyText, fillWeightMax, portionsOf, weightOf } from '#server/graph/cache-key.ts';
-import type { ListStretch, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
+import type { ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
@@ -174,7 +174,7 @@ export class Reader {
   }
 
   /** At least the newest `length` edges, or all. */
-  list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListStretch> {
+  list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     return this.#look((session) => session.list(from, type, length), { key: { kind: 'list', from, type, length } });
   }
 

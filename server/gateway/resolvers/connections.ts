@@ -1,5 +1,5 @@
 /** Connections and edges as in the Relay specification, for lists of any kind, and the pages of these lists. */
-import { idsIn, type ListStretch, type StoreResult } from '#server/graph/cache-key.ts';
+import { idsIn, type ListPrefix, type StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity, ListPosition, Properties } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, TimeMs } from '#server/graph/identifiers.ts';
 import { comparePositions, encodeCursor } from '#server/graph/opaque-text.ts';
@@ -152,9 +152,9 @@ export function mergedPage<Item>(options: {
   };
 }
 
-/** The longest stretch, from the head of a list, that is cached to answer a page. */
-export const stretchLengthMax = 2_000;
-/** By what factor a longer stretch is requested if the page begins at an unknown distance after the end of the stretch. */
+/** The longest prefix, from the head of a list, that is cached to answer a page. */
+export const prefixLengthMax = 2_000;
+/** By what factor a longer prefix is requested if the page begins at an unknown distance after the end of the prefix. */
 const growth = 4;
 
 interface PageRequest {
@@ -169,28 +169,28 @@ interface PageRequest {
 }
 
 /**
- * Reads a page of an association list. If the cached stretch at the head of the list covers the page, it is answered from there. If the
- * page begins just after the end of the stretch, a longer stretch is loaded. A page far beyond it comes from the database.
+ * Reads a page of an association list. If the cached prefix at the head of the list covers the page, it is answered from there. If the
+ * page begins just after the end of the prefix, a longer prefix is loaded. A page far beyond it comes from the database.
  *
  * A cursor holds the time and id of an edge, so it stays valid while the list changes.
  */
 export function readPage(reader: GraphReader, request: PageRequest): MaybePromise<Page<Association>> {
   const start = startOf(request);
   const needed = request.first + 1;
-  const length = start === null ? needed : Math.min(growth * needed, Math.max(needed, stretchLengthMax));
+  const length = start === null ? needed : Math.min(growth * needed, Math.max(needed, prefixLengthMax));
   return pageWithin(reader, { ...request, start }, length);
 }
 
 type StartedRequest = PageRequest & { readonly start: ListPosition | null };
 
-/** Reads the page from the newest `length` edges, or from more if these do not cover it: the stretch grows while a client pages on. */
+/** Reads the page from the newest `length` edges, or from more if these do not cover it: the prefix grows while a client pages on. */
 function pageWithin(reader: GraphReader, request: StartedRequest, length: number): MaybePromise<Page<Association>> {
   const { from, type, first, start } = request;
-  return andThen(reader.list(from, type, length), (stretch) => {
-    const offset = start === null ? 0 : edgesUpTo(stretch.edges, start);
-    if (isCovered(stretch, offset, request)) return cut(stretch, offset, request);
-    const longer = isReached(stretch, offset, start) ? offset + first + 1 : Math.min(growth * length, stretchLengthMax);
-    if (longer <= length || longer > stretchLengthMax) return pageOfStore(reader, request);
+  return andThen(reader.list(from, type, length), (prefix) => {
+    const offset = start === null ? 0 : edgesUpTo(prefix.edges, start);
+    if (isCovered(prefix, offset, request)) return cut(prefix, offset, request);
+    const longer = isReached(prefix, offset, start) ? offset + first + 1 : Math.min(growth * length, prefixLengthMax);
+    if (longer <= length || longer > prefixLengthMax) return pageOfStore(reader, request);
     return pageWithin(reader, request, longer);
   });
 }
@@ -218,21 +218,21 @@ function edgesUpTo(edges: readonly Association[], place: ListPosition): number {
   return low;
 }
 
-/** Whether the stretch holds the whole page and shows whether anything follows it. */
-function isCovered(stretch: ListStretch, offset: number, { first, since = null }: PageRequest): boolean {
-  if (stretch.complete || stretch.edges.length > offset + first) return true;
-  const last = stretch.edges.at(-1);
+/** Whether the prefix holds the whole page and shows whether anything follows it. */
+function isCovered(prefix: ListPrefix, offset: number, { first, since = null }: PageRequest): boolean {
+  if (prefix.complete || prefix.edges.length > offset + first) return true;
+  const last = prefix.edges.at(-1);
   return since !== null && last !== undefined && last.time < since;
 }
 
-/** Whether the page begins within the stretch. Then it is known how much longer the stretch must be. */
-function isReached(stretch: ListStretch, offset: number, start: ListPosition | null): boolean {
-  const last = stretch.edges.at(-1);
-  return start === null || offset < stretch.edges.length || (last !== undefined && comparePositions(last, start) === 0);
+/** Whether the page begins within the prefix. Then it is known how much longer the prefix must be. */
+function isReached(prefix: ListPrefix, offset: number, start: ListPosition | null): boolean {
+  const last = prefix.edges.at(-1);
+  return start === null || offset < prefix.edges.length || (last !== undefined && comparePositions(last, start) === 0);
 }
 
-function cut(stretch: ListStretch, offset: number, { first, since = null }: PageRequest): Page<Association> {
-  const rest = stretch.edges.slice(offset, offset + first + 1);
+function cut(prefix: ListPrefix, offset: number, { first, since = null }: PageRequest): Page<Association> {
+  const rest = prefix.edges.slice(offset, offset + first + 1);
   const inTime = since === null ? rest : rest.filter((edge) => edge.time >= since);
   return { edges: inTime.slice(0, first), hasNextPage: inTime.length > first, hasPreviousPage: offset > 0 };
 }

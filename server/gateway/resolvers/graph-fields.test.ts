@@ -4,7 +4,7 @@ import type { Operation } from '#server/graph/evaluation/command.ts';
 import { encodeCursor, decodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { at, TestGateway, textAt, type Data } from '../testing/test-gateway.ts';
-import { stretchLengthMax } from './connections.ts';
+import { prefixLengthMax } from './connections.ts';
 
 const page = `query($id: ID!, $first: Int, $after: String, $since: DateTime, $until: DateTime) { user(id: $id) {
   friends(first: $first, after: $after, since: $since, until: $until) {
@@ -100,7 +100,7 @@ describe('a connection', () => {
     expect(at(data, 'user', 'friends', 'pageInfo', 'hasPreviousPage')).toBe(true);
   });
 
-  test('takes a stretch of time: since is in it, until is not', async () => {
+  test('takes a span of time: since is in it, until is not', async () => {
     const { gateway, ada } = await popular(5);
     const all = await gateway.data(page, { id: ada });
     const time = (place: number): string => textAt(all, 'user', 'friends', 'edges', place, 'time');
@@ -114,7 +114,7 @@ describe('a connection', () => {
     }
   });
 
-  test('is walked through a long list with few fills, each stretch longer than the last', async () => {
+  test('is walked through a long list with few fills, each prefix longer than the last', async () => {
     const { gateway, ada } = await crowd(120);
     gateway.node.forget();
     const seen: string[] = [];
@@ -133,7 +133,7 @@ describe('a connection', () => {
   });
 
   test('far from the head of its list is one page of the database', async () => {
-    const { gateway, ada } = await crowd(stretchLengthMax + 10);
+    const { gateway, ada } = await crowd(prefixLengthMax + 10);
     const cursorOfLast = encodeCursor({ time: Date.parse('2026-01-01') + 5, to: 1 as EntityId });
     gateway.node.forget();
     const data = await gateway.data(page, { id: ada, first: 2, after: cursorOfLast });

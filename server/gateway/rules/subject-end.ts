@@ -105,8 +105,8 @@ export class SubjectEnd {
         if (counts.reduce((sum, count) => sum + count, 0) > associationsMax) return null;
         const owners = from.map((id, place) => ({ id, count: counts[place] ?? 0 })).filter(({ count }) => count > 0);
         const lists = reader.work.map(owners, ({ id, count }) => reader.list(id, type, count + 1));
-        return andThen(lists, (stretches) =>
-          this.#follow(others, [...new Set(stretches.flatMap(({ edges }) => edges.map(({ to }) => to)))]),
+        return andThen(lists, (prefixes) =>
+          this.#follow(others, [...new Set(prefixes.flatMap(({ edges }) => edges.map(({ to }) => to)))]),
         );
       },
     );

@@ -1,4 +1,4 @@
-import type { ListStretch } from '#server/graph/cache-key.ts';
+import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { AccessPath, Allowed, SubjectProperty } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { isReached, subjectEntity, type JudgedView } from '#server/graph/evaluation/access-rules.ts';
@@ -120,7 +120,7 @@ class KnownValues implements JudgedView {
     return this.#inMemory(this.#reader.association(from, type, to));
   }
 
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
     return this.#inMemory(this.#reader.list(from, type, length));
   }
 

@@ -1,5 +1,5 @@
 /** Decides which changes of the graph a subscriber receives, if rules hide some entities from it. */
-import { withChanges, type CacheKey, type ListStretch } from '#server/graph/cache-key.ts';
+import { withChanges, type CacheKey, type ListPrefix } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -100,10 +100,10 @@ class PastReader extends Reader {
   }
 
   /** The times of removed associations are not known, so these come last. */
-  override list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListStretch> {
+  override list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     const before = edgesBefore(this.#effectsOn({ kind: 'list', from, type, length }));
     const now = super.list(from, type, length + Math.min(before.size + 1, listLengthMax));
-    return andThen(now, (stretch) => withChanges(stretch, before));
+    return andThen(now, (prefix) => withChanges(prefix, before));
   }
 
   #effectsOn(key: CacheKey): readonly Effect[] {

@@ -1,4 +1,4 @@
-import type { ListStretch } from '#server/graph/cache-key.ts';
+import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { AssociatedCondition, Conditions } from '#server/graph/indexed-query.ts';
@@ -51,7 +51,7 @@ export class VisibleConditions {
   }
 
   #hasMatch(from: EntityId, condition: AssociatedCondition, length: number): MaybePromise<boolean> {
-    const check = ({ edges, complete }: ListStretch): MaybePromise<boolean> => {
+    const check = ({ edges, complete }: ListPrefix): MaybePromise<boolean> => {
       const verdicts = this.#work.map(edges.slice(0, length), (edge) =>
         andThen(
           this.#visible.entity(edge.to),

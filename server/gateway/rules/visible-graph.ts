@@ -2,7 +2,7 @@
  * The graph as seen by a client that is bound by rules: entities that it may not read do not exist, and properties that it may not read have no
  * value. All look-ups of the resolvers pass through here, so a new resolver is safe without checking rules.
  */
-import { idsIn, type ListStretch, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import { idsIn, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -30,7 +30,7 @@ const longList = 1_000;
 /** Checking this many entries of a list counts as one look-up. Their verdicts may all be known, and then take none. */
 const edgesPerLookup = 16;
 
-const emptyStretch: ListStretch = { edges: [], complete: true };
+const emptyPrefix: ListPrefix = { edges: [], complete: true };
 const noIds: StoreResult = { kind: 'ids', ids: [], isPartial: false };
 const noPlaces: StoreResult = { kind: 'found', places: [], isPartial: false };
 const noEntities: StoreResult = { kind: 'number', value: 0 };
@@ -133,11 +133,11 @@ class VisibleGraph implements GraphReader {
   }
 
   /** An incomplete list has fewer than `length` edges only if `judgedMax` edges were judged. */
-  list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListStretch> {
+  list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     if (this.#isOpenList(from, type)) return this.#reader.list(from, type, length);
-    return this.#inVisible({ from, type }, emptyStretch, (isWhole) =>
+    return this.#inVisible({ from, type }, emptyPrefix, (isWhole) =>
       isWhole
-        ? andThen(this.#reader.list(from, type, length), (stretch) => this.#allowed(stretch, { from, type }, length))
+        ? andThen(this.#reader.list(from, type, length), (prefix) => this.#allowed(prefix, { from, type }, length))
         : this.#listWithin({ from, type, wanted: length }, length),
     );
   }
@@ -145,7 +145,7 @@ class VisibleGraph implements GraphReader {
   query(query: StoreQuery): MaybePromise<StoreResult> {
     switch (query.kind) {
       case 'page': {
-        const none: StoreResult = { kind: 'page', ...emptyStretch };
+        const none: StoreResult = { kind: 'page', ...emptyPrefix };
         return this.#inVisible<StoreResult>(query, none, (isWhole) =>
           isWhole
             ? this.#reader.query(query)
@@ -214,14 +214,14 @@ class VisibleGraph implements GraphReader {
   }
 
   /** Remembers that the client may read the listed entities, so that they are not judged again. */
-  #allowed(stretch: ListStretch, { from, type }: List, length: number): ListStretch {
+  #allowed(prefix: ListPrefix, { from, type }: List, length: number): ListPrefix {
     const { toType, ofOwner } = this.#rights.endsOf(type);
-    if (this.#rights.isOpen(toType)) return stretch;
-    const { edges } = stretch;
+    if (this.#rights.isOpen(toType)) return prefix;
+    const { edges } = prefix;
     this.#verdicts.allow(edges.length > length ? edges.slice(0, length) : edges, () =>
       andThen(this.#reader.list(from, type, length), () => this.#verdicts.reaches(from, ofOwner)),
     );
-    return stretch;
+    return prefix;
   }
 
   #countVisible({ from, type }: List, count: number): MaybePromise<number> {
@@ -242,18 +242,18 @@ class VisibleGraph implements GraphReader {
     );
   }
 
-  #listWithin(list: List & { readonly wanted: number }, length: number): MaybePromise<ListStretch> {
+  #listWithin(list: List & { readonly wanted: number }, length: number): MaybePromise<ListPrefix> {
     const { from, type, wanted } = list;
-    return andThen(this.#reader.list(from, type, length), (stretch) => {
+    return andThen(this.#reader.list(from, type, length), (prefix) => {
       // The cache may return more than requested. The rest is dropped, because judging it would take time.
-      const isWhole = stretch.complete && stretch.edges.length <= length;
-      const read = stretch.edges.length <= length ? stretch.edges : stretch.edges.slice(0, length);
+      const isWhole = prefix.complete && prefix.edges.length <= length;
+      const read = prefix.edges.length <= length ? prefix.edges : prefix.edges.slice(0, length);
       return andThen(this.#edgesOf(read, type), (edges) => {
         if (isWhole || edges.length >= wanted) return { edges, complete: isWhole };
         const isLong =
           isSparse(edges.length, length) && andThen(this.#reader.count(from, type), (all) => all > longList);
         const known = andThen(isLong, (yes) => (yes ? this.#fromSubjectEnd(list) : null));
-        return andThen(known, (all): MaybePromise<ListStretch> => {
+        return andThen(known, (all): MaybePromise<ListPrefix> => {
           if (all !== null) return { edges: all, complete: true };
           if (length >= judgedMax) return { edges, complete: false };
           return this.#listWithin(list, longer(length, { wanted, found: edges.length }));

@@ -1,4 +1,4 @@
-import type { CacheKey, ListStretch, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { GraphError } from '#server/graph/errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -63,7 +63,7 @@ export class MemoryReadSession implements ReadSession {
   }
 
   /** Returns no more than requested, even if more is cached. */
-  list(from: EntityId, type: string, length: number): ListStretch | undefined {
+  list(from: EntityId, type: string, length: number): ListPrefix | undefined {
     return this.#look(`list ${from} ${type}`, length, () => this.#state.graph.list(from, type, length));
   }
 

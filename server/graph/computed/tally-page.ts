@@ -1,5 +1,5 @@
 /** One commit by which the leader tallies lists that were there before their computed property. See `progress.ts`. */
-import type { ListStretch } from '../cache-key.ts';
+import type { ListPrefix } from '../cache-key.ts';
 import type { Computation, Progress, Summation } from '../declarations.ts';
 import type { ListPosition } from '../entity.ts';
 import { assert } from '../errors.ts';
@@ -21,7 +21,7 @@ export interface ListPart {
   readonly after: ListPosition | null;
   /** Inclusive. Null: the part ends with the list. */
   readonly upTo: ListPosition | null;
-  readonly edges: ListStretch['edges'];
+  readonly edges: ListPrefix['edges'];
 }
 
 /** `ids`: the next entities, at least one. Throws KeysMissing. */

@@ -353,9 +353,9 @@ function leadsTo(view: JudgedView, { steps }: AccessPath, from: EntityId, subjec
   let at = from;
   for (const [place, { type, single }] of steps.entries()) {
     if (!single) return leadsThrough(view, steps.slice(place), [at], subject);
-    const stretch = view.list(at, type, 1);
-    if (stretch === undefined) return undefined;
-    const [edge] = stretch.edges;
+    const prefix = view.list(at, type, 1);
+    if (prefix === undefined) return undefined;
+    const [edge] = prefix.edges;
     if (edge === undefined) return false;
     at = edge.to;
   }

@@ -164,10 +164,10 @@ class CheckedGraph implements JudgedView {
     this.#noted(this.#view.association(from, type, to), { kind: 'association', from, type, to });
 
   readonly list: GraphView['list'] = (from, type, length) => {
-    const stretch = this.#view.list(from, type, length);
-    this.#reads += stretch?.edges.length ?? 0;
+    const prefix = this.#view.list(from, type, length);
+    this.#reads += prefix?.edges.length ?? 0;
     // The changes in flight may have shortened the list that is loaded.
-    return this.#noted(stretch, { kind: 'list', from, type, length: this.#view.lengthBelow(from, type, length) });
+    return this.#noted(prefix, { kind: 'list', from, type, length: this.#view.lengthBelow(from, type, length) });
   };
 
   /** The entity of the client. Null: it has none. Undefined: that is not known yet. */

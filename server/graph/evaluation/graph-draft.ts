@@ -1,6 +1,6 @@
 import type { AssociationType, EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
 import type { Association, Entity, Properties } from '../entity.ts';
-import { withChanges, cacheKeyText, type CacheKey, type ListStretch } from '../cache-key.ts';
+import { withChanges, cacheKeyText, type CacheKey, type ListPrefix } from '../cache-key.ts';
 import { changedKey, type Effect, type OperationResult } from '../payload/log-payload.ts';
 import { declaredInverse, inverseTypes, isOneOf, typesIn } from '../declarations.ts';
 import type { AssociationDeclaration, Declarations } from '../declarations.ts';
@@ -17,7 +17,7 @@ export interface GraphView {
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
   count(from: EntityId, type: AssociationType): number | undefined;
   /** At least `length` newest edges, or all. */
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined;
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
 }
 
 export function isKnown(view: GraphView, key: CacheKey): boolean {
@@ -47,7 +47,7 @@ export class KeysMissing extends Error {
 }
 
 const empty: ReadonlyMap<EntityId, Association | null> = new Map();
-const emptyList: ListStretch = { edges: [], complete: true };
+const emptyList: ListPrefix = { edges: [], complete: true };
 
 /**
  * A view with effects on top of it: the graph as it will be once they are committed. The leader evaluates a batch on an overlay, so that
@@ -88,7 +88,7 @@ export class GraphOverlay implements GraphView {
     return this.#created.has(from) ? 0 : this.#base.count(from, type);
   }
 
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
     const changes = this.#changes(from, type);
     const needed = this.lengthBelow(from, type, length);
     const below = needed === 0 ? emptyList : this.#base.list(from, type, needed);
@@ -242,9 +242,9 @@ export class GraphDraft {
     return count;
   }
 
-  list(from: EntityId, type: AssociationType, length: number): ListStretch {
-    const stretch = this.view.list(from, type, length);
-    if (stretch !== undefined) return stretch;
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix {
+    const prefix = this.view.list(from, type, length);
+    if (prefix !== undefined) return prefix;
     throw this.#missing([{ kind: 'list', from, type, length }]);
   }
 

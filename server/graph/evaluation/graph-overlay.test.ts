@@ -19,8 +19,8 @@ function overlayOn(...edges: Association[]): { overlay: GraphOverlay; view: Part
 }
 
 function listOf(overlay: GraphOverlay, length: number): (number | boolean)[] | undefined {
-  const stretch = overlay.list(ann, 'friend', length);
-  return stretch === undefined ? undefined : [...stretch.edges.map((edge) => edge.to), stretch.complete];
+  const prefix = overlay.list(ann, 'friend', length);
+  return prefix === undefined ? undefined : [...prefix.edges.map((edge) => edge.to), prefix.complete];
 }
 
 test('what the base does not know stays unknown until an effect says it', () => {
@@ -38,7 +38,7 @@ test('what the base does not know stays unknown until an effect says it', () => 
   expect([overlay.entity(ann), overlay.unique('User', 'ann'), overlay.count(ann, 'friend')]).toEqual([null, ann, 3]);
 });
 
-test('a list is the stretch below with the edges changed since, in order', () => {
+test('a list is the prefix below with the edges changed since, in order', () => {
   const { overlay, view } = overlayOn(friend(2, 20), friend(3, 30), friend(4, 40));
   expect(listOf(overlay, 9)).toBeUndefined();
   view.learn([{ kind: 'list', from: ann, type: 'friend', length: 9 }]);
@@ -50,7 +50,7 @@ test('a list is the stretch below with the edges changed since, in order', () =>
   expect(listOf(overlay, 9)).toEqual([2, 5, 4, true]);
 });
 
-test('a stretch that ends early needs an edge more for each change, and takes no edge from beyond its end', () => {
+test('a prefix that ends early needs an edge more for each change, and takes no edge from beyond its end', () => {
   const { overlay, view } = overlayOn(friend(2, 20), friend(3, 30), friend(4, 40));
   overlay.apply([
     { kind: 'association-removed', from: ann, type: 'friend', to: 4 as EntityId },

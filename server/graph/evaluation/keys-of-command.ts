@@ -96,10 +96,10 @@ class KeyCollector {
       const length = (counts[place] ?? 0) + 1;
       if (length === 1) return;
       this.#add({ kind: 'list', from: id, type, length });
-      const stretch = this.#view?.list(id, type, length);
+      const prefix = this.#view?.list(id, type, length);
       const declaration = this.#declarations.associations.get(type);
       const inverses = declaration === undefined ? [] : inverseTypes(declaration);
-      for (const edge of stretch?.edges ?? []) for (const inverse of inverses) this.#addCount(edge.to, inverse);
+      for (const edge of prefix?.edges ?? []) for (const inverse of inverses) this.#addCount(edge.to, inverse);
     });
   }
 

@@ -1,4 +1,4 @@
-import type { CacheKey, ListStretch } from '../cache-key.ts';
+import type { CacheKey, ListPrefix } from '../cache-key.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { GraphView } from '../evaluation/graph-draft.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
@@ -36,11 +36,11 @@ export class PartialView implements GraphView {
     return this.#knows('count', from, type) ? this.#whole.count(from, type) : undefined;
   }
 
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
     const known = this.#lengths.get(`${from} ${type}`);
     if (known === undefined) return undefined;
-    const stretch = this.#whole.list(from, type, known);
-    return stretch !== undefined && (stretch.complete || stretch.edges.length >= length) ? stretch : undefined;
+    const prefix = this.#whole.list(from, type, known);
+    return prefix !== undefined && (prefix.complete || prefix.edges.length >= length) ? prefix : undefined;
   }
 
   #knows(...key: readonly (string | number)[]): boolean {

@@ -1,4 +1,4 @@
-import type { CacheKey, CacheValue, ListStretch } from '../cache-key.ts';
+import type { CacheKey, CacheValue, ListPrefix } from '../cache-key.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { GraphView } from '../evaluation/graph-draft.ts';
@@ -40,7 +40,7 @@ export class ReplayedGraph implements GraphView {
     return this.counts.get(`${from} ${type}`) ?? 0;
   }
 
-  list(from: EntityId, type: AssociationType, length: number): ListStretch {
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix {
     const all = [...this.associations.values()].filter((edge) => edge.from === from && edge.type === type);
     all.sort((left, right) => right.time - left.time || right.to - left.to);
     return { edges: all.slice(0, length), complete: all.length <= length };
@@ -58,7 +58,7 @@ export class ReplayedGraph implements GraphView {
       case 'count':
         return { kind: 'count', count: this.count(key.from, key.type) };
       case 'list':
-        return { kind: 'list', stretch: this.list(key.from, key.type, key.length) };
+        return { kind: 'list', prefix: this.list(key.from, key.type, key.length) };
     }
   }
 

@@ -2,7 +2,7 @@
 // search.
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { ListStretch } from '#server/graph/cache-key.ts';
+import type { ListPrefix } from '#server/graph/cache-key.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { MaybePromise } from '#server/gateway/context/maybe-promise.ts';
@@ -41,7 +41,7 @@ function readerOf(friends: Friends, isLate: boolean) {
         properties: {},
         version: 1 as LogIndex,
       }));
-      return answer<ListStretch>({ edges, complete: all.length <= length });
+      return answer<ListPrefix>({ edges, complete: all.length <= length });
     },
   };
 }

@@ -129,10 +129,10 @@ function goFurther(
 ): MaybePromise<EntityId | null> {
   // Asks for count + 1 edges: only a page that ends early proves to the cache that the list is complete.
   const lists = allOf(side.frontier.map((id, index) => reader.list(id, 'friend', (counts[index] ?? 0) + 1)));
-  return andThen(lists, (stretches) => {
+  return andThen(lists, (prefixes) => {
     const met: EntityId[] = [];
     for (const [index, id] of side.frontier.entries())
-      for (const { to } of stretches[index]?.edges ?? []) {
+      for (const { to } of prefixes[index]?.edges ?? []) {
         if (side.metThrough.has(to)) continue;
         side.metThrough.set(to, id);
         if (other.metThrough.has(to)) return to;

@@ -98,7 +98,7 @@ export class MysqlEngine implements Engine {
       const [only] = statements;
       if (only !== undefined && statements.length === 1) return [await session.rows(only.sql, only.parameters)];
       const answers: (readonly SqlRow[])[] = [];
-      // The first statement begins with the label. It creates the snapshot that all of them read.
+      // The first statement begins with the `asOfIndex`. It creates the snapshot that all of them read.
       await session.query('start transaction');
       try {
         for (const { sql, parameters } of statements) answers.push(await session.rows(sql, parameters));

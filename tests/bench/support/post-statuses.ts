@@ -1,4 +1,4 @@
-import { newKey } from '#server/cluster/replica/mutation-forwarder.ts';
+import { newKey } from '#server/cluster/read-view/mutation-forwarder.ts';
 import type { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { measureLoad, type LoadFigures } from '#tests/support/load/measured-load.ts';
 

@@ -1,5 +1,5 @@
 import type { NodeId } from '#consensus/core/types.ts';
-import { hungMs } from '#server/cluster/replica/replica-feed.ts';
+import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Random } from '../random.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import type { ClusterThread } from './cluster-thread.ts';

@@ -183,7 +183,7 @@ function startProcess(
     incarnation: `${id} ${life}`,
     metrics: null,
     tracing: null,
-    foundingAnswer: () => ({ state: { kind: 'founded', clusterId }, members: options.founders }),
+    bootstrapResponse: () => ({ state: { kind: 'founded', clusterId }, members: options.founders }),
     ended: (reason) => onEnd(reason, 'assertion'),
   });
   if (driver === null) throw new Error('a node builds its consensus at once');

@@ -2,10 +2,10 @@ import type { SnapshotMark } from '#consensus/core/types.ts';
 import type { Payload } from '#consensus/transport/links.ts';
 import type { Clock } from '#server/cluster/clock.ts';
 import type { NodeService } from '#server/cluster/node-service.ts';
-import { openRemoteReplica, type MemberCalls, type ReplicaCalls } from '#server/cluster/replica/remote-member.ts';
+import { openRemoteReadView, type MemberCalls, type ReadViewCalls } from '#server/cluster/read-view/remote-member.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { callsBetween, replicaEvents, type ThreadPort } from '#server/node/thread-calls.ts';
+import { callsBetween, readViewEvents, type ThreadPort } from '#server/node/thread-calls.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { clusterId, limitsOf, timingsOf, type ClusterNode } from './cluster-node.ts';
 import type { ClusterWeather } from './cluster-weather.ts';
@@ -35,7 +35,7 @@ export interface ThreadParts {
   readonly answered: Float64Array;
 }
 
-/** A replica in another thread of a node, across restarts of the thread. Clients use it like a node. */
+/** A read view in another thread of a node, across restarts of the thread. Clients use it like a node. */
 export class ClusterThread {
   readonly id: NodeId;
   readonly node: ClusterNode;
@@ -71,11 +71,11 @@ export class ClusterThread {
     this.#opened = null;
     const { life } = this;
     const channel = channelBy(carry);
-    const ofReplica: Partial<ReplicaCalls> = {};
+    const ofReadView: Partial<ReadViewCalls> = {};
     const ofMember: Partial<MemberCalls> = {};
-    const member = callsBetween<MemberCalls, Partial<ReplicaCalls>>(channel.thread, ofReplica);
-    const calls = callsBetween<ReplicaCalls, Partial<MemberCalls>>(channel.member, ofMember, replicaEvents);
-    const feed = node.service.feed({ name: this.id, replica: calls, onHung });
+    const member = callsBetween<MemberCalls, Partial<ReadViewCalls>>(channel.thread, ofReadView);
+    const calls = callsBetween<ReadViewCalls, Partial<MemberCalls>>(channel.member, ofMember, readViewEvents);
+    const feed = node.service.feed({ name: this.id, readView: calls, onHung });
     Object.assign(ofMember, feed.calls);
     const stop = (): void => {
       feed.stop();
@@ -88,7 +88,7 @@ export class ClusterThread {
       onAnswer({ from, channel: on, request: question, payload });
       return payload;
     };
-    openRemoteReplica({
+    openRemoteReadView({
       member: new Proxy(member, { get: (all, name) => (name === 'request' ? request : Reflect.get(all, name)) }),
       self: this.id,
       config: { limits: limitsOf(weather), timings: timingsOf(weather) },
@@ -99,12 +99,12 @@ export class ClusterThread {
       clock,
       tracing: null,
       answered: { all: answered, place },
-      listen: (replica) => {
+      listen: (readView) => {
         const restarted = (mark: SnapshotMark): void => {
           onRestart();
-          replica.onRestart(mark);
+          readView.onRestart(mark);
         };
-        Object.assign(ofReplica, replica, { onRestart: restarted });
+        Object.assign(ofReadView, readView, { onRestart: restarted });
       },
       ended: onAssertion,
     }).then(({ cache, service }) => {

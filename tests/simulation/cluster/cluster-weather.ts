@@ -41,7 +41,7 @@ export type ClusterFaultKind = (typeof clusterFaultKinds)[number];
 export interface ClusterWeather {
   readonly kind: ClusterWeatherKind;
   readonly nodes: number;
-  /** Replicas of each node in other threads. */
+  /** Read views of each node in other threads. */
   readonly threads: number;
   readonly tickMs: number;
   readonly electionTimeoutTicks: number;

@@ -452,8 +452,8 @@ export class ClusterWorld {
   #onAnswer({ from, channel, request, payload }: Parameters<LinksWorld['onAnswer']>[0]): void {
     if (channel !== 'fill') return;
     const asked = readFillRequest(request);
-    const { values, label } = readFillAnswer(payload, asked);
-    this.#fills.push({ from, label, keys: asked.keys, values });
+    const { values, asOfIndex } = readFillAnswer(payload, asked);
+    this.#fills.push({ from, asOfIndex, keys: asked.keys, values });
   }
 
   #makeDisk(at: number, random: Random): SimulatedDisk {

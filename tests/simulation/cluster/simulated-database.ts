@@ -133,16 +133,16 @@ export class SimulatedDatabase implements DatabaseView {
     readonly queries: readonly StoreQuery[];
     readonly mutations: readonly string[];
   }): {
-    readonly label: LogIndex;
+    readonly asOfIndex: LogIndex;
     readonly values: readonly CacheValue[];
     readonly results: readonly StoreResult[];
     readonly mutations: readonly (RecordedMutation | null)[];
   } {
-    const label = this.mark?.index ?? beginning;
+    const asOfIndex = this.mark?.index ?? beginning;
     const values = request.keys.map((key) => this.value(key));
-    this.reads.push({ from: 'database', label, keys: request.keys, values });
+    this.reads.push({ from: 'database', asOfIndex, keys: request.keys, values });
     const results = request.queries.map((query) => this.#query(query));
-    return { label, values, results, mutations: request.mutations.map((key) => this.mutation(key)) };
+    return { asOfIndex, values, results, mutations: request.mutations.map((key) => this.mutation(key)) };
   }
 
   /** A replica that lagged is promoted: the last transactions and all connections are lost. */

@@ -56,7 +56,7 @@ export class SimulatedStore implements GraphStore {
     const { database } = this.#options;
     return this.#call(() => database.read(request)).then((answer) => {
       // Judge the value on arrival too, because the cache receives it now.
-      database.reads.push({ from: 'database', label: answer.label, keys: request.keys, values: answer.values });
+      database.reads.push({ from: 'database', asOfIndex: answer.asOfIndex, keys: request.keys, values: answer.values });
       return answer;
     });
   }

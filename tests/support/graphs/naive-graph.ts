@@ -88,7 +88,7 @@ export class NaiveGraph {
         const edges = this.list(key.from, key.type);
         return {
           kind: 'list',
-          stretch: { edges: edges.slice(0, key.length), complete: edges.length <= key.length },
+          prefix: { edges: edges.slice(0, key.length), complete: edges.length <= key.length },
         };
       }
     }

@@ -81,8 +81,8 @@ function lookUp(session: ReadSession, key: CacheKey): CacheValue | undefined {
       return count === undefined ? undefined : { kind: 'count', count };
     }
     case 'list': {
-      const stretch = session.list(key.from, key.type, key.length);
-      return stretch === undefined ? undefined : { kind: 'list', stretch };
+      const prefix = session.list(key.from, key.type, key.length);
+      return prefix === undefined ? undefined : { kind: 'list', prefix };
     }
   }
 }

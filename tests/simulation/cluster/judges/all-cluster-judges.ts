@@ -7,7 +7,7 @@ import { CopiesGetOneAnswer } from './copies-get-one-answer.ts';
 import { DatabaseIsTheReplay } from './database-is-the-replay.ts';
 import { DeletionsEnd } from './deletions-end.ts';
 import { ExactlyOnce } from './exactly-once.ts';
-import { FillsAreTrueAtTheirLabel } from './fills-are-true-at-their-label.ts';
+import { FillsAreTrueAtTheirIndex } from './fills-are-true-at-their-index.ts';
 import { IdsAreUnique } from './ids-are-unique.ts';
 import { ListsCountsAndInversesAgree } from './lists-counts-and-inverses-agree.ts';
 import { LogTimeOnlyForward } from './log-time-only-forward.ts';
@@ -31,7 +31,7 @@ export function allClusterJudges(): readonly ClusterJudge[] {
     new OneWriterAnEpoch(),
     new OwnerLeads(),
     new DatabaseIsTheReplay(),
-    new FillsAreTrueAtTheirLabel(),
+    new FillsAreTrueAtTheirIndex(),
     new CachesAreTrue(),
     new AcknowledgedIsKept(),
     new RejectedIsNotDone(),

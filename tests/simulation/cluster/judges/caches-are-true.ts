@@ -1,12 +1,12 @@
 import { Violation } from '#tests/simulation/consensus/evidence.ts';
-import type { LabelledValue } from '#server/cache/graph-cache.ts';
+import type { ValueAsOf } from '#server/cache/graph-cache.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { keysTouched } from './committed-graph.ts';
 import type { ClusterHearing, ClusterJudge, NodeView } from './cluster-hearing.ts';
 import { contradiction } from './same-value.ts';
 
 /**
- * Every cached value equals the value that a replay of the log up to max(label, applied index) gives for its key.
+ * Every cached value equals the value that a replay of the log up to max(asOfIndex, applied index) gives for its key.
  * Checks the keys changed by newly applied entries, and newly filled values. Checks everything in a sweep, after a
  * restart, and after a snapshot. A cache that holds the whole graph is then asked for every key that ever existed.
  */
@@ -29,7 +29,7 @@ export class CachesAreTrue implements ClusterJudge {
   }
 
   #sweep(hearing: ClusterHearing, node: NodeView): void {
-    for (const { key, value, label } of node.cachedValues()) this.#check(hearing, node, { key, value, label });
+    for (const { key, value, asOfIndex } of node.cachedValues()) this.#check(hearing, node, { key, value, asOfIndex });
     if (node.holdsWholeGraph()) this.#lookUp(hearing, node, hearing.graph.keys());
   }
 
@@ -50,8 +50,8 @@ export class CachesAreTrue implements ClusterJudge {
     }
   }
 
-  #check({ graph }: ClusterHearing, node: NodeView, { key, value, label }: LabelledValue & { key: CacheKey }): void {
-    const index = label > node.appliedIndex ? label : node.appliedIndex;
+  #check({ graph }: ClusterHearing, node: NodeView, { key, value, asOfIndex }: ValueAsOf & { key: CacheKey }): void {
+    const index = asOfIndex > node.appliedIndex ? asOfIndex : node.appliedIndex;
     const wrong = contradiction(graph, { key, value, index });
     if (wrong !== null)
       throw new Violation(this.property, `in the cache of ${node.id} at ${node.appliedIndex}, ${wrong}`);

@@ -1,4 +1,4 @@
-import type { LabelledValue } from '#server/cache/graph-cache.ts';
+import type { ValueAsOf } from '#server/cache/graph-cache.ts';
 import type { CacheKey, CacheValue, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
@@ -19,20 +19,20 @@ export interface NodeView {
   /** The applied index. */
   readonly appliedIndex: LogIndex;
   /** The cached value of a key, and the index at which it is true. Undefined if there is none. */
-  cached(key: CacheKey): LabelledValue | undefined;
+  cached(key: CacheKey): ValueAsOf | undefined;
   /** Everything in its cache. */
-  cachedValues(): Iterable<LabelledValue & { readonly key: CacheKey }>;
+  cachedValues(): Iterable<ValueAsOf & { readonly key: CacheKey }>;
   /** Whether its cache also answers for keys of which it has no value. */
   holdsWholeGraph(): boolean;
 }
 
 /**
- * Values with the index `label` at which their source says they are true: a fill as sent by the leader, or an answer of
+ * Values with the index `asOfIndex` at which their source says they are true: a fill as sent by the leader, or an answer of
  * the database.
  */
 export interface Fill {
   readonly from: NodeId | 'database';
-  readonly label: LogIndex;
+  readonly asOfIndex: LogIndex;
   readonly keys: readonly CacheKey[];
   readonly values: readonly CacheValue[];
 }

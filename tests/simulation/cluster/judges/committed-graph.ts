@@ -61,7 +61,7 @@ export class CommittedGraph {
   valueAt(key: CacheKey, index: LogIndex): CacheValue {
     if (key.kind === 'list') {
       const edges = this.edgesAt(key.from, key.type, index);
-      return { kind: 'list', stretch: { edges: edges.slice(0, key.length), complete: edges.length <= key.length } };
+      return { kind: 'list', prefix: { edges: edges.slice(0, key.length), complete: edges.length <= key.length } };
     }
     const effect = latest(this.#rows.get(cacheKeyText(key)), index)?.effect ?? null;
     switch (key.kind) {

@@ -65,9 +65,9 @@ export const listKey: CacheKey = { kind: 'list', from: idOf(1), type: 'friend', 
 export function node(options: {
   readonly applied: number;
   readonly life?: number;
-  readonly cached?: readonly { readonly key: CacheKey; readonly value: CacheValue; readonly label: number }[];
+  readonly cached?: readonly { readonly key: CacheKey; readonly value: CacheValue; readonly asOfIndex: number }[];
 }): NodeView {
-  const values = (options.cached ?? []).map((each) => ({ ...each, label: at(each.label) }));
+  const values = (options.cached ?? []).map((each) => ({ ...each, asOfIndex: at(each.asOfIndex) }));
   return {
     id: n1,
     life: options.life ?? 1,

@@ -35,7 +35,7 @@ import {
   smallLog,
   user,
 } from './fabricated-hearing.ts';
-import { FillsAreTrueAtTheirLabel } from './fills-are-true-at-their-label.ts';
+import { FillsAreTrueAtTheirIndex } from './fills-are-true-at-their-index.ts';
 import { IdsAreUnique } from './ids-are-unique.ts';
 import { ListsCountsAndInversesAgree } from './lists-counts-and-inverses-agree.ts';
 import { LogTimeOnlyForward } from './log-time-only-forward.ts';
@@ -61,16 +61,16 @@ const named = (name: string, version: number): CacheValue => ({
   kind: 'entity',
   entity: user(1, name, version).entity,
 });
-const stretch = (complete: boolean, ...edges: readonly ReturnType<typeof edge>[]): CacheValue => ({
+const prefix = (complete: boolean, ...edges: readonly ReturnType<typeof edge>[]): CacheValue => ({
   kind: 'list',
-  stretch: { edges, complete },
+  prefix: { edges, complete },
 });
 
 test('every judge accepts a correct log', () => {
   const graph = graphOf(smallLog());
   const cached = [
-    { key: entityKey, value: named('Ann', 1), label: 3 },
-    { key: listKey, value: stretch(true, edge(1, 2, 3)), label: 3 },
+    { key: entityKey, value: named('Ann', 1), asOfIndex: 3 },
+    { key: listKey, value: prefix(true, edge(1, 2, 3)), asOfIndex: 3 },
   ];
   for (const judge of allClusterJudges()) {
     passes(judge, hearing({ mutationsAsked: ['a', 'b', 'c', 'd'].map((key) => ({ key, hash: `hash of ${key}` })) }));
@@ -84,15 +84,17 @@ test('every judge accepts a correct log', () => {
 });
 
 describe('caches are true', () => {
-  const look = (value: CacheValue, label: number, applied = 3): Hearings => [
-    hearing({ touched: [node({ applied, cached: [{ key: entityKey, value, label }] })] }),
+  const look = (value: CacheValue, asOfIndex: number, applied = 3): Hearings => [
+    hearing({ touched: [node({ applied, cached: [{ key: entityKey, value, asOfIndex }] })] }),
   ];
   test('a value from before the applied index is caught', () =>
     catches(new CachesAreTrue(), ...look(named('Ann', 1), 3, 4)));
-  test('a value from after its label is caught', () => catches(new CachesAreTrue(), ...look(named('Anna', 4), 3)));
-  test('a newer value passes with its own label', () => passes(new CachesAreTrue(), ...look(named('Anna', 4), 4)));
+  test('a value from after its `asOfIndex` is caught', () =>
+    catches(new CachesAreTrue(), ...look(named('Anna', 4), 3)));
+  test('a newer value passes with its own `asOfIndex`', () =>
+    passes(new CachesAreTrue(), ...look(named('Anna', 4), 4)));
   test('keys changed by an entry are checked without a sweep', () => {
-    const cached = [{ key: entityKey, value: named('Ann', 1), label: 0 }];
+    const cached = [{ key: entityKey, value: named('Ann', 1), asOfIndex: 0 }];
     catches(
       new CachesAreTrue(),
       hearing({ touched: [node({ applied: 3, cached })] }),
@@ -100,11 +102,11 @@ describe('caches are true', () => {
     );
   });
   test('a partial list that is marked as complete is caught', () => {
-    const cached = [{ key: listKey, value: stretch(true), label: 3 }];
+    const cached = [{ key: listKey, value: prefix(true), asOfIndex: 3 }];
     catches(new CachesAreTrue(), hearing({ touched: [node({ applied: 3, cached })] }));
   });
   test('a cache kept over a restart is caught', () => {
-    const right = [{ key: entityKey, value: named('Ann', 1), label: 3 }];
+    const right = [{ key: entityKey, value: named('Ann', 1), asOfIndex: 3 }];
     const jumped = node({ applied: 4, life: 2, cached: right });
     catches(
       new CachesAreTrue(),
@@ -114,17 +116,17 @@ describe('caches are true', () => {
   });
 });
 
-describe('fills are true at their label', () => {
-  const fill = (value: CacheValue, label: number, key = entityKey): Hearings => [
-    hearing({ fills: [{ from: 'database', label: at(label), keys: [key], values: [value] }] }),
+describe('fills are true at their index', () => {
+  const fill = (value: CacheValue, asOfIndex: number, key = entityKey): Hearings => [
+    hearing({ fills: [{ from: 'database', asOfIndex: at(asOfIndex), keys: [key], values: [value] }] }),
   ];
-  test('the correct value passes', () => passes(new FillsAreTrueAtTheirLabel(), ...fill(named('Ann', 1), 3)));
-  test('a later label is caught', () => catches(new FillsAreTrueAtTheirLabel(), ...fill(named('Ann', 1), 4)));
-  test('an earlier label is caught', () => catches(new FillsAreTrueAtTheirLabel(), ...fill(named('Anna', 4), 3)));
-  test('a label that is not committed is caught', () =>
-    catches(new FillsAreTrueAtTheirLabel(), ...fill(named('Anna', 4), 5)));
+  test('the correct value passes', () => passes(new FillsAreTrueAtTheirIndex(), ...fill(named('Ann', 1), 3)));
+  test('a later `asOfIndex` is caught', () => catches(new FillsAreTrueAtTheirIndex(), ...fill(named('Ann', 1), 4)));
+  test('an earlier `asOfIndex` is caught', () => catches(new FillsAreTrueAtTheirIndex(), ...fill(named('Anna', 4), 3)));
+  test('an `asOfIndex` that is not committed is caught', () =>
+    catches(new FillsAreTrueAtTheirIndex(), ...fill(named('Anna', 4), 5)));
   test('an incomplete list with fewer edges than requested is caught', () =>
-    catches(new FillsAreTrueAtTheirLabel(), ...fill(stretch(false, edge(1, 2, 3)), 3, listKey)));
+    catches(new FillsAreTrueAtTheirIndex(), ...fill(prefix(false, edge(1, 2, 3)), 3, listKey)));
 });
 
 describe('exactly once', () => {
@@ -298,7 +300,7 @@ describe('reads are of one moment', () => {
           index: at(3),
           values: [
             { key: entityKey, value: named('Ann', 1) },
-            { key: listKey, value: stretch(true, edge(1, 2, 3)) },
+            { key: listKey, value: prefix(true, edge(1, 2, 3)) },
           ],
           found: null,
           ...over,
@@ -310,7 +312,7 @@ describe('reads are of one moment', () => {
   test('values of two different indexes are caught', () => {
     const values = [
       { key: entityKey, value: named('Anna', 4) },
-      { key: listKey, value: stretch(true) },
+      { key: listKey, value: prefix(true) },
     ];
     for (const index of [1, 2, 3, 4]) catches(new ReadsAreOfOneMoment(), ...read({ index: at(index), values }));
   });

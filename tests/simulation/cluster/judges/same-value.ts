@@ -18,7 +18,7 @@ export function contradiction(
     return `${JSON.stringify(key)} is said to be known at ${index}, and ${graph.index} is committed`;
   const is = graph.valueAt(asLong(key, value), index);
   // A node with all edges of a list need not know that the list is complete.
-  const known = is.kind === 'list' && value.kind === 'list' && !value.stretch.complete ? incomplete(is) : is;
+  const known = is.kind === 'list' && value.kind === 'list' && !value.prefix.complete ? incomplete(is) : is;
   if (isSamePlainData(value, known) || isDeepStrictEqual(value, known)) return null;
   return `${JSON.stringify(key)} is said to be ${JSON.stringify(value)} at ${index}, and is ${JSON.stringify(known)}`;
 }
@@ -26,14 +26,14 @@ export function contradiction(
 /** A list with fewer edges than requested must be complete. */
 export function isShort(key: CacheKey, value: CacheValue): boolean {
   return (
-    key.kind === 'list' && value.kind === 'list' && !value.stretch.complete && value.stretch.edges.length < key.length
+    key.kind === 'list' && value.kind === 'list' && !value.prefix.complete && value.prefix.edges.length < key.length
   );
 }
 
 function asLong(key: CacheKey, value: CacheValue): CacheKey {
-  return key.kind === 'list' && value.kind === 'list' ? { ...key, length: value.stretch.edges.length } : key;
+  return key.kind === 'list' && value.kind === 'list' ? { ...key, length: value.prefix.edges.length } : key;
 }
 
-function incomplete({ kind, stretch }: Extract<CacheValue, { kind: 'list' }>): CacheValue {
-  return { kind, stretch: { ...stretch, complete: false } };
+function incomplete({ kind, prefix }: Extract<CacheValue, { kind: 'list' }>): CacheValue {
+  return { kind, prefix: { ...prefix, complete: false } };
 }

@@ -2,8 +2,8 @@ import type { Mutant } from '#tests/simulation/mutant.ts';
 import { mutant } from '#tests/simulation/mutant.ts';
 
 const queue = 'server/cluster/leader/leader-queue.ts';
-const keyJudge = 'server/cluster/leader/key-judge.ts';
-const status = 'server/cluster/leader/key-judge.ts';
+const deduplicator = 'server/cluster/leader/deduplicator.ts';
+const status = 'server/cluster/leader/deduplicator.ts';
 const statusJudge = 'status tells what is in the log';
 const github = 'https://github.com';
 
@@ -45,7 +45,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
     name: 'leader that did not know in time counts as one that did nothing',
     checker: 'rejected is not done',
     source: `${github}/sofastack/sofa-jraft/issues/401 (what timed out may be applied later)`,
-    file: 'server/cluster/replica/mutation-forwarder.ts',
+    file: 'server/cluster/read-view/mutation-forwarder.ts',
     find: "if (answer.kind === 'unknown' || (answer.kind === 'moved' && answer.appended)) mayBeInLog = true;",
     replace: "if (answer.kind === 'moved' && answer.appended) mayBeInLog = true;",
   }),
@@ -53,7 +53,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
     name: 'what a deposed leader says it has appended is not heeded',
     checker: 'rejected is not done',
     source: `${github}/tikv/tikv/issues/5640 (the entry of a leader that failed is committed by the next)`,
-    file: 'server/cluster/replica/mutation-forwarder.ts',
+    file: 'server/cluster/read-view/mutation-forwarder.ts',
     find: "if (answer.kind === 'unknown' || (answer.kind === 'moved' && answer.appended)) mayBeInLog = true;",
     replace: "if (answer.kind === 'unknown') mayBeInLog = true;",
   }),
@@ -95,11 +95,15 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
     checker: 'exactly once',
     source: `${github}/openark/orchestrator/issues/1363 (a replica that lags is promoted, and asked)`,
     edits: [
-      { file: keyJudge, find: 'if (label < this.#cache.tail.horizon) throw behind();', replace: 'void behind;' },
+      {
+        file: deduplicator,
+        find: 'if (asOfIndex < this.#cache.tail.horizon) throw behind();',
+        replace: 'void behind;',
+      },
       // Otherwise it is retried until the command fails.
       {
-        file: keyJudge,
-        find: 'key.table !== null && key.table.label >= horizon',
+        file: deduplicator,
+        find: 'key.table !== null && key.table.asOfIndex >= horizon',
         replace: 'key.table !== null && horizon >= 0',
       },
     ],
@@ -108,7 +112,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
     name: 'what the table said counts more than what was applied since',
     checker: 'exactly once',
     source: `${github}/logto-io/logto/pull/9428 (what was read before a change is believed after it)`,
-    file: keyJudge,
+    file: deduplicator,
     find: 'if (recorded !== null) return recorded;',
     replace: 'if (recorded !== null && key.table === null) return recorded;',
   }),
@@ -133,8 +137,8 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
     checker: statusJudge,
     source: `${github}/redpanda-data/redpanda/issues/24468 (a transaction that is not found is taken for aborted)`,
     file: status,
-    find: 'let verdict = keyJudge.judge(key);',
-    replace: "let verdict = keyJudge.judge(key);\n    if (verdict === 'ask-table') return unknown;",
+    find: 'let verdict = deduplicator.check(key);',
+    replace: "let verdict = deduplicator.check(key);\n    if (verdict === 'ask-table') return unknown;",
   }),
   mutant({
     name: 'deletion that is under way is said to be committed',

@@ -10,7 +10,7 @@ const database = 'tests/simulation/cluster/simulated-database.ts';
 export const databaseMutants: readonly Mutant[] = [
   {
     name: 'materialized index in a second transaction',
-    checker: 'fills are true at their label',
+    checker: 'fills are true at their index',
     source: 'Kleppmann, Designing Data-Intensive Applications, 2017, 11 (state and its offset change together)',
     edits: [
       {

@@ -1,6 +1,6 @@
 import { type Mutant, mutant } from '#tests/simulation/mutant.ts';
 
-const preloader = 'server/cluster/replica/preloader.ts';
+const preloader = 'server/cluster/read-view/preloader.ts';
 const source = 'server/cache/README.md, A whole cache';
 const checker = 'caches are true';
 

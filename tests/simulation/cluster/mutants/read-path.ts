@@ -3,8 +3,8 @@ import { type Mutant, mutant } from '#tests/simulation/mutant.ts';
 const thesisReads = 'Ongaro, thesis 6.4';
 const staleSets = 'Nishtala et al., Scaling Memcache at Facebook, NSDI 2013, 3.2.1 (stale sets)';
 const cache = 'server/cache/graph-cache.ts';
-const readGate = 'server/cluster/replica/read-session.ts';
-const readRounds = 'server/cluster/replica/read-session.ts';
+const readGate = 'server/cluster/read-view/read-session.ts';
+const readRounds = 'server/cluster/read-view/read-session.ts';
 
 /** Bugs that make reads, fills and caches return wrong values. */
 export const readPathMutants: readonly Mutant[] = [
@@ -16,7 +16,7 @@ export const readPathMutants: readonly Mutant[] = [
       { file: readGate, find: 'await untilApplied(floor, deadline, this.#options);', replace: '' },
       // The session checks its minimum index again before it answers, so this check is removed too.
       {
-        file: 'server/cluster/replica/read-session.ts',
+        file: 'server/cluster/read-view/read-session.ts',
         find: '!this.#missedInRun && this.#runIndex >= this.#floor',
         replace: '!this.#missedInRun',
       },
@@ -64,16 +64,16 @@ export const readPathMutants: readonly Mutant[] = [
     name: 'values of a run that are newer than its index',
     checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
-    file: 'server/cluster/replica/read-session.ts',
-    find: 'this.#held.readAt(this.#runIndex);',
-    replace: 'this.#held.readAt(null);',
+    file: 'server/cluster/read-view/read-session.ts',
+    find: 'this.#pinned.readAt(this.#runIndex);',
+    replace: 'this.#pinned.readAt(null);',
   }),
   mutant({
     name: 'result of the database taken for one of the applied index',
     checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
-    file: 'server/cluster/replica/read-session.ts',
-    find: 'return dependencies === null || this.isTouched(dependencies, label) ? undefined : result;',
+    file: 'server/cluster/read-view/read-session.ts',
+    find: 'return dependencies === null || this.isTouched(dependencies, asOfIndex) ? undefined : result;',
     replace: 'return result;',
   }),
   mutant({
@@ -86,29 +86,29 @@ export const readPathMutants: readonly Mutant[] = [
     replace: 'if (changesValueOf(effect, key)) next = { index, effect };\n      return next !== null;',
   }),
   mutant({
-    name: 'fill labelled with a later index',
+    name: 'fill returned with a later index',
     checker: 'caches are true',
     source: staleSets,
-    file: 'server/cluster/replica/fills.ts',
+    file: 'server/cluster/read-view/fills.ts',
     find: 'this.#remember(keys, answer);\n      return answer;',
     replace:
-      'const late = { ...answer, label: cache.appliedIndex > answer.label ? cache.appliedIndex : answer.label };\n      this.#remember(keys, late);\n      return late;',
+      'const late = { ...answer, asOfIndex: cache.appliedIndex > answer.asOfIndex ? cache.appliedIndex : answer.asOfIndex };\n      this.#remember(keys, late);\n      return late;',
   }),
   mutant({
-    name: 'fill answered with a label from before its values',
-    checker: 'fills are true at their label',
+    name: 'fill answered with an `asOfIndex` from before its values',
+    checker: 'fills are true at their index',
     source: staleSets,
     file: 'server/cluster/leader/fill-answers.ts',
-    find: '      label: cache.appliedIndex,',
-    replace: '      label: min > cache.tail.horizon ? min : cache.tail.horizon,',
+    find: '      asOfIndex: cache.appliedIndex,',
+    replace: '      asOfIndex: min > cache.tail.horizon ? min : cache.tail.horizon,',
   }),
   mutant({
     name: 'fill accepted after a newer effect',
     checker: 'caches are true',
     source: staleSets,
     file: cache,
-    find: 'const rolled = this.rollForward({ key, value, from: label });',
-    replace: 'const rolled = label < this.horizon ? undefined : value;',
+    find: 'const rolled = this.rollForward({ key, value, from: asOfIndex });',
+    replace: 'const rolled = asOfIndex < this.horizon ? undefined : value;',
   }),
   mutant({
     name: 'tail horizon ignored',
@@ -162,57 +162,57 @@ export const readPathMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'server/cache/single-flight.ts',
-        find: 'if (label < min || !isLongEnough(key, value, length)) return true;',
+        find: 'if (asOfIndex < min || !isLongEnough(key, value, length)) return true;',
         replace: 'if (!isLongEnough(key, value, length)) return true;',
       },
-      // The edit above is harmless without this one: with its own label, the value is brought up to date where it is cached.
+      // The edit above is harmless without this one: with its own `asOfIndex`, the value is brought up to date where it is cached.
       {
         file: 'server/cache/single-flight.ts',
-        find: 'labels[place] = label;',
-        replace: 'labels[place] = label < min ? min : label;',
+        find: 'asOfIndexes[place] = asOfIndex;',
+        replace: 'asOfIndexes[place] = asOfIndex < min ? min : asOfIndex;',
       },
     ],
   },
   {
-    name: 'joiner served with a too short stretch',
+    name: 'joiner served with a too short prefix',
     checker: 'reads are of one moment',
     source: 'Bronson et al., TAO, ATC 2013, 4.2 (partial association lists)',
     edits: [
       {
         file: 'server/cache/single-flight.ts',
-        find: 'if (label < min || !isLongEnough(key, value, length)) return true;',
-        replace: 'if (label < min) return true;',
+        find: 'if (asOfIndex < min || !isLongEnough(key, value, length)) return true;',
+        replace: 'if (asOfIndex < min) return true;',
       },
       // The edit above is harmless without this one: if the cached part of a list is too short, it is fetched again.
       {
-        file: 'server/cluster/replica/held-values.ts',
-        find: 'return stretch.complete || stretch.edges.length >= length ? stretch : undefined;',
-        replace: 'return stretch;',
+        file: 'server/cluster/read-view/pinned-values.ts',
+        find: 'return prefix.complete || prefix.edges.length >= length ? prefix : undefined;',
+        replace: 'return prefix;',
       },
     ],
   },
   mutant({
     name: 'part of a list marked complete',
-    checker: 'fills are true at their label',
+    checker: 'fills are true at their index',
     source: 'Bronson et al., TAO, ATC 2013, 4.2 (partial association lists)',
-    file: 'server/cluster/replica/held-values.ts',
-    find: 'return { edges: stretch.edges.slice(0, length), complete: false };',
-    replace: 'return { edges: stretch.edges.slice(0, length), complete: stretch.complete };',
+    file: 'server/cluster/read-view/pinned-values.ts',
+    find: 'return { edges: prefix.edges.slice(0, length), complete: false };',
+    replace: 'return { edges: prefix.edges.slice(0, length), complete: prefix.complete };',
   }),
   mutant({
-    name: 'stretch counts as complete once it is empty',
+    name: 'prefix counts as complete once it is empty',
     checker: 'caches are true',
     source: 'Bronson et al., TAO, ATC 2013, 4.2 (partial association lists)',
     file: 'server/cache/values-in-tail.ts',
-    find: "return { kind: 'list', stretch: withChanges(value.stretch, changes) };",
+    find: "return { kind: 'list', prefix: withChanges(value.prefix, changes) };",
     replace:
-      "const { edges, complete } = withChanges(value.stretch, changes); return { kind: 'list', stretch: { edges, complete: complete || edges.length === 0 } };",
+      "const { edges, complete } = withChanges(value.prefix, changes); return { kind: 'list', prefix: { edges, complete: complete || edges.length === 0 } };",
   }),
   mutant({
     name: 'entries from before a snapshot applied after it',
     checker: 'assertion',
     source: 'etcd-io/etcd#18055',
-    file: 'server/cluster/replica/applier.ts',
+    file: 'server/cluster/read-view/applier.ts',
     find: 'later ones have not arrived yet.\n    this.#pending = [];\n    this.#next = 0;',
     replace: 'later ones have not arrived yet.',
   }),

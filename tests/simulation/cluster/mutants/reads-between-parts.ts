@@ -1,6 +1,6 @@
 import { type Mutant, mutant } from '#tests/simulation/mutant.ts';
 
-const held = 'server/cluster/replica/held-values.ts';
+const pinned = 'server/cluster/read-view/pinned-values.ts';
 const github = 'https://github.com';
 
 /** Bugs in reads and evaluations that combine several parts which change while they wait. */
@@ -9,32 +9,32 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
     name: 'value fetched for a command is not brought up to the log before it',
     checker: 'lists, counts and inverses agree',
     source: `${github}/near/nearcore/pull/14987 (a write completes while a read is under way, whose result is used after it)`,
-    file: held,
-    find: 'const value = this.#cache.rollForward({ key: held.key, value: held.value, from: held.label });',
-    replace: 'const value: CacheValue | undefined = held.value;',
+    file: pinned,
+    find: 'const value = this.#cache.rollForward({ key: pinned.key, value: pinned.value, from: pinned.asOfIndex });',
+    replace: 'const value: CacheValue | undefined = pinned.value;',
   }),
   mutant({
     name: 'value that memory no longer reaches back to is used as it was fetched',
     checker: 'reads are of one moment',
     source: 'Chandra et al., Paxos made live, PODC 2007, 5.5 (a log that no longer reaches back)',
-    file: held,
-    find: 'if (value === undefined) this.#held.delete(text);',
-    replace: 'if (value === undefined) return held.value;',
+    file: pinned,
+    find: 'if (value === undefined) this.#pinned.delete(text);',
+    replace: 'if (value === undefined) return pinned.value;',
   }),
   {
     name: 'fill answered with values from before its wait',
-    checker: 'fills are true at their label',
+    checker: 'fills are true at their index',
     source: `${github}/near/nearcore/pull/14987 (a write completes while a read is under way, whose result is used after it)`,
     edits: [
       {
         file: 'server/cluster/leader/fill-answers.ts',
-        find: 'const held = new HeldValues(cache);',
-        replace: 'const held = new HeldValues(cache);\n    const early = keys.map((key) => held.valueOf(key));',
+        find: 'const pinned = new PinnedValues(cache);',
+        replace: 'const pinned = new PinnedValues(cache);\n    const early = keys.map((key) => pinned.valueOf(key));',
       },
       {
         file: 'server/cluster/leader/fill-answers.ts',
-        find: 'keys.map((key) => held.valueOf(key)).filter(',
-        replace: 'keys.map((key, place) => early[place] ?? held.valueOf(key)).filter(',
+        find: 'keys.map((key) => pinned.valueOf(key)).filter(',
+        replace: 'keys.map((key, place) => early[place] ?? pinned.valueOf(key)).filter(',
       },
     ],
   },
@@ -44,32 +44,33 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
     edits: [
       {
-        file: held,
-        find: 'if (held === undefined || held.label > applied) return undefined;\n    if (held.label === applied) return held.value;',
-        replace: 'if (held === undefined) return undefined;\n    if (held.label >= applied) return held.value;',
+        file: pinned,
+        find: 'if (pinned === undefined || pinned.asOfIndex > applied) return undefined;\n    if (pinned.asOfIndex === applied) return pinned.value;',
+        replace:
+          'if (pinned === undefined) return undefined;\n    if (pinned.asOfIndex >= applied) return pinned.value;',
       },
       // The edit above is harmless without this one: after a cache miss, the run waits until the fetched entries are applied.
       {
-        file: 'server/cluster/replica/read-session.ts',
-        find: 'const wanted = Math.max(this.#latestLabel, this.#floor) as LogIndex;',
+        file: 'server/cluster/read-view/read-session.ts',
+        find: 'const wanted = Math.max(this.#latestAsOfIndex, this.#floor) as LogIndex;',
         replace: 'const wanted = this.#floor;',
       },
     ],
   },
   mutant({
-    name: 'values of several flights are held under the latest label of them',
+    name: 'values of several flights are pinned under the latest `asOfIndex` of them',
     checker: 'reads are of one moment',
     source: 'Bailis et al., Scalable atomic visibility with RAMP transactions, SIGMOD 2014 (fractured reads)',
-    file: 'server/cluster/replica/fills.ts',
-    find: 'held.hold(key, value, label);',
-    replace: 'held.hold(key, value, Math.max(...labels) as LogIndex);',
+    file: 'server/cluster/read-view/fills.ts',
+    find: 'pinned.pin(key, value, asOfIndex);',
+    replace: 'pinned.pin(key, value, Math.max(...asOfIndexes) as LogIndex);',
   }),
   mutant({
     name: 'read index had, and not waited for',
     checker: 'reads are of one moment',
     source:
       'https://github.com/sofastack/sofa-jraft/issues/1049 (a read index, and a state machine that is not there yet)',
-    file: 'server/cluster/replica/read-session.ts',
+    file: 'server/cluster/read-view/read-session.ts',
     find: 'this.#openOnceApplied(later(index, options.atLeast), options)',
     replace: 'this.#openOnceApplied(index === 0 ? index : options.atLeast, options)',
   }),
@@ -77,7 +78,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
     name: 'node that starts again does not ask what it had answered for',
     checker: 'reads are of one moment',
     source: `${github}/etcd-io/etcd/issues/3879, ${github}/databendlabs/openraft/pull/1788 (a restarted node shows a state from before what it had shown)`,
-    file: 'server/cluster/replica/read-session.ts',
+    file: 'server/cluster/read-view/read-session.ts',
     find: '#hasFirstIndex = false;',
     replace: '#hasFirstIndex = true;',
   }),
@@ -87,13 +88,13 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
     source: `${github}/yugabyte/yugabyte-db/issues/456 (a follower serves reads before it has caught up)`,
     edits: [
       {
-        file: 'server/cluster/replica/replica.ts',
+        file: 'server/cluster/read-view/read-view.ts',
         find: 'onAnswered: (index) => this.reads.onAnswered(index),',
         replace: 'onAnswered: () => undefined,',
       },
       // Otherwise mutations are answered so late that the bug hardly ever shows.
       {
-        file: 'server/cluster/replica/mutation-forwarder.ts',
+        file: 'server/cluster/read-view/mutation-forwarder.ts',
         find: 'const latest = Math.max(deadline, clock.monotonicMs() + applyMsMin);',
         replace: 'const latest = deadline - deadline;',
       },

@@ -12,9 +12,9 @@ export const takeoverMutants: readonly Mutant[] = [
     checker: 'deletions end',
     source: `${github}/d2iq-archive/marathon/issues/1553 (who leads again acts on what it knew when it led last)`,
     file: 'server/cluster/instaface-node.ts',
-    find: 'if (isHeardByParts(scanned)) this.#parts.deletions.onApplied(entry);',
+    find: 'if (isReadByParts(scanned)) this.#parts.deletions.onApplied(entry);',
     replace:
-      "if (isHeardByParts(scanned) && this.#raft.status().role === 'leader') this.#parts.deletions.onApplied(entry);",
+      "if (isReadByParts(scanned) && this.#raft.status().role === 'leader') this.#parts.deletions.onApplied(entry);",
   }),
   mutant({
     name: 'step of a deletion that could not be prepared is not tried again',
@@ -73,12 +73,13 @@ export const takeoverMutants: readonly Mutant[] = [
     replace: '',
   }),
   mutant({
-    name: 'label of the database never goes back',
+    name: '`asOfIndex` of the database never goes back',
     checker: 'caches are true',
     source: `${github}/openark/orchestrator/issues/1260 (a replica that lags is promoted before it has caught up)`,
     file: storeReads,
     find: 'handOut(callers, answer, statements);',
-    replace: 'handOut(callers, { ...answer, label: answer.label < least ? least : answer.label }, statements);',
+    replace:
+      'handOut(callers, { ...answer, asOfIndex: answer.asOfIndex < least ? least : answer.asOfIndex }, statements);',
   }),
   mutant({
     name: 'lane to the database stays busy after a failure',
@@ -93,7 +94,7 @@ export const takeoverMutants: readonly Mutant[] = [
     checker: 'liveness',
     source: `${github}/sile/noraft/pull/28 (what was pending when a snapshot is installed)`,
     file: 'server/cluster/leader/leader-queue.ts',
-    find: 'this.#tenure = null;\n    this.#inFlight.clear();',
-    replace: 'this.#tenure = null;',
+    find: 'this.#leaderTerm = null;\n    this.#inFlight.clear();',
+    replace: 'this.#leaderTerm = null;',
   }),
 ];

@@ -56,13 +56,13 @@ export const writePathMutants: readonly Mutant[] = [
     source: thesisClients,
     edits: [
       {
-        file: 'server/cluster/replica/mutation-forwarder.ts',
+        file: 'server/cluster/read-view/mutation-forwarder.ts',
         find: 'local: (waitMs) => submit({ request, waitMs, traceparent: parent }),',
         replace:
           'local: (waitMs) => submit({ request: mayBeInLog ? { ...request, idempotencyKey: `${request.idempotencyKey}+` } : request, waitMs, traceparent: parent }),',
       },
       {
-        file: 'server/cluster/replica/mutation-forwarder.ts',
+        file: 'server/cluster/read-view/mutation-forwarder.ts',
         find: "remote: (waitMs) => ({ kind: 'command', request, waitMs, requestId, traceparent: parent }),",
         replace:
           "remote: (waitMs) => ({ kind: 'command', request: mayBeInLog ? { ...request, idempotencyKey: `${request.idempotencyKey}+` } : request, waitMs, requestId }),",
@@ -73,7 +73,7 @@ export const writePathMutants: readonly Mutant[] = [
     name: 'expiry by a local clock',
     checker: 'exactly once',
     source: `${thesisClients} (servers must agree on when a session expires)`,
-    file: 'server/cluster/leader/key-judge.ts',
+    file: 'server/cluster/leader/deduplicator.ts',
     find: 'if (recorded !== null) return recorded;',
     replace: 'if (recorded !== null && recorded.time >= keys.now.time - 1_000) return recorded;',
   }),
@@ -97,7 +97,7 @@ export const writePathMutants: readonly Mutant[] = [
     name: 'unanswered forward counts as not done',
     checker: 'rejected is not done',
     source: 'hashicorp/raft: ErrLeadershipLost (an entry that was proposed may still be committed)',
-    file: 'server/cluster/replica/mutation-forwarder.ts',
+    file: 'server/cluster/read-view/mutation-forwarder.ts',
     find: "if (answer === 'unclear') mayBeInLog = true;",
     replace: "if (answer === 'unclear') mayBeInLog = false;",
   }),

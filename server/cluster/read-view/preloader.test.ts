@@ -51,14 +51,14 @@ class Bench {
       percent: 100,
       recentKeys: this.recentKeys,
       fills: {
-        query: (queries) => late({ label: this.#index, results: queries.map((query) => this.#result(query)) }),
+        query: (queries) => late({ asOfIndex: this.#index, results: queries.map((query) => this.#result(query)) }),
         load: async (_, keys) => {
-          const [label, values] = await late([
+          const [asOfIndex, values] = await late([
             this.#index,
             keys.map((key) => [key, this.graph.value(key)] as const),
           ] as const);
-          for (const [key, value] of values) cache.fill(key, value, label);
-          return label;
+          for (const [key, value] of values) cache.fill(key, value, asOfIndex);
+          return asOfIndex;
         },
       },
     });
@@ -161,7 +161,7 @@ test('a graph that changes while it is loaded is cached as a whole', async () =>
   ]);
 });
 
-test('every edge of a list is known that is longer than a stretch, or outgrows one', async () => {
+test('every edge of a list is known that is longer than a prefix, or outgrows one', async () => {
   const bench = new Bench();
   const [long, growing] = [bench.create(), bench.create()];
   bench.toggle(long, range(edgesHeldMax + 500));

@@ -1,5 +1,5 @@
-// Goal: a replica in another thread that is slow or hangs costs its member a bounded amount of memory, and gets everything once it goes on.
-// Method: a member with a long log, and a replica that answers only when the test lets it.
+// Goal: a read view in another thread that is slow or hangs costs its member a bounded amount of memory, and gets everything once it goes on.
+// Method: a member with a long log, and a read view that answers only when the test lets it.
 import { expect, test } from 'vitest';
 import type { Entry, RaftStatus } from '#consensus/core/types.ts';
 import type { Links } from '#consensus/transport/links.ts';
@@ -8,7 +8,7 @@ import type { NodeService } from '../node-service.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
 import { viewMs } from './remote-member.ts';
-import { hungMs, ReplicaFeed, SharedEntries } from './replica-feed.ts';
+import { hungMs, ReadViewFeed, SharedEntries } from './read-view-feed.ts';
 
 const entryBytes = 1024 * 1024;
 const last = 100;
@@ -22,8 +22,8 @@ function bench() {
   const news: boolean[] = [];
   let hung = 0;
   const status: RaftStatus = { ...new RaftDouble().status(), firstIndex: 1 as LogIndex, commitIndex: last as LogIndex };
-  const feed = new ReplicaFeed({
-    replica: {
+  const feed = new ReadViewFeed({
+    readView: {
       onCommitted: (entries) => sent.push(...entries.map(({ index }) => index)),
       onRestart: () => expect.fail('the log reaches back far enough'),
       onStatus: () => undefined,
@@ -52,7 +52,7 @@ function bench() {
   return { clock, feed, news, sent, views, hung: () => hung };
 }
 
-test('a replica gets no more of the log than it applies, and goes on where it was', async () => {
+test('a read view gets no more of the log than it applies, and goes on where it was', async () => {
   const { clock, feed, sent, views } = bench();
   await feed.calls.follow(0 as LogIndex);
   await clock.advance(viewMs);
@@ -71,7 +71,7 @@ test('a replica gets no more of the log than it applies, and goes on where it wa
   feed.stop();
 });
 
-test('a replica that answers nothing for long hangs, and one that was paused with its member does not', async () => {
+test('a read view that answers nothing for long hangs, and one that was paused with its member does not', async () => {
   const { clock, feed, views, hung } = bench();
   await feed.calls.follow(last as LogIndex);
   await clock.advance(viewMs);

@@ -8,15 +8,15 @@ import { withDeadline, type Clock } from '../clock.ts';
 import type { ClusterEventsOptions, ClusterState, FeedEvent, NodeHealth, NodeService } from '../node-service.ts';
 import { CommittedBefore, nodeRoleOf } from '../raft-status.ts';
 import type { LinksToLeader } from './fills.ts';
-import { Replica, type LeaderBeside, type ReplicaOptions } from './replica.ts';
+import { ReadView, type LeaderBeside, type ReadViewOptions } from './read-view.ts';
 
 type OperatorCalls = Pick<NodeService, 'setPlugged' | 'setLink' | 'transferLeadership' | 'changeMembers'>;
 
-/** What a member does for a replica in another thread. Arguments and results are copied on their way. */
+/** What a member does for a read view in another thread. Arguments and results are copied on their way. */
 export interface MemberCalls extends OperatorCalls {
-  /** What a replica needs before it can be built. */
-  look(): Promise<ReplicaStart>;
-  /** From now on the member sends the log after this entry, and whatever else `ReplicaCalls` has. */
+  /** What a read view needs before it can be built. */
+  look(): Promise<ReadViewStart>;
+  /** From now on the member sends the log after this entry, and whatever else `ReadViewCalls` has. */
   follow(from: LogIndex): Promise<void>;
   readIndex(timeoutMs: number): Promise<LogIndex>;
   /** Asks any node of the cluster, the member itself included. */
@@ -29,16 +29,16 @@ export interface MemberCalls extends OperatorCalls {
   closeEvents(stream: number): Promise<void>;
 }
 
-/** What a replica in another thread is told by its member. */
-export interface ReplicaCalls {
+/** What a read view in another thread is told by its member. */
+export interface ReadViewCalls {
   onCommitted(entries: readonly Entry[]): void;
   onRestart(mark: SnapshotMark): void;
   onStatus(status: RaftStatus): void;
-  /** Resolves to the last entry that the replica has applied. `isNews`: more has changed than the time. */
+  /** Resolves to the last entry that the read view has applied. `isNews`: more has changed than the time. */
   onView(view: MemberView, isNews: boolean): Promise<LogIndex>;
 }
 
-export interface ReplicaStart {
+export interface ReadViewStart {
   /** The earliest entry that the log can be followed from. */
   readonly mark: SnapshotMark;
   readonly status: RaftStatus;
@@ -60,37 +60,37 @@ const silentMsMax = 2_000;
 /** How many requests may wait for the thread of the member. */
 const requestsMax = 16_384;
 
-const neverLeads = (): never => impossible('a replica whose member is in another thread leads');
+const neverLeads = (): never => impossible('a readView whose member is in another thread leads');
 
-/** Such a replica sees every leader as a remote one. */
+/** Such a read view sees every leader as a remote one. */
 const noLeaderBeside: LeaderBeside = {
   submit: neverLeads,
   status: neverLeads,
   storeReads: { isAway: false, materialized: 0 as LogIndex, statements: 0, read: neverLeads, reached: neverLeads },
 };
 
-interface RemoteReplicaOptions extends Pick<
-  ReplicaOptions,
+interface RemoteReadViewOptions extends Pick<
+  ReadViewOptions,
   'clusterId' | 'config' | 'declarations' | 'log' | 'clock' | 'tracing' | 'answered' | 'ended'
 > {
   readonly member: MemberCalls;
-  /** The name of this replica, as the nodes that it asks see it. */
+  /** The name of this read view, as the nodes that it asks see it. */
   readonly self: NodeId;
   readonly cacheBytesMax: number;
   /** Called before the member sends anything. */
-  readonly listen: (calls: ReplicaCalls) => void;
+  readonly listen: (calls: ReadViewCalls) => void;
 }
 
-/** Builds a replica whose member is in another thread. Resolves when it has applied what the member had applied at the beginning. */
-export async function openRemoteReplica(
-  options: RemoteReplicaOptions,
-): Promise<{ readonly replica: Replica; readonly cache: GraphCache; readonly service: NodeService }> {
+/** Builds a read view whose member is in another thread. Resolves when it has applied what the member had applied at the beginning. */
+export async function openRemoteReadView(
+  options: RemoteReadViewOptions,
+): Promise<{ readonly readView: ReadView; readonly cache: GraphCache; readonly service: NodeService }> {
   const { cacheBytesMax, clock, listen, member, self } = options;
   const start = await member.look();
   const { health } = start.view;
   const remote = new RemoteMember({ member, start, self, clock });
   const cache = new GraphCache({ bytesMax: cacheBytesMax, horizon: start.mark.index });
-  const replica = new Replica({
+  const readView = new ReadView({
     ...options,
     nodeId: health.node,
     raft: remote.raft,
@@ -103,23 +103,23 @@ export async function openRemoteReplica(
     onRestart: () => undefined,
     onSchema: () => undefined,
   });
-  listen(remote.callsOf(replica));
+  listen(remote.callsOf(readView));
   await member.follow(start.mark.index);
-  await replica.progress.whenApplied(health.appliedIndex, Infinity);
-  await replica.schema.askNow();
-  replica.preload();
-  return { replica, cache, service: remote.serviceOf(replica) };
+  await readView.progress.whenApplied(health.appliedIndex, Infinity);
+  await readView.schema.askNow();
+  readView.preload();
+  return { readView, cache, service: remote.serviceOf(readView) };
 }
 
 interface RemoteMemberOptions {
   readonly member: MemberCalls;
-  readonly start: ReplicaStart;
-  /** The name of this replica, as the nodes that it asks see it. */
+  readonly start: ReadViewStart;
+  /** The name of this read view, as the nodes that it asks see it. */
   readonly self: NodeId;
   readonly clock: Clock;
 }
 
-/** A member in another thread, as its replica sees it: the Raft group, the links, and everything about the cluster that clients ask for. */
+/** A member in another thread, as its read view sees it: the Raft group, the links, and everything about the cluster that clients ask for. */
 class RemoteMember {
   readonly #options: RemoteMemberOptions;
   readonly #watchers = new Set<() => void>();
@@ -154,39 +154,39 @@ class RemoteMember {
     };
   }
 
-  /** What the member tells this replica. */
-  callsOf(replica: Replica): ReplicaCalls {
+  /** What the member tells this read view. */
+  callsOf(readView: ReadView): ReadViewCalls {
     return {
-      onCommitted: (entries) => replica.onCommitted(entries),
-      onRestart: (mark) => replica.onSnapshot(mark),
+      onCommitted: (entries) => readView.onCommitted(entries),
+      onRestart: (mark) => readView.onSnapshot(mark),
       onStatus: (status) => {
         this.#status = status;
-        replica.onStatus(asFollower(status));
+        readView.onStatus(asFollower(status));
       },
       onView: (view, isNews) => {
         this.#view = view;
         this.#viewedAtMs = this.#options.clock.monotonicMs();
         this.#appliedBefore.note(view.health.appliedIndex);
-        replica.trimTail(view.health.materializedIndex);
+        readView.trimTail(view.health.materializedIndex);
         if (isNews) for (const changed of this.#watchers) changed();
-        return Promise.resolve(replica.progress.applied);
+        return Promise.resolve(readView.progress.applied);
       },
     };
   }
 
   /** The node, as the gateway in this thread sees it. */
-  serviceOf(replica: Replica): NodeService {
+  serviceOf(readView: ReadView): NodeService {
     const { member } = this.#options;
     return {
       nodeId: this.#view.health.node,
-      openRead: replica.openRead,
-      mutate: replica.mutate,
-      mutationStatus: replica.mutationStatus,
-      changes: replica.changes,
-      untilTouched: replica.untilTouched,
-      storedTypes: replica.storedTypes,
-      isPaired: replica.isPaired,
-      isComputed: replica.isComputed,
+      openRead: readView.openRead,
+      mutate: readView.mutate,
+      mutationStatus: readView.mutationStatus,
+      changes: readView.changes,
+      untilTouched: readView.untilTouched,
+      storedTypes: readView.storedTypes,
+      isPaired: readView.isPaired,
+      isComputed: readView.isComputed,
       setPlugged: (...node) => member.setPlugged(...node),
       setLink: (...link) => member.setLink(...link),
       transferLeadership: (to) => member.transferLeadership(to),
@@ -194,7 +194,7 @@ class RemoteMember {
       clusterState: () => this.#view.state,
       watchCluster: (listener) => this.#watch(() => listener(this.#view.state)),
       clusterEvents: (options) => this.#events(options),
-      health: () => this.#health(replica.progress.applied),
+      health: () => this.#health(readView.progress.applied),
       raftStatus: () => {
         const { role, term } = this.#status;
         const { leaderHeardMs } = this.#view;
@@ -202,7 +202,7 @@ class RemoteMember {
         return {
           role: nodeRoleOf[role],
           term,
-          appliedIndex: replica.progress.applied,
+          appliedIndex: readView.progress.applied,
           leaderHeardMs: leaderHeardMs === null || silentMs < 2 * viewMs ? leaderHeardMs : leaderHeardMs + silentMs,
         };
       },
@@ -263,7 +263,7 @@ class RemoteMember {
   }
 }
 
-/** Also where the node leads, its replicas in other threads send commands and questions to the leader. */
+/** Also where the node leads, its read views in other threads send commands and questions to the leader. */
 function asFollower(status: RaftStatus): RaftStatus {
   return status.role === 'leader' ? { ...status, role: 'follower' } : status;
 }

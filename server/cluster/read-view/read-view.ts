@@ -10,7 +10,7 @@ import type { InstafaceNodeOptions } from '../node-core.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
 import type { NodeService } from '../node-service.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
-import { Applier, isHeardByParts, type AppliedProgress, type OnEntry } from './applier.ts';
+import { Applier, isReadByParts, type AppliedProgress, type OnEntry } from './applier.ts';
 import { ChangeFeed, TouchWatch } from './change-feed.ts';
 import { Fills, type LinksToLeader } from './fills.ts';
 import { MutationForwarder, TracedCommands, type MutationForwarderOptions } from './mutation-forwarder.ts';
@@ -18,23 +18,23 @@ import { Preloader, type PreloaderOptions } from './preloader.ts';
 import { ReadGate, type AnsweredCommits } from './read-session.ts';
 import { SchemaWatch } from './schema-watch.ts';
 
-/** What a replica asks the member beside it while that member leads. Any other leader is asked over the links. */
+/** What a read view asks the member beside it while that member leads. Any other leader is asked over the links. */
 export interface LeaderBeside extends Pick<MutationForwarderOptions, 'submit' | 'status'> {
   readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isAway' | 'materialized' | 'statements'>;
 }
 
-export interface ReplicaOptions extends Pick<
+export interface ReadViewOptions extends Pick<
   InstafaceNodeOptions,
   'clusterId' | 'cache' | 'declarations' | 'log' | 'clock' | 'tracing' | 'ended'
 > {
   readonly config: Pick<Config, 'limits' | 'timings'>;
-  /** The member of the Raft group whose log this replica follows. */
+  /** The member of the Raft group whose log this read view follows. */
   readonly nodeId: NodeId;
   readonly raft: Pick<RaftNode, 'status' | 'readIndex'>;
   readonly links: LinksToLeader;
   readonly leaderBeside: LeaderBeside;
   readonly recentKeys: PreloaderOptions['recentKeys'];
-  /** The latest commit that each replica of the node has answered with. This one notes its own at `place`. Default: there is only one. */
+  /** The latest commit that each read view of the node has answered with. This one notes its own at `place`. Default: there is only one. */
   readonly answered?: AnsweredCommits;
   /** For the parts of the member, in the macrotask of the entry: after the cache has applied it, before the operations that wait for it run. */
   readonly onApplied: OnEntry;
@@ -64,7 +64,7 @@ type ClientCalls =
  * The part of a node that answers clients. It applies the committed log to a cache, reads from there, and asks the leader for what it lacks
  * and for every mutation. It takes no part in the Raft group: it only follows the log of a member.
  */
-export class Replica implements Pick<NodeService, ClientCalls> {
+export class ReadView implements Pick<NodeService, ClientCalls> {
   readonly raftStatus: RaftStatusWatch;
   readonly progress: AppliedProgress;
   readonly fills: Fills;
@@ -72,7 +72,7 @@ export class Replica implements Pick<NodeService, ClientCalls> {
   readonly schema: SchemaWatch;
   readonly forwarder: MutationForwarder;
   readonly traced: TracedCommands;
-  readonly #options: ReplicaOptions;
+  readonly #options: ReadViewOptions;
   readonly #applier: Applier;
   readonly #feed: ChangeFeed;
   readonly #touchWatch: TouchWatch;
@@ -89,7 +89,7 @@ export class Replica implements Pick<NodeService, ClientCalls> {
   readonly isComputed: NodeService['isComputed'] = (computation) => this.schema.isComputed(computation);
 
   /** The parts are notified of a change of leader in the order in which they are built: fills fail before new ones begin. */
-  constructor(options: ReplicaOptions) {
+  constructor(options: ReadViewOptions) {
     const { cache, clock, clusterId, config, declarations, leaderBeside, links, log, nodeId, raft } = options;
     const { limits, timings } = config;
     const { self } = links;
@@ -143,7 +143,7 @@ export class Replica implements Pick<NodeService, ClientCalls> {
   }
 
   /** The state of the cache, for metrics. */
-  get cacheFigures() {
+  get cacheStats() {
     const { cache } = this.#options;
     const isLoading = this.#preloader?.isLoading ?? false;
     return {
@@ -199,7 +199,7 @@ export class Replica implements Pick<NodeService, ClientCalls> {
 
   #onEntry(forMember: OnEntry, entry: Parameters<OnEntry>): void {
     const [applied, scanned] = entry;
-    this.schema.onApplied(applied, { isHeard: isHeardByParts(scanned) });
+    this.schema.onApplied(applied, { isHeard: isReadByParts(scanned) });
     forMember(...entry);
     this.#feed.onApplied();
     this.#preloader?.onApplied();

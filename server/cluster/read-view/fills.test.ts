@@ -15,7 +15,7 @@ import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
 import { AppliedProgress } from './applier.ts';
 import { Fills } from './fills.ts';
-import { HeldValues } from './held-values.ts';
+import { PinnedValues } from './pinned-values.ts';
 
 const ada = 4_096 as EntityId;
 const keys: readonly CacheKey[] = [
@@ -86,15 +86,15 @@ class Bench {
 
   /** The values of the keys, or the code of the error. */
   async load(): Promise<unknown> {
-    const held = new HeldValues(this.cache);
+    const pinned = new PinnedValues(this.cache);
     const deadline = this.clock.monotonicMs() + 1_800;
     const cost = { leaderFetches: 0, databaseFetches: 0 };
-    const loaded = this.#fills.load(held, keys, { min: 0 as LogIndex, deadline, cost }).then(
+    const loaded = this.#fills.load(pinned, keys, { min: 0 as LogIndex, deadline, cost }).then(
       () => [
-        held.unique('User', 'ada'),
-        held.unique('User', 'bob'),
-        held.entity(ada)?.properties['name'],
-        held.count(ada, 'friend'),
+        pinned.unique('User', 'ada'),
+        pinned.unique('User', 'bob'),
+        pinned.entity(ada)?.properties['name'],
+        pinned.count(ada, 'friend'),
       ],
       (error: unknown) => (error instanceof Error && 'code' in error ? error.code : error),
     );
@@ -144,7 +144,7 @@ describe('a leader whose database is away', () => {
   });
 });
 
-test('a stretch is long enough although the database still has edges that the log has removed', async () => {
+test('a prefix is long enough although the database still has edges that the log has removed', async () => {
   const clock = new ManualClock();
   const cache = new GraphCache({ bytesMax: 100_000, horizon: 1 as LogIndex });
   const friend = (to: number): Association => ({
@@ -161,9 +161,9 @@ test('a stretch is long enough although the database still has edges that the lo
     reads += 1;
     const values = asked.map((key): CacheValue => {
       if (key.kind !== 'list') throw new Error(`only lists are expected, not ${key.kind}`);
-      return { kind: 'list', stretch: { edges: friends.slice(0, key.length), complete: key.length >= friends.length } };
+      return { kind: 'list', prefix: { edges: friends.slice(0, key.length), complete: key.length >= friends.length } };
     });
-    return { label: 1 as LogIndex, values, results: [], mutations: [] };
+    return { asOfIndex: 1 as LogIndex, values, results: [], mutations: [] };
   };
   const store = { read, statements: 0 } as unknown as GraphStore;
   const storeReads = new StoreReads({
@@ -191,11 +191,11 @@ test('a stretch is long enough although the database still has edges that the lo
   cache.apply(
     logged({ index: 2 as LogIndex, term: 1 as Term, payload: { kind: 'mutations', time: 1, leader: self, records } }),
   );
-  const held = new HeldValues(cache);
+  const pinned = new PinnedValues(cache);
   const options = { min: 0 as LogIndex, deadline: 1_000, cost: { leaderFetches: 0, databaseFetches: 0 } };
-  const loading = fills.load(held, [{ kind: 'list', from: ada, type: 'friend', length: 21 }], options);
+  const loading = fills.load(pinned, [{ kind: 'list', from: ada, type: 'friend', length: 21 }], options);
   await clock.settle();
   await loading;
-  expect(held.list(ada, 'friend', 21)?.edges.slice(0, 21)).toEqual(friends.slice(3, 24));
+  expect(pinned.list(ada, 'friend', 21)?.edges.slice(0, 21)).toEqual(friends.slice(3, 24));
   expect(reads).toBe(1);
 });

@@ -50,7 +50,7 @@ export interface EntryBytes {
 export type OnEntry = (entry: AppliedEntry, scanned: ScannedEntry, bytes: EntryBytes) => void;
 
 /** Whether the entry holds something that parts of the node must read as a whole: a new schema, or a large deletion. */
-export function isHeardByParts({ payload }: ScannedEntry): boolean {
+export function isReadByParts({ payload }: ScannedEntry): boolean {
   return payload?.kind === 'mutations' && payload.records.some((record) => record.isHeard);
 }
 

@@ -6,7 +6,7 @@ import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import type { StoreReads } from './store-reads.ts';
-import { KeyJudge, SentKey } from './key-judge.ts';
+import { Deduplicator, SentKey } from './deduplicator.ts';
 import { KeyMemory } from './key-memory.ts';
 
 const horizon = 100 as LogIndex;
@@ -34,13 +34,13 @@ function leaderWith(table: Clients) {
   };
   const read: StoreReads['read'] = async ({ mutations }) => {
     asked.push(mutations);
-    return { label: horizon, values: [], results: [], statements: 1, mutations: mutations.map(recorded) };
+    return { asOfIndex: horizon, values: [], results: [], statements: 1, mutations: mutations.map(recorded) };
   };
-  const judge = new KeyJudge({ cache, keys, storeReads: { read } as StoreReads });
+  const judge = new Deduplicator({ cache, keys, storeReads: { read } as StoreReads });
   const find = async (client?: string): Promise<string> => {
     const key = new SentKey('order', client);
-    let verdict = judge.judge(key);
-    for (; verdict === 'ask-table'; verdict = judge.judge(key)) await judge.askTable(key);
+    let verdict = judge.check(key);
+    for (; verdict === 'ask-table'; verdict = judge.check(key)) await judge.askTable(key);
     return typeof verdict === 'string' ? `${verdict} ${key.name}` : `recorded ${verdict.key}`;
   };
   return { asked, cache, find };

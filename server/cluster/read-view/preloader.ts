@@ -14,7 +14,7 @@ import type { RecentKeys } from '../leader/recent-keys.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 import { behind, type Fills } from './fills.ts';
-import { HeldValues } from './held-values.ts';
+import { PinnedValues } from './pinned-values.ts';
 
 export interface PreloaderOptions extends Pick<
   NodeCore,
@@ -24,7 +24,7 @@ export interface PreloaderOptions extends Pick<
   readonly readIndex: () => Promise<LogIndex>;
   /** The share of the time in which a step may be under way. */
   readonly percent: number;
-  /** Gets the idempotency keys that the database has. Null: this replica never judges keys. */
+  /** Gets the idempotency keys that the database has. Null: this read view never judges keys. */
   readonly recentKeys: Pick<RecentKeys, 'isWhole' | 'addOlder' | 'setOlderWhole'> | null;
 }
 
@@ -104,7 +104,7 @@ export class Preloader {
     );
     await this.#loadIdempotencyKeys();
     this.#isLoading = false;
-    // Lists that outgrow a stretch.
+    // Lists that outgrow a prefix.
     while (cache.coverage.isWhole && this.#hasRoom()) {
       await this.#loadLists();
       await this.#unloaded.wait({ signal });
@@ -115,9 +115,10 @@ export class Preloader {
   async #loadGraph(): Promise<void> {
     const { coverage } = this.#options.cache;
     const entities = this.#pages('entities', (rows, _, deadline) => this.#loadEntities(rows, deadline));
-    const counts = this.#pages('counts', (rows, label) => this.#fillCounts(rows, label));
-    const keys = this.#pages('keys', (rows, label) => {
-      for (const { type, key, id } of rows) this.#fill({ kind: 'unique', type, key }, { kind: 'unique', id }, label);
+    const counts = this.#pages('counts', (rows, asOfIndex) => this.#fillCounts(rows, asOfIndex));
+    const keys = this.#pages('keys', (rows, asOfIndex) => {
+      for (const { type, key, id } of rows)
+        this.#fill({ kind: 'unique', type, key }, { kind: 'unique', id }, asOfIndex);
     });
     while (!keys.isDone && this.#hasRoom()) {
       // Entities and their lists keep pace, in case only the newest fit.
@@ -144,7 +145,7 @@ export class Preloader {
   /** A cursor over a table. `take` is called again with the same page, or a newer one, if it fails. */
   #pages(
     table: PagedTable,
-    take: (rows: readonly TableRow[], label: LogIndex, deadline: number) => Promise<void> | void,
+    take: (rows: readonly TableRow[], asOfIndex: LogIndex, deadline: number) => Promise<void> | void,
   ) {
     const length = this.#length;
     let after: TableRow | null = null;
@@ -153,13 +154,13 @@ export class Preloader {
       lastId: Infinity,
       next: () =>
         this.#step(async (deadline) => {
-          const { label, result } = await this.#query(
+          const { asOfIndex, result } = await this.#query(
             { kind: 'table-page', table, after, length },
             this.#since,
             deadline,
           );
           assert(result?.kind === 'rows', 'a page of a table has rows');
-          await take(result.rows, label, deadline);
+          await take(result.rows, asOfIndex, deadline);
           after = result.rows.at(-1) ?? after;
           pages.lastId = after?.id ?? 0;
           pages.isDone = result.rows.length < length;
@@ -180,10 +181,10 @@ export class Preloader {
     );
   }
 
-  #fillCounts(rows: readonly TableRow[], label: LogIndex): void {
+  #fillCounts(rows: readonly TableRow[], asOfIndex: LogIndex): void {
     const { coverage } = this.#options.cache;
     for (const { id: from, type, count } of rows) {
-      this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, label);
+      this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, asOfIndex);
       if (coverage.isTracking) coverage.noteList(from, type);
     }
   }
@@ -211,7 +212,7 @@ export class Preloader {
     await load();
   }
 
-  /** A stretch of a long list cannot tell that an edge is missing. So each edge gets a record, if they take at most half of the room left. */
+  /** A prefix of a long list cannot tell that an edge is missing. So each edge gets a record, if they take at most half of the room left. */
   async #loadSingleEdges({ from, type, count }: UnloadedList): Promise<void> {
     const { cache } = this.#options;
     if (2 * count * singleEdgeBytes > this.#room()) return;
@@ -222,11 +223,11 @@ export class Preloader {
     for (let isDone = false; !isDone;) {
       if (!this.#hasRoom()) return;
       isDone = await this.#step(async (deadline) => {
-        const { label, result } = await this.#query({ ...list, after }, since, deadline);
+        const { asOfIndex, result } = await this.#query({ ...list, after }, since, deadline);
         assert(result?.kind === 'page', 'a page of a list has edges');
         for (const association of result.edges) {
           const { time, to } = association;
-          this.#fill({ kind: 'association', from, type, to }, { kind: 'association', association }, label);
+          this.#fill({ kind: 'association', from, type, to }, { kind: 'association', association }, asOfIndex);
           after = { time, to };
         }
         return result.complete;
@@ -239,23 +240,23 @@ export class Preloader {
   async #query(query: StoreQuery, since: LogIndex, deadline: number) {
     const { cache, fills, progress } = this.#options;
     const min = Math.max(since, cache.horizon) as LogIndex;
-    const { label, results } = await fills.query([query], { min, deadline });
-    await progress.whenApplied(label, deadline);
+    const { asOfIndex, results } = await fills.query([query], { min, deadline });
+    await progress.whenApplied(asOfIndex, deadline);
     this.#over.signal.throwIfAborted();
     // The database may have gone back.
-    if (label < since) throw behind();
-    return { label, result: results[0] };
+    if (asOfIndex < since) throw behind();
+    return { asOfIndex, result: results[0] };
   }
 
   async #load(keys: readonly CacheKey[], deadline: number): Promise<void> {
     const { cache, fills } = this.#options;
-    await fills.load(new HeldValues(cache), keys, { min: cache.horizon, deadline });
+    await fills.load(new PinnedValues(cache), keys, { min: cache.horizon, deadline });
     // The cache refuses values that have become older than its tail on their way.
     if (cache.coverage.isTracking && keys.some((key) => key.kind === 'entity' && !cache.holds(key))) throw behind();
   }
 
-  #fill(key: CacheKey, value: CacheValue, label: LogIndex): void {
-    if (!this.#options.cache.fill(key, value, label)) throw behind();
+  #fill(key: CacheKey, value: CacheValue, asOfIndex: LogIndex): void {
+    if (!this.#options.cache.fill(key, value, asOfIndex)) throw behind();
   }
 
   #room(): number {

@@ -4,7 +4,7 @@ import { GraphError, assert } from '#server/graph/errors.ts';
 import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
-import type { CacheKey, ListStretch, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
@@ -12,10 +12,10 @@ import type { NodeCore } from '../node-core.ts';
 import { withDeadline, type Clock } from '../clock.ts';
 import type { ReadOptions, ReadSession, ReadCost } from '../node-service.ts';
 import type { FetchCost, Fills } from './fills.ts';
-import { HeldValues } from './held-values.ts';
+import { PinnedValues } from './pinned-values.ts';
 import { canRoll, rollResult, type RolledQuery } from './result-roll.ts';
 
-/** Each replica writes only its own place, and reads all: a client may ask another thread of the node next. */
+/** Each read view writes only its own place, and reads all: a client may ask another thread of the node next. */
 export interface AnsweredCommits {
   readonly all: Float64Array;
   readonly place: number;
@@ -28,7 +28,7 @@ interface ReadGateOptions
   readonly readDeadlineMs: number;
   /** The gaps in the history of a recovered cluster. Commits in them may be lost, although P is beyond them. */
   readonly gaps: readonly HistoryGap[];
-  /** The latest commits since the start of the node. Earlier answers are covered by the first read index. Default: of this replica alone. */
+  /** The latest commits since the start of the node. Earlier answers are covered by the first read index. Default: of this read view alone. */
   readonly answered?: AnsweredCommits | undefined;
 }
 
@@ -166,34 +166,34 @@ interface ReadSessionOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progres
   readonly waitedMs: number;
 }
 
-interface HeldResult {
+interface PinnedResult {
   readonly query: StoreQuery;
   readonly result: StoreResult;
   /** The index that the result is true at. */
-  readonly label: LogIndex;
+  readonly asOfIndex: LogIndex;
 }
 
 /**
  * See ReadSession. All look-ups of a run return what is true at its index. That is P, unless a result of the database has changed since it was
  * read, and cannot be brought forward. Then the run is at the index of that result, and everything else is looked up as it was there. Fetched
- * values and results are held until the session is closed.
+ * values and results are pinned until the session is closed.
  */
 export class NodeReadSession implements ReadSession {
   readonly #options: ReadSessionOptions;
-  readonly #held: HeldValues;
+  readonly #pinned: PinnedValues;
   /** Null: the database was not asked. */
-  #results: Map<string, HeldResult> | null = null;
+  #results: Map<string, PinnedResult> | null = null;
   #floor: LogIndex;
   /** Results must be true at this index or later: with an older one, the answer could not be completed. */
   #askFrom = 0 as LogIndex;
-  /** The latest label of the fetched values. They can be used once P has reached it. */
-  #latestLabel = 0 as LogIndex;
+  /** The latest `asOfIndex` of the fetched values. They can be used once P has reached it. */
+  #latestAsOfIndex = 0 as LogIndex;
   #runIndex: LogIndex;
   /** A run with a miss is never the answer. Its look-ups return what is true at P, to find out what else is missing. */
   #missedInRun = false;
   /** The run was at an earlier index than P when it missed something. */
   #missedInPast = false;
-  /** A held result belongs to another index than the run. All results are then asked again together, so that they have the same one. */
+  /** A pinned result belongs to another index than the run. All results are then asked again together, so that they have the same one. */
   #isTorn = false;
   readonly #fetches: FetchCost = { leaderFetches: 0, databaseFetches: 0 };
   #hits = 0;
@@ -206,7 +206,7 @@ export class NodeReadSession implements ReadSession {
 
   constructor(options: ReadSessionOptions) {
     this.#options = options;
-    this.#held = new HeldValues(options.cache);
+    this.#pinned = new PinnedValues(options.cache);
     this.#floor = options.floor;
     this.#runIndex = options.cache.appliedIndex;
     this.#waitMs = options.waitedMs;
@@ -215,31 +215,32 @@ export class NodeReadSession implements ReadSession {
   }
 
   entity(id: EntityId): Entity | null | undefined {
-    return this.#seen(this.#held.entity(id));
+    return this.#seen(this.#pinned.entity(id));
   }
 
   unique(type: EntityType, key: string): EntityId | null | undefined {
-    return this.#seen(this.#held.unique(type, key));
+    return this.#seen(this.#pinned.unique(type, key));
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
-    return this.#seen(this.#held.association(from, type, to));
+    return this.#seen(this.#pinned.association(from, type, to));
   }
 
   count(from: EntityId, type: AssociationType): number | undefined {
-    return this.#seen(this.#held.count(from, type));
+    return this.#seen(this.#pinned.count(from, type));
   }
 
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
-    return this.#seen(this.#held.list(from, type, length));
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
+    return this.#seen(this.#pinned.list(from, type, length));
   }
 
   query(query: StoreQuery): StoreResult | undefined {
-    const held = this.#results?.get(textOf(query));
-    const isUsable = held !== undefined && held.label >= this.#floor && held.label <= this.#options.cache.appliedIndex;
+    const pinned = this.#results?.get(textOf(query));
+    const isUsable =
+      pinned !== undefined && pinned.asOfIndex >= this.#floor && pinned.asOfIndex <= this.#options.cache.appliedIndex;
     if (!isUsable) return this.#seen<StoreResult>(undefined);
-    if (this.#missedInRun) return this.#seen(held.result);
-    const result = this.#resultAt(held, this.#runIndex);
+    if (this.#missedInRun) return this.#seen(pinned.result);
+    const result = this.#resultAt(pinned, this.#runIndex);
     this.#isTorn ||= result === undefined;
     return this.#seen(result);
   }
@@ -259,13 +260,16 @@ export class NodeReadSession implements ReadSession {
     const min = Math.max(this.#floor, this.#askFrom, isLocal ? 0 : cache.tail.horizon) as LogIndex;
     const options = { min, deadline, cost: this.#fetches };
     try {
-      const [label, answer] = await Promise.all([fills.load(this.#held, keys, options), fills.query(queries, options)]);
+      const [asOfIndex, answer] = await Promise.all([
+        fills.load(this.#pinned, keys, options),
+        fills.query(queries, options),
+      ]);
       const results = (this.#results ??= new Map());
       queries.forEach((query, place) => {
         const result = answer.results[place];
-        if (result !== undefined) results.set(textOf(query), { query, result, label: answer.label });
+        if (result !== undefined) results.set(textOf(query), { query, result, asOfIndex: answer.asOfIndex });
       });
-      this.#latestLabel = Math.max(this.#latestLabel, label, answer.label) as LogIndex;
+      this.#latestAsOfIndex = Math.max(this.#latestAsOfIndex, asOfIndex, answer.asOfIndex) as LogIndex;
     } finally {
       this.#fetchMs += clock.monotonicMs() - started;
     }
@@ -280,7 +284,7 @@ export class NodeReadSession implements ReadSession {
 
   beginRun(): void {
     this.#runIndex = this.#indexForRun();
-    this.#held.readAt(this.#runIndex);
+    this.#pinned.readAt(this.#runIndex);
     this.#missedInRun = false;
     this.#missedInPast = false;
   }
@@ -291,7 +295,7 @@ export class NodeReadSession implements ReadSession {
 
   endRun(): Promise<boolean> | boolean {
     if (!this.#missedInRun && this.#runIndex >= this.#floor) return true;
-    const wanted = Math.max(this.#latestLabel, this.#floor) as LogIndex;
+    const wanted = Math.max(this.#latestAsOfIndex, this.#floor) as LogIndex;
     return this.#waitFor(wanted).then(() => false);
   }
 
@@ -324,7 +328,7 @@ export class NodeReadSession implements ReadSession {
 
   close(): void {
     this.#results = null;
-    this.#held.clear();
+    this.#pinned.clear();
   }
 
   async #waitFor(index: LogIndex): Promise<void> {
@@ -350,25 +354,25 @@ export class NodeReadSession implements ReadSession {
     if (this.#missedInRun) return;
     this.#missedInRun = true;
     this.#missedInPast = this.#runIndex < this.#options.cache.appliedIndex;
-    this.#held.readAt(null);
+    this.#pinned.readAt(null);
   }
 
-  /** P, or the latest index of a held result if one of them is no longer true at P. */
+  /** P, or the latest index of a pinned result if one of them is no longer true at P. */
   #indexForRun(): LogIndex {
     const { appliedIndex } = this.#options.cache;
     const usable = [...(this.#results?.values() ?? [])].filter(
-      ({ label }) => label >= this.#floor && label <= appliedIndex,
+      ({ asOfIndex }) => asOfIndex >= this.#floor && asOfIndex <= appliedIndex,
     );
-    if (usable.every((held) => this.#resultAt(held, appliedIndex) !== undefined)) return appliedIndex;
-    return Math.max(...usable.map(({ label }) => label)) as LogIndex;
+    if (usable.every((pinned) => this.#resultAt(pinned, appliedIndex) !== undefined)) return appliedIndex;
+    return Math.max(...usable.map(({ asOfIndex }) => asOfIndex)) as LogIndex;
   }
 
   #unknownNow(keys: readonly CacheKey[]): readonly CacheKey[] {
-    return keys.filter((key) => this.#held.valueOf(key) === undefined);
+    return keys.filter((key) => this.#pinned.valueOf(key) === undefined);
   }
 
   /**
-   * The queries of held results that cannot be used with new ones, because they have changed since. `isAll`: or may change until then. Only
+   * The queries of pinned results that cannot be used with new ones, because they have changed since. `isAll`: or may change until then. Only
    * results that can be brought forward are kept.
    */
   #toAskAgain(except: readonly StoreQuery[], isAll: boolean): readonly StoreQuery[] {
@@ -376,24 +380,24 @@ export class NodeReadSession implements ReadSession {
     const asked = new Set(except.map(textOf));
     const isWhole = isAll || this.#isTorn;
     this.#isTorn = false;
-    return [...(this.#results ?? [])].flatMap(([text, held]) => {
+    return [...(this.#results ?? [])].flatMap(([text, pinned]) => {
       if (asked.has(text)) return [];
-      const isKept = (!isWhole || canRoll(held.query)) && this.#resultAt(held, appliedIndex) !== undefined;
-      return isKept ? [] : [held.query];
+      const isKept = (!isWhole || canRoll(pinned.query)) && this.#resultAt(pinned, appliedIndex) !== undefined;
+      return isKept ? [] : [pinned.query];
     });
   }
 
   /** The result as it was at an index. Undefined if it was another one there, or may have been. */
-  #resultAt({ query, result, label }: HeldResult, index: LogIndex): StoreResult | undefined {
+  #resultAt({ query, result, asOfIndex }: PinnedResult, index: LogIndex): StoreResult | undefined {
     const { cache } = this.#options;
-    if (label === index) return result;
-    if (label > index) return undefined;
+    if (asOfIndex === index) return result;
+    if (asOfIndex > index) return undefined;
     if (canRoll(query))
-      return label < cache.tail.horizon
+      return asOfIndex < cache.tail.horizon
         ? undefined
-        : rollResult(query, result, effectsBetween(cache, query, label, index));
+        : rollResult(query, result, effectsBetween(cache, query, asOfIndex, index));
     const dependencies = dependenciesOfQuery(query);
-    return dependencies === null || this.isTouched(dependencies, label) ? undefined : result;
+    return dependencies === null || this.isTouched(dependencies, asOfIndex) ? undefined : result;
   }
 }
 

@@ -24,7 +24,7 @@ import {
   type StatusAnswer,
 } from '../protocol/forward-protocol.ts';
 import type { MutationAnswer, MutationRequest, MutationStatusAnswer } from '../node-service.ts';
-import { needsClient } from '../leader/key-judge.ts';
+import { needsClient } from '../leader/deduplicator.ts';
 import type { LinksToLeader } from './fills.ts';
 
 export interface MutationForwarderOptions extends Pick<

@@ -11,7 +11,7 @@ import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
 import { AppliedProgress } from './applier.ts';
 import { Fills, type FetchOptions } from './fills.ts';
-import { HeldValues } from './held-values.ts';
+import { PinnedValues } from './pinned-values.ts';
 
 const [n2, n3] = ['n2', 'n3'] as [NodeId, NodeId];
 const electionMsMax = 1_000;
@@ -69,9 +69,9 @@ class Follower {
   }
 
   readUser(): Promise<unknown> {
-    const held = new HeldValues(this.#cache);
+    const pinned = new PinnedValues(this.#cache);
     return this.#fills
-      .load(held, [{ kind: 'unique', type: 'User', key: 'ada' }], this.#options())
+      .load(pinned, [{ kind: 'unique', type: 'User', key: 'ada' }], this.#options())
       .catch((error) => error);
   }
 
@@ -86,7 +86,8 @@ class Follower {
     const { keys, queries } = payload as { readonly keys: unknown[]; readonly queries: unknown[] };
     const values = keys.map(() => ({ kind: 'unique', id: null }));
     const results = queries.map(() => ({ kind: 'number', value: 7 }));
-    if (this.answering.has(to)) return Promise.resolve({ values, label: 0, results, resultsLabel: 0, statements: 0 });
+    if (this.answering.has(to))
+      return Promise.resolve({ values, asOfIndex: 0, results, resultsAsOfIndex: 0, statements: 0 });
     return new Promise((_resolve, reject) => {
       this.#close.push(() => reject(requestFailed('closed', to, 'the connection closed')));
     });

@@ -5,32 +5,32 @@ import type { Channel, Links, Payload } from '#consensus/transport/links.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { Clock } from '../clock.ts';
 import type { FeedEvent, NodeService } from '../node-service.ts';
-import { viewMs, type MemberCalls, type MemberView, type ReplicaCalls, type ReplicaStart } from './remote-member.ts';
+import { viewMs, type MemberCalls, type MemberView, type ReadViewCalls, type ReadViewStart } from './remote-member.ts';
 
-/** How much of the log is sent in one macrotask to a replica that is behind. */
+/** How much of the log is sent in one macrotask to a read view that is behind. */
 const perTurn = { entriesMax: 512, bytesMax: 1024 * 1024 };
 /** The memory of an entry besides its data, as an estimate. */
 const entryBytes = 256;
-/** The same as `viewMs`, while the replica has so much to apply that it might soon get no more: the answers say how far it is. */
+/** The same as `viewMs`, while the read view has so much to apply that it might soon get no more: the answers say how far it is. */
 const busyViewMs = 10;
-/** A replica that answers nothing for so long hangs. Time that passes while the member itself stands still does not count. */
+/** A read view that answers nothing for so long hangs. Time that passes while the member itself stands still does not count. */
 export const hungMs = 10_000;
 
-export interface ReplicaFeedOptions {
-  /** The replica in the other thread. */
-  readonly replica: ReplicaCalls;
+export interface ReadViewFeedOptions {
+  /** The read view in the other thread. */
+  readonly readView: ReadViewCalls;
   /** Its name, as the leader sees it. */
   readonly name: NodeId;
   readonly raft: Pick<RaftNode, 'status' | 'readIndex' | 'entries'>;
   readonly links: Links;
   readonly service: NodeService;
-  /** The index before the first entry that the replica needs. */
+  /** The index before the first entry that the read view needs. */
   readonly horizon: () => LogIndex;
   /** Answers a request for which this member is meant. */
   readonly answer: (channel: Channel, from: NodeId, payload: Payload) => Promise<Payload>;
-  /** How much the replica may have before it, on the way or received. It gets the rest from the log when it has applied some of that. */
+  /** How much the read view may have before it, on the way or received. It gets the rest from the log when it has applied some of that. */
   readonly unappliedBytesMax: number;
-  /** The replica has not answered for `hungMs`. Called once. */
+  /** The read view has not answered for `hungMs`. Called once. */
   readonly onHung: () => void;
   readonly shared: SharedEntries;
   readonly clock: Clock;
@@ -38,33 +38,33 @@ export interface ReplicaFeedOptions {
   readonly ended: (reason: Error) => void;
 }
 
-/** Sends the log of a member and its view of the cluster to a replica in another thread, and answers what that asks. */
-export class ReplicaFeed implements RaftNodeEvents {
+/** Sends the log of a member and its view of the cluster to a read view in another thread, and answers what that asks. */
+export class ReadViewFeed implements RaftNodeEvents {
   readonly calls: MemberCalls;
-  readonly #options: ReplicaFeedOptions;
+  readonly #options: ReadViewFeedOptions;
   readonly #streams = new Map<number, { readonly items: AsyncIterator<FeedEvent>; readonly end: AbortController }>();
   #lastStream = 0;
-  /** The last entry that was sent; null: the replica does not follow the log. */
+  /** The last entry that was sent; null: the read view does not follow the log. */
   #sent: LogIndex | null = null;
-  /** What was sent and not applied yet, as far as the replica has told. */
+  /** What was sent and not applied yet, as far as the read view has told. */
   readonly #unapplied: { readonly upTo: LogIndex; readonly bytes: number }[] = [];
   #unappliedBytes = 0;
   #isCatchingUp = false;
-  /** The replica gets no entries until it has applied some. */
+  /** The read view gets no entries until it has applied some. */
   #isHeldBack = false;
   /** Views without an answer. */
   #unanswered = 0;
   #silentMs = 0;
-  /** The cluster has changed, and the replica has not been told. */
+  /** The cluster has changed, and the read view has not been told. */
   #hasNews = false;
   #status: RaftStatus | null = null;
   #cancelView: () => void = () => undefined;
   #unwatch: (() => void) | null = null;
 
-  constructor(options: ReplicaFeedOptions) {
+  constructor(options: ReadViewFeedOptions) {
     const { name, raft, links, service } = options;
     this.#options = options;
-    // The replica sees what an operator has changed as soon as it has the answer.
+    // The read view sees what an operator has changed as soon as it has the answer.
     const operator =
       <Values extends readonly unknown[]>(call: (...values: Values) => Promise<void>) =>
       (...values: Values): Promise<void> =>
@@ -108,10 +108,10 @@ export class ReplicaFeed implements RaftNodeEvents {
   onRestart(mark: SnapshotMark): void {
     if (this.#sent === null) return;
     this.#sent = mark.index;
-    this.#options.replica.onRestart(mark);
+    this.#options.readView.onRestart(mark);
   }
 
-  /** The commit index changes with every entry, and the replica learns of it by the entry. */
+  /** The commit index changes with every entry, and the read view learns of it by the entry. */
   onStatus(status: RaftStatus): void {
     const before = this.#status;
     const isKnown =
@@ -123,7 +123,7 @@ export class ReplicaFeed implements RaftNodeEvents {
       before.configuration === status.configuration;
     if (this.#sent === null || isKnown) return;
     this.#status = status;
-    this.#options.replica.onStatus(sentForm(status));
+    this.#options.readView.onStatus(sentForm(status));
   }
 
   stop(): void {
@@ -133,7 +133,7 @@ export class ReplicaFeed implements RaftNodeEvents {
     for (const stream of this.#streams.keys()) this.#closeStream(stream);
   }
 
-  #look(): ReplicaStart {
+  #look(): ReadViewStart {
     const { horizon, raft } = this.#options;
     const status = raft.status();
     const { configuration, firstIndex, term } = status;
@@ -169,7 +169,7 @@ export class ReplicaFeed implements RaftNodeEvents {
     this.#sent = last.index;
     this.#unapplied.push({ upTo: last.index, bytes });
     this.#unappliedBytes += bytes;
-    this.#options.replica.onCommitted(entries);
+    this.#options.readView.onCommitted(entries);
     if (wasBusy || !this.#isBusy) return;
     this.#cancelView();
     this.#planView();
@@ -187,14 +187,14 @@ export class ReplicaFeed implements RaftNodeEvents {
 
   /** Sends the retained log in portions, so that the member keeps up with its cluster meanwhile. */
   #catchUp(): void {
-    const { raft, replica, shared } = this.#options;
+    const { raft, readView, shared } = this.#options;
     if (this.#sent === null) return;
     this.#isHeldBack = this.#isFull;
     if (this.#isHeldBack) return;
     const { commitIndex, configuration, firstIndex, term } = raft.status();
     if (firstIndex > this.#sent + 1) {
       this.#sent = (firstIndex - 1) as LogIndex;
-      replica.onRestart({ index: this.#sent, term, configuration });
+      readView.onRestart({ index: this.#sent, term, configuration });
     }
     const count = Math.min(perTurn.entriesMax, commitIndex - this.#sent);
     const entries = count > 0 ? raft.entries((this.#sent + 1) as LogIndex, count) : [];
@@ -225,11 +225,11 @@ export class ReplicaFeed implements RaftNodeEvents {
     this.#hasNews = false;
     this.#unanswered += 1;
     const answered = (applied: LogIndex): void => this.#onAnswered(applied);
-    // Without an answer, the thread of the replica has ended.
-    this.#options.replica.onView(this.#view(), isNews).then(answered, () => undefined);
+    // Without an answer, the thread of the read view has ended.
+    this.#options.readView.onView(this.#view(), isNews).then(answered, () => undefined);
   }
 
-  /** Changes that come while the replica is busy are sent together. */
+  /** Changes that come while the read view is busy are sent together. */
   #onNews(): void {
     if (this.#unanswered === 0) this.#sendView(true);
     else this.#hasNews = true;
@@ -249,7 +249,7 @@ export class ReplicaFeed implements RaftNodeEvents {
   #watch(isWatched: boolean): void {
     this.#unwatch?.();
     this.#unwatch = isWatched ? this.#options.service.watchCluster(() => this.#onNews()) : null;
-    // What changed just before was no news to anybody, and the view that the replica has may be older.
+    // What changed just before was no news to anybody, and the view that the read view has may be older.
     if (isWatched) this.#onNews();
   }
 

@@ -21,7 +21,7 @@ import type { NodeCore } from '../node-core.ts';
 import type { StoredTypes } from '../node-service.ts';
 import { Signal } from '../signal.ts';
 import type { Fills } from './fills.ts';
-import { HeldValues } from './held-values.ts';
+import { PinnedValues } from './pinned-values.ts';
 
 /** The part of `SchemaWatch` that the evaluation of commands needs. */
 export type SchemaInForce = Pick<SchemaWatch, 'own' | 'declarations' | 'isReadyFor' | 'changed'>;
@@ -180,7 +180,7 @@ export class SchemaWatch {
   }
 
   /**
-   * For a replica that begins when there is a leader already, so that no change of the leader makes it ask for the record. Resolves when the
+   * For a read view that begins when there is a leader already, so that no change of the leader makes it ask for the record. Resolves when the
    * record is known, or cannot be read now.
    */
   async askNow(): Promise<void> {
@@ -268,12 +268,12 @@ export class SchemaWatch {
 
   async #fetch(): Promise<void> {
     const { cache, clock, fills, progress } = this.#options;
-    const held = new HeldValues(cache);
+    const pinned = new PinnedValues(cache);
     const deadline = clock.monotonicMs() + fetchMsMax;
     const options = { min: cache.tail.horizon, deadline };
-    const label = await fills.load(held, [{ kind: 'entity', id: schemaEntityId }], options);
-    await progress.whenApplied(label, deadline);
-    const entity = held.entity(schemaEntityId);
+    const asOfIndex = await fills.load(pinned, [{ kind: 'entity', id: schemaEntityId }], options);
+    await progress.whenApplied(asOfIndex, deadline);
+    const entity = pinned.entity(schemaEntityId);
     if (entity === undefined) throw new Error('the record of the schema was dropped before it was read');
     // The log may have delivered it in the meantime.
     if (this.#stored === null) this.#set(entity);

@@ -35,7 +35,7 @@ test('what a mutation took is not missing for the look at what it did', async ()
   const answered = (options: FetchOptions): void => void deadlines.push(options.deadline);
   const fills = {
     load: async (_held: unknown, _keys: unknown, options: FetchOptions) => (answered(options), zero),
-    query: async () => ({ label: zero, results: [] }),
+    query: async () => ({ asOfIndex: zero, results: [] }),
   };
   const cache = new GraphCache({ bytesMax: 1_000, horizon: zero });
   const session = sessionOver(cache, clock, fills);

@@ -1,4 +1,4 @@
-import { cacheKeyText, type CacheKey, type CacheValue, type ListStretch } from '#server/graph/cache-key.ts';
+import { cacheKeyText, type CacheKey, type CacheValue, type ListPrefix } from '#server/graph/cache-key.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
@@ -7,27 +7,27 @@ import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/gr
 import { heldPropertiesBytes } from '#server/graph/payload/large-properties.ts';
 
 /** What one operation may load. More would take the memory that all others need. */
-export const heldBytesMax = 64 * 1024 * 1024;
+export const pinnedBytesMax = 64 * 1024 * 1024;
 
 /** An edge without its properties. */
 const edgeBytes = 72;
 
-interface Held {
+interface Pinned {
   readonly key: CacheKey;
   readonly value: CacheValue;
   /** The index that the value is true at. */
-  readonly label: LogIndex;
+  readonly asOfIndex: LogIndex;
 }
 
 /**
- * The cache, and on top of it the values that one operation has loaded. They are held until the operation ends, so that a full cache cannot
+ * The cache, and on top of it the values that one operation has loaded. They are pinned until the operation ends, so that a full cache cannot
  * drop them in between, and are brought forward with the log. Every look-up returns what is true at one index, or undefined. That is the
  * applied index, unless `readAt` names an earlier one.
  */
-export class HeldValues implements GraphView {
+export class PinnedValues implements GraphView {
   readonly #cache: GraphCache;
   /** Null: nothing was loaded. That is so in nearly all operations. */
-  #held: Map<string, Held> | null = null;
+  #pinned: Map<string, Pinned> | null = null;
   /** Null: the applied index. */
   #index: LogIndex | null = null;
   /** Of all values that were loaded, also of those that were replaced. */
@@ -38,7 +38,7 @@ export class HeldValues implements GraphView {
   }
 
   clear(): void {
-    this.#held = null;
+    this.#pinned = null;
   }
 
   /** From now on, look-ups answer what is true at this index, however far the log gets. Null: at the applied index. */
@@ -46,18 +46,18 @@ export class HeldValues implements GraphView {
     this.#index = index;
   }
 
-  /** Throws TOO_LARGE beyond `heldBytesMax`. */
-  hold(key: CacheKey, value: CacheValue, label: LogIndex): void {
+  /** Throws TOO_LARGE beyond `pinnedBytesMax`. */
+  pin(key: CacheKey, value: CacheValue, asOfIndex: LogIndex): void {
     assert(value.kind === key.kind, `a value of kind ${value.kind} was fetched for a key of kind ${key.kind}`);
     this.#bytes += bytesOf(value);
-    if (this.#bytes > heldBytesMax)
-      throw new GraphError('TOO_LARGE', `one operation may load at most ${heldBytesMax} bytes: ask for less at once`);
+    if (this.#bytes > pinnedBytesMax)
+      throw new GraphError('TOO_LARGE', `one operation may load at most ${pinnedBytesMax} bytes: ask for less at once`);
     const text = cacheKeyText(key);
-    this.#held ??= new Map();
-    const known = this.#held.get(text);
-    // Of two stretches of one list, the longer one answers more. If they are equally long, the newer one stays usable for longer.
+    this.#pinned ??= new Map();
+    const known = this.#pinned.get(text);
+    // Of two prefixes of one list, the longer one answers more. If they are equally long, the newer one stays usable for longer.
     if (known !== undefined && lengthOf(known.key) > lengthOf(key)) return;
-    this.#held.set(text, { key, value, label });
+    this.#pinned.set(text, { key, value, asOfIndex });
   }
 
   entity(id: EntityId): Entity | null | undefined {
@@ -88,13 +88,13 @@ export class HeldValues implements GraphView {
     return value?.kind === 'count' ? value.count : undefined;
   }
 
-  list(from: EntityId, type: AssociationType, length: number): ListStretch | undefined {
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
     const cached = this.#isBehind() ? undefined : this.#cache.list(from, type, length);
     if (cached !== undefined) return cached;
     const value = this.#at({ kind: 'list', from, type, length });
     if (value?.kind !== 'list') return undefined;
-    const { stretch } = value;
-    return stretch.complete || stretch.edges.length >= length ? stretch : undefined;
+    const { prefix } = value;
+    return prefix.complete || prefix.edges.length >= length ? prefix : undefined;
   }
 
   /** The value of a key at the applied index; undefined: not known here. */
@@ -112,9 +112,9 @@ export class HeldValues implements GraphView {
       case 'count':
         return known(this.count(key.from, key.type), (count) => ({ kind: 'count', count }));
       case 'list':
-        return known(this.list(key.from, key.type, key.length), (stretch) => ({
+        return known(this.list(key.from, key.type, key.length), (prefix) => ({
           kind: 'list',
-          stretch: newest(stretch, key.length),
+          prefix: newest(prefix, key.length),
         }));
     }
   }
@@ -125,32 +125,32 @@ export class HeldValues implements GraphView {
   }
 
   #at(key: CacheKey): CacheValue | undefined {
-    if (this.#index === null || !this.#isBehind()) return this.#heldNow(key);
-    return this.#cache.pastValue(key, this.#index) ?? this.#heldBefore(key, this.#index);
+    if (this.#index === null || !this.#isBehind()) return this.#pinnedNow(key);
+    return this.#cache.pastValue(key, this.#index) ?? this.#pinnedBefore(key, this.#index);
   }
 
-  /** The held value, brought forward to the applied index. Undefined if its label is ahead of that index, or older than the tail. */
-  #heldNow(key: CacheKey): CacheValue | undefined {
-    if (this.#held === null) return undefined;
+  /** The pinned value, brought forward to the applied index. Undefined if its `asOfIndex` is ahead of that index, or older than the tail. */
+  #pinnedNow(key: CacheKey): CacheValue | undefined {
+    if (this.#pinned === null) return undefined;
     const text = cacheKeyText(key);
-    const held = this.#held.get(text);
+    const pinned = this.#pinned.get(text);
     const applied = this.#cache.appliedIndex;
-    if (held === undefined || held.label > applied) return undefined;
-    if (held.label === applied) return held.value;
-    const value = this.#cache.rollForward({ key: held.key, value: held.value, from: held.label });
-    if (value === undefined) this.#held.delete(text);
-    else this.#held.set(text, { key: held.key, value, label: applied });
+    if (pinned === undefined || pinned.asOfIndex > applied) return undefined;
+    if (pinned.asOfIndex === applied) return pinned.value;
+    const value = this.#cache.rollForward({ key: pinned.key, value: pinned.value, from: pinned.asOfIndex });
+    if (value === undefined) this.#pinned.delete(text);
+    else this.#pinned.set(text, { key: pinned.key, value, asOfIndex: applied });
     return value;
   }
 
-  /** The held value at an earlier index. Undefined if it has changed between that index and its label. */
-  #heldBefore(key: CacheKey, index: LogIndex): CacheValue | undefined {
-    const held = this.#held?.get(cacheKeyText(key));
+  /** The pinned value at an earlier index. Undefined if it has changed between that index and its `asOfIndex`. */
+  #pinnedBefore(key: CacheKey, index: LogIndex): CacheValue | undefined {
+    const pinned = this.#pinned?.get(cacheKeyText(key));
     const { appliedIndex, tail } = this.#cache;
-    if (held === undefined || held.label > appliedIndex || index < tail.horizon) return undefined;
-    const { value, label: from } = held;
-    if (from <= index) return this.#cache.rollForward({ key: held.key, value, from, to: index });
-    return tail.touched(held.key, index, from).length === 0 ? value : undefined;
+    if (pinned === undefined || pinned.asOfIndex > appliedIndex || index < tail.horizon) return undefined;
+    const { value, asOfIndex: from } = pinned;
+    if (from <= index) return this.#cache.rollForward({ key: pinned.key, value, from, to: index });
+    return tail.touched(pinned.key, index, from).length === 0 ? value : undefined;
   }
 }
 
@@ -159,9 +159,9 @@ function known<Value>(value: Value | undefined, wrap: (value: Value) => CacheVal
 }
 
 /** The newest `length` edges, so that an answer is not larger than requested. */
-function newest(stretch: ListStretch, length: number): ListStretch {
-  if (stretch.edges.length <= length) return stretch;
-  return { edges: stretch.edges.slice(0, length), complete: false };
+function newest(prefix: ListPrefix, length: number): ListPrefix {
+  if (prefix.edges.length <= length) return prefix;
+  return { edges: prefix.edges.slice(0, length), complete: false };
 }
 
 /** An estimate, without what all values of a kind have in common. */
@@ -172,7 +172,7 @@ function bytesOf(value: CacheValue): number {
     case 'association':
       return value.association === null ? 0 : heldPropertiesBytes(value.association);
     case 'list':
-      return value.stretch.edges.reduce((bytes, edge) => bytes + edgeBytes + heldPropertiesBytes(edge), 0);
+      return value.prefix.edges.reduce((bytes, edge) => bytes + edgeBytes + heldPropertiesBytes(edge), 0);
     case 'unique':
     case 'count':
       return 0;

@@ -2,12 +2,12 @@ import { Violation } from '#tests/simulation/consensus/evidence.ts';
 import type { ClusterHearing, ClusterJudge } from './cluster-hearing.ts';
 import { contradiction, isShort } from './same-value.ts';
 
-/** A value sent by its source is the value in the log at the index of its label, not an earlier or later one. */
-export class FillsAreTrueAtTheirLabel implements ClusterJudge {
-  readonly property = 'fills are true at their label';
+/** A value sent by its source is the value in the log at the index of its `asOfIndex`, not an earlier or later one. */
+export class FillsAreTrueAtTheirIndex implements ClusterJudge {
+  readonly property = 'fills are true at their index';
 
   hear({ fills, graph }: ClusterHearing): void {
-    for (const { from, keys, values, label } of fills) {
+    for (const { from, keys, values, asOfIndex } of fills) {
       if (keys.length !== values.length)
         throw new Violation(this.property, `${from} answers ${keys.length} keys with ${values.length} values`);
       keys.forEach((key, place) => {
@@ -15,7 +15,7 @@ export class FillsAreTrueAtTheirLabel implements ClusterJudge {
         if (value === undefined) return;
         const wrong = isShort(key, value)
           ? `${JSON.stringify(key)} is answered with too few edges, which are not all`
-          : contradiction(graph, { key, value, index: label });
+          : contradiction(graph, { key, value, index: asOfIndex });
         if (wrong !== null) throw new Violation(this.property, `${from} sends: ${wrong}`);
       });
     }

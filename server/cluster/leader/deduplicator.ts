@@ -3,7 +3,7 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { NodeCore } from '../node-core.ts';
-import { behind } from '../replica/fills.ts';
+import { behind } from '../read-view/fills.ts';
 import { withDeadline } from '../clock.ts';
 import type { StatusAnswer } from '../protocol/forward-protocol.ts';
 import type { MutationStatusAnswer } from '../node-service.ts';
@@ -28,7 +28,7 @@ export class SentKey {
   /** No entry in memory up to this one has the key. */
   newTo = 0 as LogIndex;
   /** The table's records, and the index at which the table was read; null if not asked. */
-  table: { readonly label: LogIndex; readonly records: ReadonlyMap<string, RecordedMutation | null> } | null = null;
+  table: { readonly asOfIndex: LogIndex; readonly records: ReadonlyMap<string, RecordedMutation | null> } | null = null;
 
   constructor(sent: string, client?: string) {
     this.sent = sent;
@@ -43,7 +43,7 @@ export class SentKey {
  * client that uses a key is recorded under the key as it is, and that of any other client under a key that also names the client. Nodes of 0.1
  * choose the same keys, so a retry takes effect once, whichever node leads during an upgrade.
  */
-export class KeyJudge {
+export class Deduplicator {
   readonly #cache: GraphCache;
   readonly #keys: KeyMemory;
   readonly #storeReads: StoreReads;
@@ -58,29 +58,29 @@ export class KeyJudge {
    * What is recorded under the key, judged without waiting by memory and the table's answer. `ask-table`: call `askTable`, and judge again.
    * `expired`: it may have been recorded and forgotten.
    */
-  judge(key: SentKey): RecordedMutation | 'new' | 'ask-table' | 'too-far-ahead' | 'expired' {
+  check(key: SentKey): RecordedMutation | 'new' | 'ask-table' | 'too-far-ahead' | 'expired' {
     const keys = this.#keys;
     const { horizon } = this.#cache.tail;
     const recorded = recordOf(key, (name) => keys.recorded(name, key.newTo));
     if (recorded !== null) return recorded;
     key.newTo = this.#cache.appliedIndex;
-    // The table's answer covers everything up to its label; memory covers what comes after, as long as it reaches back to there.
-    const answer = key.table !== null && key.table.label >= horizon ? key.table.records : null;
+    // The table's answer covers everything up to its `asOfIndex`; memory covers what comes after, as long as it reaches back to there.
+    const answer = key.table !== null && key.table.asOfIndex >= horizon ? key.table.records : null;
     const inTable = answer === null ? null : recordOf(key, (name) => answer.get(name) ?? null);
     if (inTable !== null) return inTable;
-    const verdict = answer === null ? keys.judge(key.name) : 'new';
+    const verdict = answer === null ? keys.check(key.name) : 'new';
     return verdict === 'new' && keys.mayBeForgotten(key.name) ? 'expired' : verdict;
   }
 
   /** Rejects with DATABASE… errors. */
   async askTable(key: SentKey): Promise<void> {
     const names = key.own === key.sent ? [key.sent] : [key.own, key.sent];
-    const { label, mutations } = await this.#storeReads.read({ keys: [], queries: [], mutations: names });
-    if (label < this.#cache.tail.horizon) throw behind();
+    const { asOfIndex, mutations } = await this.#storeReads.read({ keys: [], queries: [], mutations: names });
+    if (asOfIndex < this.#cache.tail.horizon) throw behind();
     const known = mutations.map((recorded) =>
       recorded === null || this.#keys.isForgotten(recorded) ? null : recorded,
     );
-    key.table = { label, records: new Map(names.map((name, place) => [name, known[place] ?? null])) };
+    key.table = { asOfIndex, records: new Map(names.map((name, place) => [name, known[place] ?? null])) };
   }
 }
 
@@ -97,7 +97,7 @@ function recordOf(key: SentKey, find: (name: string) => RecordedMutation | null)
 }
 
 interface MutationStatusOptions extends Pick<NodeCore, 'clock' | 'raftStatus' | 'progress'> {
-  readonly keyJudge: KeyJudge;
+  readonly deduplicator: Deduplicator;
   readonly readIndex: () => Promise<LogIndex>;
 }
 
@@ -124,9 +124,9 @@ export class MutationStatus {
   }
 
   async #lookUp(key: SentKey): Promise<MutationStatusAnswer> {
-    const { keyJudge } = this.#options;
-    let verdict = keyJudge.judge(key);
-    for (; verdict === 'ask-table'; verdict = keyJudge.judge(key)) await keyJudge.askTable(key);
+    const { deduplicator } = this.#options;
+    let verdict = deduplicator.check(key);
+    for (; verdict === 'ask-table'; verdict = deduplicator.check(key)) await deduplicator.askTable(key);
     if (typeof verdict === 'object') return answerOf(verdict);
     return verdict === 'expired' ? { status: 'EXPIRED', recorded: null } : unknown;
   }

@@ -20,7 +20,7 @@ import { withDeadline } from '../clock.ts';
 import { readFillAnswer, tooLongRead, type FillAnswer, type FillRequest } from '../protocol/fill-protocol.ts';
 import type { Leadership } from '../raft-status.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
-import type { HeldValues } from './held-values.ts';
+import type { PinnedValues } from './pinned-values.ts';
 
 /** The cost of an operation so far. Each fill adds to it. */
 export interface FetchCost {
@@ -37,7 +37,7 @@ export interface FetchOptions {
   readonly cost?: FetchCost;
 }
 
-/** What a replica needs of the links between nodes. */
+/** What a read view needs of the links between nodes. */
 export type LinksToLeader = Pick<Links, 'self' | 'request' | 'isPlugged' | 'states'>;
 
 interface FillsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'raftStatus' | 'progress'> {
@@ -48,7 +48,7 @@ interface FillsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'raft
 }
 
 interface Fetched {
-  readonly label: LogIndex;
+  readonly asOfIndex: LogIndex;
   readonly values: readonly CacheValue[];
 }
 
@@ -95,19 +95,19 @@ export class Fills {
     });
   }
 
-  /** What this replica has sent so far. A statement counts once, at the node that sent it, however many operations it served. */
+  /** What this read view has sent so far. A statement counts once, at the node that sent it, however many operations it served. */
   get totals(): Readonly<FetchCost> {
     return { leaderFetches: this.#leaderFetches, databaseFetches: this.#options.storeReads.statements };
   }
 
-  /** Fetches the keys into `held` and the cache. Resolves to the latest label: the values can be used here once P has reached it. */
-  async load(held: HeldValues, keys: readonly CacheKey[], options: FetchOptions): Promise<LogIndex> {
+  /** Fetches the keys into `pinned` and the cache. Resolves to the latest `asOfIndex`: the values can be used here once P has reached it. */
+  async load(pinned: PinnedValues, keys: readonly CacheKey[], options: FetchOptions): Promise<LogIndex> {
     if (keys.length === 0) return 0 as LogIndex;
-    const { values, labels } = await this.#retrying(options, () => {
+    const { values, asOfIndexes } = await this.#retrying(options, () => {
       const { cache, raftStatus } = this.#options;
       this.#paying = options.cost ?? null;
       try {
-        // The leader can bring values from its database up to date, so any label within the tail will do.
+        // The leader can bring values from its database up to date, so any `asOfIndex` within the tail will do.
         return this.#flights.load(keys, raftStatus.now.role === 'leader' ? cache.tail.horizon : options.min);
       } finally {
         this.#paying = null;
@@ -116,10 +116,10 @@ export class Fills {
     let latest = 0;
     keys.forEach((key, place) => {
       const value = values[place];
-      const label = labels[place];
-      assert(value !== undefined && label !== undefined, 'a flight brought less than it was sent for');
-      held.hold(key, value, label);
-      latest = Math.max(latest, label);
+      const asOfIndex = asOfIndexes[place];
+      assert(value !== undefined && asOfIndex !== undefined, 'a flight brought less than it was sent for');
+      pinned.pin(key, value, asOfIndex);
+      latest = Math.max(latest, asOfIndex);
     });
     return latest as LogIndex;
   }
@@ -128,14 +128,14 @@ export class Fills {
   async query(
     queries: readonly StoreQuery[],
     options: FetchOptions,
-  ): Promise<{ readonly label: LogIndex; readonly results: readonly StoreResult[] }> {
-    if (queries.length === 0) return { label: 0 as LogIndex, results: [] };
+  ): Promise<{ readonly asOfIndex: LogIndex; readonly results: readonly StoreResult[] }> {
+    if (queries.length === 0) return { asOfIndex: 0 as LogIndex, results: [] };
     const isCounting = queries.some(({ kind }) => kind === 'groups' || kind === 'count-indexed');
     return this.#retrying({ ...options, late: isCounting ? tooLongRead : notArrived }, async () => {
       if (this.#options.raftStatus.now.role !== 'leader') {
         const asked = this.#ask({ keys: [], queries, min: options.min }, options.cost ?? null, options.deadline);
         const answer = await this.#untilLeaderChanges(asked);
-        return { label: answer.resultsLabel, results: answer.results };
+        return { asOfIndex: answer.resultsAsOfIndex, results: answer.results };
       }
       const { storeReads } = this.#options;
       await storeReads.reached(options.min, options.deadline);
@@ -202,14 +202,14 @@ export class Fills {
     if (raftStatus.now.role === 'leader') {
       const remembered = storeReads.isAway ? valuesOfWholeLog(cache, keys) : null;
       if (remembered !== null) {
-        const answer = { label: cache.appliedIndex, values: remembered };
+        const answer = { asOfIndex: cache.appliedIndex, values: remembered };
         this.#remember(keys, answer);
         return answer;
       }
       const wanted = keys.map((key) => withSpareEdges(key, cache.tail, storeReads.materialized));
       const answer = await storeReads.read({ keys: wanted, queries: [], mutations: [] });
       this.#pay(cost, { leaderFetches: 0, databaseFetches: answer.statements });
-      if (answer.label < cache.tail.horizon) throw behind();
+      if (answer.asOfIndex < cache.tail.horizon) throw behind();
       this.#remember(keys, answer);
       return answer;
     }
@@ -218,7 +218,7 @@ export class Fills {
     for (const part of parts) this.#remember(part.keys, part.answer);
     const [first] = parts;
     if (parts.length === 1 && first !== undefined) return first.answer;
-    return this.#atOneLabel(parts, clock.monotonicMs() + flightMsMax);
+    return this.#atOneIndex(parts, clock.monotonicMs() + flightMsMax);
   }
 
   /**
@@ -238,25 +238,25 @@ export class Fills {
   }
 
   /** The parts of a split fill may be true at different indexes. This brings all of them forward to the applied index. */
-  async #atOneLabel(parts: readonly Part[], deadline: number): Promise<Fetched> {
+  async #atOneIndex(parts: readonly Part[], deadline: number): Promise<Fetched> {
     const { cache, progress } = this.#options;
-    await progress.whenApplied(Math.max(...parts.map(({ answer }) => answer.label)) as LogIndex, deadline);
+    await progress.whenApplied(Math.max(...parts.map(({ answer }) => answer.asOfIndex)) as LogIndex, deadline);
     const values = parts.flatMap(({ keys, answer }) =>
       answer.values.map((value, place) => {
         const key = keys[place];
-        const rolled = key === undefined ? undefined : cache.rollForward({ key, value, from: answer.label });
+        const rolled = key === undefined ? undefined : cache.rollForward({ key, value, from: answer.asOfIndex });
         if (rolled === undefined) throw new GraphError('BUSY', 'the parts of the answer do not match');
         return rolled;
       }),
     );
-    return { label: cache.appliedIndex, values };
+    return { asOfIndex: cache.appliedIndex, values };
   }
 
   #remember(keys: readonly CacheKey[], answer: Fetched): void {
     const { cache } = this.#options;
     keys.forEach((key, place) => {
       const value = answer.values[place];
-      if (value !== undefined) cache.fill(key, value, answer.label);
+      if (value !== undefined) cache.fill(key, value, answer.asOfIndex);
     });
   }
 
@@ -299,7 +299,7 @@ function valuesOfWholeLog(cache: GraphCache, keys: readonly CacheKey[]): readonl
 }
 
 /**
- * Asks for more edges of a list from which the log has removed some. The database may still have them, and without them the stretch would be
+ * Asks for more edges of a list from which the log has removed some. The database may still have them, and without them the prefix would be
  * too short, however often it is read. Twice as many are added, since more may be removed meanwhile.
  */
 function withSpareEdges(key: CacheKey, tail: Tail, materialized: LogIndex): CacheKey {

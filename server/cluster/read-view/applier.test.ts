@@ -69,7 +69,7 @@ test('the log that a node starts with is only noted, and all of it is known', as
   expect(bench.cache.tail.outcome('key-7')?.index).toBe(7);
 });
 
-test('a value that was read from ahead at the start does not need the entries up to its label', async () => {
+test('a value that was read from ahead at the start does not need the entries up to its `asOfIndex`', async () => {
   const bench = new Bench();
   await bench.commit(times(1, 5).map(count));
   bench.cache.fill({ kind: 'count', from: id(9), type: 'friend' }, { kind: 'count', count: 9 }, 9 as LogIndex);
