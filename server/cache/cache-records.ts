@@ -3,7 +3,7 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { textBytes } from '#server/graph/json.ts';
-import { isPreloaded } from '#server/graph/table-page.ts';
+import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { EdgeLists, PackedEntities, ValuePool } from './packed-values.ts';
 import { codeOf, kindOf, marks, recordBytes, recordKinds, RecordTable, typeNumberOf } from './record-table.ts';
 import { S3Fifo } from './s3-fifo.ts';

@@ -2,7 +2,7 @@ import { join, relative, resolve } from 'node:path';
 import { builtInName } from '#server/declarations/later-files.ts';
 import { schemaText, unusedTypes } from '#server/declarations/read-schema.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
-import { placeOf } from '#server/declarations/type-nodes.ts';
+import { locationOf } from '#server/declarations/type-nodes.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { leftOutOf, ownSchemaOf } from '#server/config/own-schema.ts';
 import { readDatabaseUrl, serviceUrlFor, sqliteUrlOf } from '#server/config/service-url.ts';
@@ -75,7 +75,8 @@ export async function checkCommand(
     text: [
       `${name} can be used. Entity types: ${types}.${stored}`,
       ...unusedTypes(typeDefs, own).map(
-        ({ name }) => `${placeOf(name)}: ${name.value} has no effect: without @entity, it has no queries and mutations`,
+        ({ name }) =>
+          `${locationOf(name)}: ${name.value} has no effect: without @entity, it has no queries and mutations`,
       ),
       ...findings.map(describeFinding),
       leftOutOf(schema) ?? [],

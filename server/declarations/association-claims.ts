@@ -1,8 +1,8 @@
 import { Kind, type FieldDefinitionNode, type ConstDirectiveNode } from 'graphql';
-import { placeOf, namedType } from './type-nodes.ts';
+import { locationOf, namedType } from './type-nodes.ts';
 import { isOneOf, joinTypes, typesIn } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, DeclaredProperties, Declarations } from '#server/graph/declarations.ts';
-import type { Contradictions } from './schema-errors.ts';
+import type { SchemaErrors } from './schema-errors.ts';
 
 /** The association type that one field declares. */
 export interface AssociationClaim extends AssociationDeclaration {
@@ -16,7 +16,7 @@ export interface AssociationClaim extends AssociationDeclaration {
  */
 export function joinClaims(
   claims: readonly AssociationClaim[],
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): ReadonlyMap<string, AssociationDeclaration> {
   const stated = new Map<string, AssociationClaim>();
   for (const claim of claims) {
@@ -43,7 +43,7 @@ export function joinClaims(
 
 /** Returns an error message, or null. */
 function wrongRepetition(claim: AssociationClaim, before: AssociationClaim): string | null {
-  const place = placeOf(before.node);
+  const place = locationOf(before.node);
   if (isOneOf(before.fromType, claim.fromType)) return `${claim.type} is already declared at ${place}`;
   const said = ({ inverse, toType, single, required, onDelete, properties }: AssociationClaim): string =>
     JSON.stringify([inverse, toType, single, required, onDelete, properties?.type]);
@@ -54,7 +54,7 @@ function wrongRepetition(claim: AssociationClaim, before: AssociationClaim): str
 function shareProperties(
   stated: Map<string, AssociationClaim>,
   { node, type, inverse, properties }: AssociationClaim,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): void {
   const other = inverse === null ? undefined : stated.get(inverse);
   if (properties === undefined || other === undefined) return;
@@ -94,9 +94,9 @@ function withoutIndexes({ type, properties }: DeclaredProperties): DeclaredPrope
 /** Checks that two declared types, perhaps the same, are inverses between the same entity types. Returns an error message, or null. */
 function pairProblem(claim: AssociationClaim, other: AssociationClaim): string | null {
   if (other.inverse !== claim.type)
-    return `${claim.type} names ${other.type} as its inverse, but that one names ${other.inverse ?? 'none'} (${placeOf(other.node)})`;
+    return `${claim.type} names ${other.type} as its inverse, but that one names ${other.inverse ?? 'none'} (${locationOf(other.node)})`;
   if (other.fromType !== claim.toType || other.toType !== claim.fromType)
-    return `${claim.type} leads ${fromTo(claim)}, but its inverse ${other.type} ${fromTo(other)} (${placeOf(other.node)})`;
+    return `${claim.type} leads ${fromTo(claim)}, but its inverse ${other.type} ${fromTo(other)} (${locationOf(other.node)})`;
   return null;
 }
 
@@ -108,7 +108,7 @@ function fromTo({ fromType, toType }: AssociationClaim): string {
 export function rulesOf(
   claim: AssociationClaim,
   directive: ConstDirectiveNode,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): Pick<AssociationDeclaration, 'required' | 'onDelete'> {
   const { node, fromType, toType: types, inverse } = claim;
   // The type as written in the schema. It may be a union or an interface.
@@ -150,7 +150,7 @@ export function rulesOf(
 export function refuseSameIndexes(
   { node, type, toType, single }: AssociationClaim,
   { entities, associations }: Pick<Declarations, 'entities' | 'associations'>,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): void {
   const own = entities.get(toType)?.properties;
   const properties = associations.get(type)?.properties;

@@ -138,12 +138,12 @@ describe('values', () => {
       gateway.execute('mutation ($input: UpdateEntityInput!) { updateEntity(input: $input) { entity { id } } }', {
         input: { id, properties },
       });
-    const tally = served.declarations.entities.get('Tool')?.properties.get('rating')?.computed?.key ?? '';
+    const accumulator = served.declarations.entities.get('Tool')?.properties.get('rating')?.computed?.key ?? '';
     expect(await refusal(`mutation { updateTool(input: { id: "${id}", rating: 1 }) { tool { id } } }`)).toContain(
       '"rating" is not defined',
     );
     expect((await update({ rating: 1 })).errors?.[0]?.message).toBe('rating is computed and cannot be written');
-    expect((await update({ [tally]: null })).errors?.[0]?.extensions['code']).toBe('BAD_INPUT');
+    expect((await update({ [accumulator]: null })).errors?.[0]?.extensions['code']).toBe('BAD_INPUT');
     expect(await read('saw', 'rating')).toEqual({ rating: 5 });
   });
 
@@ -247,7 +247,7 @@ describe('declarations', () => {
     },
   );
 
-  test('renaming keeps the stored tallies, and another computation does not', () => {
+  test('renaming keeps the stored accumulators, and another computation does not', () => {
     const keyOf = (types: string) =>
       [...(schemaWith(types).declarations.entities.get('Tool')?.properties.values() ?? [])].at(-1)?.computed?.key;
     const rating = toolWith('rating: Float @computed(avg: "reviews.stars")');

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { Kind, type DocumentNode, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, directiveText } from './type-nodes.ts';
-import { tallyPrefix } from '#server/graph/computed/tally.ts';
+import { accumulatorPrefix } from '#server/graph/computed/accumulator.ts';
 import { typesIn } from '#server/graph/declarations.ts';
 import type {
   AssociationDeclaration,
@@ -12,7 +12,7 @@ import type {
   Summation,
 } from '#server/graph/declarations.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
-import type { Contradictions } from './schema-errors.ts';
+import type { SchemaErrors } from './schema-errors.ts';
 
 /** With the stored names. */
 type Declared = Omit<Declarations, 'digest'>;
@@ -28,7 +28,7 @@ class NotComputable extends Error {}
 export function withComputed(
   { definitions }: DocumentNode,
   declared: Declared,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): Declared['entities'] {
   const objects = definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
   const reader = new ComputationReader(objects, declared);
@@ -100,7 +100,10 @@ class ComputationReader {
       );
     const { members = null, property: summed = null } = source ?? {};
     const determining = [kind, type, list.type, members, summed?.name, summed?.defaultValue];
-    return { ...computation, key: tallyPrefix + hash('sha256', JSON.stringify(determining), 'base64url').slice(0, 12) };
+    return {
+      ...computation,
+      key: accumulatorPrefix + hash('sha256', JSON.stringify(determining), 'base64url').slice(0, 12),
+    };
   }
 
   #listOf(object: ObjectTypeDefinitionNode, name: string): AssociationDeclaration {

@@ -16,7 +16,7 @@ import type {
   TypeExtensionNode,
   NamedTypeNode,
 } from 'graphql';
-import { directiveOf, namedType, placedAt } from './type-nodes.ts';
+import { directiveOf, namedType, locatedAt } from './type-nodes.ts';
 import { addOperations } from './typed/add-operations.ts';
 import { aggregateOfList } from './typed/aggregates.ts';
 import { listTypesOf, plainListTypes, propertiesOfSingle, type ListTypes } from './typed/association-properties.ts';
@@ -56,10 +56,10 @@ export function expandEntities(
   const generated: ObjectTypeDefinitionNode[] = [];
   const filters = new Map<string, InputObjectTypeDefinitionNode>();
   for (const { place, ...types } of lists.values()) {
-    if (!known.has(types.connection)) generated.push(placedAt(place, connectionType(types)));
-    if (!known.has(types.edge)) generated.push(placedAt(place, edgeType(types)));
+    if (!known.has(types.connection)) generated.push(locatedAt(place, connectionType(types)));
+    if (!known.has(types.edge)) generated.push(locatedAt(place, edgeType(types)));
     for (const input of listFilters(types, known).definitions)
-      if (!known.has(input.name.value)) filters.set(input.name.value, placedAt(place, input));
+      if (!known.has(input.name.value)) filters.set(input.name.value, locatedAt(place, input));
   }
   return {
     kind: Kind.DOCUMENT,

@@ -1,7 +1,7 @@
 /** Reads `@was`, which states the former name of a type, property or enum value. Data is still stored under that name. */
 import { Kind } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, namedType, placeOf } from './type-nodes.ts';
+import { directiveOf, directiveText, namedType, locationOf } from './type-nodes.ts';
 import { joinTypes, typesIn } from '#server/graph/declarations.ts';
 import type {
   Declarations,
@@ -10,7 +10,7 @@ import type {
   EntityDeclaration,
 } from '#server/graph/declarations.ts';
 import { storedValue } from '#server/graph/schema-names.ts';
-import type { Contradictions } from './schema-errors.ts';
+import type { SchemaErrors } from './schema-errors.ts';
 
 /** Maps present names to former names, for one kind, such as entity types. */
 export type FormerNames = ReadonlyMap<string, string>;
@@ -51,7 +51,7 @@ interface Named {
 export function formerNamesIn(
   typeDefs: DocumentNode,
   declared: Declared,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): AllFormerNames {
   const renames: Rename[] = [];
   const read = (named: readonly Named[], within = ''): FormerNames => {
@@ -84,7 +84,7 @@ export function formerNamesIn(
 }
 
 /** Rejects a former name that something else of the same kind has or had. */
-function checkedNames(named: readonly Named[], within: string, contradictions: Contradictions): readonly FormerName[] {
+function checkedNames(named: readonly Named[], within: string, contradictions: SchemaErrors): readonly FormerName[] {
   const present = new Set(named.map(({ name }) => name));
   const found: FormerName[] = [];
   for (const { name, directive } of named) {
@@ -102,7 +102,7 @@ function checkedNames(named: readonly Named[], within: string, contradictions: C
             : /^(?!__)[A-Za-z_]\w*$/.test(was)
               ? null
               : `${subject} cannot have been ${JSON.stringify(was)}, which is not a name`;
-    if (wrong === null) found.push({ name, was, place: placeOf(directive) });
+    if (wrong === null) found.push({ name, was, place: locationOf(directive) });
     else contradictions.add(directive, wrong);
   }
   return found;
@@ -115,7 +115,7 @@ function namesOf(found: readonly FormerName[]): FormerNames {
 function entityName(
   object: ObjectTypeDefinitionNode,
   { entities }: Declared,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): readonly Named[] {
   const { value: name } = object.name;
   const directive = directiveOf(object, 'was');
@@ -126,7 +126,8 @@ function entityName(
   }
   // The code of the built-in types uses their stored names, so an extension must not rename them.
   const isExtension = directive !== undefined && directive.loc?.source !== object.name.loc?.source;
-  if (isExtension) contradictions.add(directive, `${name} can only be renamed where it is defined, ${placeOf(object)}`);
+  if (isExtension)
+    contradictions.add(directive, `${name} can only be renamed where it is defined, ${locationOf(object)}`);
   return [{ name, directive: isExtension ? undefined : directive }];
 }
 
@@ -140,7 +141,7 @@ function propertiesOf(
   return [...associations.values()].find(({ properties }) => properties?.type === type)?.properties?.properties;
 }
 
-function refuseOthers(type: string, field: FieldDefinitionNode, contradictions: Contradictions): void {
+function refuseOthers(type: string, field: FieldDefinitionNode, contradictions: SchemaErrors): void {
   const directive = directiveOf(field, 'was');
   if (directive === undefined || directiveOf(field, 'association') !== undefined) return;
   contradictions.add(directive, `${type}.${field.name.value} is not a property: nothing is stored under its name`);

@@ -3,13 +3,13 @@ import { Kind, type ConstDirectiveNode, type FieldDefinitionNode } from 'graphql
 import { directiveOf } from './type-nodes.ts';
 import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import { stringCharactersMax } from '#server/graph/limits.ts';
-import type { Contradictions } from './schema-errors.ts';
+import type { SchemaErrors } from './schema-errors.ts';
 
 /** The property with its constraint. Reports constraints that do not fit the property, and those that no value could meet. */
 export function withConstraint(
   field: FieldDefinitionNode,
   property: PropertyDeclaration | null,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): PropertyDeclaration | null {
   const directive = directiveOf(field, 'constraint');
   if (directive === undefined) return property;

@@ -49,16 +49,16 @@ import type {
   EntityDeclaration,
   PropertyDeclaration,
   PropertyKind,
-  AccessRules,
 } from '#server/graph/declarations.ts';
+import type { AccessRules } from '#server/graph/access-rules.ts';
 import { checkName } from '#server/graph/json.ts';
-import { checkEntityProperties } from '#server/graph/evaluation/validate.ts';
+import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
 import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from './association-claims.ts';
 import { formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
 import { withConstraint } from './property-constraint.ts';
 import { canonicalRules, withNullableProperties, withStoredRules, readRules } from './read-rules.ts';
-import { Contradictions } from './schema-errors.ts';
+import { SchemaErrors } from './schema-errors.ts';
 
 export interface SchemaDeclarations {
   /** The schema as clients see it. */
@@ -74,7 +74,7 @@ export interface ReadOptions extends SchemaOptions {
   readonly check?: (typeDefs: DocumentNode) => readonly GraphQLError[];
 }
 
-/** Reads the built-in schema with the types of the app. Throws SchemaContradiction, which lists all errors. */
+/** Reads the built-in schema with the types of the app. Throws SchemaError, which lists all errors. */
 export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations {
   const { document, errors, isConsequence } = parseSchema(options);
   const further = [...validateSDL(document), ...(options.check?.(document) ?? [])].filter(
@@ -86,22 +86,22 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   return { typeDefs, ...declared };
 }
 
-/** Throws SchemaContradiction for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil. */
+/** Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil. */
 function checkTypes(typeDefs: DocumentNode): void {
-  const contradictions = new Contradictions();
+  const contradictions = new SchemaErrors();
   const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
   for (const error of [...validateSchema(schema), ...wrongArguments(typeDefs, schema)])
     contradictions.addError(error, adviceFor(error, typeDefs));
   contradictions.end();
 }
 
-/** Throws SchemaContradiction, which also lists `errors`: those that GraphQL itself has found in the document. */
+/** Throws SchemaError, which also lists `errors`: those that GraphQL itself has found in the document. */
 export function declarationsOf(
   typeDefs: DocumentNode,
   errors: readonly GraphQLError[] = [],
   modules: ReadOptions['modules'] = [],
 ): Omit<SchemaDeclarations, 'typeDefs'> {
-  const contradictions = new Contradictions();
+  const contradictions = new SchemaErrors();
   const scalars = scalarsOf(modules);
   const reader = new DeclarationReader(typeDefs, scalars, contradictions);
   const declared = reader.read();
@@ -125,7 +125,7 @@ export function declarationsOf(
 class DeclarationReader {
   /** The name nodes of fields that redefine a field of the interface Entity. */
   readonly builtIn = new Set<ASTNode>();
-  readonly #contradictions: Contradictions;
+  readonly #contradictions: SchemaErrors;
   readonly #scalars: ReadonlyMap<string, ReferenceScalar>;
   readonly #objects = new Map<string, ObjectTypeDefinitionNode>();
   readonly #typeNames = new Set<string>(propertyKinds);
@@ -136,7 +136,7 @@ class DeclarationReader {
   /** The fields of the interface Entity, which the expansion has added to every @entity type. */
   #entityFields: ReadonlyMap<string, FieldDefinitionNode> = new Map();
 
-  constructor(typeDefs: DocumentNode, scalars: ReadonlyMap<string, ReferenceScalar>, contradictions: Contradictions) {
+  constructor(typeDefs: DocumentNode, scalars: ReadonlyMap<string, ReferenceScalar>, contradictions: SchemaErrors) {
     this.#scalars = scalars;
     this.#contradictions = contradictions;
     this.#members = memberTypes(typeDefs.definitions);
@@ -434,7 +434,7 @@ function digestOf(
 function withSearch(
   field: FieldDefinitionNode,
   property: PropertyDeclaration | null,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): PropertyDeclaration | null {
   const directive = directiveOf(field, 'search');
   if (directive === undefined) return property;

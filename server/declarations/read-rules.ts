@@ -2,21 +2,20 @@
 import { Kind } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, directiveText } from './type-nodes.ts';
-import { entityRights, isOneOf, typesIn, keySpaces, spaceOf } from '#server/graph/declarations.ts';
+import { isOneOf, typesIn, keySpaces, spaceOf } from '#server/graph/declarations.ts';
+import { entityRights } from '#server/graph/access-rules.ts';
+import type { AssociationDeclaration, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type {
-  AssociationDeclaration,
-  Declarations,
   AccessPath,
   AccessRules,
   AccessStep,
   Allowed,
   AssociationRules,
   EntityRight,
-  PropertyDeclaration,
   SubjectProperty,
   TypeRules,
-} from '#server/graph/declarations.ts';
-import type { Contradictions } from './schema-errors.ts';
+} from '#server/graph/access-rules.ts';
+import type { SchemaErrors } from './schema-errors.ts';
 import { storedName, type AllFormerNames, type FormerNames } from './former-names.ts';
 
 type Declared = Pick<Declarations, 'entities' | 'associations'>;
@@ -47,7 +46,7 @@ const stepsMax = 5;
 export function readRules(
   typeDefs: DocumentNode,
   declared: Declared,
-  contradictions: Contradictions,
+  contradictions: SchemaErrors,
 ): AccessRules | undefined {
   const objects = new Map(
     typeDefs.definitions.flatMap((definition) =>
@@ -77,7 +76,7 @@ function hasPaths({ arguments: stated = [] }: ConstDirectiveNode): boolean {
   );
 }
 
-function subjectIn(objects: Objects, { entities }: Declared, contradictions: Contradictions): SubjectProperty | null {
+function subjectIn(objects: Objects, { entities }: Declared, contradictions: SchemaErrors): SubjectProperty | null {
   const marked = [...objects.values()].flatMap((object) => [
     ...(directiveOf(object, 'subject')
       ? [{ object, node: object, property: entities.get(object.name.value)?.key }]
@@ -120,11 +119,11 @@ class RuleReader {
   readonly #associations = new Map<string, AssociationRules>();
   readonly #objects: Objects;
   readonly #declared: Declared;
-  readonly #contradictions: Contradictions;
+  readonly #contradictions: SchemaErrors;
   readonly #subject: SubjectProperty | null;
   readonly #stated = new Set<ConstDirectiveNode>();
 
-  constructor(objects: Objects, declared: Declared, contradictions: Contradictions, subject: SubjectProperty | null) {
+  constructor(objects: Objects, declared: Declared, contradictions: SchemaErrors, subject: SubjectProperty | null) {
     this.#objects = objects;
     this.#declared = declared;
     this.#contradictions = contradictions;

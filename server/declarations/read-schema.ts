@@ -14,7 +14,7 @@ import { besideOthers } from './later-files.ts';
 import { parseFile, readAndParse, type ParsedFile } from './parse-file.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { SchemaModule } from './schema-module.ts';
-import { directiveOf, placeOf } from './type-nodes.ts';
+import { directiveOf, locationOf } from './type-nodes.ts';
 
 const engineFolder = join(programFolder, 'schema');
 const laterEngineFiles: ReadonlySet<string> = new Set(['declared.graphql', 'undeclared.graphql']);
@@ -165,7 +165,7 @@ function withoutTakenNames(
       }
       const cause = builtInNames.has(name)
         ? adviceOn(name, first, modules)
-        : `${name} is already declared at ${placeOf(first.name)}`;
+        : `${name} is already declared at ${locationOf(first.name)}`;
       errors.push(new GraphQLError(cause, { nodes: definition.name }));
       return false;
     });

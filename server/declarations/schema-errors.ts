@@ -1,19 +1,20 @@
 import { getLocation, type ASTNode, type GraphQLError } from 'graphql';
-import { placeOf } from './type-nodes.ts';
+import { locationOf } from './type-nodes.ts';
 
 /** The schema files are invalid, contradict each other, or declare something impossible. Each line begins with file and line. */
-export class SchemaContradiction extends Error {
+export class SchemaError extends Error {
+  /** Programs that embed a graph see the name and the code, so both stay. */
   override readonly name = 'SchemaContradiction';
   readonly code = 'SCHEMA_CONTRADICTION';
 
-  constructor(place: ASTNode | string, message: string, others: readonly SchemaContradiction[] = []) {
-    const own = `${typeof place === 'string' ? place : placeOf(place)}: ${message}`;
+  constructor(place: ASTNode | string, message: string, others: readonly SchemaError[] = []) {
+    const own = `${typeof place === 'string' ? place : locationOf(place)}: ${message}`;
     super([...new Set([own, ...others.map((other) => other.message)])].join('\n'));
   }
 }
 
 /** Collects contradictions, so that the author of the schema sees all of them at once. */
-export class Contradictions {
+export class SchemaErrors {
   readonly #found: { readonly place: ASTNode | string; readonly message: string }[] = [];
 
   add(place: ASTNode | string, message: string): void {
@@ -30,21 +31,21 @@ export class Contradictions {
     const last = others.at(-1);
     if (first === undefined || last === undefined || !/ only (one|be) /.test(error.message))
       this.add(placeOfError(error), `${error.message}${advice}`);
-    else this.add(last, `${error.message} See ${placeOf(first)}.`);
+    else this.add(last, `${error.message} See ${locationOf(first)}.`);
   }
 
-  /** Throws SchemaContradiction if there are any. */
+  /** Throws SchemaError if there are any. */
   end(): void {
     const [first, ...rest] = this.#found.toSorted((left, right) => comparePlaces(left.place, right.place));
     if (first === undefined) return;
-    const others = rest.map(({ place, message }) => new SchemaContradiction(place, message));
-    throw new SchemaContradiction(first.place, first.message, others);
+    const others = rest.map(({ place, message }) => new SchemaError(place, message));
+    throw new SchemaError(first.place, first.message, others);
   }
 }
 
 /** Orders by file, then by line. */
 function comparePlaces(...places: readonly [ASTNode | string, ASTNode | string]): number {
-  const [left, right] = places.map((place) => (typeof place === 'string' ? place : placeOf(place)));
+  const [left, right] = places.map((place) => (typeof place === 'string' ? place : locationOf(place)));
   return (left ?? '').localeCompare(right ?? '', 'en', { numeric: true });
 }
 

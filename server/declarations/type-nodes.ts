@@ -9,12 +9,12 @@ import {
 } from 'graphql';
 
 /** Where a node of the schema is written: `graph.graphql:29`. */
-export function placeOf({ loc }: ASTNode): string {
+export function locationOf({ loc }: ASTNode): string {
   return loc === undefined ? 'schema' : `${loc.source.name}:${loc.startToken.line}`;
 }
 
 /** Gives a generated node the location of what needs it, so that errors in it point there. */
-export function placedAt<Node extends ASTNode>(place: Location | undefined, generated: Node): Node {
+export function locatedAt<Node extends ASTNode>(place: Location | undefined, generated: Node): Node {
   return place === undefined ? generated : visit(generated, { enter: (node) => ({ ...node, loc: place }) });
 }
 

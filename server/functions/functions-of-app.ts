@@ -2,16 +2,17 @@ import { once } from 'node:events';
 import { basename, extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
-import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
+import { SchemaError } from '#server/declarations/schema-errors.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { subjectEntity } from '#server/graph/evaluation/access-rules.ts';
+import { subjectEntity } from '#server/graph/evaluation/access-paths.ts';
 import { FunctionFailed } from '#server/graph/evaluation/app-functions.ts';
-import type { AppFunctions, EntityChange, FunctionPlace } from '#server/graph/evaluation/app-functions.ts';
+import type { AppFunctions, EntityChange, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
 import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
-import { KeysMissing, Refusal } from '#server/graph/evaluation/graph-draft.ts';
+import { Refusal } from '#server/graph/evaluation/refusal.ts';
+import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
@@ -61,7 +62,7 @@ export class FunctionsOfApp implements AppFunctions {
   readonly #pausedUntilMs = new Map<string, number>();
   readonly #lateAtMs = new Map<string, number>();
   /** By the command. */
-  readonly #limits = new WeakMap<FunctionPlace, TimeLimit>();
+  readonly #limits = new WeakMap<FunctionContext, TimeLimit>();
   #thread: Thread;
   /** When the file could not be loaded again. Null: the thread has it. */
   #failedAtMs: number | null = null;
@@ -76,7 +77,7 @@ export class FunctionsOfApp implements AppFunctions {
     this.#names = new Set(loaded.functions);
   }
 
-  /** Loads the file. Rejects with SchemaContradiction if it has an error. */
+  /** Loads the file. Rejects with SchemaError if it has an error. */
   static async open(options: FunctionsOptions): Promise<FunctionsOfApp> {
     const thread = startThread(options);
     return new FunctionsOfApp(options, thread, await loadedBy(thread, options.file));
@@ -86,7 +87,7 @@ export class FunctionsOfApp implements AppFunctions {
     return this.#names.has(name);
   }
 
-  judges(type: EntityType): boolean {
+  hasTrigger(type: EntityType): boolean {
     return this.#names.has(entityTypeName(this.#options.declarations, type));
   }
 
@@ -97,7 +98,7 @@ export class FunctionsOfApp implements AppFunctions {
 
   call(
     { name, input }: { readonly name: string; readonly input: PropertyChanges },
-    place: FunctionPlace,
+    place: FunctionContext,
   ): readonly EntityId[] {
     if (!this.has(name))
       throw new FunctionFailed(`the leader has no function ${name}: finish the restart of all nodes`);
@@ -105,7 +106,7 @@ export class FunctionsOfApp implements AppFunctions {
     return this.#resultOf(name, ids, place);
   }
 
-  judge(changes: readonly EntityChange[], place: FunctionPlace): void {
+  runTriggers(changes: readonly EntityChange[], place: FunctionContext): void {
     const { declarations } = place.draft;
     const moment = momentOf(place);
     const missing: CacheKey[] = [];
@@ -130,7 +131,7 @@ export class FunctionsOfApp implements AppFunctions {
   }
 
   /** Returns the ids of the result. */
-  #run(name: string, call: FunctionCall, place: FunctionPlace): readonly string[] {
+  #run(name: string, call: FunctionCall, place: FunctionContext): readonly string[] {
     this.#checkReady(name);
     const limit = this.#limits.get(place) ?? new TimeLimit(name);
     this.#limits.set(place, limit);
@@ -158,7 +159,7 @@ export class FunctionsOfApp implements AppFunctions {
   #untilEnd(run: {
     readonly name: string;
     readonly call: FunctionCall;
-    readonly place: FunctionPlace;
+    readonly place: FunctionContext;
     readonly limit: TimeLimit;
   }): RunEnd {
     const { name, call, place, limit } = run;
@@ -204,7 +205,7 @@ export class FunctionsOfApp implements AppFunctions {
   }
 
   /** A wrong result fails the command. After the commit, the client would get an error for a mutation that has taken effect. */
-  #resultOf(name: string, texts: readonly string[], { draft }: FunctionPlace): readonly EntityId[] {
+  #resultOf(name: string, texts: readonly string[], { draft }: FunctionContext): readonly EntityId[] {
     const wanted = this.#options.outline.results.get(name);
     const types = wanted?.kind === 'entities' ? wanted.types : [];
     const wrong = (text: string): Error =>
@@ -293,7 +294,7 @@ async function loadedBy(thread: Thread, file: string): Promise<LoadedFile> {
   await endThread(thread);
   const message =
     loaded?.error.message ?? `it has ended the thread that loads it, or takes more than ${loadMsMax / 1_000} s`;
-  throw new SchemaContradiction(loaded?.error.place ?? basename(file), message);
+  throw new SchemaError(loaded?.error.place ?? basename(file), message);
 }
 
 async function endThread({ mailbox, worker }: Thread): Promise<void> {
@@ -301,7 +302,7 @@ async function endThread({ mailbox, worker }: Thread): Promise<void> {
   await worker.terminate();
 }
 
-function momentOf({ actor, draft }: FunctionPlace): Moment {
+function momentOf({ actor, draft }: FunctionContext): Moment {
   const subject = draft.declarations.rules?.subject ?? null;
   const me = subject && typeof actor === 'string' ? (subjectEntity(draft, subject, actor) ?? null) : null;
   const entity = me === null ? null : draft.entity(me);

@@ -5,8 +5,9 @@ import type { ReadInput } from '#server/gateway/resolvers/resolver.ts';
 import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import type { FunctionPlace } from '#server/graph/evaluation/app-functions.ts';
-import { Refusal, type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import type { FunctionContext } from '#server/graph/evaluation/app-functions.ts';
+import { type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -29,7 +30,7 @@ export interface Writes {
 type Asked<Kind extends Question['kind']> = Extract<Question, { readonly kind: Kind }>;
 
 /** `writes`: null if the function may only read. Throws Refusal, GraphError and KeysMissing. */
-export function answerOf(question: Question, place: FunctionPlace, writes: Writes | null): Answers[Question['kind']] {
+export function answerOf(question: Question, place: FunctionContext, writes: Writes | null): Answers[Question['kind']] {
   switch (question.kind) {
     case 'entity':
       return entityById(question, place.draft);
@@ -95,7 +96,7 @@ function entityByKey({ type: name, property, value }: Asked<'unique'>, draft: Gr
   return entity?.deletingKey === null ? sentEntity(entity, draft.declarations) : null;
 }
 
-function endsOf(question: Asked<'ends'>, place: FunctionPlace): Answers['ends'] {
+function endsOf(question: Asked<'ends'>, place: FunctionContext): Answers['ends'] {
   const { isBefore, offset } = question;
   const { from, type, graph } = listOf(question, place);
   // Short lists are read without their count, which may have to be loaded first.
@@ -111,12 +112,12 @@ function endsOf(question: Asked<'ends'>, place: FunctionPlace): Answers['ends'] 
   return { entities, next: end < edges.length ? end : null };
 }
 
-function listOf({ association, id, isBefore }: ListName, { before, draft }: FunctionPlace) {
+function listOf({ association, id, isBefore }: ListName, { before, draft }: FunctionContext) {
   const { type } = declaredAssociation(draft.declarations, association);
   return { from: decodeGlobalId(id).id, type, graph: isBefore ? before : draft };
 }
 
-function computedValueOf({ id: text, name, isBefore }: Asked<'computed'>, place: FunctionPlace): Answers['computed'] {
+function computedValueOf({ id: text, name, isBefore }: Asked<'computed'>, place: FunctionContext): Answers['computed'] {
   const graph = isBefore ? place.before : place.draft;
   const { declarations } = graph;
   const { id, type } = decodeGlobalId(text);
@@ -125,7 +126,7 @@ function computedValueOf({ id: text, name, isBefore }: Asked<'computed'>, place:
   return valueIn(property, graph.entity(id)?.properties ?? {}) ?? property.defaultValue ?? null;
 }
 
-function mutate({ name, input }: Asked<'mutate'>, place: FunctionPlace, writes: Writes | null): SentEntity | null {
+function mutate({ name, input }: Asked<'mutate'>, place: FunctionContext, writes: Writes | null): SentEntity | null {
   if (writes === null) throw new Refusal('FORBIDDEN', 'the function of a type may only refuse, or call later()');
   const read = writes.readers.get(name);
   if (read === undefined) throw new Refusal('BAD_INPUT', `there is no mutation ${name}`);

@@ -7,7 +7,7 @@ import { allOperations } from '#server/declarations/typed/entity-operations.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
-import { Contradictions } from '#server/declarations/schema-errors.ts';
+import { SchemaErrors } from '#server/declarations/schema-errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { FunctionInputs } from './function-inputs.ts';
@@ -22,7 +22,7 @@ interface OpenOptions {
   readonly log: Log;
 }
 
-/** Loads the functions of an app. Throws SchemaContradiction, with all errors, if the file does not fit the schema. */
+/** Loads the functions of an app. Throws SchemaError, with all errors, if the file does not fit the schema. */
 export async function openFunctions({ file, schema, resolvers, log }: OpenOptions): Promise<FunctionsOfApp> {
   const { declarations, typeDefs } = schema;
   const { Mutation: mutations = {} } = resolvers;
@@ -44,7 +44,7 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
         'this mutation gives no result: a function returns an entity, a list of them, or Boolean',
       );
   const app = { file: basename(file), mutations: declared, entities: declarations.entities };
-  const contradictions = new Contradictions();
+  const contradictions = new SchemaErrors();
   checkExports(functions.loaded, app, contradictions);
   checkSchedule(functions.loaded, app, contradictions);
   try {
@@ -62,7 +62,7 @@ interface App extends Pick<Declarations, 'entities'> {
 }
 
 /** A function that is meant for a type and never called would let every change pass. */
-function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, contradictions: Contradictions): void {
+function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, contradictions: SchemaErrors): void {
   const { functions, jobs, schedule, unexported } = loaded;
   for (const field of mutations)
     if (!functions.includes(field.name.value))
@@ -93,7 +93,7 @@ function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, co
     );
 }
 
-function checkSchedule({ jobs, schedule }: LoadedFile, { file }: App, contradictions: Contradictions): void {
+function checkSchedule({ jobs, schedule }: LoadedFile, { file }: App, contradictions: SchemaErrors): void {
   for (const [name, times] of Object.entries(schedule)) {
     if (!jobs.includes(name))
       contradictions.add(file, `schedule names ${name}, which is not an exported async function`);

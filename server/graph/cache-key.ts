@@ -1,9 +1,9 @@
 import { comparePositions } from './opaque-text.ts';
 import type { Association, Entity, ListPosition } from './entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from './identifiers.ts';
-import type { AnyIndexedQuery, Group } from './indexed-query.ts';
-import type { TablePageQuery, TableRow } from './table-page.ts';
-import type { FindCountQuery, FindPlace, FindQuery } from './word-search.ts';
+import type { AnyIndexedQuery, Group } from './query/indexed-query.ts';
+import type { TablePageQuery, TableRow } from './query/table-page.ts';
+import type { FindCountQuery, FindPosition, FindQuery } from './query/word-search.ts';
 
 /** The key of a cached value. `list` asks for the newest `length` edges, or for all if there are fewer. */
 export type CacheKey =
@@ -122,7 +122,7 @@ export type StoreResult =
    * leaves it out for most searches.
    */
   | { readonly kind: 'ids'; readonly ids: readonly EntityId[]; readonly isPartial?: boolean }
-  | { readonly kind: 'found'; readonly places: readonly FindPlace[]; readonly isPartial: boolean }
+  | { readonly kind: 'found'; readonly places: readonly FindPosition[]; readonly isPartial: boolean }
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'rows'; readonly rows: readonly TableRow[] }
   | { readonly kind: 'groups'; readonly groups: readonly Group[] }

@@ -4,7 +4,7 @@
  * the same data. Declarations hold the stored names; `renamed` is what clients see. No two things of a kind share a name, former ones
  * included.
  */
-import { computedValue, tallyPrefix } from './computed/tally.ts';
+import { computedValue, accumulatorPrefix } from './computed/accumulator.ts';
 import { typesIn } from './declarations.ts';
 import { credentialsProperty } from './entity.ts';
 import { oncePer } from './once-per.ts';
@@ -148,10 +148,10 @@ export function toSchemaNames(properties: Properties, declared: DeclaredMap | un
   );
 }
 
-/** The stored properties without those that no client sees: credentials, tallies, and values from before a property was computed. */
+/** The stored properties without those that no client sees: credentials, accumulators, and values from before a property was computed. */
 export function withoutHidden(properties: Properties, declared: DeclaredMap | undefined): Properties {
   const isHidden = (name: string): boolean =>
-    name === credentialsProperty || name.startsWith(tallyPrefix) || declared?.get(name)?.computed !== undefined;
+    name === credentialsProperty || name.startsWith(accumulatorPrefix) || declared?.get(name)?.computed !== undefined;
   if (!Object.keys(properties).some(isHidden)) return properties;
   return Object.fromEntries(Object.entries(properties).filter(([name]) => !isHidden(name)));
 }

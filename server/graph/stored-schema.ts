@@ -99,7 +99,7 @@ export function schemaProperties({ associations, keys, computed, defaults }: Sto
 
 /**
  * The record with all that a schema adds to it, or the same object if nothing changes. Types are never removed from the record. Computed properties
- * that the schema lacks are: a leader with this schema does not keep their tallies true, so they must be made again if the properties come back.
+ * that the schema lacks are: a leader with this schema does not keep their accumulators true, so they must be made again if the properties come back.
  */
 export function recordTypes(stored: StoredSchema, own: Declarations): StoredSchema {
   const associations = new Map(stored.associations);

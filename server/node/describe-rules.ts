@@ -1,6 +1,7 @@
-import { entityRights } from '#server/graph/declarations.ts';
-import type { AccessPath, AccessRules, Declarations } from '#server/graph/declarations.ts';
-import { followedMax } from '#server/graph/evaluation/access-rules.ts';
+import { entityRights } from '#server/graph/access-rules.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import type { AccessPath, AccessRules } from '#server/graph/access-rules.ts';
+import { followedMax } from '#server/graph/evaluation/access-paths.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 
 type Row = readonly string[];

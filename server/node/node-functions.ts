@@ -7,7 +7,7 @@ import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { NodeSchema } from './node-schema.ts';
 
-/** Loads the functions of an app. Null: it has none. Throws SchemaContradiction, with all errors, if they do not fit the schema. */
+/** Loads the functions of an app. Null: it has none. Throws SchemaError, with all errors, if they do not fit the schema. */
 export async function openAppFunctions(own: OwnSchema, schema: NodeSchema, log: Log): Promise<FunctionsOfApp | null> {
   if (own.functions === undefined) return null;
   const { openFunctions } = await import('#server/functions/open-functions.ts');

@@ -11,7 +11,7 @@ export interface NodeSchema extends SchemaDeclarations {
 }
 
 /**
- * The schema of a node with this configuration. `text`: types that are in no file. Throws SchemaContradiction, with all errors, if a node
+ * The schema of a node with this configuration. `text`: types that are in no file. Throws SchemaError, with all errors, if a node
  * could not start with it.
  */
 export function readNodeSchema(schema: Partial<OwnSchema> = {}, text: string | null = null): NodeSchema {

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { schemaText } from '#server/declarations/read-schema.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
-import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
+import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
 
 const folder = join(programFolder, 'schema');
@@ -28,6 +28,6 @@ try {
   } else if (!existsSync(file) || readFileSync(file, 'utf8') !== text)
     fail('schema/generated/schema.graphql is not what the sources say: run `npm run generate`.');
 } catch (error) {
-  if (!(error instanceof SchemaContradiction)) throw error;
+  if (!(error instanceof SchemaError)) throw error;
   fail(error.message);
 }

@@ -1,7 +1,7 @@
 /** The conditions of a query, as the rows of the tables show whether they hold. Each look-up is by the id of the entity. */
 import { sql, type RawBuilder } from 'kysely';
 import type { EntityId, AssociationType } from '#server/graph/identifiers.ts';
-import type { AnyIndexedQuery, Condition, Conditions, IndexCondition } from '#server/graph/indexed-query.ts';
+import type { AnyIndexedQuery, Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
 
 export type Expression = RawBuilder<unknown>;
 

@@ -5,9 +5,12 @@
  */
 import { sql, type Kysely } from 'kysely';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
-import type { Conditions, IndexedCountQuery } from '#server/graph/indexed-query.ts';
-import { foundCountMax, nearWords, partBeginning, queryWords } from '#server/graph/word-search.ts';
-import type { FindPlace, FindStage, QueryWord } from '#server/graph/word-search.ts';
+import type { Conditions, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
+import { foundCountMax } from '#server/graph/query/word-search.ts';
+import { partBeginning, queryWords } from '#server/graph/query/search-words.ts';
+import { nearWords } from '#server/graph/query/near-words.ts';
+import type { FindPosition, FindStage } from '#server/graph/query/word-search.ts';
+import type { QueryWord } from '#server/graph/query/search-words.ts';
 import { branchOf, columns } from './branch-templates.ts';
 import { meets, type Expression } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
@@ -97,7 +100,7 @@ function read(search: Search, counts: readonly number[]) {
 /** The branches for one page, in the order of the list. */
 export function findBranches(
   on: SqlTarget,
-  query: Search & { readonly after: FindPlace | null; readonly length: number },
+  query: Search & { readonly after: FindPosition | null; readonly length: number },
   counts: readonly number[],
 ) {
   const { after, length } = query;
@@ -124,7 +127,7 @@ function sourcesOf(
   flavour: Flavour,
   search: Search,
   counts: readonly number[],
-  after: FindPlace | null,
+  after: FindPosition | null,
 ): readonly Source[] {
   const { type, text, isNear, hasParts = false, ofPosts = false, among } = search;
   const words = queryWords(text, search);
@@ -151,7 +154,7 @@ function sourcesOf(
   return start < 0 ? [] : sources.slice(start);
 }
 
-function isAt({ stage, by }: Source, after: FindPlace | null): boolean {
+function isAt({ stage, by }: Source, after: FindPosition | null): boolean {
   return after !== null && stage === after.stage && by === after.by;
 }
 
@@ -271,7 +274,7 @@ function rowsOf(
 }
 
 /** After the position: entities with the same word, then those with later words. Each is one range of the index. */
-function rangesAfter({ word, id }: FindPlace, { isNewestFirst = false }: Source): readonly Expression[] {
+function rangesAfter({ word, id }: FindPosition, { isNewestFirst = false }: Source): readonly Expression[] {
   if (isNewestFirst) return [sql`v.id < ${id}`];
   return [sql`v.word = ${word} and v.id > ${id}`, sql`v.word > ${word}`];
 }

@@ -6,7 +6,7 @@
  */
 import { sql, type Kysely } from 'kysely';
 import { typesIn } from '#server/graph/declarations.ts';
-import { ordersOf } from '#server/graph/indexed-query.ts';
+import { ordersOf } from '#server/graph/query/indexed-query.ts';
 import type {
   AnyIndexedQuery,
   GroupsQuery,
@@ -14,8 +14,8 @@ import type {
   IndexedQuery,
   IndexOrder,
   IndexPosition,
-} from '#server/graph/indexed-query.ts';
-import { absentValue } from '#server/graph/property-indexes.ts';
+} from '#server/graph/query/indexed-query.ts';
+import { absentValue } from '#server/graph/query/property-indexes.ts';
 import { branchOf, columns } from './branch-templates.ts';
 import { isOn, isRange, listOf, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, ValueCriterion } from './criteria.ts';

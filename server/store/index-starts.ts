@@ -1,7 +1,7 @@
 /** The few entities with which the database can begin: those in one range of an index, or those to which their associations lead. */
 import { sql } from 'kysely';
 import { oncePer } from '#server/graph/once-per.ts';
-import type { AnyIndexedQuery } from '#server/graph/indexed-query.ts';
+import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { criteriaOf, isRange, listOf, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, EntityRow } from './criteria.ts';
 

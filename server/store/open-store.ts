@@ -1,7 +1,7 @@
 import { assert } from '#server/graph/errors.ts';
 import { StoreError, type GraphStore } from '#server/graph/store-port.ts';
-import type { IndexedProperty } from '#server/graph/property-indexes.ts';
-import type { SearchedType } from '#server/graph/word-search.ts';
+import type { IndexedProperty } from '#server/graph/query/property-indexes.ts';
+import type { SearchedType } from '#server/graph/query/word-search.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Engine } from './engine.ts';
 import { loadDriver, MysqlSession } from './mysql/mysql-session.ts';

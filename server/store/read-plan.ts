@@ -3,9 +3,9 @@ import { StoreError, type StoreAnswer, type StoreRead } from '#server/graph/stor
 import type { LogIndex, EntityId } from '#server/graph/identifiers.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { Association } from '#server/graph/entity.ts';
-import type { AnyIndexedQuery, Group, IndexedCountQuery, IndexedQuery } from '#server/graph/indexed-query.ts';
-import { numberOf } from '#server/graph/property-indexes.ts';
-import type { FindCountQuery, FindPlace, FindQuery } from '#server/graph/word-search.ts';
+import type { AnyIndexedQuery, Group, IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { numberOf } from '#server/graph/query/property-indexes.ts';
+import type { FindCountQuery, FindPosition, FindQuery } from '#server/graph/query/word-search.ts';
 import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
 import type { Engine, JoinedSelects, SqlRow, SqlValue, Statement } from './engine.ts';
 import {
@@ -373,12 +373,12 @@ class QueryBranches {
   }
 
   #wantPositions(
-    query: Search & { readonly after: FindPlace | null; readonly length: number },
+    query: Search & { readonly after: FindPosition | null; readonly length: number },
     counts: RowCounts,
   ): () => ResultOf<'found'> {
     const found = findBranches(this.#parts, query, counts).map((branch) => {
       const { stage, by } = branch;
-      const places: FindPlace[] = [];
+      const places: FindPosition[] = [];
       this.#add(branch, (row) => places.push({ stage, by, word: textAt(row, at.t1), id: idAt(row, at.n1) }));
       return places;
     });

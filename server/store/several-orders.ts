@@ -4,7 +4,12 @@
  * with this value, sorted by the next property.
  */
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
-import { ordersOf, type IndexCondition, type IndexedQuery, type IndexOrder } from '#server/graph/indexed-query.ts';
+import {
+  ordersOf,
+  type IndexCondition,
+  type IndexedQuery,
+  type IndexOrder,
+} from '#server/graph/query/indexed-query.ts';
 
 /** A page, as pages that follow each other. `isCut`: they are not the whole rest of the list, but had enough entities when it was split. */
 export interface SplitPage {

@@ -1,6 +1,6 @@
 import { sql } from 'kysely';
 import type { StoreResult } from '#server/graph/cache-key.ts';
-import type { PagedTable, TablePageQuery, TableRow } from '#server/graph/table-page.ts';
+import type { PagedTable, TablePageQuery, TableRow } from '#server/graph/query/table-page.ts';
 import { asText, at, branchOf, columns, idAt, numberAt, textAt, type AddBranch } from './branch-templates.ts';
 import type { SqlTarget } from './engine.ts';
 import type { Tables } from './tables.ts';

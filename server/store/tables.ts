@@ -70,7 +70,7 @@ const tables = {
     primaryKey: ['idempotency_key'],
     indexes: { applied_mutation_by_time: ['time'] },
   },
-  // Words by which entities are found, folded (`word-search.ts`).
+  // Words by which entities are found, folded (`search-words.ts`).
   entity_word: {
     columns: { type: 'name', word: 'word', id: 'number' },
     primaryKey: ['type', 'word', 'id'],

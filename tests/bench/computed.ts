@@ -7,7 +7,7 @@ import { connect, type Client } from '#server/client/client.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { idsPerEntryMax } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { indexValue } from '#server/graph/property-indexes.ts';
+import { indexValue } from '#server/graph/query/property-indexes.ts';
 import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { coolDown, startForgetfulCluster } from '#tests/support/cluster/cold-cluster.ts';
 import { entriesNeeded, id, numbers, people, runAll } from '#tests/support/graphs/long-list.ts';

@@ -6,7 +6,7 @@ import { connect, type Client } from '#server/client/client.ts';
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import { indexValue } from '#server/graph/property-indexes.ts';
+import { indexValue } from '#server/graph/query/property-indexes.ts';
 import { coolDown, startForgetfulCluster } from '#tests/support/cluster/cold-cluster.ts';
 import { entriesNeeded, id, longListLength, numbers, people, runAll } from '#tests/support/graphs/long-list.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { sql } from 'kysely';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { FindQuery, SearchedType } from '#server/graph/word-search.ts';
+import type { FindQuery, SearchedType } from '#server/graph/query/word-search.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { ensureTables } from '#server/store/tables.ts';
 import { engineAt, openStore } from '#server/store/open-store.ts';

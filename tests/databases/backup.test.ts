@@ -9,7 +9,7 @@ import { promisify } from 'node:util';
 import { afterAll, expect, it } from 'vitest';
 import { ownProgram } from '#server/config/program-folder.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { valueForm } from '#server/graph/property-indexes.ts';
+import { valueForm } from '#server/graph/query/property-indexes.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { restore } from '#server/node/backup.ts';
 import { backUpStore, markAt, restoreStore } from '#server/store/backup-store.ts';

@@ -12,14 +12,14 @@ import {
   type Conditions,
   type IndexedQuery,
   type IndexOrder,
-} from '#server/graph/indexed-query.ts';
-import { entityTimes, indexedProperties, sortForm, valueForm } from '#server/graph/property-indexes.ts';
+} from '#server/graph/query/indexed-query.ts';
+import { entityTimes, indexedProperties, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
-import { indexedValue, Scan, type ScannedGraph } from '#server/graph/scan.ts';
+import { indexedValue, Scan, type ScannedGraph } from '#server/graph/query/scan.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import { foundAnswer } from '#server/graph/answers/found-answer.ts';
-import { indexedAnswer } from '#server/graph/answers/indexed-answer.ts';
-import { searchedTypes, type FindQuery } from '#server/graph/word-search.ts';
+import { foundAnswer } from '#server/graph/query/found-answer.ts';
+import { indexedAnswer } from '#server/graph/query/indexed-answer.ts';
+import { searchedTypes, type FindQuery } from '#server/graph/query/word-search.ts';
 import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
 import { MemoryEngine } from '#server/store/sqlite/sqlite-engine.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';

@@ -8,7 +8,7 @@ import type { CacheKey, StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import { pagedTables, type PagedTable, type TableRow } from '#server/graph/table-page.ts';
+import { pagedTables, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
 import { tablePage } from '#server/graph/testing/table-rows.ts';
 import type { NaiveGraph } from '#tests/support/graphs/naive-graph.ts';
 import { entriesOf, graphChange, handleOf } from '#tests/support/graphs/random-entries.ts';

@@ -5,17 +5,18 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { AssociationDeclaration, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import { indexedProperties, sortedBeginning, sortForm, valueForm } from '#server/graph/property-indexes.ts';
+import { indexedProperties, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { sortedBeginning } from '#server/graph/query/sorted-text.ts';
 import type {
   IndexCondition,
   IndexedCountQuery,
   IndexedList,
   IndexedQuery,
   IndexOrder,
-} from '#server/graph/indexed-query.ts';
+} from '#server/graph/query/indexed-query.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import { indexedAnswer } from '#server/graph/answers/indexed-answer.ts';
+import { indexedAnswer } from '#server/graph/query/indexed-answer.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore } from '#tests/support/services/store-places.ts';

@@ -2,7 +2,7 @@
 import { createConnection, type Connection } from 'mysql2/promise';
 import { expect, it, onTestFinished } from 'vitest';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import { valueForm } from '#server/graph/property-indexes.ts';
+import { valueForm } from '#server/graph/query/property-indexes.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { storeProbe } from '#server/store/open-store.ts';
 import { FrozenCommitProxy } from '#tests/support/cluster/frozen-commit-proxy.ts';

@@ -2,7 +2,7 @@
 // in this process, with notes that only their owners may read.
 import { expect, onTestFinished, test } from 'vitest';
 import { start } from '#server/embedded/start.ts';
-import { decodeFindCursor } from '#server/graph/word-search.ts';
+import { decodeFindCursor } from '#server/graph/query/word-search.ts';
 
 const schema = `
   type Person @entity(key: "handle", plural: "people") @subject @access(write: ["self"]) {

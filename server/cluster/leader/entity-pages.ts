@@ -1,10 +1,10 @@
 /** Loads the stored entities of a type page by page, for the entries by which the leader adapts them to a changed schema. */
 import { rollForward } from '#server/cache/values-in-tail.ts';
 import type { CacheKey, ListPrefix, StoreQuery } from '#server/graph/cache-key.ts';
-import { talliedEdgesMax, type ListPart } from '#server/graph/computed/tally-page.ts';
+import { backfillEdgesMax, type ListPart } from '#server/graph/computed/backfill.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
-import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-draft.ts';
+import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { NodeCore } from '../node-core.ts';
@@ -144,7 +144,7 @@ export class EntityPages {
     await this.#pin(pinned, [...entities, ...counts]);
     if (lists === undefined) return { ids, lists: [] };
     const queries: ListQuery[] = [];
-    let left = talliedEdgesMax;
+    let left = backfillEdgesMax;
     for (const from of ids) {
       // The count only says how much to ask for. A list that has grown since is continued by the next page.
       const wanted = Math.min(left, (pinned.count(from, lists.type) ?? left) + 1);

@@ -1,9 +1,11 @@
 import type { CacheKey } from '#server/graph/cache-key.ts';
-import { KeysMissing, Refusal, type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import { type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import { Refusal } from '#server/graph/evaluation/refusal.ts';
+import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { FunctionFailed, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
-import { judgeDeletionStep } from '#server/graph/evaluation/evaluate.ts';
-import { deletionStep, ownDeletionKey } from '#server/graph/evaluation/evaluate-entity.ts';
+import { triggerDeletionStep } from '#server/graph/evaluation/evaluate.ts';
+import { deletionStep, ownDeletionKey } from '#server/graph/evaluation/large-deletion.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
 import { encodePayload } from '#server/graph/payload/payload-codec.ts';
@@ -232,7 +234,12 @@ export class LargeDeletions implements OwnEntries {
       if (error instanceof FunctionFailed) checkTime();
       failures.push(error);
     };
-    judgeDeletionStep(draft, { functions: withCheck(functions, checkTime), view: deletion.pinned, nextId, onFailure });
+    triggerDeletionStep(draft, {
+      functions: withCheck(functions, checkTime),
+      view: deletion.pinned,
+      nextId,
+      onFailure,
+    });
     if (clock.monotonicMs() - beganMs < functionsMsMax / 2)
       deletion.edgesMax = Math.min(2 * deletion.edgesMax, deletionStepEffectsMax);
     const [failure] = failures;
@@ -309,11 +316,11 @@ function withCheck(functions: AppFunctions, check: () => void): AppFunctions {
   return {
     loading: functions.loading,
     has: (name) => functions.has(name),
-    judges: (type) => functions.judges(type),
+    hasTrigger: (type) => functions.hasTrigger(type),
     call: (mutation, place) => functions.call(mutation, place),
-    judge: (changes, place) => {
+    runTriggers: (changes, place) => {
       check();
-      functions.judge(changes, place);
+      functions.runTriggers(changes, place);
     },
   };
 }

@@ -5,7 +5,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import { absentValue } from '#server/graph/cache-key.ts';
 import { FunctionFailed, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
-import { KeysMissing } from '#server/graph/evaluation/graph-draft.ts';
+import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import type { CommandRequest } from '#server/graph/evaluation/command.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
@@ -434,8 +434,8 @@ describe('an error before the append', () => {
   const appWith = (call: AppFunctions['call']): AppFunctions => ({
     loading: null,
     has: () => true,
-    judges: () => false,
-    judge: () => undefined,
+    hasTrigger: () => false,
+    runTriggers: () => undefined,
     call,
   });
   const post = { kind: 'create-entity', type: 'Status', properties: { text: 'a' } } as const;
@@ -521,8 +521,8 @@ test('only the commands that need functions wait while these are loaded again', 
   const functions = {
     loading: loaded.promise as Promise<void> | null,
     has: () => true,
-    judges: () => false,
-    judge: () => undefined,
+    hasTrigger: () => false,
+    runTriggers: () => undefined,
     call: (): readonly EntityId[] => {
       if (functions.loading !== null) throw new KeysMissing([]);
       return [];

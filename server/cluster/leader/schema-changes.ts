@@ -1,5 +1,5 @@
 import { computationsOf } from '#server/graph/computed/progress.ts';
-import { talliedEntitiesMax, tallyCounts, tallySums } from '#server/graph/computed/tally-page.ts';
+import { backfillEntitiesMax, backfillCounts, backfillSums } from '#server/graph/computed/backfill.ts';
 import {
   keySpaces,
   typeOfSpace,
@@ -176,11 +176,11 @@ export class SchemaChanges implements OwnEntries {
       purpose: key,
       type,
       before: place === null ? entity : ((entity + 1) as EntityId),
-      length: talliedEntitiesMax,
+      length: backfillEntitiesMax,
       ...(kind !== 'count' && { lists: { type: association, after: place } }),
     };
     return this.#pages.use(wanted, ({ view, ids, lists }) => {
-      // This page was read after the database got the last tally. So lists are sorted by the property from now on.
+      // This page was read after the database got the last accumulator. So lists are sorted by the property from now on.
       if (ids.length === 0) {
         this.#options.log.info({ type, association, kind }, 'a computed property has its value for all entities');
         return this.#encode(entry, withProgress(stored, key, 'done'), []);
@@ -188,7 +188,9 @@ export class SchemaChanges implements OwnEntries {
       const { declarations } = this.#options.schema;
       const draft = new GraphDraft({ view, declarations, index: entry.index, now: entry.date });
       const next =
-        computation.kind === 'count' ? tallyCounts(draft, computation, ids) : tallySums(draft, computation, lists);
+        computation.kind === 'count'
+          ? backfillCounts(draft, computation, ids)
+          : backfillSums(draft, computation, lists);
       this.#computedPages += 1;
       return this.#encode(entry, withProgress(stored, key, next), draft.takeEffects());
     });

@@ -4,10 +4,10 @@ import type { CacheKey, CacheValue, StoreQuery, StoreResult, ListPrefix } from '
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
-import { indexOperators, type Condition, type Conditions, type Group } from '#server/graph/indexed-query.ts';
+import { indexOperators, type Condition, type Conditions, type Group } from '#server/graph/query/indexed-query.ts';
 import { unparsedProperties, withoutProperties, withProperties } from '#server/graph/payload/large-properties.ts';
-import { pagedTables } from '#server/graph/table-page.ts';
-import { findStages } from '#server/graph/word-search.ts';
+import { pagedTables } from '#server/graph/query/table-page.ts';
+import { findStages } from '#server/graph/query/word-search.ts';
 
 const isIndex = is.branded<LogIndex>(is.count);
 const isEntity = is.branded<EntityId>(is.count);
@@ -33,7 +33,7 @@ const isSentValue: is.Check<SentValue> = is.variants('kind', {
   list: { stretch: is.fields({ edges: isEdges, complete: is.flag }) },
 });
 
-const isFindPlace = is.fields({ stage: is.oneOf(findStages), by: is.count, word: is.string, id: isEntity });
+const isFindPosition = is.fields({ stage: is.oneOf(findStages), by: is.count, word: is.string, id: isEntity });
 const isWithin = is.orNull(is.fields({ from: isEntity, association: is.string }));
 const isIndexCondition = is.fields({
   kind: (value): value is undefined => value === undefined,
@@ -97,8 +97,8 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
     of: is.orNull(is.string),
     length: is.count,
   },
-  find: { ...isFind, after: is.orNull(isFindPlace), length: is.count },
-  'find-where': { ...isFind, where: isWhere, after: is.orNull(isFindPlace), length: is.count },
+  find: { ...isFind, after: is.orNull(isFindPosition), length: is.count },
+  'find-where': { ...isFind, where: isWhere, after: is.orNull(isFindPosition), length: is.count },
   'count-found': isFind,
   'count-found-where': { ...isFind, where: isWhere },
 });
@@ -106,7 +106,7 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
 const isStoreResult: is.Check<StoreResult> = is.variants('kind', {
   page: { edges: isEdges, complete: is.flag },
   ids: { ids: is.listOf(isEntity), isPartial: is.optional(is.flag) },
-  found: { places: is.listOf(isFindPlace), isPartial: is.flag },
+  found: { places: is.listOf(isFindPosition), isPartial: is.flag },
   number: { value: is.number },
   rows: { rows: is.listOf(isTableRow) },
   groups: { groups: is.listOf(is.recordOf<Group>()) },

@@ -2,7 +2,7 @@ import { cacheKeyText, type CacheKey, type CacheValue, type ListPrefix } from '#
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
-import type { GraphView } from '#server/graph/evaluation/graph-draft.ts';
+import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { heldPropertiesBytes } from '#server/graph/payload/large-properties.ts';
 

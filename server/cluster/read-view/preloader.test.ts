@@ -6,7 +6,7 @@ import { GraphCache } from '#server/cache/graph-cache.ts';
 import { edgesHeldMax } from '#server/cache/packed-values.ts';
 import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
-import { pageOfList } from '#server/graph/page-of-list.ts';
+import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { changedKey, type Effect } from '#server/graph/payload/log-payload.ts';
 import { pictureType } from '#server/modules/pictures/stored-pictures.ts';
 import { logged } from '#server/graph/testing/logged.ts';

@@ -9,7 +9,7 @@ import type { ListPosition } from '#server/graph/entity.ts';
 import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
-import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/table-page.ts';
+import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
 import type { RecentKeys } from '../leader/recent-keys.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';

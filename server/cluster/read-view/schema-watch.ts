@@ -5,7 +5,7 @@ import { keySpaces, typeOfSpace } from '#server/graph/declarations.ts';
 import type { Computation, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import type { GraphView } from '#server/graph/evaluation/graph-draft.ts';
+import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import {
   declarationsInForce,
@@ -329,7 +329,7 @@ export class SchemaWatch {
 
 /**
  * True for deletions, which also remove edges of types that only the record may know, and for every operation about a key. With computed properties,
- * any operation may change a tally.
+ * any operation may change an accumulator.
  */
 function needsRecord(operation: Operation, declarations: Declarations): boolean {
   const { entities } = declarations;

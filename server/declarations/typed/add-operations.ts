@@ -1,6 +1,6 @@
 /** Adds the queries and mutations of each entity type, such as `photo`, `photos`, `createPhoto`, `updatePhoto` and `deletePhoto`. */
 import { GraphQLError, Kind, parse, type DefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, placedAt } from '../type-nodes.ts';
+import { directiveOf, directiveText, locatedAt } from '../type-nodes.ts';
 import { aggregateOf, aggregateText } from './aggregates.ts';
 import { associationInputText } from './association-properties.ts';
 import { entityTypes, operationsOf, searchFieldText, type EntityOperations } from './entity-operations.ts';
@@ -144,7 +144,7 @@ type Extended = Parameters<KnownDefinitions['extend']>[0];
 
 /** Errors in what is generated point to the entity type. */
 function parsed(entity: ObjectTypeDefinitionNode, text: string): readonly Extended[] {
-  return placedAt(entity.name.loc, parse(text, { noLocation: true })).definitions.filter(isExtended);
+  return locatedAt(entity.name.loc, parse(text, { noLocation: true })).definitions.filter(isExtended);
 }
 
 function isExtended(definition: DefinitionNode): definition is Extended {

@@ -1,5 +1,5 @@
 import { GraphError } from '#server/graph/errors.ts';
-import type { Steps } from '#server/graph/answers/steps.ts';
+import type { Steps } from '#server/graph/query/steps.ts';
 import { allOf, handled, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from './time-slices.ts';
 

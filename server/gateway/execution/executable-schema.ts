@@ -2,7 +2,7 @@ import { buildASTSchema, isAbstractType, isObjectType, isScalarType } from 'grap
 import type { DocumentNode, GraphQLAbstractType, GraphQLObjectType, GraphQLSchema } from 'graphql';
 import { builtInName } from '#server/declarations/later-files.ts';
 import { scalarsOf } from '#server/declarations/schema-module.ts';
-import { placeOf } from '#server/declarations/type-nodes.ts';
+import { locationOf } from '#server/declarations/type-nodes.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
@@ -12,7 +12,7 @@ import type { FieldResolvers, StreamEvent, ResolverMap } from '../resolvers/reso
 import { edgePropertyResolvers, entityResolvers, schemaDiffers } from '../resolvers/entity-fields.ts';
 import { connectionResolvers, edgeResolvers } from '../resolvers/connections.ts';
 import { unansweredFields } from '../resolvers/unanswered-fields.ts';
-import { Contradictions } from '#server/declarations/schema-errors.ts';
+import { SchemaErrors } from '#server/declarations/schema-errors.ts';
 import { scalars, referenceScalar } from './scalars.ts';
 
 /**
@@ -32,9 +32,9 @@ export function executableSchema(options: {
   readonly functions?: boolean;
 }): GraphQLSchema {
   const { typeDefs, declarations, modules = [], resolvers = resolversOf(typeDefs, modules) } = options;
-  const contradictions = new Contradictions();
-  for (const error of unansweredFields(typeDefs, resolvers, options.functions)) contradictions.addError(error);
-  contradictions.end();
+  const schemaErrors = new SchemaErrors();
+  for (const error of unansweredFields(typeDefs, resolvers, options.functions)) schemaErrors.addError(error);
+  schemaErrors.end();
   const references = scalarsOf(modules);
   const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
   for (const type of Object.values(schema.getTypeMap())) {
@@ -101,7 +101,7 @@ function checkNames(schema: GraphQLSchema, typeName: string, fieldNames: readonl
   for (const name of fieldNames) {
     if (fields[name] === undefined)
       throw new Error(
-        `There is a resolver of ${typeName}.${name}, but the schema${type?.astNode ? ` (${placeOf(type.astNode)})` : ''} has no such field.`,
+        `There is a resolver of ${typeName}.${name}, but the schema${type?.astNode ? ` (${locationOf(type.astNode)})` : ''} has no such field.`,
       );
   }
 }

@@ -10,7 +10,7 @@ import type { GatewayOptions } from '../gateway-options.ts';
 import type { KnownClient } from '../http/client.ts';
 import { openModules } from '../open-modules.ts';
 import { Actors, isSameActor, type Actor } from '../rules/actors.ts';
-import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
+import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { newClientCounts } from '../http/client-counts.ts';
 import { OpenLimit } from '../http/open-limit.ts';
 import { CompiledDocument } from '../documents/compiled-document.ts';
@@ -52,7 +52,7 @@ export class OperationEngine {
   readonly #subscribed: OpenLimit;
   #clusterId: string | null = null;
 
-  /** Throws SchemaContradiction if a field of the schema has no resolver, or if a trusted document does not fit the schema. */
+  /** Throws SchemaError if a field of the schema has no resolver, or if a trusted document does not fit the schema. */
   constructor(options: EngineOptions, moduleServices = openModules(options)) {
     const { service, typeDefs, declarations, modules, config, log, counters, thread } = options;
     const { limits, timings, trustedDocuments } = config;
@@ -205,7 +205,7 @@ export class OperationEngine {
       const compiled = this.#documents.compile(text);
       if (compiled instanceof CompiledDocument) continue;
       const [error] = compiled;
-      throw new SchemaContradiction(`trusted document ${id}:${error?.locations?.[0]?.line ?? 1}`, error?.message ?? '');
+      throw new SchemaError(`trusted document ${id}:${error?.locations?.[0]?.line ?? 1}`, error?.message ?? '');
     }
   }
 

@@ -10,7 +10,7 @@ import type {
 import { notComputedYet } from '#server/graph/computed/progress.ts';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { isOfKind } from '#server/graph/evaluation/validate.ts';
+import { isOfKind } from '#server/graph/evaluation/validate-properties.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
 import {

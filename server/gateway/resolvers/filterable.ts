@@ -5,7 +5,7 @@ import { operatorName, operators } from '#schema/logical-operators.ts';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
-import { listProperties, type Filterable, type Meaning } from '#server/graph/where.ts';
+import { listProperties, type Filterable, type Meaning } from '#server/graph/query/where.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { idOfType } from './arguments.ts';
 

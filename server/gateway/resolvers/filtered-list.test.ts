@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { SchemaContradiction } from '#server/declarations/schema-errors.ts';
+import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
 const types = `
@@ -207,7 +207,7 @@ test('a condition on a property without an index says what it lacks, in a docume
 test('an index on a list, JSON or an association is a contradiction of the schema', () => {
   const schema =
     'type Tag @entity { names: [String!] @index data: JSON @index of: Tag @association(type: "of") @index }';
-  expect(() => schemaWith(schema)).toThrow(SchemaContradiction);
+  expect(() => schemaWith(schema)).toThrow(SchemaError);
   expect(() => schemaWith(schema)).toThrow(/names cannot have an index[\s\S]*data cannot[\s\S]*of cannot/);
 });
 

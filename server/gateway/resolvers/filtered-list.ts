@@ -4,12 +4,12 @@ import { decodeIndexCursor, encodeCursor, encodeIndexCursor, type IndexCursor } 
 import type { Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/indexed-query.ts';
+import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { extended } from '#server/graph/payload/large-properties.ts';
-import { sortForm, valueForm, valueOfEntity } from '#server/graph/property-indexes.ts';
+import { sortForm, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import { propertyName, valueIn } from '#server/graph/schema-names.ts';
-import { conditionsOf, ordersIn, type Filterable, type FormOf, type ListProperty } from '#server/graph/where.ts';
-import type { OrderBy, Where } from '#server/graph/where.ts';
+import { conditionsOf, ordersIn, type Filterable, type FormOf, type ListProperty } from '#server/graph/query/where.ts';
+import type { OrderBy, Where } from '#server/graph/query/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { isGuarded } from '../rules/read-rights.ts';

@@ -1,16 +1,16 @@
 /** Finding entities by the words of their properties. */
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { Conditions } from '#server/graph/indexed-query.ts';
-import { sortForm } from '#server/graph/property-indexes.ts';
-import { conditionsOf, type Filterable, type Where } from '#server/graph/where.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import { sortForm } from '#server/graph/query/property-indexes.ts';
+import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
 import {
   decodeFindCursor,
   encodeFindCursor,
   foundCountMax,
   hasPosts,
-  type FindPlace,
-} from '#server/graph/word-search.ts';
+  type FindPosition,
+} from '#server/graph/query/word-search.ts';
 import { andThen, allOf, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity, pageLength } from './arguments.ts';
@@ -36,12 +36,12 @@ interface Sought {
 }
 
 interface WantedPage extends Sought {
-  readonly after: FindPlace | null;
+  readonly after: FindPosition | null;
   readonly length: number;
 }
 
 interface FoundPage {
-  readonly places: readonly FindPlace[];
+  readonly places: readonly FindPosition[];
   readonly isPartial: boolean;
 }
 
@@ -139,7 +139,7 @@ function find(context: OperationContext, wanted: WantedPage, isNear: boolean): M
 
 type Asked =
   | { readonly kind: 'count-found'; readonly isNear: boolean }
-  | { readonly kind: 'find'; readonly isNear: boolean; readonly after: FindPlace | null; readonly length: number };
+  | { readonly kind: 'find'; readonly isNear: boolean; readonly after: FindPosition | null; readonly length: number };
 
 /** Fails with DATABASE_BEHIND while the words of some entities are not in the index. */
 function askIndex(

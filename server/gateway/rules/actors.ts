@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import type { ClientRole } from '#server/config/config.ts';
-import type { AccessRules } from '#server/graph/declarations.ts';
+import type { AccessRules } from '#server/graph/access-rules.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { keyCharactersMax } from '#server/graph/limits.ts';

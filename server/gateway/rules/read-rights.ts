@@ -2,12 +2,13 @@
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import { propertyOfSpace, typesIn } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import type { AccessPath, Allowed, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
+import type { Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
+import type { AccessPath, Allowed } from '#server/graph/access-rules.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
-import { touchedBy, type Conditions } from '#server/graph/indexed-query.ts';
+import { touchedBy, type Conditions } from '#server/graph/query/indexed-query.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
-import { sortForm, valueForm } from '#server/graph/property-indexes.ts';
+import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
 
 /** The paths to those who may read a property, for each of several properties. */

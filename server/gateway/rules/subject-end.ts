@@ -2,17 +2,18 @@
  * Finds the entities that a client may read from its own end: it follows the paths of the rules backwards, over the inverses of their
  * associations. So a person with a few tools finds them among a million that are hidden.
  */
-import { indexedSteps } from '#server/graph/answers/indexed-answer.ts';
-import { foundSteps } from '#server/graph/answers/found-answer.ts';
+import { indexedSteps } from '#server/graph/query/indexed-answer.ts';
+import { foundSteps } from '#server/graph/query/found-answer.ts';
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
-import { type AccessPath, type Declarations } from '#server/graph/declarations.ts';
+import { type Declarations } from '#server/graph/declarations.ts';
+import { type AccessPath } from '#server/graph/access-rules.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { pageOfList } from '#server/graph/page-of-list.ts';
-import { noOthers, Scan, weakened } from '#server/graph/scan.ts';
-import { searchedTypes } from '#server/graph/word-search.ts';
+import { pageOfList } from '#server/graph/query/page-of-list.ts';
+import { noOthers, Scan, weakened } from '#server/graph/query/scan.ts';
+import { searchedTypes } from '#server/graph/query/word-search.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import type { JudgedReader } from './verdicts.ts';

@@ -1,7 +1,7 @@
 import type { ListPrefix } from '#server/graph/cache-key.ts';
-import type { AccessPath, Allowed, SubjectProperty } from '#server/graph/declarations.ts';
+import type { AccessPath, Allowed, SubjectProperty } from '#server/graph/access-rules.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
-import { isReached, subjectEntity, type JudgedView } from '#server/graph/evaluation/access-rules.ts';
+import { isReached, subjectEntity, type RuleView } from '#server/graph/evaluation/access-paths.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { unparsedProperties, withoutProperties } from '#server/graph/payload/large-properties.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
@@ -83,7 +83,7 @@ export class Verdicts {
 function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEntity {
   if (hidden.length === 0) return entity;
   const unreadable = new Set(hidden.map(({ property }) => property.name));
-  // A value may also be stored under the present name of the property, or follow from a tally.
+  // A value may also be stored under the present name of the property, or follow from an accumulator.
   const names = new Set(
     hidden.flatMap(({ property }) => [property.name, propertyName(property), property.computed?.key]),
   );
@@ -98,7 +98,7 @@ function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEnt
 export type JudgedReader = GraphReader & MemoReader & Pick<Reader, 'work' | 'charge'>;
 
 /** The values that the reader has in memory. Rules are evaluated on them, and missing values are loaded. */
-class KnownValues implements JudgedView {
+class KnownValues implements RuleView {
   readonly #reader: JudgedReader;
   /** Of the present attempt at a verdict. */
   #loading: Promise<unknown>[] = [];
@@ -125,7 +125,7 @@ class KnownValues implements JudgedView {
   }
 
   /** Calls `judge`, and again after each load, until all values that it needs are in memory. */
-  decide<Verdict>(judge: (view: JudgedView) => Verdict | undefined): MaybePromise<Verdict> {
+  decide<Verdict>(judge: (view: RuleView) => Verdict | undefined): MaybePromise<Verdict> {
     return this.#reader.work.step(() => {
       this.#lookups = 0;
       const verdict = judge(this);

@@ -1,8 +1,8 @@
 import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { AssociatedCondition, Conditions } from '#server/graph/indexed-query.ts';
-import { associatedMax, meets, tooManyAssociated, type Scanned } from '#server/graph/scan.ts';
+import type { AssociatedCondition, Conditions } from '#server/graph/query/indexed-query.ts';
+import { associatedMax, meets, tooManyAssociated, type Scanned } from '#server/graph/query/scan.ts';
 import type { LongWork } from '../context/long-work.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';

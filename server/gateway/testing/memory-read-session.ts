@@ -4,11 +4,11 @@ import type { GraphError } from '#server/graph/errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { changesValueOf, type Effect } from '#server/graph/payload/log-payload.ts';
-import { Scan } from '#server/graph/scan.ts';
-import { searchedTypes } from '#server/graph/word-search.ts';
-import { foundAnswer } from '#server/graph/answers/found-answer.ts';
-import { indexedAnswer } from '#server/graph/answers/indexed-answer.ts';
-import { pageOfList } from '#server/graph/page-of-list.ts';
+import { Scan } from '#server/graph/query/scan.ts';
+import { searchedTypes } from '#server/graph/query/word-search.ts';
+import { foundAnswer } from '#server/graph/query/found-answer.ts';
+import { indexedAnswer } from '#server/graph/query/indexed-answer.ts';
+import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import type { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import type { Commit, ReadCost, ReadSession } from '#server/cluster/node-service.ts';
 

@@ -4,18 +4,20 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { AssociationDeclaration, Computation, Declarations, Progress } from '../declarations.ts';
 import type { PropertyDeclaration } from '../declarations.ts';
-import type { AppFunctions, FunctionPlace } from '../evaluation/app-functions.ts';
+import type { AppFunctions, FunctionContext } from '../evaluation/app-functions.ts';
 import type { Operation } from '../evaluation/command.ts';
-import { deletionStep } from '../evaluation/evaluate-entity.ts';
+import { deletionStep } from '../evaluation/large-deletion.ts';
 import { evaluate } from '../evaluation/evaluate.ts';
-import { GraphDraft, KeysMissing, Refusal, type GraphView } from '../evaluation/graph-draft.ts';
+import { GraphDraft } from '../evaluation/graph-draft.ts';
+import { Refusal } from '../evaluation/refusal.ts';
+import { KeysMissing, type GraphView } from '../evaluation/graph-view.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts';
 import { comparePositions } from '../opaque-text.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import { PartialView } from '../testing/partial-view.ts';
 import { ReplayedGraph } from '../testing/replayed-graph.ts';
-import { tallyCounts, tallySums, type ListPart } from './tally-page.ts';
-import { computedValue } from './tally.ts';
+import { backfillCounts, backfillSums, type ListPart } from './backfill.ts';
+import { computedValue } from './accumulator.ts';
 
 const number = { kind: 'Int', list: false, required: false, defaultValue: undefined } as const;
 const stars: PropertyDeclaration = { ...number, name: 'stars' };
@@ -67,9 +69,9 @@ class Library {
   }
 
   /** Commits what a function does. */
-  call(act: (place: FunctionPlace) => void): void {
+  call(act: (place: FunctionContext) => void): void {
     const call: AppFunctions['call'] = (_, place) => (act(place), []);
-    const functions = { loading: null, has: () => true, judges: () => false, judge: () => undefined, call };
+    const functions = { loading: null, has: () => true, hasTrigger: () => false, runTriggers: () => undefined, call };
     this.mutate([{ kind: 'call', name: 'act', input: {} }], functions);
   }
 
@@ -91,7 +93,9 @@ class Library {
     this.#commit((place) => {
       const draft = new GraphDraft(place);
       const reached =
-        computation.kind === 'count' ? tallyCounts(draft, computation, ids) : tallySums(draft, computation, parts);
+        computation.kind === 'count'
+          ? backfillCounts(draft, computation, ids)
+          : backfillSums(draft, computation, parts);
       this.progresses.set(key, reached);
       return draft.takeEffects();
     });

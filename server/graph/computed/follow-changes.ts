@@ -1,20 +1,21 @@
-/** Keeps computed properties true: the commit that changes a list, or a value in it, also changes the tally of the list. */
+/** Keeps computed properties true: the commit that changes a list, or a value in it, also changes the accumulator of the list. */
 import type { Computation, Summation } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
-import { GraphDraft, type GraphView } from '../evaluation/graph-draft.ts';
+import { GraphDraft } from '../evaluation/graph-draft.ts';
+import { type GraphView } from '../evaluation/graph-view.ts';
 import type { EntityId } from '../identifiers.ts';
-import { computationsOf, isTallied } from './progress.ts';
+import { computationsOf, isAccumulated } from './progress.ts';
 import { keysOfSummand, summandOf } from './summands.ts';
-import { emptyTally, exchanged, tallyIn, withTally, type Tally } from './tally.ts';
+import { emptyAccumulator, exchanged, accumulatorIn, withAccumulator, type Accumulator } from './accumulator.ts';
 
 /**
- * Adds the tallies that follow from the effects of the draft. `view`: the graph before them. It can be called again after further effects. What it reads
+ * Adds the accumulators that follow from the effects of the draft. `view`: the graph before them. It can be called again after further effects. What it reads
  * grows with these effects, and not with the length of a list. Throws KeysMissing.
  */
 export function followComputed(draft: GraphDraft, view: GraphView): void {
   const { declarations, index, now } = draft;
   for (const computation of computationsOf(declarations)) {
-    // It begins when every node runs with it. Earlier versions would show the tallies to clients.
+    // It begins when every node runs with it. Earlier versions would show the accumulators to clients.
     if (declarations.progresses?.has(computation.key) === false) continue;
     if (computation.kind === 'count') followCounts(draft, computation);
     else new SumChanges(computation, { draft, before: new GraphDraft({ view, declarations, index, now }) }).follow();
@@ -27,7 +28,7 @@ function followCounts(draft: GraphDraft, computation: Computation): void {
     effect.kind === 'count-put' && effect.type === association ? [effect.from] : [],
   );
   for (const owner of ownersOf(draft, computation, ids))
-    putTally(draft, { owner, computation, tally: [draft.count(owner.id, association), '0'] });
+    putAccumulator(draft, { owner, computation, accumulator: [draft.count(owner.id, association), '0'] });
 }
 
 /** The entities among these that have the property. Those that are being deleted are left as they are. */
@@ -36,11 +37,15 @@ export function ownersOf(draft: GraphDraft, { type }: Computation, ids: readonly
   return ids.flatMap((id) => draft.entity(id) ?? []).filter((each) => each.type === type && each.deletingKey === null);
 }
 
-export function putTally(
+export function putAccumulator(
   draft: GraphDraft,
-  { owner, computation, tally }: { readonly owner: Entity; readonly computation: Computation; readonly tally: Tally },
+  {
+    owner,
+    computation,
+    accumulator,
+  }: { readonly owner: Entity; readonly computation: Computation; readonly accumulator: Accumulator },
 ): void {
-  const changed = withTally(owner, computation, tally);
+  const changed = withAccumulator(owner, computation, accumulator);
   if (changed !== null) draft.putEntity(changed, { created: false });
 }
 
@@ -70,10 +75,10 @@ class SumChanges {
     for (const graph of [before, draft]) this.#load(graph, all);
     for (const { owner, ends } of lists) {
       const old = draft.view.hasCreated(owner.id) ? null : before.entity(owner.id);
-      let tally = old === null ? emptyTally : tallyIn(computation, old.properties);
+      let accumulator = old === null ? emptyAccumulator : accumulatorIn(computation, old.properties);
       for (const each of ends)
-        tally = exchanged(tally, { before: this.#summand(before, each), now: this.#summand(draft, each) });
-      putTally(draft, { owner, computation, tally });
+        accumulator = exchanged(accumulator, { before: this.#summand(before, each), now: this.#summand(draft, each) });
+      putAccumulator(draft, { owner, computation, accumulator });
     }
   }
 
@@ -117,7 +122,9 @@ class SumChanges {
   #summand(graph: GraphDraft, ends: Ends): number | null {
     const summation = this.#summation;
     const edge = this.#mayHave(graph, ends) ? graph.association(ends.from, summation.association, ends.to) : null;
-    return edge !== null && isTallied(graph.declarations, summation, edge) ? summandOf(graph, summation, edge) : null;
+    return edge !== null && isAccumulated(graph.declarations, summation, edge)
+      ? summandOf(graph, summation, edge)
+      : null;
   }
 
   /** The graph before the command cannot be asked about the entities that it creates. */

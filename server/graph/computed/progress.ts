@@ -1,6 +1,6 @@
 /**
- * When a computed property is added to the schema, the leader tallies the lists that are there already (`tally-page.ts`), while clients go on changing them.
- * The record of the schema holds its progress. A change of an association that the leader has passed changes the tally (`follow-changes.ts`). Any other
+ * When a computed property is added to the schema, the leader backfills it for the lists that are there already (`backfill.ts`), while clients go on changing them.
+ * The record of the schema holds its progress. A change of an association that the leader has passed changes the accumulator (`follow-changes.ts`). Any other
  * change is left out, because the leader will find it.
  */
 import { type Computation, type Declarations } from '../declarations.ts';
@@ -20,8 +20,8 @@ export function isComputed({ progresses }: Declarations, { key }: Computation): 
   return progresses === undefined || progresses.get(key) === 'done';
 }
 
-/** Whether the tally of the entity at which this association starts includes it. */
-export function isTallied({ progresses }: Declarations, { key }: Computation, edge: Association): boolean {
+/** Whether the accumulator of the entity at which this association starts includes it. */
+export function isAccumulated({ progresses }: Declarations, { key }: Computation, edge: Association): boolean {
   const progress = progresses === undefined ? 'done' : progresses.get(key);
   if (progress === undefined || progress === 'done') return progress === 'done';
   const { entity, place } = progress;

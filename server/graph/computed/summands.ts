@@ -29,7 +29,7 @@ function numberIn({ property }: Summation, { properties }: Pick<Entity, 'propert
 
 /**
  * The other direction of the association, if it may be missing because its type was declared later. A change of the member could then not find the
- * tally, so the member is left out. Null: it is there.
+ * accumulator, so the member is left out. Null: it is there.
  */
 function backOf({ declarations }: GraphDraft, { members }: Summation, { from, type, to }: Association) {
   const isPaired = declarations.associations.get(type)?.formerInverses === undefined;

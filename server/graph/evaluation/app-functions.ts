@@ -9,7 +9,10 @@ import { GraphError } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import type { Command, Operation, PropertyChanges } from './command.ts';
-import { GraphDraft, largeDeletion, Refusal, type GraphView, type OperationContext } from './graph-draft.ts';
+import { GraphDraft } from './graph-draft.ts';
+import { largeDeletion, type EvaluationContext } from './evaluation-context.ts';
+import { Refusal } from './refusal.ts';
+import { type GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { validateCommand } from './validate.ts';
 
@@ -19,18 +22,21 @@ export interface AppFunctions {
   /** Whether the file has a function for this mutation. */
   has(name: string): boolean;
   /** Whether the file has a function that judges the changes of these entities. */
-  judges(type: EntityType): boolean;
+  hasTrigger(type: EntityType): boolean;
   /**
-   * Runs the function of a mutation, and returns the entities that it returns. Like `judge`, it is synchronous and bounded in time. Both throw
+   * Runs the function of a mutation, and returns the entities that it returns. Like `runTriggers`, it is synchronous and bounded in time. Both throw
    * Refusal, KeysMissing if values must be loaded before the next try, and FunctionFailed.
    */
-  call(mutation: { readonly name: string; readonly input: PropertyChanges }, place: FunctionPlace): readonly EntityId[];
+  call(
+    mutation: { readonly name: string; readonly input: PropertyChanges },
+    place: FunctionContext,
+  ): readonly EntityId[];
   /** Shows changed entities to the functions of their types, which may refuse the command. */
-  judge(changes: readonly EntityChange[], place: FunctionPlace): void;
+  runTriggers(changes: readonly EntityChange[], place: FunctionContext): void;
 }
 
 /** What a function sees and does of a command. */
-export interface FunctionPlace {
+export interface FunctionContext {
   readonly draft: GraphDraft;
   /** The graph before the command. It is only read. */
   readonly before: GraphDraft;
@@ -61,9 +67,9 @@ interface CalledFunctionsOptions {
   readonly functions: AppFunctions;
   readonly evaluateOperation: (
     operation: Operation,
-    context: OperationContext,
+    context: EvaluationContext,
   ) => OperationResult | typeof largeDeletion;
-  readonly context: OperationContext;
+  readonly context: EvaluationContext;
   /** The graph before the command. */
   readonly view: GraphView;
   readonly command: Command;
@@ -72,7 +78,7 @@ interface CalledFunctionsOptions {
 /** The functions of an app during one command. */
 export class CalledFunctions {
   readonly #options: CalledFunctionsOptions;
-  readonly #place: FunctionPlace;
+  readonly #place: FunctionContext;
   #followsComputed = false;
 
   constructor(options: CalledFunctionsOptions) {
@@ -99,16 +105,16 @@ export class CalledFunctions {
   }
 
   /** Call it when all operations are evaluated. `incomplete`: imported entities, whose associations follow. */
-  judgeChanges(incomplete: ReadonlySet<EntityId>): void {
+  runTriggers(incomplete: ReadonlySet<EntityId>): void {
     const changes = this.#changes(incomplete);
-    if (changes.length > 0) this.#options.functions.judge(changes, this.#place);
+    if (changes.length > 0) this.#options.functions.runTriggers(changes, this.#place);
   }
 
   /** The same for changes that can no longer be refused. */
-  judgeEach(onFailure: (error: Error) => void): void {
+  runEachTrigger(onFailure: (error: Error) => void): void {
     for (const change of this.#changes(new Set()))
       try {
-        this.#options.functions.judge([change], this.#place);
+        this.#options.functions.runTriggers([change], this.#place);
       } catch (error) {
         if (!(error instanceof Refusal) && !(error instanceof GraphError)) throw error;
         onFailure(error);
@@ -121,13 +127,13 @@ export class CalledFunctions {
     const { functions } = this.#options;
     const ids = new Set<EntityId>();
     for (const effect of draft.effects) {
-      if (effect.kind === 'entity-put' && functions.judges(effect.entity.type)) ids.add(effect.entity.id);
-      else if (effect.kind === 'entity-removed' && functions.judges(effect.type)) ids.add(effect.id);
+      if (effect.kind === 'entity-put' && functions.hasTrigger(effect.entity.type)) ids.add(effect.entity.id);
+      else if (effect.kind === 'entity-removed' && functions.hasTrigger(effect.type)) ids.add(effect.id);
       else if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
         const { from, type } = effect.kind === 'association-put' ? effect.association : effect;
         // No schema declares the hidden ones of modules.
         const { fromType = '' } = draft.declarations.associations.get(type) ?? {};
-        if (typesIn(fromType).some((each) => functions.judges(each))) ids.add(from);
+        if (typesIn(fromType).some((each) => functions.hasTrigger(each))) ids.add(from);
       }
     }
     draft.need([...ids].map((id) => ({ kind: 'entity', id })));
@@ -135,7 +141,7 @@ export class CalledFunctions {
       const now = present(draft.entity(id));
       const old = draft.view.hasCreated(id) ? null : present(before.entity(id));
       const type = (now ?? old)?.type;
-      if (type === undefined || !functions.judges(type)) return [];
+      if (type === undefined || !functions.hasTrigger(type)) return [];
       return [{ now, before: old, isIncomplete: incomplete.has(id) }];
     });
   }

@@ -4,16 +4,18 @@
  */
 import type { CacheKey } from '../cache-key.ts';
 import { declaredAssociation, isOneOf, typesIn } from '../declarations.ts';
-import type { AccessStep, Allowed, Declarations } from '../declarations.ts';
+import type { Declarations } from '../declarations.ts';
+import type { AccessStep, Allowed } from '../access-rules.ts';
 import type { Association, Entity } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
-import type { AssociatedCondition, Conditions } from '../indexed-query.ts';
+import type { AssociatedCondition, Conditions } from '../query/indexed-query.ts';
 import type { EffectHead } from '../payload/log-payload.ts';
-import { Scan } from '../scan.ts';
-import { isReached, subjectEntity, type JudgedView } from './access-rules.ts';
+import { Scan } from '../query/scan.ts';
+import { isReached, subjectEntity, type RuleView } from './access-paths.ts';
 import type { Command, Matches } from './command.ts';
-import { KeysMissing, type GraphOverlay, type GraphView } from './graph-draft.ts';
+import { type GraphOverlay } from './graph-overlay.ts';
+import { KeysMissing, type GraphView } from './graph-view.ts';
 
 /** The most values and edges that one check reads, which takes some 10 ms. With more, the entities are looked for again. */
 const readsMax = 20_000;
@@ -138,7 +140,7 @@ function associatedIn(where: Conditions): readonly AssociatedCondition[] {
 }
 
 /** Counts what is read, and notes what the view lacks. */
-class CheckedGraph implements JudgedView {
+class CheckedGraph implements RuleView {
   readonly missing: CacheKey[] = [];
   readonly declarations: Declarations;
   readonly #view: GraphOverlay;

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import type { AssociationType, EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
 import type { JsonValue } from '../entity.ts';
-import type { Conditions } from '../indexed-query.ts';
+import type { Conditions } from '../query/indexed-query.ts';
 import { canonicalJson } from '../json.ts';
 
 /** In a batch: the entity created by the operation at this position in the list. Clients write `#0`, `#1` … */

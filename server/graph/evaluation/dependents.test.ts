@@ -8,7 +8,7 @@ import { cut, join, remove, SocialGraph } from '../testing/social-graph.ts';
 import { PartialView } from '../testing/partial-view.ts';
 import type { Operation } from './command.ts';
 import { evaluate, type Evaluation } from './evaluate.ts';
-import { KeysMissing } from './graph-draft.ts';
+import { KeysMissing } from './graph-view.ts';
 
 function both(
   [type, from, to]: readonly [string, string, string],

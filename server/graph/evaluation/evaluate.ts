@@ -1,32 +1,26 @@
-import { declaredAssociation, declaredInverse, isOneOf, associationsFrom, isBound } from '../declarations.ts';
+import { associationsFrom, isBound } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
-import type { Declarations, AssociationDeclaration } from '../declarations.ts';
+import type { Declarations } from '../declarations.ts';
 import type { Effect, OperationResult, Outcome } from '../payload/log-payload.ts';
 import { followComputed } from '../computed/follow-changes.ts';
 import { GraphError } from '../errors.ts';
-import type { EntityId, LogIndex, TimeMs, AssociationType } from '../identifiers.ts';
-import { smallDeletionEdgesMax } from '../limits.ts';
-import type { Association, Properties } from '../entity.ts';
-import { jsonEqual, mergeProperties } from '../json.ts';
-import { associationName, entityTypeName, inStoredNames, replacingNewNames } from '../schema-names.ts';
-import {
-  isCall,
-  type Command,
-  type Operation,
-  type EntityReference,
-  type PropertyChanges,
-  type OperationOf,
-} from './command.ts';
-import { withClearedDefaults, withDefaults } from './default-values.ts';
-import { createEntity, deleteEntity, updateEntity } from './evaluate-entity.ts';
-import { KeysMissing, GraphDraft, largeDeletion, Refusal, existingEntity, nameOf } from './graph-draft.ts';
-import type { GraphView, OperationContext, EdgePlace } from './graph-draft.ts';
+import type { EntityId, LogIndex, TimeMs } from '../identifiers.ts';
+import { associationName, entityTypeName } from '../schema-names.ts';
+import { isCall, type Command, type Operation, type OperationOf } from './command.ts';
+import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
+import { createEntity, updateEntity } from './evaluate-entity.ts';
+import { deleteEntity } from './deletion.ts';
+import { GraphDraft } from './graph-draft.ts';
+import { largeDeletion } from './evaluation-context.ts';
+import { Refusal, nameOf } from './refusal.ts';
+import { KeysMissing } from './graph-view.ts';
+import type { EvaluationContext } from './evaluation-context.ts';
+import type { GraphView } from './graph-view.ts';
 import { CalledFunctions, FunctionFailed, type AppFunctions } from './app-functions.ts';
-import { CommandJudge } from './access-rules.ts';
+import { CommandAuthorization } from './authorization.ts';
 import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { settle, type SettledCommand } from './present-entities.ts';
-import { checkAssociationProperties, checkPropertiesSize } from './validate.ts';
 
 interface EvaluateOptions {
   /** The graph at the end of the leader's log. */
@@ -83,14 +77,14 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const { rules } = declarations;
   // Without an actor, no rules bind the command. A function decides for itself what the client may do.
   const isBound = rules !== undefined && command.actor !== undefined && !isCall(command);
-  const judge = isBound ? new CommandJudge(draft, rules, command) : null;
+  const judge = isBound ? new CommandAuthorization(draft, rules, command) : null;
   const hidden = judge?.hidden ?? nothing;
-  const context: OperationContext = { draft, results, key: options.key, nextId: options.nextId, alone, hidden };
+  const context: EvaluationContext = { draft, results, key: options.key, nextId: options.nextId, alone, hidden };
   const app = functions === null ? null : new CalledFunctions({ functions, evaluateOperation, context, view, command });
   /** The position of the operation that is being evaluated. */
   let place: number | null = null;
   try {
-    judge?.judgeBefore();
+    judge?.authorizeBefore();
     for (const { reference, refusal } of present.values())
       if (typeof reference === 'number' && hidden.has(reference)) throw refusal;
     for (const operation of command.operations) {
@@ -99,7 +93,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
       else {
         const result = evaluateOperation(operation, context);
         if (result === largeDeletion) {
-          app?.judgeChanges(nothing);
+          app?.runTriggers(nothing);
           return { outcome: { kind: 'pending' }, effects: draft.takeEffects() };
         }
         results.push(result);
@@ -108,11 +102,11 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     }
     place = null;
     refuseIncomplete(draft, command, results);
-    judge?.judgeAfter(results);
+    judge?.authorizeAfter(results);
     followComputed(draft, view);
     // Only operators import. Others could get around a function by claiming that they do.
-    if (command.actor !== undefined) app?.judgeChanges(nothing);
-    else if (command.skipsFunctions !== true) app?.judgeChanges(incompleteOf(command, results));
+    if (command.actor !== undefined) app?.runTriggers(nothing);
+    else if (command.skipsFunctions !== true) app?.runTriggers(incompleteOf(command, results));
     afterCommand(draft, view, command);
     draft.refuseTooMany();
   } catch (error) {
@@ -143,7 +137,7 @@ function noFunctions({ name }: OperationOf<'call'>): never {
  * Shows the step of a large deletion to the functions of the types whose entities it changes. They can ask for jobs, but no longer refuse the deletion:
  * `onFailure` gets their errors.
  */
-export function judgeDeletionStep(
+export function triggerDeletionStep(
   draft: GraphDraft,
   options: Pick<EvaluateOptions, 'view' | 'nextId'> & {
     readonly functions: AppFunctions;
@@ -151,12 +145,12 @@ export function judgeDeletionStep(
   },
 ): void {
   const { functions, nextId, view, onFailure } = options;
-  const context: OperationContext = { draft, results: [], key: '', nextId, alone: false, hidden: nothing };
+  const context: EvaluationContext = { draft, results: [], key: '', nextId, alone: false, hidden: nothing };
   const called = new CalledFunctions({ functions, evaluateOperation, context, view, command: { operations: [] } });
-  called.judgeEach(onFailure);
+  called.runEachTrigger(onFailure);
 }
 
-function evaluateOperation(operation: Operation, context: OperationContext): OperationResult | typeof largeDeletion {
+function evaluateOperation(operation: Operation, context: EvaluationContext): OperationResult | typeof largeDeletion {
   switch (operation.kind) {
     case 'create-entity':
     case 'put-entity':
@@ -175,205 +169,10 @@ function evaluateOperation(operation: Operation, context: OperationContext): Ope
       return changeAssociationType(operation, context);
     case 'module':
       moduleOperation(context.draft.declarations, operation.name)?.evaluate(operation.input, context);
-      return changed;
+      return { id: null, changed: true, type: null };
     case 'call':
       throw new Refusal('BAD_INPUT', 'a function cannot be called together with other operations');
   }
-}
-
-const unchanged: OperationResult = { id: null, changed: false, type: null };
-const changed: OperationResult = { id: null, changed: true, type: null };
-
-function addAssociation(operation: OperationOf<'add-association'>, context: OperationContext): OperationResult {
-  const { draft } = context;
-  const edge = placeOf(context, operation, operation.type);
-  const present = draft.association(edge.from, operation.type, edge.to);
-  const time = operation.time ?? draft.now;
-  const given = newProperties(edge, operation.properties);
-  if (present === null) {
-    refuseSecond(draft, edge);
-    putNew(draft, edge, { time, properties: given });
-    return changed;
-  }
-  if (operation.ifPresent === 'keep') return unchanged;
-  if (operation.ifPresent === 'merge') return mergeInto(draft, edge, present, operation);
-  const properties = operation.keepsProperties === true ? present.properties : given;
-  checkComplete(edge, properties, present.properties);
-  if (present.time === time && jsonEqual(present.properties, properties)) return unchanged;
-  draft.putEdge(edge, { time, properties, isNew: false });
-  return changed;
-}
-
-/** An association that leads there already keeps its time and properties. */
-function setAssociation(operation: OperationOf<'set-association'>, context: OperationContext): OperationResult {
-  const { draft } = context;
-  const declaration = declaredAssociation(draft.declarations, operation.type);
-  const from = existingEntity(context, operation.from, declaration.fromType).id;
-  const to = operation.to === null ? null : existingEntity(context, operation.to, declaration.toType).id;
-  const count = draft.count(from, declaration.type);
-  // There are several only if the type was declared as a list before.
-  if (count > smallDeletionEdgesMax)
-    throw new Refusal(
-      'TOO_LARGE',
-      `${nameOfEnd(draft, from, declaration.fromType)} has ${count} ${associationName(declaration)}`,
-      `${nameOfEnd(draft, from, declaration.fromType)} has too many ${associationName(declaration)}`,
-    );
-  const present = count === 0 ? [] : draft.list(from, declaration.type, count).edges.map((edge) => edge.to);
-  const others = present.filter((other) => other !== to);
-  draft.removeEdges(from, declaration, others);
-  if (to === null) return others.length === 0 ? unchanged : changed;
-  const edge = { from, declaration, to };
-  const kept = others.length < present.length ? draft.association(from, declaration.type, to) : null;
-  if (kept !== null) {
-    const { changed: isMerged } = mergeInto(draft, edge, kept, { time: null, properties: operation.properties });
-    return isMerged || others.length > 0 ? changed : unchanged;
-  }
-  refuseSecond(draft, edge);
-  putNew(draft, edge, { time: draft.now, properties: newProperties(edge, operation.properties) });
-  return changed;
-}
-
-/** Adds properties to an association. Without a new time, it keeps its own and so its place in the list. */
-function mergeInto(
-  draft: GraphDraft,
-  edge: EdgePlace,
-  present: Association,
-  given: { readonly time: TimeMs | null; readonly properties: PropertyChanges },
-): OperationResult {
-  const declared = edge.declaration.properties?.properties;
-  const changes = replacingNewNames(withClearedDefaults(given.properties, edge.declaration.properties), declared);
-  const properties = mergeProperties(present.properties, changes);
-  const time = given.time ?? present.time;
-  if (time === present.time && jsonEqual(present.properties, properties)) return unchanged;
-  checkComplete(edge, properties, present.properties);
-  checkPropertiesSize(properties, 'properties');
-  draft.putEdge(edge, { time, properties, isNew: false });
-  return changed;
-}
-
-function newProperties({ declaration }: EdgePlace, given: PropertyChanges): Properties {
-  const all = withDefaults(given, declaration.properties);
-  const properties = mergeProperties({}, all);
-  if (all !== given) checkPropertiesSize(properties, 'properties');
-  return properties;
-}
-
-function putNew(
-  draft: GraphDraft,
-  edge: EdgePlace,
-  content: { readonly time: TimeMs; readonly properties: Properties },
-): void {
-  const { from, declaration, to } = edge;
-  // Validation refuses ids that are the same, but `put-entity` may turn out to stand for the other end.
-  if (from === to && declaration.inverse === declaration.type)
-    throw new Refusal('BAD_INPUT', `${associationName(declaration)} cannot join an entity with itself`);
-  checkComplete(edge, content.properties);
-  draft.putEdge(edge, { ...content, isNew: true });
-}
-
-/** Refuses an association that would lack a property that its type requires. `kept`: the properties that it has now. */
-function checkComplete({ declaration }: EdgePlace, properties: Properties, kept: Properties = {}): void {
-  const declared = declaration.properties?.properties;
-  if (declared === undefined) return;
-  const stored = { properties: inStoredNames(properties, declared), kept: inStoredNames(kept, declared) };
-  checkAssociationProperties(declaration, { ...stored, create: true, path: associationName(declaration) });
-}
-
-function removeAssociation(operation: OperationOf<'remove-association'>, context: OperationContext): OperationResult {
-  const { draft } = context;
-  const edge = presentEdge(context, operation) ?? placeOfRemoved(context, operation);
-  if (draft.association(edge.from, operation.type, edge.to) === null) return unchanged;
-  draft.removeEdge(edge);
-  return changed;
-}
-
-/** An edge that is there can be removed, even if the type of an entity has left the association since. Null: there is none. */
-function presentEdge(context: OperationContext, operation: OperationOf<'remove-association'>): EdgePlace | null {
-  const { draft, hidden } = context;
-  const { from, to, type } = operation;
-  if (typeof from !== 'number' || typeof to !== 'number' || hidden.has(from) || hidden.has(to)) return null;
-  if (draft.association(from, type, to) === null) return null;
-  // An edge without an inverse outlives its target, and must still be removable.
-  for (const end of draft.entity(to) === null ? [from] : [from, to]) existingEntity(context, end, null);
-  return { from, declaration: declaredAssociation(draft.declarations, type), to };
-}
-
-/** Refuses ids of types that the association has never had. The gateway leaves this to the leader, which knows the former types. */
-function placeOfRemoved(context: OperationContext, operation: OperationOf<'remove-association'>): EdgePlace {
-  const { declarations } = context.draft;
-  const { fromType, toType } = declaredAssociation(declarations, operation.type);
-  for (const [end, types] of [
-    ['from', fromType],
-    ['to', toType],
-  ] as const) {
-    const id = operation[end];
-    const entity = typeof id !== 'number' || context.hidden.has(id) ? null : context.draft.entity(id);
-    if (entity === null || isOneOf(types, entity.type)) continue;
-    const wanted = entityTypeName(declarations, types);
-    throw new Refusal('BAD_INPUT', `${end} must be the id of a ${wanted}, not of ${nameOf(declarations, entity)}`);
-  }
-  return placeOf(context, operation, operation.type);
-}
-
-/** The edge keeps its time and properties. */
-function changeAssociationType(
-  operation: OperationOf<'change-association-type'>,
-  context: OperationContext,
-): OperationResult {
-  const { draft } = context;
-  const before = placeOf(context, operation, operation.type);
-  const after = placeOf(context, operation, operation.newType);
-  const present = draft.association(before.from, operation.type, before.to);
-  if (present === null) throw new Refusal('NOT_FOUND', `there is no ${nameOfEdge(draft, before)}`);
-  if (operation.type === operation.newType) return unchanged;
-  draft.removeEdge(before);
-  // Looked up after the removal: if an edge joins an entity with itself, the new edge may be the inverse of the old one.
-  if (draft.association(after.from, operation.newType, after.to) !== null) {
-    throw new Refusal('CONFLICT', `the ${nameOfEdge(draft, after)} already exists`);
-  }
-  refuseSecond(draft, after);
-  putNew(draft, after, { time: present.time, properties: present.properties });
-  return changed;
-}
-
-function placeOf(
-  context: OperationContext,
-  ends: { readonly from: EntityReference; readonly to: EntityReference },
-  type: AssociationType,
-): EdgePlace {
-  const declaration = declaredAssociation(context.draft.declarations, type);
-  const from = existingEntity(context, ends.from, declaration.fromType).id;
-  const to = existingEntity(context, ends.to, declaration.toType).id;
-  return { from, declaration, to };
-}
-
-/** Refuses a second edge of a single association. Either end, or both, may be declared single. */
-function refuseSecond(draft: GraphDraft, edge: EdgePlace): void {
-  refuseSecondOf(draft, edge.declaration, edge.from);
-  const inverse = declaredInverse(draft.declarations, edge.declaration);
-  if (inverse !== null) refuseSecondOf(draft, inverse, edge.to);
-}
-
-function refuseSecondOf(draft: GraphDraft, declaration: AssociationDeclaration, from: EntityId): void {
-  if (!declaration.single || draft.count(from, declaration.type) === 0) return;
-  const [present] = draft.list(from, declaration.type, 1).edges;
-  // The edge leads to a deleted entity. It had no inverse, so the deletion did not remove it. It makes room now.
-  if (present !== undefined && draft.entity(present.to) === null) {
-    draft.removeEdge({ from, declaration, to: present.to });
-    return;
-  }
-  const name = nameOfEnd(draft, from, declaration.fromType);
-  throw new Refusal('CONFLICT', `${name} already has its ${associationName(declaration)}, and can have only one`);
-}
-
-function nameOfEdge(draft: GraphDraft, { from, declaration, to }: EdgePlace): string {
-  const start = nameOfEnd(draft, from, declaration.fromType);
-  return `${associationName(declaration)} from ${start} to ${nameOfEnd(draft, to, declaration.toType)}`;
-}
-
-/** `types`: those that an entity at this end may have. */
-function nameOfEnd(draft: GraphDraft, id: EntityId, types: string): string {
-  return nameOf(draft.declarations, { type: draft.entity(id)?.type ?? types, id });
 }
 
 /**

@@ -1,183 +1,18 @@
 import type { AssociationType, EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
 import type { Association, Entity, Properties } from '../entity.ts';
-import { withChanges, cacheKeyText, type CacheKey, type ListPrefix } from '../cache-key.ts';
-import { changedKey, type Effect, type OperationResult } from '../payload/log-payload.ts';
-import { declaredInverse, inverseTypes, isOneOf, typesIn } from '../declarations.ts';
+import { cacheKeyText, type CacheKey, type ListPrefix } from '../cache-key.ts';
+import { changedKey, type Effect } from '../payload/log-payload.ts';
+import { declaredInverse, inverseTypes } from '../declarations.ts';
 import type { AssociationDeclaration, Declarations } from '../declarations.ts';
-import { assert, type ErrorCode } from '../errors.ts';
-import { encodeGlobalId } from '../opaque-text.ts';
+import { assert } from '../errors.ts';
 import { effectsPerCommandMax } from '../limits.ts';
-import { entityTypeName } from '../schema-names.ts';
-import type { EntityReference } from './command.ts';
-
-/** The state that a command is evaluated against. `undefined` means not known here, so load it first; it never means absent. */
-export interface GraphView {
-  entity(id: EntityId): Entity | null | undefined;
-  unique(type: EntityType, key: string): EntityId | null | undefined;
-  association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
-  count(from: EntityId, type: AssociationType): number | undefined;
-  /** At least `length` newest edges, or all. */
-  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
-}
-
-export function isKnown(view: GraphView, key: CacheKey): boolean {
-  switch (key.kind) {
-    case 'entity':
-      return view.entity(key.id) !== undefined;
-    case 'unique':
-      return view.unique(key.type, key.key) !== undefined;
-    case 'association':
-      return view.association(key.from, key.type, key.to) !== undefined;
-    case 'count':
-      return view.count(key.from, key.type) !== undefined;
-    case 'list':
-      return view.list(key.from, key.type, key.length) !== undefined;
-  }
-}
-
-/** Thrown when evaluation needs keys that the view does not know. The leader loads them and evaluates again. */
-export class KeysMissing extends Error {
-  override readonly name = 'KeysMissing';
-  readonly keys: readonly CacheKey[];
-
-  constructor(keys: readonly CacheKey[]) {
-    super(`${keys.length} keys are not in the view`);
-    this.keys = keys;
-  }
-}
-
-const empty: ReadonlyMap<EntityId, Association | null> = new Map();
-const emptyList: ListPrefix = { edges: [], complete: true };
-
-/**
- * A view with effects on top of it: the graph as it will be once they are committed. The leader evaluates a batch on an overlay, so that
- * each command sees those before it. Within a command, the operations see each other in the same way.
- */
-export class GraphOverlay implements GraphView {
-  readonly #base: GraphView;
-  readonly #entities = new Map<EntityId, Entity | null>();
-  /** Entities created by the effects. The base does not know them, so it is not asked about them. */
-  readonly #created = new Set<EntityId>();
-  readonly #keys = new Map<EntityType, Map<string, EntityId | null>>();
-  readonly #associations = new Map<AssociationType, Map<EntityId, Map<EntityId, Association | null>>>();
-  readonly #counts = new Map<AssociationType, Map<EntityId, number>>();
-
-  constructor(base: GraphView) {
-    this.#base = base;
-  }
-
-  entity(id: EntityId): Entity | null | undefined {
-    const changed = this.#entities.get(id);
-    return changed === undefined ? this.#base.entity(id) : changed;
-  }
-
-  unique(type: EntityType, key: string): EntityId | null | undefined {
-    const changed = this.#keys.get(type)?.get(key);
-    return changed === undefined ? this.#base.unique(type, key) : changed;
-  }
-
-  association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
-    const changed = this.#changes(from, type).get(to);
-    if (changed !== undefined) return changed;
-    return this.#created.has(from) || this.#created.has(to) ? null : this.#base.association(from, type, to);
-  }
-
-  count(from: EntityId, type: AssociationType): number | undefined {
-    const changed = this.#counts.get(type)?.get(from);
-    if (changed !== undefined) return changed;
-    return this.#created.has(from) ? 0 : this.#base.count(from, type);
-  }
-
-  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
-    const changes = this.#changes(from, type);
-    const needed = this.lengthBelow(from, type, length);
-    const below = needed === 0 ? emptyList : this.#base.list(from, type, needed);
-    if (below === undefined || changes.size === 0) return below;
-    return withChanges(below, changes);
-  }
-
-  /** How many edges the base must return for `list` to answer: each change may have removed one of them. 0: the base is not asked. */
-  lengthBelow(from: EntityId, type: AssociationType, length: number): number {
-    return this.#created.has(from) ? 0 : length + this.#changes(from, type).size;
-  }
-
-  hasCreated(id: EntityId): boolean {
-    return this.#created.has(id);
-  }
-
-  hasChangedEntity(id: EntityId): boolean {
-    return this.#entities.has(id);
-  }
-
-  /** Whether an effect so far was on the same row as this one. */
-  hasChanged(effect: Effect): boolean {
-    const key = changedKey(effect);
-    switch (key.kind) {
-      case 'entity':
-        return this.#entities.has(key.id);
-      case 'unique':
-        return this.#keys.get(key.type)?.has(key.key) === true;
-      case 'association':
-        return this.#changes(key.from, key.type).has(key.to);
-      case 'count':
-        return this.#counts.get(key.type)?.has(key.from) === true;
-    }
-  }
-
-  apply(effects: readonly Effect[]): void {
-    for (const effect of effects) this.applyOne(effect);
-  }
-
-  applyOne(effect: Effect): void {
-    switch (effect.kind) {
-      case 'entity-put':
-        this.#entities.set(effect.entity.id, effect.entity);
-        if (effect.created) this.#created.add(effect.entity.id);
-        return;
-      case 'entity-removed':
-        this.#entities.set(effect.id, null);
-        return;
-      case 'key-put':
-        of(this.#keys, effect.type).set(effect.key, effect.id);
-        return;
-      case 'key-removed':
-        of(this.#keys, effect.type).set(effect.key, null);
-        return;
-      case 'association-put':
-        this.#changeAssociation(effect.association, effect.association);
-        return;
-      case 'association-removed':
-        this.#changeAssociation(effect, null);
-        return;
-      case 'count-put':
-        of(this.#counts, effect.type).set(effect.from, effect.count);
-        return;
-    }
-  }
-
-  #changeAssociation(
-    edge: { readonly from: EntityId; readonly type: AssociationType; readonly to: EntityId },
-    association: Association | null,
-  ): void {
-    of(of(this.#associations, edge.type), edge.from).set(edge.to, association);
-  }
-
-  #changes(from: EntityId, type: AssociationType): ReadonlyMap<EntityId, Association | null> {
-    return this.#associations.get(type)?.get(from) ?? empty;
-  }
-}
-
-/** The inner map of a name, created if there is none. Nested maps cost less than building a text from both names for every look-up. */
-function of<Name, Inner, Value>(maps: Map<Name, Map<Inner, Value>>, name: Name): Map<Inner, Value> {
-  const known = maps.get(name);
-  if (known !== undefined) return known;
-  const made = new Map<Inner, Value>();
-  maps.set(name, made);
-  return made;
-}
+import { GraphOverlay } from './graph-overlay.ts';
+import type { GraphView } from './graph-view.ts';
+import { KeysMissing, isKnown } from './graph-view.ts';
+import { Refusal } from './refusal.ts';
 
 /** One direction of an edge, named by its ends and its declaration. */
-export interface EdgePlace {
+export interface DeclaredEdge {
   readonly from: EntityId;
   readonly declaration: AssociationDeclaration;
   readonly to: EntityId;
@@ -293,7 +128,7 @@ export class GraphDraft {
 
   /** Puts both directions of an edge. Where a direction is new, its count grows. */
   putEdge(
-    edge: EdgePlace,
+    edge: DeclaredEdge,
     content: { readonly time: TimeMs; readonly properties: Properties; readonly isNew: boolean },
   ): void {
     const { time, properties } = content;
@@ -309,7 +144,7 @@ export class GraphDraft {
   }
 
   /** Removes both directions of an edge and lowers both counts. */
-  removeEdge(edge: EdgePlace): void {
+  removeEdge(edge: DeclaredEdge): void {
     for (const { from, type, to } of this.#directions(edge, 'remove')) {
       this.#put({ kind: 'association-removed', from, type, to });
       this.#changeCount(from, type, -1);
@@ -343,7 +178,7 @@ export class GraphDraft {
   }
 
   /** The edge itself, and its other direction: for `put` as it will be, for `remove` as it is stored. */
-  #directions({ from, declaration, to }: EdgePlace, act: 'put' | 'remove'): readonly EdgeName[] {
+  #directions({ from, declaration, to }: DeclaredEdge, act: 'put' | 'remove'): readonly EdgeName[] {
     const inverse = declaredInverse(this.declarations, declaration);
     const own = { from, type: declaration.type, to };
     const isItsOwnInverse = from === to && inverse?.type === own.type;
@@ -427,69 +262,4 @@ export function keysBehind(
     types.map((type): CacheKey => ({ kind: 'association', from: to, type, to: from })),
   );
   return [...counts, ...edges];
-}
-
-/** The inputs of an operation: the draft, the results of earlier operations, and values that only the leader can give. */
-export interface OperationContext {
-  readonly draft: GraphDraft;
-  readonly results: readonly OperationResult[];
-  readonly key: string;
-  readonly nextId: () => EntityId;
-  /** The command has only this operation, so it may become a large deletion. */
-  readonly alone: boolean;
-  /** Entities that do not exist for the client, since it may not read them. */
-  readonly hidden: ReadonlySet<EntityId>;
-}
-
-/** The result of an operation that needs several commits. */
-export const largeDeletion = 'large-deletion';
-
-/** The entity that a reference names. NOT_FOUND if it is missing, has another type than the client's id says, or is being deleted. */
-export function existingEntity(
-  context: OperationContext,
-  reference: EntityReference,
-  expectedType: string | null,
-): Entity {
-  const id = resolveReference(context, reference);
-  const entity = context.hidden.has(id) ? null : context.draft.entity(id);
-  if (entity === null || (expectedType !== null && !isOneOf(expectedType, entity.type))) {
-    const missing =
-      expectedType === null ? 'such entity any more' : nameOf(context.draft.declarations, { type: expectedType, id });
-    throw new Refusal('NOT_FOUND', `there is no ${missing}`);
-  }
-  if (entity.deletingKey !== null)
-    throw new Refusal('NOT_FOUND', `${nameOf(context.draft.declarations, entity)} is being deleted`);
-  return entity;
-}
-
-function resolveReference(context: OperationContext, reference: EntityReference): EntityId {
-  if (typeof reference === 'number') return reference;
-  const id = context.results[reference.created]?.id ?? null;
-  assert(id !== null, `#${reference.created} creates nothing, which validation refuses`);
-  return id;
-}
-
-/** The name of an entity as clients know it, for the messages of refusals. `type`: one of several if it is not known. */
-export function nameOf(
-  declarations: Declarations,
-  { type, id }: { readonly type: string; readonly id: EntityId },
-): string {
-  const [first = type, ...others] = typesIn(type);
-  return others.length === 0
-    ? `${entityTypeName(declarations, type)} ${encodeGlobalId(first, id)}`
-    : `${entityTypeName(declarations, type)} with this id`;
-}
-
-/** Thrown inside `evaluate` by an operation that the graph does not allow; it becomes the outcome of the whole command. */
-export class Refusal extends Error {
-  override readonly name = 'Refusal';
-  readonly code: ErrorCode;
-  /** For clients that are bound by rules: it tells nothing of what they may not read. */
-  readonly messageForSubjects: string;
-
-  constructor(code: ErrorCode, message: string, messageForSubjects = message) {
-    super(message);
-    this.code = code;
-    this.messageForSubjects = messageForSubjects;
-  }
 }

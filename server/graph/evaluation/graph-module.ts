@@ -1,7 +1,9 @@
 /** How modules take part in the evaluation of commands. The hooks are pure, like the evaluation itself. */
 import type { AssociationDeclaration, Declarations } from '../declarations.ts';
 import type { Command, Operation, PropertyChanges } from './command.ts';
-import type { GraphDraft, GraphView, OperationContext } from './graph-draft.ts';
+import type { GraphDraft } from './graph-draft.ts';
+import type { EvaluationContext } from './evaluation-context.ts';
+import type { GraphView } from './graph-view.ts';
 
 export interface GraphModule {
   /** Operations that only the module sends, by their names. */
@@ -20,7 +22,7 @@ export interface GraphModule {
 export interface ModuleOperation {
   /** Throws GraphError. The input may have come over a link, so its members may hold anything. */
   check(input: PropertyChanges, declarations: Declarations): void;
-  evaluate(input: PropertyChanges, context: OperationContext): void;
+  evaluate(input: PropertyChanges, context: EvaluationContext): void;
 }
 
 declare module '../declarations.ts' {

@@ -3,7 +3,7 @@ import type { Association } from '../entity.ts';
 import type { EntityId, LogIndex } from '../identifiers.ts';
 import { PartialView } from '../testing/partial-view.ts';
 import { ReplayedGraph } from '../testing/replayed-graph.ts';
-import { GraphOverlay } from './graph-draft.ts';
+import { GraphOverlay } from './graph-overlay.ts';
 
 const ann = 1 as EntityId;
 

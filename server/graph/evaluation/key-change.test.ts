@@ -3,7 +3,7 @@ import type { EntityId, LogIndex } from '../identifiers.ts';
 import { PartialView } from '../testing/partial-view.ts';
 import { ReplayedGraph } from '../testing/replayed-graph.ts';
 import { socialDeclarations } from '../testing/social-declarations.ts';
-import { KeysMissing } from './graph-draft.ts';
+import { KeysMissing } from './graph-view.ts';
 import { putKeys, removeKeys, type KeyStep } from './unique-keys.ts';
 
 /** Photos as an earlier version wrote them, which stored no keys for them. Their ids are 1, 2 … */

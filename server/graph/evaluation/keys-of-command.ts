@@ -4,7 +4,7 @@ import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import { spellingsOf } from '../key-text.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
 import type { Command, EntityReference, Operation, PropertyChanges } from './command.ts';
-import { isKnown, type GraphView } from './graph-draft.ts';
+import { isKnown, type GraphView } from './graph-view.ts';
 
 /**
  * The keys that the evaluation of a valid command will read, as far as the command and the optional view show them. Deleting an entity

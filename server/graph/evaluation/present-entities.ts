@@ -2,7 +2,7 @@ import { keySpaces, type Declarations, type KeySpace } from '../declarations.ts'
 import type { EntityId, EntityType } from '../identifiers.ts';
 import { spellingsOf, storedKey } from '../key-text.ts';
 import { isCreation, type Command, type EntityReference, type Operation } from './command.ts';
-import { KeysMissing, type GraphView } from './graph-draft.ts';
+import { KeysMissing, type GraphView } from './graph-view.ts';
 import { takenKey } from './unique-keys.ts';
 
 /** An entity that an operation wanted to create, and that is there already. */

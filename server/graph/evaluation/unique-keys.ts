@@ -8,7 +8,9 @@ import { keyBytesMax } from '../limits.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import type { KeyConflict } from '../stored-schema.ts';
 import type { PropertyChanges } from './command.ts';
-import { GraphDraft, Refusal, type GraphView } from './graph-draft.ts';
+import { GraphDraft } from './graph-draft.ts';
+import { Refusal } from './refusal.ts';
+import { type GraphView } from './graph-view.ts';
 
 /** The value of the property as a key. Null if there is none, or if it is too long, from before the property became a key. */
 function keyIn(property: string | null, properties: Properties): string | null {

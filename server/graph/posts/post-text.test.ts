@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { indexWords, queryWords } from '../word-search.ts';
+import { indexWords, queryWords } from '../query/search-words.ts';
 import { partsOf, tagsIn } from './post-text.ts';
 
 const linksIn = (text: string): readonly string[] =>

@@ -1,6 +1,6 @@
 import type { CacheKey, ListPrefix } from '../cache-key.ts';
 import type { Association, Entity } from '../entity.ts';
-import type { GraphView } from '../evaluation/graph-draft.ts';
+import type { GraphView } from '../evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 
 /** A view that knows only the keys that it has learned, like the leader's cache. */

@@ -1,7 +1,7 @@
 import type { CacheKey, CacheValue, ListPrefix } from '../cache-key.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import type { Association, Entity } from '../entity.ts';
-import type { GraphView } from '../evaluation/graph-draft.ts';
+import type { GraphView } from '../evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 
 /** The whole graph, built only from the effects of a log. Every cache and every database must agree with it. */

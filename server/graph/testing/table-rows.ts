@@ -1,6 +1,6 @@
 import type { CacheKey, CacheValue, StoreResult } from '../cache-key.ts';
 import type { EntityId } from '../identifiers.ts';
-import type { PagedTable, TablePageQuery, TableRow } from '../table-page.ts';
+import type { PagedTable, TablePageQuery, TableRow } from '../query/table-page.ts';
 
 const empty: TableRow = { id: 0 as EntityId, type: '', key: '', count: 0 };
 

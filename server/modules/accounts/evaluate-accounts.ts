@@ -1,7 +1,7 @@
 /** Checks the session of a command, changes accounts, and keeps their names apart. */
 import { credentialsProperty } from '#server/graph/entity.ts';
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
-import { checkProperties } from '#server/graph/evaluation/validate.ts';
+import { checkProperties } from '#server/graph/evaluation/validate-properties.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import {
@@ -15,13 +15,18 @@ import {
 } from './account.ts';
 import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
-import type { Declarations, SubjectProperty } from '#server/graph/declarations.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import type { SubjectProperty } from '#server/graph/access-rules.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
-import { subjectEntity } from '#server/graph/evaluation/access-rules.ts';
+import { subjectEntity } from '#server/graph/evaluation/access-paths.ts';
 import type { Command, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
-import { existingEntity, KeysMissing, Refusal } from '#server/graph/evaluation/graph-draft.ts';
-import type { GraphDraft, GraphView, OperationContext } from '#server/graph/evaluation/graph-draft.ts';
+import { existingEntity } from '#server/graph/evaluation/evaluation-context.ts';
+import { Refusal } from '#server/graph/evaluation/refusal.ts';
+import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
+import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import type { EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
+import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import { takenKey } from '#server/graph/evaluation/unique-keys.ts';
 
 export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
@@ -75,7 +80,7 @@ export function inSession(command: Command, view: GraphView, { rules }: Declarat
 /** The person keeps their version and `updatedAt`, so changes of the account and of the profile are never in each other's way. */
 function changeAccount(
   { id, change }: { readonly id: EntityId; readonly change: AccountChange },
-  context: OperationContext,
+  context: EvaluationContext,
 ): void {
   const { draft } = context;
   const person = existingEntity(context, id, subjectOf(draft).type);
@@ -128,7 +133,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
 /** Gives people who lack it their key in `foldedNames`: those who were imported, or stored by 0.2.1. Of several with the same key, the first keeps it. `upTo`: all people up to this one have theirs afterwards; null: that is not known. */
 function foldNames(
   { ids, upTo }: { readonly ids: readonly EntityId[]; readonly upTo: EntityId | null },
-  { draft }: OperationContext,
+  { draft }: EvaluationContext,
 ): void {
   const subject = subjectOf(draft);
   draft.need(ids.map((id) => ({ kind: 'entity', id })));

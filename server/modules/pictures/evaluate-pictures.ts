@@ -17,12 +17,10 @@ import {
   pictureBytesMax,
   pictureMediaType,
 } from './stored-pictures.ts';
-import {
-  Refusal,
-  type GraphDraft,
-  type GraphView,
-  type OperationContext,
-} from '#server/graph/evaluation/graph-draft.ts';
+import { type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import { type EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
+import { Refusal } from '#server/graph/evaluation/refusal.ts';
+import { type GraphView } from '#server/graph/evaluation/graph-view.ts';
 
 /** For mixed nodes of 0.2.1: they know both under these names. */
 export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
@@ -46,7 +44,7 @@ function checkExpiry({ before, hashes }: PropertyChanges): void {
 }
 
 /** A picture that is there already only gets a new lease. */
-function addPicture({ data }: { readonly data: string }, { draft, nextId }: OperationContext): void {
+function addPicture({ data }: { readonly data: string }, { draft, nextId }: EvaluationContext): void {
   const key = keyOfPicture(Buffer.from(data, 'base64'));
   let id = draft.unique(pictureType, key);
   if (id === null) {
@@ -63,7 +61,7 @@ function addPicture({ data }: { readonly data: string }, { draft, nextId }: Oper
 /** Ends the leases that began before a time. The pictures to which nothing refers are removed. */
 function expirePictures(
   { hashes, before }: { readonly hashes: readonly string[]; readonly before: number },
-  { draft }: OperationContext,
+  { draft }: EvaluationContext,
 ): void {
   const pictures = identify(draft, hashes);
   draft.need([leases, ...pictures.flatMap(({ id }) => [leaseOf(id), usesOf(id)])]);

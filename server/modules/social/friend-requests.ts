@@ -1,10 +1,10 @@
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { subjectEntity } from '#server/graph/evaluation/access-rules.ts';
-import type { AppFunctions, EntityChange, FunctionPlace } from '#server/graph/evaluation/app-functions.ts';
+import { subjectEntity } from '#server/graph/evaluation/access-paths.ts';
+import type { AppFunctions, EntityChange, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
 import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
-import { Refusal } from '#server/graph/evaluation/graph-draft.ts';
+import { Refusal } from '#server/graph/evaluation/refusal.ts';
 
 /** Whether friendships are asked for and accepted (`people.graphql`). */
 export function asksForFriendships({ associations, rules }: Declarations): boolean {
@@ -30,11 +30,11 @@ export class PeopleFunctions implements AppFunctions {
     return name === 'befriend' || this.#app?.has(name) === true;
   }
 
-  judges(type: EntityType): boolean {
-    return type === 'Status' || this.#app?.judges(type) === true;
+  hasTrigger(type: EntityType): boolean {
+    return type === 'Status' || this.#app?.hasTrigger(type) === true;
   }
 
-  call(mutation: Parameters<AppFunctions['call']>[0], place: FunctionPlace): readonly EntityId[] {
+  call(mutation: Parameters<AppFunctions['call']>[0], place: FunctionContext): readonly EntityId[] {
     if (mutation.name !== 'befriend') return this.#app?.call(mutation, place) ?? [];
     const { friend, properties = {}, user } = mutation.input;
     // The gateway has made the input, and the operations that take the properties check them.
@@ -42,10 +42,10 @@ export class PeopleFunctions implements AppFunctions {
     return [];
   }
 
-  judge(changes: readonly EntityChange[], place: FunctionPlace): void {
+  runTriggers(changes: readonly EntityChange[], place: FunctionContext): void {
     if (place.actor !== undefined) for (const change of changes) refuseBlocked(change, place);
-    const others = changes.filter(({ before, now }) => this.#app?.judges((now ?? before)?.type ?? '') === true);
-    if (others.length > 0) this.#app?.judge(others, place);
+    const others = changes.filter(({ before, now }) => this.#app?.hasTrigger((now ?? before)?.type ?? '') === true);
+    if (others.length > 0) this.#app?.runTriggers(others, place);
   }
 }
 
@@ -59,7 +59,7 @@ interface Friendship {
  * Asks for a friendship, or accepts it if the other one has asked. Operators make friends at once. The request keeps its properties, and the friendship
  * gets those of both people. Those of the one who accepts come last.
  */
-function befriend({ actor, carryOut, draft }: FunctionPlace, { user, friend, properties }: Friendship): void {
+function befriend({ actor, carryOut, draft }: FunctionContext, { user, friend, properties }: Friendship): void {
   const subject = draft.declarations.rules?.subject ?? null;
   const isOperator = actor === undefined;
   if (!isOperator && (subject === null || subjectEntity(draft, subject, actor) !== user))
@@ -91,7 +91,7 @@ function befriend({ actor, carryOut, draft }: FunctionPlace, { user, friend, pro
 }
 
 /** Refuses a status that becomes a reply to somebody who has blocked its author, and new words or a new time of such a reply. */
-function refuseBlocked({ before, now }: EntityChange, { draft }: FunctionPlace): void {
+function refuseBlocked({ before, now }: EntityChange, { draft }: FunctionContext): void {
   if (now?.type !== 'Status' || !draft.declarations.associations.has('blocks')) return;
   const edgeOf = (from: EntityId, type: string): Association | undefined =>
     draft.declarations.associations.has(type) ? draft.list(from, type, 1).edges[0] : undefined;

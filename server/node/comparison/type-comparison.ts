@@ -1,7 +1,7 @@
 import { keySpaces } from '#server/graph/declarations.ts';
 import type { EntityDeclaration, PropertyDeclaration, Declarations } from '#server/graph/declarations.ts';
 import type { JsonValue, Properties } from '#server/graph/entity.ts';
-import { checkEntityProperties } from '#server/graph/evaluation/validate.ts';
+import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
 import { jsonEqual } from '#server/graph/json.ts';
 import { inStoredNames, propertyName, shownProperties, renamedParts, typeNamed } from '#server/graph/schema-names.ts';
 import { shownValue, storedValue, type RenamedPart } from '#server/graph/schema-names.ts';

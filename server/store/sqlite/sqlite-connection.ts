@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { DatabaseSync, type StatementSync } from 'node:sqlite';
 import { LRUCache } from 'lru-cache';
-import { numberOf } from '#server/graph/property-indexes.ts';
+import { numberOf } from '#server/graph/query/property-indexes.ts';
 import type {
   JoinedSelects,
   RowWrite,

@@ -2,7 +2,7 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import { hashCommand, type Command } from '#server/graph/evaluation/command.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { IndexedQuery } from '#server/graph/indexed-query.ts';
+import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { Consistency, MutationStatusAnswer, NodeService } from '#server/cluster/node-service.ts';
 import { lookThrough, refusalTold } from '#tests/support/load/client-calls.ts';
 import type { Random } from '../random.ts';

@@ -1,7 +1,7 @@
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Command, Operation } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
-import type { IndexedQuery } from '#server/graph/indexed-query.ts';
+import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { Consistency } from '#server/cluster/node-service.ts';
 import type { Random } from '../random.ts';
 import { ClusterCalls } from './cluster-calls.ts';

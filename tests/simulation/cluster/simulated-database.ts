@@ -2,10 +2,10 @@ import type { CacheKey, CacheValue, StoreQuery, StoreResult } from '#server/grap
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import { indexedAnswer } from '#server/graph/answers/indexed-answer.ts';
-import { pageOfList } from '#server/graph/page-of-list.ts';
+import { indexedAnswer } from '#server/graph/query/indexed-answer.ts';
+import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
-import type { PagedTable, TableRow } from '#server/graph/table-page.ts';
+import type { PagedTable, TableRow } from '#server/graph/query/table-page.ts';
 import { rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
 import { CommittedGraph } from './judges/committed-graph.ts';
 import type { DatabaseView, DatabaseWrite, Fill } from './judges/cluster-hearing.ts';

@@ -5,8 +5,8 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 export const simulatedFunctions: AppFunctions = {
   loading: null,
   has: (name) => name === 'rename',
-  judges: () => false,
-  judge: () => undefined,
+  hasTrigger: () => false,
+  runTriggers: () => undefined,
   call: ({ input }, { carryOut, draft }) => {
     const id = Number(input['user']) as EntityId;
     const { name = '', version } = input;

@@ -13,7 +13,7 @@ import {
 } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import type { PagedTable, TableRow } from '#server/graph/table-page.ts';
+import type { PagedTable, TableRow } from '#server/graph/query/table-page.ts';
 import { rowsOfTable } from '#server/graph/testing/table-rows.ts';
 
 /** A naive graph: plain maps, changed by one effect after the other. Each query searches everything. */

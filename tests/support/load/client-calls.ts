@@ -3,7 +3,7 @@ import type { NodeService, ReadOptions, ReadSession } from '#server/cluster/node
 import type { CacheKey, CacheValue, StoreResult } from '#server/graph/cache-key.ts';
 import type { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import type { IndexedQuery } from '#server/graph/indexed-query.ts';
+import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { MutationTold, ReadTold } from '#tests/simulation/cluster/judges/cluster-hearing.ts';
 
 export interface LookThrough {

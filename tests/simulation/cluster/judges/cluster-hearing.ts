@@ -2,7 +2,7 @@ import type { ValueAsOf } from '#server/cache/graph-cache.ts';
 import type { CacheKey, CacheValue, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
-import type { IndexedQuery } from '#server/graph/indexed-query.ts';
+import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { AppliedEntry, Effect, OperationResult, RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { MaterializedMark } from '#server/graph/store-port.ts';
 import type { Consistency, MutationStatusAnswer } from '#server/cluster/node-service.ts';

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { CacheValue } from '#server/graph/cache-key.ts';
 import type { EntityId, Term } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, Outcome } from '#server/graph/payload/log-payload.ts';
-import { entityTimes } from '#server/graph/property-indexes.ts';
+import { entityTimes } from '#server/graph/query/property-indexes.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { AcknowledgedIsKept } from './acknowledged-is-kept.ts';
 import { allClusterJudges } from './all-cluster-judges.ts';

@@ -1,5 +1,5 @@
 /** Queries that the database answers by the indexes of properties (`property-indexes.ts`). `where.ts` makes them from what clients ask. */
-import type { AssociationType, EntityId } from './identifiers.ts';
+import type { AssociationType, EntityId } from '../identifiers.ts';
 
 export const indexOperators = ['=', '<', '<=', '>', '>=', 'contains'] as const;
 

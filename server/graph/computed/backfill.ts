@@ -1,18 +1,18 @@
-/** One commit by which the leader tallies lists that were there before their computed property. See `progress.ts`. */
+/** One commit by which the leader backfills a computed property for lists that were there before it. See `progress.ts`. */
 import type { ListPrefix } from '../cache-key.ts';
 import type { Computation, Progress, Summation } from '../declarations.ts';
 import type { ListPosition } from '../entity.ts';
 import { assert } from '../errors.ts';
 import type { GraphDraft } from '../evaluation/graph-draft.ts';
 import type { EntityId } from '../identifiers.ts';
-import { ownersOf, putTally } from './follow-changes.ts';
+import { ownersOf, putAccumulator } from './follow-changes.ts';
 import { keysOfSummand, summandOf } from './summands.ts';
-import { emptyTally, exchanged, tallyIn } from './tally.ts';
+import { emptyAccumulator, exchanged, accumulatorIn } from './accumulator.ts';
 
 /** The entities of one commit. All of them are written as a whole, and must fit into one entry of the log. */
-export const talliedEntitiesMax = 200;
+export const backfillEntitiesMax = 200;
 /** The associations that are read for one commit. */
-export const talliedEdgesMax = 1_000;
+export const backfillEdgesMax = 1_000;
 
 /** The associations of an entity between two places of its list, as they are now. */
 export interface ListPart {
@@ -25,18 +25,18 @@ export interface ListPart {
 }
 
 /** `ids`: the next entities, at least one. Throws KeysMissing. */
-export function tallyCounts(draft: GraphDraft, computation: Computation, ids: readonly EntityId[]): Progress {
+export function backfillCounts(draft: GraphDraft, computation: Computation, ids: readonly EntityId[]): Progress {
   const { association: type } = computation;
   draft.need(ids.map((from) => ({ kind: 'count', from, type })));
   for (const owner of ownersOf(draft, computation, ids))
-    putTally(draft, { owner, computation, tally: [draft.count(owner.id, type), '0'] });
+    putAccumulator(draft, { owner, computation, accumulator: [draft.count(owner.id, type), '0'] });
   const entity = ids.at(-1);
   assert(entity !== undefined, 'a page has entities');
   return { entity, place: null };
 }
 
 /** `parts`: those of the next entities, at least one. A list that goes on after its part ends the page. Throws KeysMissing. */
-export function tallySums(draft: GraphDraft, summation: Summation, parts: readonly ListPart[]): Progress {
+export function backfillSums(draft: GraphDraft, summation: Summation, parts: readonly ListPart[]): Progress {
   const last = parts.find(({ upTo }) => upTo !== null) ?? parts.at(-1);
   assert(last !== undefined, 'a page has entities');
   const taken = new Map(parts.filter(({ from }) => from >= last.from).map((part) => [part.from, part]));
@@ -45,10 +45,11 @@ export function tallySums(draft: GraphDraft, summation: Summation, parts: readon
   );
   for (const owner of ownersOf(draft, summation, [...taken.keys()])) {
     const { after = null, edges = [] } = taken.get(owner.id) ?? {};
-    // An earlier schema may have left a tally behind.
-    let tally = after === null ? emptyTally : tallyIn(summation, owner.properties);
-    for (const edge of edges) tally = exchanged(tally, { before: null, now: summandOf(draft, summation, edge) });
-    putTally(draft, { owner, computation: summation, tally });
+    // An earlier schema may have left an accumulator behind.
+    let accumulator = after === null ? emptyAccumulator : accumulatorIn(summation, owner.properties);
+    for (const edge of edges)
+      accumulator = exchanged(accumulator, { before: null, now: summandOf(draft, summation, edge) });
+    putAccumulator(draft, { owner, computation: summation, accumulator });
   }
   return { entity: last.from, place: last.upTo };
 }

@@ -1,6 +1,6 @@
 /**
- * A computed property (`@computed`) is the count, sum or average of a list. Its entity holds a tally of the list, in a hidden property. The value follows
- * from the tally, so caches, indexes and live queries treat it like that of any other property.
+ * A computed property (`@computed`) is the count, sum or average of a list. Its entity holds an accumulator of the list, in a hidden property. The value follows
+ * from the accumulator, so caches, indexes and live queries treat it like that of any other property.
  */
 import type { Computation } from '../declarations.ts';
 import type { Entity, Properties } from '../entity.ts';
@@ -10,46 +10,46 @@ import { assert } from '../errors.ts';
  * How many values there are, and their sum. The sum is a decimal number with all of its digits, such as `25e-1`. A floating-point sum would collect rounding
  * errors while values come and go.
  */
-export type Tally = readonly [count: number, sum: string];
+export type Accumulator = readonly [count: number, sum: string];
 
-export const emptyTally: Tally = [0, '0'];
+export const emptyAccumulator: Accumulator = [0, '0'];
 
-/** The names of the properties that hold tallies begin with this. Clients can neither read nor write them. */
-export const tallyPrefix = '__tally ';
+/** The names of the properties that hold accumulators begin with this. Clients can neither read nor write them. */
+export const accumulatorPrefix = '__tally ';
 
-export function tallyIn({ key }: Computation, properties: Properties): Tally {
-  // Only `withTally` writes it.
-  return (properties[key] as Tally | undefined) ?? emptyTally;
+export function accumulatorIn({ key }: Computation, properties: Properties): Accumulator {
+  // Only `withAccumulator` writes it.
+  return (properties[key] as Accumulator | undefined) ?? emptyAccumulator;
 }
 
-/** The entity keeps its version and `updatedAt`, so that a new review does not make the edit of its tool a CONFLICT. Null: it has this tally already. */
-export function withTally(entity: Entity, computation: Computation, tally: Tally): Entity | null {
-  const [count, sum] = tallyIn(computation, entity.properties);
-  if (count === tally[0] && sum === tally[1]) return null;
+/** The entity keeps its version and `updatedAt`, so that a new review does not make the edit of its tool a CONFLICT. Null: it has this accumulator already. */
+export function withAccumulator(entity: Entity, computation: Computation, accumulator: Accumulator): Entity | null {
+  const [count, sum] = accumulatorIn(computation, entity.properties);
+  if (count === accumulator[0] && sum === accumulator[1]) return null;
   const { [computation.key]: _, ...others } = entity.properties;
-  return { ...entity, properties: tally[0] === 0 ? others : { ...others, [computation.key]: tally } };
+  return { ...entity, properties: accumulator[0] === 0 ? others : { ...others, [computation.key]: accumulator } };
 }
 
 /** The properties that count towards the limits of an entity. */
-export function withoutTallies(properties: Properties): Properties {
-  const isTally = (name: string): boolean => name.startsWith(tallyPrefix);
-  if (!Object.keys(properties).some(isTally)) return properties;
-  return Object.fromEntries(Object.entries(properties).filter(([name]) => !isTally(name)));
+export function withoutAccumulators(properties: Properties): Properties {
+  const isAccumulator = (name: string): boolean => name.startsWith(accumulatorPrefix);
+  if (!Object.keys(properties).some(isAccumulator)) return properties;
+  return Object.fromEntries(Object.entries(properties).filter(([name]) => !isAccumulator(name)));
 }
 
 /** Undefined: the list has no values. */
 export function computedValue(computation: Computation, properties: Properties): number | undefined {
-  const [count, sum] = tallyIn(computation, properties);
+  const [count, sum] = accumulatorIn(computation, properties);
   if (count === 0) return undefined;
   if (computation.kind === 'count') return count;
   return computation.kind === 'sum' ? Number(sum) : Number(sum) / count;
 }
 
-/** Takes one value out of a tally, and another one into it. Null: none. */
+/** Takes one value out of an accumulator, and another one into it. Null: none. */
 export function exchanged(
-  [count, sum]: Tally,
+  [count, sum]: Accumulator,
   { before, now }: { readonly before: number | null; readonly now: number | null },
-): Tally {
+): Accumulator {
   if (before === now) return [count, sum];
   const values = count - (before === null ? 0 : 1) + (now === null ? 0 : 1);
   return [values, exactSum([sum, String(-(before ?? 0)), String(now ?? 0)])];

@@ -1,23 +1,22 @@
 /** Turns `where` and the orders, as clients give them, into conditions on the values of indexes (`indexed-query.ts`). */
-import { notComputedYet } from './computed/progress.ts';
-import type { AssociationDeclaration, Computation, EntityDeclaration, PropertyDeclaration } from './declarations.ts';
-import type { JsonValue } from './entity.ts';
-import { GraphError } from './errors.ts';
-import type { AssociationType, EntityId } from './identifiers.ts';
+import { notComputedYet } from '../computed/progress.ts';
+import type { AssociationDeclaration, Computation, EntityDeclaration, PropertyDeclaration } from '../declarations.ts';
+import type { JsonValue } from '../entity.ts';
+import { GraphError } from '../errors.ts';
+import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { Condition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
 import {
   absentValue,
   entityTimes,
   lastCharacter,
-  sameTexts,
-  sortedBeginning,
   sortedCharactersMax,
   sortForm,
   valueForm,
   valuePrefix,
   type IndexForm,
 } from './property-indexes.ts';
-import { propertyName, shownProperties, storedValue } from './schema-names.ts';
+import { sameTexts, sortedBeginning } from './sorted-text.ts';
+import { propertyName, shownProperties, storedValue } from '../schema-names.ts';
 
 /** The conditions of a client, by the names of properties, associations and operators. */
 export type Where = Readonly<Record<string, unknown>>;
@@ -96,7 +95,7 @@ export function ordersIn(asked: Filterable, orders: readonly OrderBy[], formOf: 
       );
     return given.map(([name, direction]) => {
       const property = propertyNamed(asked, name);
-      return { ...placeOf(property, formOf(property.property)), isDescending: direction === 'DESC' };
+      return { ...indexOf(property, formOf(property.property)), isDescending: direction === 'DESC' };
     });
   });
   const isRepeated = ({ property, isOfAssociation }: IndexOrder, place: number): boolean =>
@@ -179,7 +178,7 @@ class WhereReader {
       const ranges = isExact
         ? [sameValues(found.property, operator, value)]
         : rangesOf(found.property, { operator, value, form });
-      return ranges.map((range) => ({ ...range, ...placeOf(found, form) }));
+      return ranges.map((range) => ({ ...range, ...indexOf(found, form) }));
     });
   }
 
@@ -234,7 +233,7 @@ export function propertyNamed({ properties, isComputed }: Filterable, name: stri
   return found;
 }
 
-function placeOf(
+function indexOf(
   { isOfAssociation }: ListProperty,
   { key }: IndexForm,
 ): Pick<IndexCondition, 'property' | 'isOfAssociation'> {

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { PropertyDeclaration, PropertyKind } from './declarations.ts';
+import type { PropertyDeclaration, PropertyKind } from '../declarations.ts';
 import { indexValue, sortedCharactersMax } from './property-indexes.ts';
 
 const propertyOf = (kind: PropertyKind): PropertyDeclaration => ({

@@ -1,9 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { emptyTally, exchanged, type Tally } from './tally.ts';
+import { emptyAccumulator, exchanged, type Accumulator } from './accumulator.ts';
 
-const added = (tally: Tally, now: number): Tally => exchanged(tally, { before: null, now });
-const removed = (tally: Tally, before: number): Tally => exchanged(tally, { before, now: null });
+const added = (accumulator: Accumulator, now: number): Accumulator => exchanged(accumulator, { before: null, now });
+const removed = (accumulator: Accumulator, before: number): Accumulator =>
+  exchanged(accumulator, { before, now: null });
 
 test.each([
   [[0.1, 0.2], 0.3],
@@ -12,7 +13,7 @@ test.each([
   [[5e-324, -0], 5e-324],
   [[-1.5, 1e-7], -1.4999999],
 ])('the sum of %j is %d', (values, sum) => {
-  const [count, text] = values.reduce(added, emptyTally);
+  const [count, text] = values.reduce(added, emptyAccumulator);
   expect([count, Number(text)]).toEqual([values.length, sum]);
 });
 
@@ -20,8 +21,8 @@ test('values that came and went leave no trace, in whatever order', () => {
   const numbers = fc.array(fc.double({ noNaN: true, noDefaultInfinity: true }));
   fc.assert(
     fc.property(numbers, numbers, (staying, passing) => {
-      const all = [...passing, ...staying.toReversed()].reduce(added, emptyTally);
-      expect(passing.reduce(removed, all)).toEqual(staying.reduce(added, emptyTally));
+      const all = [...passing, ...staying.toReversed()].reduce(added, emptyAccumulator);
+      expect(passing.reduce(removed, all)).toEqual(staying.reduce(added, emptyAccumulator));
     }),
   );
 });

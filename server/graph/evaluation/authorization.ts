@@ -5,18 +5,20 @@
  */
 import type { CacheKey } from '../cache-key.ts';
 import { declaredAssociation, declaredInverse } from '../declarations.ts';
-import type { AccessPath, AccessRules, AccessStep, Allowed, EntityRight, SubjectProperty } from '../declarations.ts';
+import type { AccessPath, AccessRules, Allowed, EntityRight } from '../access-rules.ts';
 import type { Entity } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { associationName, entityTypeName, propertyName } from '../schema-names.ts';
-import { keyBytesMax } from '../limits.ts';
-import { spellingsOf } from '../key-text.ts';
+import { subjectEntity, isReached } from './access-paths.ts';
 import type { Command, EntityReference, Operation } from './command.ts';
-import { KeysMissing, nameOf, Refusal, type GraphView, type GraphOverlay, type GraphDraft } from './graph-draft.ts';
+import { type GraphDraft } from './graph-draft.ts';
+import { nameOf, Refusal } from './refusal.ts';
+import { type GraphOverlay } from './graph-overlay.ts';
+import { KeysMissing, type GraphView } from './graph-view.ts';
 
 /** An association, from the end whose field has the rules. */
-interface JudgedEdge {
+interface ChangedEdge {
   readonly act: 'add' | 'remove';
   readonly type: AssociationType;
   readonly from: EntityReference;
@@ -28,7 +30,7 @@ interface JudgedEdge {
 /** By how much the clock of a client may be ahead. */
 const clockErrorMsMax = 60_000;
 
-export class CommandJudge {
+export class CommandAuthorization {
   /** Entities that the command names and the subject may not read. For the subject they do not exist. */
   readonly hidden = new Set<EntityId>();
   readonly #draft: GraphDraft;
@@ -42,7 +44,7 @@ export class CommandJudge {
   /** Entities that the command changes, as they were before it. */
   readonly #changed = new Map<EntityId, Entity>();
   /** Associations of new entities. Their paths can only be followed at the end. */
-  readonly #ofCreated: (JudgedEdge & { readonly paths: readonly AccessPath[] })[] = [];
+  readonly #ofCreated: (ChangedEdge & { readonly paths: readonly AccessPath[] })[] = [];
   /** The entity of the subject: before the command, then after it. */
   #subject: EntityId | null = null;
   #hadSubject = false;
@@ -57,7 +59,7 @@ export class CommandJudge {
   }
 
   /** Call it before the draft changes. Throws Refusal, and KeysMissing with all that the view lacks. */
-  judgeBefore(): void {
+  authorizeBefore(): void {
     this.#findSubject();
     this.#hadSubject = this.#subject !== null;
     for (const operation of this.#operations) this.#judge(operation);
@@ -65,7 +67,7 @@ export class CommandJudge {
   }
 
   /** Call it when all operations are evaluated. Throws as before. */
-  judgeAfter(results: readonly OperationResult[]): void {
+  authorizeAfter(results: readonly OperationResult[]): void {
     this.#findSubject();
     for (const { id, type } of results) if (id !== null && type) this.#judgeCreated(id);
     for (const [id, before] of this.#changed) this.#judgeChanged(id, before);
@@ -176,13 +178,13 @@ export class CommandJudge {
     }
   }
 
-  #changeEdge(edge: JudgedEdge): void {
+  #changeEdge(edge: ChangedEdge): void {
     this.#see(edge.from);
     this.#see(edge.to);
     this.#judgeEdge(edge);
   }
 
-  #judgeEdge(edge: JudgedEdge): void {
+  #judgeEdge(edge: ChangedEdge): void {
     const { associations } = this.#rules;
     const { act, type, from, to } = edge;
     const declaration = declaredAssociation(this.#draft.declarations, type);
@@ -206,7 +208,7 @@ export class CommandJudge {
     return associations.has(type) || (inverse !== null && associations.has(inverse));
   }
 
-  #judgeStated(edge: JudgedEdge, paths: readonly AccessPath[]): void {
+  #judgeStated(edge: ChangedEdge, paths: readonly AccessPath[]): void {
     const isHidden = [edge.from, edge.to].some((end) => typeof end === 'number' && this.hidden.has(end));
     // The evaluation refuses with NOT_FOUND.
     if (isHidden && edge.isImplied !== true) return;
@@ -248,7 +250,7 @@ export class CommandJudge {
   }
 
   #isOpen(
-    edge: JudgedEdge,
+    edge: ChangedEdge,
     paths: readonly AccessPath[],
     idOf: (reference: EntityReference) => EntityId,
   ): boolean | undefined {
@@ -263,7 +265,7 @@ export class CommandJudge {
     return isKnown ? false : undefined;
   }
 
-  #refuseEdge({ act, type, from, to, isImplied = false }: JudgedEdge): void {
+  #refuseEdge({ act, type, from, to, isImplied = false }: ChangedEdge): void {
     const { declarations } = this.#draft;
     const declaration = declaredAssociation(declarations, type);
     const { fromType, toType } = declaration;
@@ -305,7 +307,7 @@ export class CommandJudge {
   }
 }
 
-function startOf({ from, to }: JudgedEdge, { isFromTarget }: AccessPath): EntityReference {
+function startOf({ from, to }: ChangedEdge, { isFromTarget }: AccessPath): EntityReference {
   return isFromTarget ? to : from;
 }
 
@@ -323,81 +325,4 @@ function noting(view: GraphOverlay, missing: CacheKey[]): GraphView {
     list: (from, type, length) =>
       noted(view.list(from, type, length), { kind: 'list', from, type, length: view.lengthBelow(from, type, length) }),
   };
-}
-
-/** The part of the graph by which rules are judged. `undefined`: not known yet. */
-export type JudgedView = Pick<GraphView, 'entity' | 'unique' | 'association' | 'list'>;
-
-/**
- * Whether one of the paths leads from the entity to the subject. Undefined: the view does not know enough yet. All paths are followed as far
- * as the view knows them, so that what is missing can be loaded together.
- */
-export function isReached(
-  view: JudgedView,
-  paths: readonly AccessPath[],
-  { from, subject }: { readonly from: EntityId; readonly subject: EntityId },
-): boolean | undefined {
-  let isKnown = true;
-  for (const path of paths) {
-    const leads = leadsTo(view, path, from, subject);
-    if (leads === true) return true;
-    if (leads === undefined) isKnown = false;
-  }
-  return isKnown ? false : undefined;
-}
-
-/** Where a path goes on after a list, it follows the newest entries, and no more entities than this at once. */
-export const followedMax = 100;
-
-function leadsTo(view: JudgedView, { steps }: AccessPath, from: EntityId, subject: EntityId): boolean | undefined {
-  let at = from;
-  for (const [place, { type, single }] of steps.entries()) {
-    if (!single) return leadsThrough(view, steps.slice(place), [at], subject);
-    const prefix = view.list(at, type, 1);
-    if (prefix === undefined) return undefined;
-    const [edge] = prefix.edges;
-    if (edge === undefined) return false;
-    at = edge.to;
-  }
-  return at === subject;
-}
-
-/** The same from several entities. */
-function leadsThrough(
-  view: JudgedView,
-  [step, ...others]: readonly AccessStep[],
-  from: readonly EntityId[],
-  subject: EntityId,
-): boolean | undefined {
-  if (step === undefined) return from.includes(subject);
-  const { type, single } = step;
-  if (!single && others.length === 0) {
-    // The last list may be long, so the edge itself is looked up.
-    const edges = from.map((id) => view.association(id, type, subject));
-    return edges.some((edge) => edge) || (edges.includes(undefined) ? undefined : false);
-  }
-  const length = single ? 1 : followedMax;
-  const lists = from.map((id) => view.list(id, type, length));
-  if (lists.includes(undefined)) return undefined;
-  const ends = new Set(lists.flatMap((list) => list?.edges.slice(0, length).map(({ to }) => to) ?? []));
-  return leadsThrough(view, others, [...ends].slice(0, followedMax), subject);
-}
-
-/** The entity that the subject of a token stands for; null: there is none (yet). Undefined: the view does not know it yet. */
-export function subjectEntity(
-  view: Pick<JudgedView, 'entity' | 'unique'>,
-  { property, space, type }: SubjectProperty,
-  subject: string | null,
-): EntityId | null | undefined {
-  if (subject === null || Buffer.byteLength(subject) > keyBytesMax) return null;
-  const spellings = spellingsOf(subject);
-  const ids = spellings.map((spelling) => view.unique(space, spelling));
-  if (ids.includes(undefined)) return undefined;
-  const id = ids.find((each) => typeof each === 'number');
-  if (id === undefined) return null;
-  // While another property becomes the key, the stored keys are still values of the former one.
-  const entity = view.entity(id);
-  if (entity === undefined) return undefined;
-  const value = entity?.type === type ? entity.properties[property] : undefined;
-  return typeof value === 'string' && spellings.includes(value) ? id : null;
 }

@@ -2,12 +2,12 @@
  * Answers indexed queries by looking at entities one by one: for clients that may read only a part of the graph, and for tests, where it is
  * compared with the databases.
  */
-import type { ListPrefix } from './cache-key.ts';
-import { oncePer } from './once-per.ts';
-import type { Declarations, PropertyDeclaration } from './declarations.ts';
-import type { Association, Entity } from './entity.ts';
-import { assert, GraphError } from './errors.ts';
-import type { AssociationType, EntityId } from './identifiers.ts';
+import type { ListPrefix } from '../cache-key.ts';
+import { oncePer } from '../once-per.ts';
+import type { Declarations, PropertyDeclaration } from '../declarations.ts';
+import type { Association, Entity } from '../entity.ts';
+import { assert, GraphError } from '../errors.ts';
+import type { AssociationType, EntityId } from '../identifiers.ts';
 import type {
   AssociatedCondition,
   Condition,
@@ -17,8 +17,8 @@ import type {
   IndexCondition,
 } from './indexed-query.ts';
 import { absentValue, indexedProperties, numberOf, valueOfEntity, type IndexForm } from './property-indexes.ts';
-import { valueIn } from './schema-names.ts';
-import { sortInSteps, type Steps } from './answers/steps.ts';
+import { valueIn } from '../schema-names.ts';
+import { sortInSteps, type Steps } from './steps.ts';
 
 /** Undefined: the value is not known yet. */
 export interface ScannedGraph {

@@ -3,7 +3,9 @@
 import { createHash } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { foldingVersion, foldLetters, nearWords, indexWords, queryWords, wordsPerEntityMax } from './word-search.ts';
+import { foldingVersion, foldLetters } from './fold-letters.ts';
+import { indexWords, queryWords, wordsPerEntityMax } from './search-words.ts';
+import { nearWords } from './near-words.ts';
 
 function finds(text: string, name: string): boolean {
   const words = indexWords([name]);

@@ -1,6 +1,6 @@
 /** Reading the keys of a whole table, page by page. Nodes preload their caches by it. */
-import type { EntityId, EntityType } from './identifiers.ts';
-import { schemaEntityType } from './stored-schema.ts';
+import type { EntityId, EntityType } from '../identifiers.ts';
+import { schemaEntityType } from '../stored-schema.ts';
 
 /** Entities, the counts of lists that are not empty, unique keys, and idempotency keys. */
 export const pagedTables = ['entities', 'counts', 'keys', 'mutations'] as const;

@@ -5,17 +5,17 @@
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Command } from './evaluation/command.ts';
-import { evaluate, type Evaluation } from './evaluation/evaluate.ts';
-import { KeysMissing } from './evaluation/graph-draft.ts';
-import { idsPerEntryMax, type EntityId, type LogIndex } from './identifiers.ts';
-import { commandOf, commandSketch, type CommandSketch } from './testing/arbitrary-command.ts';
-import { checkGraph } from './testing/check-graph.ts';
-import { GraphModel } from './testing/graph-model.ts';
-import { PartialView } from './testing/partial-view.ts';
-import { ReplayedGraph } from './testing/replayed-graph.ts';
-import { socialDeclarations as declarations } from './testing/social-declarations.ts';
-import { validateCommand } from './evaluation/validate.ts';
+import type { Command } from './command.ts';
+import { evaluate, type Evaluation } from './evaluate.ts';
+import { KeysMissing } from './graph-view.ts';
+import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts';
+import { commandOf, commandSketch, type CommandSketch } from '../testing/arbitrary-command.ts';
+import { checkGraph } from '../testing/check-graph.ts';
+import { GraphModel } from '../testing/graph-model.ts';
+import { PartialView } from '../testing/partial-view.ts';
+import { ReplayedGraph } from '../testing/replayed-graph.ts';
+import { socialDeclarations as declarations } from '../testing/social-declarations.ts';
+import { validateCommand } from './validate.ts';
 
 test('a command changes the graph as the model says, whatever came before it', () => {
   const seen = new Map<string, number>();

@@ -2,9 +2,9 @@ import type { StoreResult } from '../cache-key.ts';
 import { isOneOf, type Declarations } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
-import { ordersOf, touchedBy, type AnyIndexedQuery, type IndexedList } from '../indexed-query.ts';
-import { indexedProperties } from '../property-indexes.ts';
-import { compareLists, groupsOf, indexedValue, noOthers, Scan, type Scanned, type ScannedGraph } from '../scan.ts';
+import { ordersOf, touchedBy, type AnyIndexedQuery, type IndexedList } from './indexed-query.ts';
+import { indexedProperties } from './property-indexes.ts';
+import { compareLists, groupsOf, indexedValue, noOthers, Scan, type Scanned, type ScannedGraph } from './scan.ts';
 import { atOnce, sortInSteps, type Steps } from './steps.ts';
 
 type Declared = Pick<Declarations, 'entities'> & Partial<Pick<Declarations, 'associations'>>;

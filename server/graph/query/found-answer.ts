@@ -1,11 +1,14 @@
 import type { StoreResult } from '../cache-key.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
-import { compareValues } from '../scan.ts';
+import { compareValues } from './scan.ts';
 import { valueIn } from '../schema-names.ts';
 import { atOnce, sortInSteps, type Steps } from './steps.ts';
-import { findStages, indexParts, nearWords, indexWords, partBeginning, queryWords } from '../word-search.ts';
-import type { FindCountQuery, FindPlace, FindQuery, SearchedType, QueryWord, WordOptions } from '../word-search.ts';
+import { findStages } from './word-search.ts';
+import { indexParts, indexWords, partBeginning, queryWords } from './search-words.ts';
+import { nearWords } from './near-words.ts';
+import type { FindCountQuery, FindPosition, FindQuery, SearchedType } from './word-search.ts';
+import type { QueryWord, WordOptions } from './search-words.ts';
 
 /** The answer that a database gives to a search, found by checking every entity: for few entities, and to test databases. */
 export function foundAnswer(...asked: Parameters<typeof foundSteps>): StoreResult {
@@ -48,8 +51,8 @@ export function* foundSteps(
   const counts = asked.map(({ count }) => count);
   // The frequencies may have been others for the page before, and the order depends on them.
   const by = after?.stage === 'words' || after?.stage === 'beginnings' ? after.by : counts.indexOf(Math.min(...counts));
-  const compare = (left: FindPlace, right: FindPlace): number => comparePlaces(left, right, query);
-  const places: FindPlace[] = [];
+  const compare = (left: FindPosition, right: FindPosition): number => comparePlaces(left, right, query);
+  const places: FindPosition[] = [];
   for (const { id, words, parts } of all) {
     const place = query.isNear
       ? nearPlace(words, parts, asked)
@@ -62,7 +65,7 @@ export function* foundSteps(
   return { kind: 'found', places: sorted.slice(0, query.length), isPartial: false };
 }
 
-type Place = Omit<FindPlace, 'id'>;
+type Place = Omit<FindPosition, 'id'>;
 
 function exactPlace(
   words: readonly string[],
@@ -110,7 +113,7 @@ function beginsWith(text: string): (word: string) => boolean {
   return (word) => word.startsWith(text);
 }
 
-function comparePlaces(left: FindPlace, right: FindPlace, { ofPosts = false }: WordOptions): number {
+function comparePlaces(left: FindPosition, right: FindPosition, { ofPosts = false }: WordOptions): number {
   return (
     findStages.indexOf(left.stage) - findStages.indexOf(right.stage) ||
     left.by - right.by ||

@@ -1,6 +1,6 @@
-import type { ListPrefix, StoreQuery } from './cache-key.ts';
-import type { Association } from './entity.ts';
-import { comparePositions } from './opaque-text.ts';
+import type { ListPrefix, StoreQuery } from '../cache-key.ts';
+import type { Association } from '../entity.ts';
+import { comparePositions } from '../opaque-text.ts';
 
 /** Answers the query for a page as a database would. `edges`: the whole list. */
 export function pageOfList(

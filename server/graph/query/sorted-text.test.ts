@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { sameTexts, sortedBeginning, sortedText } from './property-indexes.ts';
+import { sameTexts, sortedBeginning, sortedText } from './sorted-text.ts';
 
 const compare = (one: string, other: string): number =>
   Buffer.compare(Buffer.from(sortedText(one)), Buffer.from(sortedText(other)));

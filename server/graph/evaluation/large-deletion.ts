@@ -1,0 +1,142 @@
+/** Deletes an entity in several commits, if it has too many edges or dependents for one. */
+import { associationsFrom, dependentsOn, isBound, inverseTypes, keySpaces } from '../declarations.ts';
+import type { Declarations, Dependents } from '../declarations.ts';
+import { followComputed } from '../computed/follow-changes.ts';
+import { computationsOf } from '../computed/progress.ts';
+import type { Entity } from '../entity.ts';
+import { assert } from '../errors.ts';
+import type { EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
+import type { Effect } from '../payload/log-payload.ts';
+import { deletionStepEffectsMax } from '../limits.ts';
+import { removeBareEntity, removeWhole } from './deletion.ts';
+import { countKeys, edgesCount, hasDependents } from './dependents.ts';
+import { GraphDraft } from './graph-draft.ts';
+import type { GraphView } from './graph-view.ts';
+import { afterCommand } from './graph-module.ts';
+import { heldKeys } from './unique-keys.ts';
+
+/** The prefix of the key of a deletion that no client requested: the entity depended on a deleted one. */
+export const ownDeletionKey = '__Deletion:';
+/** How many dependents one step looks at. */
+const dependentsPerStepMax = 100;
+/** A dependent with more edges than this is deleted in separate steps. */
+const smallDependentEdgesMax = 20;
+/** The most effects that it takes to remove an entity without edges, and its keys. */
+function bareEffects(declarations: Declarations, type: EntityType): number {
+  const declaration = declarations.entities.get(type);
+  return 2 + (declaration === undefined ? 0 : keySpaces(declaration).length);
+}
+
+/**
+ * The next commit in the deletion of a marked entity. It removes the newest edges, as many as fit, each with its inverse and both counts.
+ * The commit that removes the last edges also removes the entity and its key, and is `finished`. Throws KeysMissing for values that the
+ * view does not know.
+ * The log record has the entity's `deletingKey` as its key. Its outcome is `pending`, and `done` when `finished`.
+ */
+export function deletionStep(options: {
+  readonly view: GraphView;
+  readonly id: EntityId;
+  readonly declarations: Declarations;
+  readonly index: LogIndex;
+  readonly now: TimeMs;
+  readonly effectsMax?: number;
+  /** How many edges of one list the step removes at most. */
+  readonly edgesMax?: number;
+  /** Called with the whole step. It may add effects. */
+  readonly onChanged?: ((draft: GraphDraft) => void) | undefined;
+}): { readonly effects: readonly Effect[]; readonly finished: boolean } {
+  // With computed properties, each edge may bring the whole entity at its other end into the entry.
+  const share = computationsOf(options.declarations).length === 0 ? 1 : 1 / 2;
+  const { effectsMax = share * deletionStepEffectsMax, edgesMax = Infinity } = options;
+  const draft = new GraphDraft(options);
+  const entity = draft.entity(options.id);
+  assert(entity !== null && entity.deletingKey !== null, `entity ${options.id} is not marked as being deleted`);
+  // One by one, each unknown value would be a read of the database.
+  const declaration = options.declarations.entities.get(entity.type);
+  draft.need([...countKeys(draft, entity), ...(declaration === undefined ? [] : heldKeys(declaration, entity))]);
+  const room = { effectsMax: effectsMax - bareEffects(draft.declarations, entity.type), edgesMax };
+  const edgesLeft = removeNewestEdges(draft, entity, room);
+  if (!edgesLeft) removeBareEntity(draft, entity);
+  const { length } = draft.takeEffects();
+  assert(length <= effectsMax, `${length} effects in one step of a deletion`);
+  followComputed(draft, options.view);
+  options.onChanged?.(draft);
+  afterCommand(draft, options.view, null);
+  return { effects: draft.takeEffects(), finished: !edgesLeft };
+}
+
+interface StepSize {
+  readonly effectsMax: number;
+  readonly edgesMax: number;
+}
+
+/** Returns true if some edges are left for the next step. */
+function removeNewestEdges(draft: GraphDraft, entity: Entity, size: StepSize): boolean {
+  const { edgesMax, effectsMax } = size;
+  const cascading = dependentsOn(draft.declarations, entity.type).filter(({ rule }) => rule === 'CASCADE');
+  for (const dependents of cascading) if (removeDependents(draft, { entity, dependents, ...size })) return true;
+  for (const declaration of associationsFrom(draft.declarations, entity.type)) {
+    const count = draft.count(entity.id, declaration.type);
+    if (count === 0) continue;
+    // Each edge is one effect here, and two for each inverse: the edge and its count. The entity's own count adds one, whatever the number
+    // of edges.
+    const effectsPerEdge = 1 + 2 * inverseTypes(declaration).length;
+    const fitting = Math.max(0, Math.floor((effectsMax - draft.effectsCount - 2) / effectsPerEdge));
+    const length = Math.min(count, fitting, edgesMax);
+    if (length === 0) return true;
+    const edges = draft.list(entity.id, declaration.type, length).edges.slice(0, length);
+    assert(
+      edges.length === length,
+      `${count} ${declaration.type} from ${entity.id} are counted and ${edges.length} found`,
+    );
+    const others = edges.map(({ to }) => to);
+    draft.removeEdges(entity.id, declaration, others);
+    if (length < count) return true;
+  }
+  return false;
+}
+
+/**
+ * Removes the newest dependents of one list, as many as fit. A dependent with many edges, or with dependents, is only marked and removed
+ * from the list; its deletion continues separately. One whose type has left the association is only removed from the list. Returns true if
+ * some are left for the next step.
+ */
+function removeDependents(
+  draft: GraphDraft,
+  options: StepSize & { readonly entity: Entity; readonly dependents: Dependents },
+): boolean {
+  const { edgesMax, effectsMax, entity } = options;
+  const { association, inverse } = options.dependents;
+  const count = draft.count(entity.id, association.type);
+  if (count === 0) return false;
+  const length = Math.min(count, dependentsPerStepMax, edgesMax);
+  const ids = draft.list(entity.id, association.type, length).edges.slice(0, length);
+  draft.need(ids.map(({ to }) => ({ kind: 'entity', id: to })));
+  const dependents = ids.flatMap(({ to }) => (to === entity.id ? [] : (draft.entity(to) ?? [])));
+  draft.need(dependents.flatMap((dependent) => countKeys(draft, dependent)));
+  const small: Entity[] = [];
+  const others: Entity[] = [];
+  let effects = draft.effectsCount;
+  for (const dependent of dependents) {
+    const edges = edgesCount(draft, dependent);
+    const isSmall =
+      isBound(inverse, dependent.type) &&
+      dependent.deletingKey === null &&
+      edges <= smallDependentEdgesMax &&
+      !hasDependents(draft, [dependent]);
+    // The entity, its keys and its edge here with both counts; then each of its edges with its inverses and their counts.
+    effects += 6 + (isSmall ? bareEffects(draft.declarations, dependent.type) + 6 * edges : 0);
+    if (effects > effectsMax) break;
+    (isSmall ? small : others).push(dependent);
+  }
+  removeWhole(draft, small);
+  draft.removeEdges(
+    entity.id,
+    association,
+    others.map(({ id }) => id),
+  );
+  for (const other of others)
+    if (other.deletingKey === null && isBound(inverse, other.type))
+      draft.putEntity({ ...other, deletingKey: `${ownDeletionKey}${other.id}` }, { created: false });
+  return small.length + others.length < dependents.length || length < count;
+}

@@ -1,0 +1,31 @@
+import type { EntityId } from '../identifiers.ts';
+import { typesIn } from '../declarations.ts';
+import type { Declarations } from '../declarations.ts';
+import { type ErrorCode } from '../errors.ts';
+import { encodeGlobalId } from '../opaque-text.ts';
+import { entityTypeName } from '../schema-names.ts';
+
+/** Thrown inside `evaluate` by an operation that the graph does not allow; it becomes the outcome of the whole command. */
+export class Refusal extends Error {
+  override readonly name = 'Refusal';
+  readonly code: ErrorCode;
+  /** For clients that are bound by rules: it tells nothing of what they may not read. */
+  readonly messageForSubjects: string;
+
+  constructor(code: ErrorCode, message: string, messageForSubjects = message) {
+    super(message);
+    this.code = code;
+    this.messageForSubjects = messageForSubjects;
+  }
+}
+
+/** The name of an entity as clients know it, for the messages of refusals. `type`: one of several if it is not known. */
+export function nameOf(
+  declarations: Declarations,
+  { type, id }: { readonly type: string; readonly id: EntityId },
+): string {
+  const [first = type, ...others] = typesIn(type);
+  return others.length === 0
+    ? `${entityTypeName(declarations, type)} ${encodeGlobalId(first, id)}`
+    : `${entityTypeName(declarations, type)} with this id`;
+}

@@ -1,0 +1,158 @@
+/** Splits texts into the words by which entities are found: those of an entity for the index, and those of a query. */
+import { partsOf, tagsIn } from '../posts/post-text.ts';
+import { apostrophe, foldLetters, foldOtherSpelling } from './fold-letters.ts';
+
+/** The most rows that an entity has in the index. Its further words are not found. */
+export const wordsPerEntityMax = 500;
+/** The most words of a query that count; the longest ones. */
+const queryWordsMax = 5;
+const wordCharactersMax = 64;
+/** Longer texts are read only so far. It is enough for `wordsPerEntityMax` words. */
+const textCharactersMax = 20_000;
+const queryCharactersMax = 1_000;
+
+/**
+ * Letters of scripts that put no spaces between words, and of Korean, which puts none between parts of a name. Where their words begin is known
+ * only from dictionaries, which change. So each letter may begin a word.
+ */
+const scripts = ['Han', 'Hira', 'Kana', 'Hang', 'Thai', 'Laoo', 'Khmr', 'Mymr']
+  .map((name) => `\\p{scx=${name}}`)
+  .join('');
+const unspaced = `[[[\\p{L}\\p{M}\\p{N}]&&[${scripts}]]--[${apostrophe}]]`;
+const word = new RegExp(`${unspaced}+|[[\\p{L}\\p{M}\\p{N}]--${unspaced}]+`, 'gv');
+const hasUnspaced = new RegExp(unspaced, 'v');
+/** No letter of these scripts comes before those of Thai. */
+const firstUnspaced = '\u0e00';
+/** Between the parts of a name in these scripts, which many people write without it. */
+const gap = new RegExp(`(?<=${unspaced})[\\s·・‧]+(?=${unspaced})`, 'gv');
+/** A letter with its marks; in Korean a syllable, which is folded to the letters of which it consists. */
+const syllable = /[\u1100-\u115f][\u1160-\u11ff]*|\P{M}\p{M}*/gu;
+/** Where a word may begin anywhere, the index holds so many letters from each place on. */
+const syllablesMax = 8;
+
+export interface QueryWord {
+  readonly text: string;
+  /** The same word in the other spelling of its letters; null if there is none. */
+  readonly otherSpelling: string | null;
+  /** Whether it belongs to a script without spaces. */
+  readonly isUnspaced: boolean;
+}
+
+/** The sign is also put at the end, so that `#boat` does not find `#boathouse`. */
+function tagWord(tag: string): string {
+  const folded = foldLetters(tag);
+  return shortened(folded, wordCharactersMax - 1) + folded.charAt(0);
+}
+
+export interface WordOptions {
+  /** See `SearchedType`. */
+  readonly ofPosts?: boolean | undefined;
+}
+
+/** The words in the index for these texts. A query finds them by their beginnings. */
+export function indexWords(texts: readonly string[], { ofPosts = false }: WordOptions = {}): readonly string[] {
+  const text = texts.join('\n').slice(0, textCharactersMax);
+  const found = new Set(ofPosts ? tagsIn(text).map(tagWord) : []);
+  for (const spelling of [foldLetters(text), foldOtherSpelling(text)]) {
+    for (const each of wordsIn(spelling ?? '', { isJoined: true })) {
+      for (const part of isUnspaced(each) ? endings(each) : apostropheParts(each)) found.add(shortened(part));
+      if (found.size >= wordsPerEntityMax) return [...found].slice(0, wordsPerEntityMax);
+    }
+  }
+  return [...found];
+}
+
+/** The parts of words have a range of their own in the index: all begin with this sign. No word does, and it sorts before all letters and digits. */
+export const partSign = '+';
+const compoundLettersMin = 7;
+/** Letters before a part, and of a part. */
+const partLettersMin = 3;
+
+/**
+ * The rows for the parts of compound words: `Kreissäge` is also found as `säge`. Only dictionaries know where the parts begin, so each letter of a
+ * long word may begin one. The parts and the words together are at most `wordsPerEntityMax`. Posts have none: they are written often, and
+ * their long texts would need hundreds of rows.
+ */
+export function indexParts(words: readonly string[], { ofPosts = false }: WordOptions = {}): readonly string[] {
+  if (ofPosts) return [];
+  const parts = new Set<string>();
+  for (const each of words) {
+    if (each.length < compoundLettersMin || !/^\p{L}+$/u.test(each) || isUnspaced(each)) continue;
+    for (let place = partLettersMin; place <= each.length - partLettersMin; place += 1) {
+      if (words.length + parts.size >= wordsPerEntityMax) return [...parts];
+      parts.add(partSign + each.slice(place));
+    }
+  }
+  return [...parts];
+}
+
+/** How the parts begin by which a word is found. Null: it is too short, or of a script where each letter begins a word anyway. */
+export function partBeginning({ text, isUnspaced: isPart }: QueryWord): string | null {
+  return isPart || text.length < partLettersMin ? null : partSign + text;
+}
+
+/** The longest words first. */
+export function queryWords(text: string, { ofPosts = false }: WordOptions = {}): readonly QueryWord[] {
+  const whole = text.slice(0, queryCharactersMax);
+  const tags = ofPosts ? tagsIn(whole) : [];
+  const asked = tags.length === 0 ? whole : withoutTags(whole);
+  const others = wordsIn(foldOtherSpelling(asked) ?? '', { isJoined: false });
+  const words = wordsIn(foldLetters(asked), { isJoined: false }).flatMap((each, place): readonly QueryWord[] => {
+    if (isUnspaced(each))
+      return piecesOf(each).map((piece) => ({ text: shortened(piece), otherSpelling: null, isUnspaced: true }));
+    const text = shortened(joined(each));
+    const other = shortened(joined(others[place] ?? each));
+    return [{ text, otherSpelling: other === text ? null : other, isUnspaced: false }];
+  });
+  // Like a word of a script without spaces, a tag is found neither by its parts nor with a typing error.
+  const signed = tags.map((each) => ({ text: tagWord(each), otherSpelling: null, isUnspaced: true }));
+  const distinct = new Map([...signed, ...words].map((each) => [each.text, each]));
+  return [...distinct.values()].sort((a, b) => b.text.length - a.text.length).slice(0, queryWordsMax);
+}
+
+function withoutTags(text: string): string {
+  return partsOf(text)
+    .map((part) => (part.kind === 'tag' ? ' ' : part.text))
+    .join('');
+}
+
+/** `isJoined`: the parts of a name in a script without spaces are one word. */
+function wordsIn(folded: string, { isJoined }: { readonly isJoined: boolean }): readonly string[] {
+  // The same for most names, in a tenth of the time.
+  if (/^[\n -~]*$/.test(folded)) return folded.match(/[a-z0-9]+/g) ?? [];
+  return (isJoined ? folded.replaceAll(gap, '') : folded).match(word) ?? [];
+}
+
+/** A word has either only letters of such scripts or none. */
+function isUnspaced(each: string): boolean {
+  return each > firstUnspaced && hasUnspaced.test(each);
+}
+
+/** `山田太郎` is found by its beginning, `田太郎`, `太郎` and `郎`. */
+function endings(run: string): readonly string[] {
+  const syllables = run.match(syllable) ?? [];
+  return syllables.map((_, place) => syllables.slice(place, place + syllablesMax).join(''));
+}
+
+/** The index holds no more letters in a row, so a longer text is searched for in pieces. */
+function piecesOf(run: string): readonly string[] {
+  const syllables = run.match(syllable) ?? [];
+  const count = Math.ceil(syllables.length / syllablesMax);
+  return Array.from({ length: count }, (_, nth) => {
+    const start = Math.max(0, Math.min(nth * syllablesMax, syllables.length - syllablesMax));
+    return syllables.slice(start, start + syllablesMax).join('');
+  });
+}
+
+/** `O’Brien` is `obrien`, and `L’Hôpital` is also found as `hopital`. */
+function apostropheParts(each: string): readonly string[] {
+  return each.includes(apostrophe) ? [joined(each), ...each.split(apostrophe).slice(1)].filter(Boolean) : [each];
+}
+
+function joined(each: string): string {
+  return each.replaceAll(apostrophe, '');
+}
+
+function shortened(each: string, charactersMax = wordCharactersMax): string {
+  return each.length <= charactersMax ? each : Array.from(each).slice(0, charactersMax).join('');
+}

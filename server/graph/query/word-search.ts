@@ -1,0 +1,95 @@
+import type { Declarations, PropertyDeclaration } from '../declarations.ts';
+import type { EntityId, EntityType } from '../identifiers.ts';
+import type { Conditions } from './indexed-query.ts';
+import { GraphError } from '../errors.ts';
+import { decodeIndexCursor, encodeIndexCursor } from '../opaque-text.ts';
+
+/** An entity type whose entities are found by the words of some properties (`@search`). */
+export interface SearchedType {
+  readonly type: EntityType;
+  readonly properties: readonly PropertyDeclaration[];
+  /** People post these entities. Then `#boat` and `@ada` are words of their own, and the newest entity with a word comes first. */
+  readonly ofPosts?: boolean;
+}
+
+export function searchedTypes({ entities }: Pick<Declarations, 'entities'>): readonly SearchedType[] {
+  return [...entities.values()].flatMap(({ type, properties }) => {
+    const searched = [...properties.values()].filter(({ isSearched }) => isSearched === true);
+    const ofPosts = hasPosts({ entities }, type);
+    return searched.length === 0 ? [] : [{ type, properties: searched, ...(ofPosts ? { ofPosts } : {}) }];
+  });
+}
+
+/** See `SearchedType`. */
+export function hasPosts({ entities }: Pick<Declarations, 'entities'>, type: EntityType): boolean {
+  return (
+    entities
+      .get(type)
+      ?.properties.values()
+      .some(({ isPost }) => isPost === true) ?? false
+  );
+}
+
+/** The groups of results of a search, in the order in which they are listed. */
+export const findStages = ['words', 'beginnings', 'parts', 'near'] as const;
+/**
+ * `words`: entities that have all words of the query. `beginnings`: others, where every word of the query is the beginning of some word.
+ * `parts`: those where some words are only within longer ones. `near`: those that have one of the words with a typing error.
+ */
+export type FindStage = (typeof findStages)[number];
+
+/** A place in the results of a search. It stays valid while the results change. */
+export interface FindPosition {
+  readonly stage: FindStage;
+  /** The word of the query by which the index was read, as its place among `queryWords`. */
+  readonly by: number;
+  /** The word in the index. */
+  readonly word: string;
+  readonly id: EntityId;
+}
+
+interface Find {
+  readonly type: EntityType;
+  readonly text: string;
+  /** False: the stages `words` and `beginnings`. True: the stage `near`. */
+  readonly isNear: boolean;
+  /** The stage `parts`, too. Absent: not, as for nodes of earlier versions, which do not know it. */
+  readonly hasParts?: boolean;
+  /** Whether the type is one of posts: see `SearchedType`. */
+  readonly ofPosts?: boolean;
+  /** Conditions on the entities. */
+  readonly where?: Conditions;
+}
+
+/** The entities of a type that have the words of a text. */
+export interface FindQuery extends Find {
+  /** The second one has conditions. Earlier versions would ignore them, so it is another kind, which they refuse. */
+  readonly kind: 'find' | 'find-where';
+  /** Exclusive. */
+  readonly after: FindPosition | null;
+  readonly length: number;
+}
+
+/** The number of entities that such a query finds, counted up to `foundCountMax` + 1. */
+export interface FindCountQuery extends Find {
+  readonly kind: 'count-found' | 'count-found-where';
+}
+
+export const foundCountMax = 10_000;
+
+/** In cursors. The numbers never change. */
+const stageNumbers: Readonly<Record<FindStage, number>> = { words: 0, beginnings: 1, near: 2, parts: 3 };
+
+/** Clients see it as the place in a list that is sorted by a text. */
+export function encodeFindCursor({ stage, by, word, id }: FindPosition): string {
+  return encodeIndexCursor({ value: `${stageNumbers[stage]}${by}${word}`, id });
+}
+
+/** BAD_INPUT for the cursor of another kind of list. */
+export function decodeFindCursor(text: string): FindPosition {
+  const { value, id } = decodeIndexCursor(text);
+  const [, stageNumber = '', by = '', word = ''] = /^([0-3])([0-4])(.+)$/su.exec(String(value)) ?? [];
+  const stage = findStages.find((each) => String(stageNumbers[each]) === stageNumber);
+  if (word === '' || stage === undefined) throw new GraphError('BAD_INPUT', 'after is not a cursor of a search');
+  return { stage, by: Number(by), word, id };
+}
