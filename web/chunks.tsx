@@ -138,11 +138,6 @@ export const Composer = inChunk(
   { isOptional: true },
 );
 const loadPictures = () => import('./social/pictures/shown-pictures.tsx');
-export const OwnAvatar = inChunk(
-  async () => (await loadPictures()).OwnAvatar,
-  ({ me }) => <Avatar of={me} />,
-  { isOptional: true },
-);
 export const PersonPicture = inChunk(
   async () => (await loadPictures()).PersonPicture,
   ({ of }) => <Avatar of={of} size="large" />,

@@ -1,6 +1,6 @@
 import { browserSupportsWebAuthn, startAuthentication, startRegistration } from '@simplewebauthn/browser';
 import { graph, connection } from './page-client.ts';
-import { askAsVisitor, type Answer, type NewSession } from './session.ts';
+import { askAsVisitor, SESSION_FIELDS, type Answer, type NewSession } from './session.ts';
 
 type CreationOptions = Parameters<typeof startRegistration>[0]['optionsJSON'];
 type RequestOptions = Parameters<typeof startAuthentication>[0]['optionsJSON'];
@@ -13,14 +13,14 @@ const site = location.hostname;
 /** Browsers have passkeys for names of hosts, not for IP addresses, and on secure pages alone. */
 export const canUsePasskeys = isSecureContext && !/^\[|^[\d.]+$/.test(site) && browserSupportsWebAuthn();
 
-/** Asks the reader for a passkey of this site, and signs in with it. `fields`: of the new session. */
-export async function signInWithPasskey(fields: string): Promise<Answer<NewSession>> {
+/** Asks the reader for a passkey of this site, and signs in with it. */
+export async function signInWithPasskey(): Promise<Answer<NewSession>> {
   const { data, errors } = await askAsVisitor<{ readonly options: RequestOptions }>(connection.origin, OPTIONS, {
     site,
   });
   if (!data) return { errors: errors ?? [] };
   const answer = await startAuthentication({ optionsJSON: data.options });
-  const query = `mutation ($answer: JSON!) { session: signInWithPasskey(answer: $answer) { ${fields} } }`;
+  const query = `mutation ($answer: JSON!) { session: signInWithPasskey(answer: $answer) { ${SESSION_FIELDS} } }`;
   return askAsVisitor(connection.origin, query, { answer });
 }
 

@@ -10,9 +10,9 @@ interface Tokens {
 
 /** Who has signed in. */
 export interface Session extends Tokens {
-  /** The name of the account. */
+  /** The name with which the reader has signed in. */
   readonly account: string;
-  readonly person: { readonly id: string; readonly name: string };
+  readonly person: { readonly id: string };
 }
 
 const STORAGE_KEY = 'instaface.session';
@@ -95,11 +95,8 @@ function withSession<Result>(act: () => Promise<Result>): Promise<Result> {
 }
 
 const TOKEN_FIELDS = 'token expiresAt renewal';
-
-/** What is asked of a new session. `isSocial`: people have a name beside that of their account. */
-export function sessionFields(isSocial: boolean): string {
-  return `${TOKEN_FIELDS} name person { id ${isSocial ? 'name' : ''} }`;
-}
+/** What is asked of a new session. */
+export const SESSION_FIELDS = `${TOKEN_FIELDS} name person { id }`;
 
 export interface Answer<Data> {
   readonly data?: Data | null;
@@ -107,9 +104,7 @@ export interface Answer<Data> {
 }
 
 export interface NewSession {
-  readonly session:
-    | (Tokens & { readonly name: string; readonly person: { readonly id: string; readonly name?: string } })
-    | null;
+  readonly session: (Tokens & Pick<Session, 'person'> & { readonly name: string }) | null;
 }
 
 /** Asks without a token, at whichever node answers. */

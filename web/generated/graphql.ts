@@ -263,6 +263,13 @@ export type PersonQueryVariables = Exact<{
 
 export type PersonQuery = { user: { bio: string | null, properties: Record<string, unknown>, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null } | null };
 
+export type PersonByIdQueryVariables = Exact<{
+  id: string;
+}>;
+
+
+export type PersonByIdQuery = { user: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
+
 export type PersonByHandleQueryVariables = Exact<{
   handle: string;
 }>;
@@ -677,6 +684,13 @@ export const PersonDocument = gql`
 }
     ${PersonHeadFragmentDoc}
 ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonQuery, PersonQueryVariables>;
+export const PersonByIdDocument = gql`
+    query PersonById($id: ID!) {
+  user(id: $id) {
+    ...PersonLine
+  }
+}
+    ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonByIdQuery, PersonByIdQueryVariables>;
 export const PersonByHandleDocument = gql`
     query PersonByHandle($handle: String!) {
   user(handle: $handle) {

@@ -7,24 +7,22 @@ import {
   isSignedIn,
   keepSession,
   replaceSession,
-  sessionFields,
+  SESSION_FIELDS,
   type Answer,
   type NewSession,
 } from '../connection/session.ts';
-import { actAs, personQuestion, useActingPerson } from '../social/actions/acting-person.ts';
+import { actAs, asStored, personQuestion, useActingPerson } from '../social/actions/acting-person.ts';
 import { ProfileFields } from '../social/actions/acting-person-dialog.tsx';
+import { usePerson } from '../social/people/use-person.ts';
 import { useIsSocial } from '../social/use-declared.ts';
 import { Modal } from '../parts/modal.tsx';
 import { Problem } from '../parts/states.tsx';
 import { showToast } from '../parts/toasts.ts';
 import { useUnsaved } from '../parts/unsaved.tsx';
 
-const signInText = (fields: string): string =>
-  `mutation ($name: String!, $password: String!) { session: signIn(name: $name, password: $password) { ${fields} } }`;
-const signUpText = (fields: string): string =>
-  `mutation ($input: CreateUserInput!, $password: String!) { session: signUp(input: $input, password: $password) { ${fields} } }`;
-const changePasswordText = (fields: string): string =>
-  `mutation ($password: String!, $next: String!) { session: changePassword(password: $password, next: $next) { ${fields} } }`;
+const SIGN_IN = `mutation ($name: String!, $password: String!) { session: signIn(name: $name, password: $password) { ${SESSION_FIELDS} } }`;
+const SIGN_UP = `mutation ($input: CreateUserInput!, $password: String!) { session: signUp(input: $input, password: $password) { ${SESSION_FIELDS} } }`;
+const CHANGE_PASSWORD = `mutation ($password: String!, $next: String!) { session: changePassword(password: $password, next: $next) { ${SESSION_FIELDS} } }`;
 
 const MISTAKES: Readonly<Record<string, string>> = {
   CONFLICT: 'This handle is taken.',
@@ -61,12 +59,8 @@ export function AccountDialog(): ReactNode {
 
 /** The page is loaded again, so that everything on it is what this person may see. Drafts survive that. */
 function enter({ name, person, ...tokens }: NonNullable<NewSession['session']>): void {
-  keepSession({ ...tokens, account: name, person: { name, ...person } });
+  keepSession({ ...tokens, account: name, person: asStored(person) });
   location.reload();
-}
-
-function useSessionFields(): string {
-  return sessionFields(useIsSocial() !== false);
 }
 
 function leave(): void {
@@ -117,7 +111,6 @@ async function begin(asked: Promise<Answer<NewSession>>): Promise<string | null>
 function SignInForm(): ReactNode {
   const { isSending, problem, send } = useAccountForm();
   const isSocial = useIsSocial() !== false;
-  const fields = sessionFields(isSocial);
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
   const id = useId();
@@ -125,7 +118,7 @@ function SignInForm(): ReactNode {
     <form
       className="fields join"
       onSubmit={(event) =>
-        send(event, () => begin(askAsVisitor(connection.origin, signInText(fields), { name: name.trim(), password })))
+        send(event, () => begin(askAsVisitor(connection.origin, SIGN_IN, { name: name.trim(), password })))
       }
     >
       <label htmlFor={id}>{isSocial ? 'Handle' : 'Name'}</label>
@@ -148,7 +141,7 @@ function SignInForm(): ReactNode {
           type="button"
           className="button"
           disabled={isSending}
-          onClick={(event) => send(event, () => begin(signInWithPasskey(fields)))}
+          onClick={(event) => send(event, () => begin(signInWithPasskey()))}
         >
           Sign in with a passkey
         </button>
@@ -158,13 +151,12 @@ function SignInForm(): ReactNode {
 }
 
 function SignUpForm(): ReactNode {
-  const fields = useSessionFields();
   const unsaved = useUnsaved('new profile', { name: '', handle: '' });
   const { isSending, problem, send } = useAccountForm();
   const [password, setPassword] = useState('');
   const input = { name: unsaved.fields.name.trim(), handle: unsaved.fields.handle.trim() };
   const signUp = async (): Promise<string | null> => {
-    const found = await begin(askAsVisitor(connection.origin, signUpText(fields), { input, password }));
+    const found = await begin(askAsVisitor(connection.origin, SIGN_UP, { input, password }));
     if (found === null) unsaved.forget();
     return found;
   };
@@ -182,6 +174,7 @@ function SignUpForm(): ReactNode {
 
 function OwnAccount(): ReactNode {
   const me = useActingPerson();
+  const name = usePerson(me)?.name ?? accountName();
   const signOutEverywhere = async (): Promise<void> => {
     const { errors } = await graph.ask({ query: 'mutation { signOutEverywhere }' });
     if (errors === undefined) leave();
@@ -189,7 +182,7 @@ function OwnAccount(): ReactNode {
   return (
     <>
       <p className="faint">
-        You are signed in as <bdi>{me?.name ?? 'somebody who was deleted'}</bdi>.
+        You are signed in as <bdi>{me === null ? 'somebody who was deleted' : name}</bdi>.
       </p>
       <details name="account">
         <summary>Change the password</summary>
@@ -217,9 +210,8 @@ function PasswordForm(): ReactNode {
   const { isSending, problem, send } = useAccountForm();
   const [password, setPassword] = useState('');
   const [next, setNext] = useState('');
-  const fields = useSessionFields();
   const change = (): Promise<string | null> => {
-    const operation = { query: changePasswordText(fields), variables: { password, next } };
+    const operation = { query: CHANGE_PASSWORD, variables: { password, next } };
     return replaceSession(connection.origin, operation, ({ data, errors }: Answer<NewSession>) => {
       if (data?.session) enter(data.session);
       return ownMistake(errors);

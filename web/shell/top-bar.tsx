@@ -4,8 +4,10 @@ import { useLayoutEffect, type ReactNode } from 'react';
 import { ClusterLight } from '../cluster/cluster-light.tsx';
 import { useClusterId } from '../cluster/telemetry/cluster-feed.ts';
 import { askWhoActs, useActingPerson } from '../social/actions/acting-person.ts';
-import { Notifications, OwnAvatar } from '../chunks.tsx';
+import { Notifications } from '../chunks.tsx';
+import { Avatar } from '../social/people/person-line.tsx';
 import { PersonPicker } from '../social/people/person-picker.tsx';
+import { usePerson } from '../social/people/use-person.ts';
 import { useIsSocial } from '../social/use-declared.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { ConnectionChip } from './connection-chip.tsx';
@@ -53,6 +55,7 @@ export function TopBar(props: { readonly offersMonitor: boolean }): ReactNode {
 function People(): ReactNode {
   const navigate = useNavigate();
   const me = useActingPerson();
+  const own = usePerson(me);
   const here = useMatches({ select: (matches) => personOf(matches.at(-1)) }) ?? me?.id ?? null;
   return (
     <>
@@ -73,12 +76,13 @@ function People(): ReactNode {
           }
         />
       </div>
-      {me === null ? null : <Notifications me={me} />}
-      {me === null ? null : (
+      {/* Both wait for the name, whose width would move the bell. */}
+      {me === null || own === undefined ? null : <Notifications me={me} />}
+      {me === null || own === undefined ? null : (
         <Link to="/u/$id" params={{ id: me.id }} className="me" title="Your profile">
           <span className="unseen">Your profile: </span>
-          <OwnAvatar me={me} />
-          <bdi className="me-text">{me.name}</bdi>
+          <Avatar of={own} />
+          <bdi className="me-text">{own?.name}</bdi>
         </Link>
       )}
       <WhoActs />

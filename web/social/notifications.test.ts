@@ -37,7 +37,7 @@ const user = {
       { node: null },
     ],
   },
-} as unknown as NonNullable<NotificationsQuery['user']>;
+} as NonNullable<NotificationsQuery['user']>;
 
 const nothing = { own: new Set<string>(), replied: null };
 
@@ -72,7 +72,7 @@ test('are also the replies of others', () => {
         { node: null },
       ],
     },
-  } as unknown as ReplyNotificationsQuery['user'];
+  } as ReplyNotificationsQuery['user'];
   const keys = noticesIn(user, { ...nothing, replied }).map(({ key }) => key);
   expect(keys).toEqual(['reply r3', 'friend bob', 'like s1 bob', 'friend cem']);
 });
@@ -90,7 +90,7 @@ test('are also mentions by others, but for replies that are listed already', () 
   const replied = {
     id: 'ada',
     statuses: { edges: [{ node: { id: 's1', replies: { edges: [reply] } } }] },
-  } as unknown as ReplyNotificationsQuery['user'];
+  } as ReplyNotificationsQuery['user'];
   const keys = noticesIn(user, { own: new Set(['bob', 'cem']), replied, mentions }).map(({ key }) => key);
   expect(keys).toEqual(['mention m3', 'reply r1', 'like s1 bob']);
 });

@@ -6,7 +6,6 @@ import {
   FriendRequestsDocument,
   MentionsDocument,
   NotificationsDocument,
-  PathEndDocument,
   ReplyNotificationsDocument,
 } from '../generated/later/graphql.ts';
 import type {
@@ -17,8 +16,8 @@ import type {
 } from '../generated/later/graphql.ts';
 import { beginningOf } from '../parts/figures.ts';
 import { Time } from '../parts/time.tsx';
-import type { PersonLineFragment } from '../generated/graphql.ts';
-import { actAs, actingPerson, onRenamed, type ActingPerson } from './actions/acting-person.ts';
+import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
+import { actAs, actingPerson, type ActingPerson } from './actions/acting-person.ts';
 import { ownFriendsOf } from './actions/own-actions.ts';
 import { Avatar } from './people/person-line.tsx';
 import { useAsksForFriends, useHaveReplies } from './use-declared.ts';
@@ -102,13 +101,13 @@ function NoticeLink({ notice, onOpen }: { readonly notice: Notice; readonly onOp
   );
 }
 
-/** The acting person with everything that notifications are about, kept up to date. A new name and a deletion are noticed as well. */
+/** The acting person with everything that notifications are about, kept up to date. So graphcache gets a new name, and a deletion is noticed. */
 function useReader(me: ActingPerson): Reader | null {
   const client = useClient();
   const [reader, setReader] = useState<Reader | null>(null);
   const checkDeletion = async (): Promise<void> => {
     // The node may not have the newest commit yet. This request asks for it.
-    const { data } = await client.query(PathEndDocument, { id: me.id }, { requestPolicy: 'network-only' });
+    const { data } = await client.query(PersonByIdDocument, { id: me.id }, { requestPolicy: 'network-only' });
     if (data?.user === null && actingPerson.get()?.id === me.id) actAs(null);
   };
   useLiveQuery({
@@ -117,7 +116,6 @@ function useReader(me: ActingPerson): Reader | null {
     onAnswer: ({ user }) => {
       setReader(user);
       if (user === null) void checkDeletion();
-      else onRenamed({ id: user.id, name: user.name });
     },
   });
   return reader?.id === me.id ? reader : null;

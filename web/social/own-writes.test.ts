@@ -1,6 +1,7 @@
 // Goal: a write stays one mutation, whatever the cluster answers before it succeeds. Method: the page's own client and actions over a
 // stubbed `fetch`; the idempotency keys that are sent are compared.
 import { beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { PersonByIdDocument } from '../generated/graphql.ts';
 import { toasts } from '../parts/toasts.ts';
 import type * as ActingPeople from './actions/acting-person.ts';
 import { Attempts } from './actions/attempts.ts';
@@ -30,6 +31,7 @@ vi.stubGlobal('fetch', (_url: string, init: { readonly body: string; readonly he
     readonly variables?: { readonly input?: { readonly idempotencyKey: string; readonly user?: string } };
   };
   const field = /\{\s*(\w+)/.exec(query)?.[1] ?? '';
+  if (field === 'user') return Promise.resolve(Response.json({ data: { user: ada } }));
   if (variables?.input === undefined)
     return Promise.resolve(Response.json({ data: { association: null, associations: null } }));
   sent.push({
@@ -48,6 +50,7 @@ vi.stubGlobal('fetch', (_url: string, init: { readonly body: string; readonly he
   return Promise.resolve(Response.json({ data: { [field]: null }, errors: [error] }));
 });
 
+const ada = { __typename: 'User', id: 'u1', handle: 'ada', name: 'Ada', properties: {} };
 const commit = { __typename: 'Commit', index: '7', leader: 'n1', term: 1, replayed: false };
 const status = { __typename: 'Status', id: 's1', text: 'Hello', createdAt: '2026-11-22T09:00:00.000Z', author: null };
 const made = {
@@ -73,7 +76,7 @@ beforeEach(() => {
   sent.length = 0;
   toasts.set([]);
   laterAnswer = 'done';
-  people.actAs({ id: 'u1', name: 'Ada' });
+  people.actAs({ id: 'u1' });
 });
 
 async function done(): Promise<void> {
@@ -128,7 +131,7 @@ test('what the cluster cannot take is taken back, and Retry repeats it under its
     await vi.advanceTimersByTimeAsync(20_000);
     const retry = toasts.get().find(({ note }) => note === 'NO_LEADER')?.retry;
     expect(actions.ownEdge('likes', 's5').isPresent).not.toBe(true);
-    people.actAs({ id: 'u2', name: 'Bob' });
+    people.actAs({ id: 'u2' });
     laterAnswer = 'done';
     retry?.();
     expect(actions.ownEdge('likes', 's5')).toEqual({ isPresent: null, isPending: false });
@@ -157,15 +160,17 @@ test('a report about an earlier person says nothing about who acts now', () => {
   const edge = { from: 'u1', type: 'likes', to: 's9', kind: 'ADDED' } as const;
   actions.reportEdge(edge);
   expect(actions.ownEdge('likes', 's9').isPresent).toBe(true);
-  people.actAs({ id: 'u2', name: 'Bob' });
+  people.actAs({ id: 'u2' });
   actions.reportEdge(edge);
   expect(actions.ownEdge('likes', 's9').isPresent).toBeNull();
 });
 
 test('an answer that comes after a change of person says whose it is', async () => {
+  const { urqlClient } = await import('../connection/page-client.ts');
+  await urqlClient.query(PersonByIdDocument, { id: ada.id });
   answers = ['done'];
   actions.setLiked('s3', true);
-  people.actAs({ id: 'u2', name: 'Bob' });
+  people.actAs({ id: 'u2' });
   await done();
   expect(toasts.get().map(({ text }) => text)).toEqual(['Liked as Ada']);
 });
@@ -175,7 +180,7 @@ test('the first like is sent once the reader has said who they are', async () =>
   answers = ['done'];
   actions.setLiked('s1', true);
   expect(sent).toEqual([]);
-  people.answerWhoActs({ id: 'u2', name: 'Bob' });
+  people.answerWhoActs({ id: 'u2' });
   await done();
   expect(sent.map(({ field, user }) => [field, user])).toEqual([['likeStatus', 'u2']]);
 });
@@ -183,7 +188,7 @@ test('the first like is sent once the reader has said who they are', async () =>
 test('nobody becomes their own friend by saying who they are', () => {
   people.actAs(null);
   actions.setFriend('u2', 'Bob', true);
-  people.answerWhoActs({ id: 'u2', name: 'Bob' });
+  people.answerWhoActs({ id: 'u2' });
   expect(sent).toEqual([]);
 });
 

@@ -4,8 +4,8 @@ import type { CSSProperties, ReactNode } from 'react';
 import type { CombinedError } from 'urql';
 import { failureOf, isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
-import { FriendPathDocument, PathEndDocument } from '../generated/later/graphql.ts';
-import type { PersonLineFragment } from '../generated/graphql.ts';
+import { FriendPathDocument } from '../generated/later/graphql.ts';
+import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
 import { colourOf, turnOf } from '../parts/colours.ts';
 import { countOf } from '../parts/figures.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
@@ -66,7 +66,7 @@ interface PathEndProps {
 }
 
 function PathEnd({ label, id, onPick }: PathEndProps): ReactNode {
-  const [result] = useSteadyQuery({ query: PathEndDocument, variables: { id: id ?? '' }, pause: id === null });
+  const [result] = useSteadyQuery({ query: PersonByIdDocument, variables: { id: id ?? '' }, pause: id === null });
   const person = result.data?.user ?? null;
   return (
     <div className="path-end">

@@ -175,7 +175,7 @@ function OthersActs(props: { readonly person: PersonHeadFragment; readonly me: A
         </Link>
       )}
       {isOfAccounts ? null : (
-        <button type="button" className="button" onClick={() => actAs({ id: person.id, name: person.name })}>
+        <button type="button" className="button" onClick={() => actAs(person)}>
           Switch to <bdi>{person.name.split(' ')[0]}</bdi>
         </button>
       )}

@@ -22,12 +22,14 @@ import { askWhoActs, useActingPerson } from './actions/acting-person.ts';
 import { NewPill, useLiveList, type LiveList } from './lists/live-list.tsx';
 import { PagedList } from './lists/paged-list.tsx';
 import { PersonLine } from './people/person-line.tsx';
+import { usePerson } from './people/use-person.ts';
 import { StatusCard } from './lists/status-card.tsx';
 import { useStatusesPosted, useLiveQuery } from './use-changes.ts';
 
 /** Recent statuses, the people with the most friends, and a button that opens a random person. */
 export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): ReactNode {
   const me = useActingPerson();
+  const name = usePerson(me)?.name ?? '';
   const reader = isOfFriends ? me : null;
   const list = useLiveList(reader?.id ?? '');
   return (
@@ -49,7 +51,7 @@ export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): R
           {reader === null ? <RecentStatuses list={list} /> : <Feed id={reader.id} list={list} />}
         </section>
         <aside className="page-aside" aria-labelledby="most-connected">
-          {me === null ? null : <EgoPreview id={me.id} name={me.name} />}
+          {me === null ? null : <EgoPreview id={me.id} name={name} />}
           <h2 id="most-connected">Most connected</h2>
           <MostConnected />
           <AppTypes />

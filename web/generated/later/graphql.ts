@@ -528,26 +528,12 @@ export type FriendPathQueryVariables = Exact<{
 
 export type FriendPathQuery = { friendPath: Array<{ id: string, handle: string, name: string, properties: Record<string, unknown> }> | null };
 
-export type PathEndQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type PathEndQuery = { user: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
-
 export type FieldTypesFragment = { inputFields: Array<{ type: { name: string | null, ofType: { ofType: { name: string | null } | null } | null } }> | null };
 
 export type PictureFieldsQueryVariables = Exact<{ [key: string]: never; }>;
 
 
 export type PictureFieldsQuery = { post: { inputFields: Array<{ type: { name: string | null, ofType: { ofType: { name: string | null } | null } | null } }> | null } | null, person: { inputFields: Array<{ type: { name: string | null, ofType: { ofType: { name: string | null } | null } | null } }> | null } | null };
-
-export type OwnLineQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type OwnLineQuery = { user: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
 export type PostStatusMutationVariables = Exact<{
   input: PostStatusInput;
@@ -1104,13 +1090,6 @@ export const FriendPathDocument = gql`
   }
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<FriendPathQuery, FriendPathQueryVariables>;
-export const PathEndDocument = gql`
-    query PathEnd($id: ID!) {
-  user(id: $id) {
-    ...PersonLine
-  }
-}
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<PathEndQuery, PathEndQueryVariables>;
 export const PictureFieldsDocument = gql`
     query PictureFields {
   post: __type(name: "PostStatusInput") {
@@ -1121,13 +1100,6 @@ export const PictureFieldsDocument = gql`
   }
 }
     ${FieldTypesFragmentDoc}` as unknown as DocumentNode<PictureFieldsQuery, PictureFieldsQueryVariables>;
-export const OwnLineDocument = gql`
-    query OwnLine($id: ID!) {
-  user(id: $id) {
-    ...PersonLine
-  }
-}
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<OwnLineQuery, OwnLineQueryVariables>;
 export const PostStatusDocument = gql`
     mutation PostStatus($input: PostStatusInput!) {
   postStatus(input: $input) {

@@ -2,32 +2,32 @@
 import { beforeEach, expect, test, vi } from 'vitest';
 import type * as ActingPeople from './acting-person.ts';
 
-type Tab = typeof ActingPeople & { readonly session: Storage };
+type Tab = typeof ActingPeople & { readonly session: ReturnType<typeof storage> };
 
-const ada = { id: 'u1', name: 'Ada' };
-const bob = { id: 'u2', name: 'Bob' };
+const ada = { id: 'u1' };
+const bob = { id: 'u2' };
 let local = storage();
 
-function storage(): Storage {
+function storage() {
   const values = new Map<string, string>();
   return {
     getItem: (key: string) => values.get(key) ?? null,
     setItem: (key: string, value: string) => void values.set(key, value),
     removeItem: (key: string) => void values.delete(key),
-  } as unknown as Storage;
+  };
 }
 
-async function open(session = storage()): Promise<Tab & { readonly hear: () => void }> {
-  let hear = (): void => undefined;
+async function open(session = storage()): Promise<Tab & { readonly notify: () => void }> {
+  let notify = (): void => undefined;
   vi.stubGlobal('localStorage', local);
   vi.stubGlobal('sessionStorage', session);
   vi.stubGlobal('addEventListener', (_: string, listener: (event: { key: null }) => void) => {
-    hear = () => listener({ key: null });
+    notify = () => listener({ key: null });
   });
   vi.resetModules();
   const people = await import('./acting-person.ts');
   people.followOtherTabs();
-  return { ...people, session, hear: () => hear() };
+  return { ...people, session, notify: () => notify() };
 }
 
 beforeEach(() => {
@@ -39,11 +39,18 @@ test('a new tab takes the person who was chosen last', async () => {
   expect((await open()).actingPerson.get()).toEqual(ada);
 });
 
+test('no name is stored', async () => {
+  const here = await open();
+  const named = { ...ada, name: 'Ada' };
+  here.actAs(named);
+  for (const each of [local, here.session]) expect(each.getItem('instaface.acting-person')).toContain('"u1","name":""');
+});
+
 test('a choice in another tab changes nobody here, and the page asks', async () => {
   const here = await open();
   here.actAs(ada);
   local.setItem('instaface.acting-person', JSON.stringify(bob));
-  here.hear();
+  here.notify();
   expect(here.actingPerson.get()).toEqual(ada);
   expect(here.choiceElsewhere.get()).toEqual({ to: bob });
 });
@@ -53,30 +60,33 @@ test('after a reload the tab is still the same person, and asks again until it i
   before.actAs(ada);
   local.setItem('instaface.acting-person', JSON.stringify(bob));
   const after = await open(before.session);
-  expect(after.actingPerson.get()).toEqual(ada);
+  expect(after.actingPerson.get()?.id).toBe(ada.id);
   expect(after.choiceElsewhere.get()).toEqual({ to: bob });
   after.stayHere();
   expect(after.choiceElsewhere.get()).toBeNull();
   const later = await open(before.session);
-  expect([later.actingPerson.get(), later.choiceElsewhere.get()]).toEqual([ada, null]);
+  expect([later.actingPerson.get()?.id, later.choiceElsewhere.get()]).toEqual([ada.id, null]);
 });
 
-test('a tab where nobody was chosen follows, and so does one with the same person under a new name', async () => {
+test('a tab where nobody was chosen follows, and takes only the id from what version 0.2.1 has stored', async () => {
   const here = await open();
-  for (const person of [ada, { ...ada, name: 'Ada Lovelace' }]) {
+  for (const person of [
+    { ...ada, name: 'Ada' },
+    { ...ada, name: 'Ada Lovelace' },
+  ]) {
     local.setItem('instaface.acting-person', JSON.stringify(person));
-    here.hear();
-    expect([here.actingPerson.get(), here.choiceElsewhere.get()]).toEqual([person, null]);
+    here.notify();
+    expect([here.actingPerson.get(), here.choiceElsewhere.get()]).toEqual([ada, null]);
   }
 });
 
 test('what the reader wanted to do goes on for the person they choose, and not if they choose nobody', async () => {
   const here = await open();
   const done: string[] = [];
-  here.askWhoActs((me) => done.push(me.name));
+  here.askWhoActs((me) => done.push(me.id));
   here.answerWhoActs(bob);
-  here.askWhoActs((me) => done.push(me.name));
+  here.askWhoActs((me) => done.push(me.id));
   here.personQuestion.set(null);
   here.answerWhoActs(ada);
-  expect(done).toEqual(['Bob']);
+  expect(done).toEqual([bob.id]);
 });

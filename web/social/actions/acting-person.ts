@@ -1,11 +1,10 @@
 import { Observable, useObservable } from '../../parts/observable.ts';
-import { stored } from '../../parts/stored.ts';
+import { store, stored } from '../../parts/stored.ts';
 import { useMay } from '../../connection/token.ts';
 
-/** The person as whom the reader acts. Readers do not sign in as a person, so they may choose anyone. */
+/** The person as whom the reader acts. Graphcache has the name, the handle and the picture (`usePerson`). */
 export interface ActingPerson {
   readonly id: string;
-  readonly name: string;
 }
 
 /**
@@ -27,19 +26,15 @@ export const choiceElsewhere = new Observable<{ readonly to: ActingPerson | null
 lookElsewhere();
 
 export function actAs(person: ActingPerson | null): void {
-  const chosen = person === null ? null : JSON.stringify({ id: person.id, name: person.name });
+  const chosen = person === null ? null : JSON.stringify(asStored(person));
   if (chosen === null) localStorage.removeItem(STORAGE_KEY);
   else localStorage.setItem(STORAGE_KEY, chosen);
   become(person, chosen);
 }
 
-/** A person has a new name. It is shown at once if the reader acts as this person. */
-export function onRenamed(person: ActingPerson): void {
-  const me = tab.person;
-  if (me?.id !== person.id || me.name === person.name) return;
-  if (lastChosen()?.id === person.id) return actAs(person);
-  become(person, tab.known);
-  lookElsewhere();
+/** For mixed nodes of 0.2.1: the page that they serve fails if a stored person has no `name`. This page never reads it. */
+export function asStored({ id }: ActingPerson) {
+  return { id, name: '' };
 }
 
 /** Keeps the person of this tab, whatever other tabs have chosen so far. */
@@ -65,16 +60,16 @@ function lookElsewhere(): void {
   const to = lastChosen();
   const { person, known } = tab;
   if (chosen === known) choiceElsewhere.set(null);
-  // Follows without asking if this tab does not have a person yet, or if the same person has a new name.
+  // Follows without asking if this tab does not have a person yet, or has the same one.
   else if (person === null || to?.id === person.id) become(to, chosen);
   else choiceElsewhere.set({ to });
 }
 
 function become(person: ActingPerson | null, known: string | null): void {
-  tab = { person, known };
-  sessionStorage.setItem(STORAGE_KEY, JSON.stringify(tab));
+  tab = { person: person && { id: person.id }, known };
+  store(sessionStorage, STORAGE_KEY, { person: person && asStored(person), known });
   choiceElsewhere.set(null);
-  actingPerson.set(person);
+  actingPerson.set(tab.person);
 }
 
 /** The action that waits until the reader has chosen a person. */
@@ -104,5 +99,6 @@ function openedTab(): TabState {
 
 /** The person chosen last in any tab. */
 function lastChosen(): ActingPerson | null {
-  return stored(localStorage, STORAGE_KEY) as ActingPerson | null;
+  const chosen = stored(localStorage, STORAGE_KEY) as ActingPerson | null;
+  return chosen && { id: chosen.id };
 }

@@ -1,7 +1,8 @@
 import { useSyncExternalStore, type FormEvent, type ReactNode } from 'react';
 import { Problem } from '../../parts/states.tsx';
+import { Avatar } from '../people/person-line.tsx';
+import { usePerson } from '../people/use-person.ts';
 import { DraftPictures } from '../pictures/draft-pictures.tsx';
-import { OwnAvatar } from '../pictures/shown-pictures.tsx';
 import type { ActingPerson } from './acting-person.ts';
 import { posts } from './own-posts.ts';
 import { isComplete } from './posts.ts';
@@ -16,6 +17,7 @@ export interface ComposerProps {
 /** The form in which the acting person writes a status. A text that is not posted yet is kept for all pages of this tab. */
 export function Composer({ me, inReplyTo, onPosted }: ComposerProps): ReactNode {
   const place = { author: me.id, inReplyTo: inReplyTo ?? null };
+  const person = usePerson(me) ?? null;
   const act = inReplyTo === undefined ? 'Post' : 'Reply';
   const draft = useSyncExternalStore(posts.subscribe, () => posts.get(place));
   const { text, isSending, problem } = draft;
@@ -25,13 +27,13 @@ export function Composer({ me, inReplyTo, onPosted }: ComposerProps): ReactNode 
   };
   return (
     <form className="composer" onSubmit={(event) => void send(event)}>
-      <OwnAvatar me={me} />
+      <Avatar of={person} />
       <div className="composer-box">
         <textarea
           dir="auto"
           rows={text.includes('\n') || text.length > 80 ? 3 : 1}
           value={text}
-          aria-label={`${act} as ${me.name}`}
+          aria-label={person === null ? act : `${act} as ${person.name}`}
           placeholder={inReplyTo === undefined ? 'What’s new?' : 'Write a reply'}
           aria-invalid={problem !== null}
           onChange={(event) => posts.write(place, event.target.value)}

@@ -14,7 +14,7 @@ vi.mock('./perform.ts', (): Partial<typeof Perform> => ({
   },
 }));
 
-const ada = { id: 'ada', name: 'Ada' };
+const ada = { id: 'ada' };
 const page = new EventTarget();
 
 beforeEach(() => {

@@ -1,4 +1,4 @@
-import { UnfriendDocument } from '../../generated/graphql.ts';
+import { UnfriendDocument, type PersonLineFragment } from '../../generated/graphql.ts';
 import { DeletePersonDocument, DeleteStatusDocument } from '../../generated/later/graphql.ts';
 import { dismissToast, showToast, UNDO_MS } from '../../parts/toasts.ts';
 import { actAs, actingPerson, type ActingPerson } from './acting-person.ts';
@@ -30,7 +30,7 @@ export function friendshipWith(person: string): string {
 }
 
 /** Ends a friendship where a new one would have to be accepted again. */
-export function unfriendLater(me: ActingPerson, { id, name }: ActingPerson): void {
+export function unfriendLater(me: ActingPerson, { id, name }: Pick<PersonLineFragment, 'id' | 'name'>): void {
   endLater(friendshipWith(id), {
     text: `Your friendship with ${name} will end`,
     end: () => {

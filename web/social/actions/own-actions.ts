@@ -13,7 +13,7 @@ import {
 import { useEdgeChanges, type EdgeChange } from '../use-changes.ts';
 import { useAsksForFriends, useIsSocial } from '../use-declared.ts';
 import { store, stored } from '../../parts/stored.ts';
-import { actingPerson, askWhoActs, onRenamed, useActingPerson, type ActingPerson } from './acting-person.ts';
+import { actingPerson, askWhoActs, useActingPerson, type ActingPerson } from './acting-person.ts';
 import { OWN_EDGE_TYPES, OwnEdges, REQUEST_TYPES, type OwnEdge, type OwnEdgeType } from './own-edges.ts';
 import { perform, type Mistakes, type Outcome } from './perform.ts';
 
@@ -152,11 +152,8 @@ export interface EntityChange {
 }
 
 /** `done`: the text of the toast. */
-export async function updatePerson(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
-  const outcome = await perform({ ...actOf(id, edited), document: UpdatePersonDocument, done });
-  const { name } = edited.change;
-  if ('data' in outcome && typeof name === 'string') onRenamed({ id, name });
-  return outcome;
+export function updatePerson(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
+  return perform({ ...actOf(id, edited), document: UpdatePersonDocument, done });
 }
 
 export function updateStatus(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {

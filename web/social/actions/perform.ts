@@ -2,7 +2,7 @@ import type { TypedDocumentNode } from 'urql';
 import { v7 as newKey } from 'uuid';
 import { failureOf, type Failure } from '../../connection/failure.ts';
 import { urqlClient, type SendingOptions } from '../../connection/page-client.ts';
-import type { CommitNoteFragment } from '../../generated/graphql.ts';
+import { PersonByIdDocument, type CommitNoteFragment } from '../../generated/graphql.ts';
 import { formatCount, formatMs } from '../../parts/figures.ts';
 import { dismissToast, showToast } from '../../parts/toasts.ts';
 import { actingPerson } from './acting-person.ts';
@@ -59,14 +59,14 @@ export async function perform<Data extends Committed>(act: Act<Data>): Promise<O
     waiting = showToast({ tone: 'wait', text: 'Not saved yet, still trying.', note: '', retry: null });
   }, SLOW_MS);
   await before?.();
-  const variables = { input: { ...act.input, idempotencyKey: key } } as unknown as { input: never };
+  const variables = { input: { ...act.input, idempotencyKey: key } as never };
   const sending: SendingOptions = { unansweredMs: UNANSWERED_MS, keepalive: act.keepalive };
   const { data, error } = await urqlClient.mutation(document, variables, { sending });
   clearTimeout(slow);
   dismissToast(waiting);
   // If the reader acts as another person by now, the toast names the person who made the change.
   const now = actingPerson.get();
-  const by = me === null || now === null || me.id === now.id ? '' : ` as ${me.name}`;
+  const by = me === null || now === null || me.id === now.id ? '' : ` as ${cachedNameOf(me.id)}`;
   const commit = Object.values(data ?? {}).find((payload) => payload !== null)?.commit;
   if (data !== undefined && commit !== undefined) {
     const ms = formatMs(performance.now() - startMs);
@@ -86,6 +86,11 @@ export async function perform<Data extends Committed>(act: Act<Data>): Promise<O
     });
   }
   return { failure };
+}
+
+function cachedNameOf(id: string): string {
+  const cached = urqlClient.readQuery(PersonByIdDocument, { id }, { requestPolicy: 'cache-only' });
+  return cached?.data?.user?.name ?? 'somebody else';
 }
 
 const NOTHING_ANSWERED: Failure = {

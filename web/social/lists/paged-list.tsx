@@ -113,7 +113,7 @@ function PageOf<Data, Variables, Node>(props: PageProps<Data, Variables, Node>):
   const isHead = after === null;
   const [result, readAgain] = useSteadyQuery({
     query: props.document,
-    variables: { ...props.variables, first: PAGE_SIZE, after } as unknown as Variables & Record<string, unknown>,
+    variables: { ...props.variables, first: PAGE_SIZE, after } as Variables & PageVariables,
     requestPolicy: isHead && !isKept ? 'cache-and-network' : 'cache-first',
   });
   useGeneration(isHead ? generation : 0, readAgain);

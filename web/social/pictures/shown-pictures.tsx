@@ -1,12 +1,9 @@
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { useState, type KeyboardEvent, type ReactNode } from 'react';
-import { useQuery } from 'urql';
-import { OwnLineDocument } from '../../generated/later/graphql.ts';
 import type { PersonLineFragment, StatusCardFragment } from '../../generated/graphql.ts';
 import { pageRoot } from '../../connection/page-client.ts';
 import { Modal } from '../../parts/modal.tsx';
 import { isPicture, Picture } from '../../parts/picture.tsx';
-import type { ActingPerson } from '../actions/acting-person.ts';
 import { Avatar } from '../people/person-line.tsx';
 import '../../styles/pictures.css';
 
@@ -47,12 +44,6 @@ export function PersonPicture({ of }: { readonly of: PersonLineFragment }): Reac
       ) : null}
     </span>
   );
-}
-
-/** The reader, who is only known by name until their picture has been read. */
-export function OwnAvatar({ me }: { readonly me: ActingPerson }): ReactNode {
-  const [{ data }] = useQuery({ query: OwnLineDocument, variables: { id: me.id } });
-  return <Avatar of={data?.user ?? me} />;
 }
 
 interface PicturesInValueProps {
