@@ -3,12 +3,13 @@ import type { DeclaredEntityType, DeclaredProperty } from '#schema/generated/ser
 import type { Client } from '#server/client/client.ts';
 import type { ValueKind } from '#server/files/formats/column.ts';
 
-/** What a single value of the property is. */
+/** What a single value of the property is. Enums and all other scalars are written as text. */
 export function kindOfValue({ type, values }: DeclaredProperty): ValueKind {
-  if (values !== null || type === 'String' || type === 'ID' || type === 'Picture') return 'text';
+  if (values !== null) return 'text';
+  if (type === 'JSON') return 'given';
   if (type === 'DateTime') return 'time';
   if (type === 'Int' || type === 'Float') return 'number';
-  return type === 'Boolean' ? 'boolean' : 'given';
+  return type === 'Boolean' ? 'boolean' : 'text';
 }
 
 export type DeclaredType = DeclaredEntityType;
