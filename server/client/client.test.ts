@@ -71,8 +71,6 @@ test.each([
   await connect([node.url], options).mutate(document, variables);
   const [first, second] = node.requests.map(({ headers }) => headers['idempotency-key']);
   expect([first, second]).toEqual([expect.any(String), first]);
-  const former = await scriptedNode('n1', { version: '0.2.0', replies: ['hang up', done] });
-  await expect(connect([former.url], options).mutate(document, variables)).rejects.toMatchObject({ code: 'NO_ANSWER' });
 });
 
 test('the key does not change if the key of another field is refused', async () => {
@@ -120,17 +118,8 @@ test('the client learns the addresses of the nodes without `URL`', () => {
   expect(origins).toEqual(['http://localhost:4000', 'http://localhost:4001', 'https://n3.example/graph']);
 });
 
-test('a node of a former version does not know the key, so a mutation that may have happened is not repeated there', async () => {
-  const node = await scriptedNode('n1', { version: '0.2.0', replies: [failed('NO_LEADER'), 'hang up', done] });
-  const client = connect([node.url], options);
-  await expect(client.mutate(post)).rejects.toMatchObject({ code: 'NO_ANSWER', isFinal: false });
-  expect(node.requests.map(({ headers }) => headers['idempotency-key'])).toEqual([undefined, undefined]);
-  const input = { idempotencyKey: '0198' };
-  await expect(client.mutate(post, { input })).resolves.toEqual({ done: true });
-});
-
-test('a mutation whose input has a key is repeated there', async () => {
-  const node = await scriptedNode('n1', { version: '0.1.0', replies: ['hang up', failed('OUTCOME_UNKNOWN'), done] });
+test('a mutation whose input has a key is repeated', async () => {
+  const node = await scriptedNode('n1', { replies: ['hang up', failed('OUTCOME_UNKNOWN'), done] });
   const input = { idempotencyKey: '0198' };
   await expect(connect([node.url], options).mutate(post, { input })).resolves.toEqual({ done: true });
   expect(node.requests).toHaveLength(3);

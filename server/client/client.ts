@@ -63,8 +63,8 @@ export interface ClientOptions {
 }
 
 const pauseMs = { min: 20, max: 1_000 } as const;
-/** After this time, nodes of an earlier version may have been upgraded. */
-const upgradeMs = 10_000;
+/** If the cluster has not named its nodes, it is asked again after this time. */
+const askAgainMs = 10_000;
 /** A picture may take so many times as long as another request: on a slow network, its bytes take most of the time. */
 const pictureTimeouts = 6;
 /** Events that `live` keeps for a program that is slower than they come. */
@@ -84,9 +84,8 @@ export class Client implements Operations {
   readonly connection: Connection;
   readonly #options: ClientOptions;
   readonly #learnsAddresses: boolean;
-  /** Whether all nodes read the header `idempotency-key`. Null: they have not been asked since the last WebSocket was opened. */
-  #nodes: Promise<boolean> | null = null;
-  #askAgainAtMs = Infinity;
+  /** From when on the cluster may be asked for its nodes. */
+  #askNodesAtMs = 0;
   #renewal: Promise<string | null> | null = null;
   /** The mutations that are on their way. */
   readonly #mutations = new Set<Promise<unknown>>();
@@ -101,7 +100,7 @@ export class Client implements Operations {
       token: (isRefused) => this.#token(isRefused),
       onOpen: (acknowledged) => {
         options.onOpen?.(acknowledged);
-        this.#nodes = null;
+        this.#askNodesAtMs = 0;
         void this.#askNodes();
       },
     });
@@ -114,8 +113,7 @@ export class Client implements Operations {
 
   /** Sends a picture of at most 300 kB. Resolves to the address by which entities refer to it. */
   async sendPicture(file: Blob, signal?: AbortSignal): Promise<string> {
-    const asked = { hasKey: false, mayRepeat: true, isAnyState: true, signal };
-    const sent: { readonly picture: string } = dataOf(await this.#ask(file, asked));
+    const sent: { readonly picture: string } = dataOf(await this.#ask(file, { isAnyState: true, signal }));
     return sent.picture;
   }
 
@@ -153,15 +151,13 @@ export class Client implements Operations {
   async ask(operation: Operation, signal?: AbortSignal): Promise<GraphResult> {
     const request = requestOf(operation);
     const body = JSON.stringify(request);
-    // The other nodes must be known before this one fails.
-    if (this.#learnsAddresses) void this.#askNodes();
     const { addsKeys = true } = this.#options;
     const isMutation = kindOf(request) === 'mutation';
     const keys = addsKeys && isMutation ? ownKeysOf(request, body) : 'all';
-    const needsKey = keys !== 'all';
-    const mayRepeat = !needsKey || (await unlessAborted(this.#askNodes(), signal));
+    // The other nodes must be known before this one fails.
+    if (this.#learnsAddresses) void this.#askNodes();
     const { keepalive = false, unansweredMs } = operation;
-    const asked = { hasKey: needsKey && mayRepeat, hasOwnKeys: keys === 'some', mayRepeat };
+    const asked = { hasKey: keys !== 'all', hasOwnKeys: keys === 'some' };
     return this.#ask(body, { ...asked, isMutation, signal, unansweredMs, keepalive });
   }
 
@@ -202,7 +198,7 @@ export class Client implements Operations {
   }
 
   async #ask(body: string | Blob, options: RequestOptions): Promise<GraphResult> {
-    const { hasKey, hasOwnKeys = false, mayRepeat, signal } = options;
+    const { hasKey = false, hasOwnKeys = false, signal } = options;
     const { patienceMs = 30_000, takesPartial = false, onRetry } = this.#options;
     const { unansweredMs = patienceMs } = options;
     const { connection } = this;
@@ -242,8 +238,7 @@ export class Client implements Operations {
       if (!isAnswered) untilMs += nowMs - failedAtMs;
       failedAtMs = nowMs;
       const endMs = Math.min(isAnswered ? untilMs : Infinity, beganMs + unansweredMs);
-      const mayHaveHappened = code === 'NO_ANSWER' || code === 'OUTCOME_UNKNOWN';
-      if (!isPassing(error) || (mayHaveHappened && !mayRepeat) || nowMs + pause > endMs) return result;
+      if (!isPassing(error) || nowMs + pause > endMs) return result;
       onRetry?.(`${origin}: ${code}: ${error.message}`, nowMs - beganMs);
       if (code !== 'RATE_LIMITED') endpoint = connection.after(origin);
       await unlessAborted(new Promise((resolve) => setTimeout(resolve, pause)), signal);
@@ -343,30 +338,23 @@ export class Client implements Operations {
     return ask();
   }
 
-  /** Asks for the nodes, and resolves to whether all of them read the header `idempotency-key`: those before version 0.2.1 do not. */
-  #askNodes(): Promise<boolean> {
-    if (this.#nodes !== null && performance.now() < this.#askAgainAtMs) return this.#nodes;
-    this.#askAgainAtMs = Infinity;
-    const asked = { hasKey: false, mayRepeat: true, isAnyState: true };
-    this.#nodes = this.#ask(JSON.stringify({ query: nodesQuery }), asked).then(({ data }) => {
-      const { cluster } = (data ?? {}) as { readonly cluster?: ClusterNodes };
-      if (cluster) this.connection.meet(cluster.id);
-      if (cluster && this.#learnsAddresses) this.connection.learn(cluster.nodes);
-      const areNew = cluster?.nodes.every(({ version }) => !/^0\.(1\.|2\.0$)/.test(version)) ?? false;
-      if (!areNew) this.#askAgainAtMs = performance.now() + upgradeMs;
-      return areNew;
-    });
-    return this.#nodes;
+  /** Asks for the id of the cluster and its nodes, once for each WebSocket. */
+  async #askNodes(): Promise<void> {
+    if (performance.now() < this.#askNodesAtMs) return;
+    this.#askNodesAtMs = Infinity;
+    const { data } = await this.#ask(JSON.stringify({ query: nodesQuery }), { isAnyState: true });
+    const { cluster } = (data ?? {}) as { readonly cluster?: ClusterNodes };
+    if (cluster) this.connection.meet(cluster.id);
+    else this.#askNodesAtMs = performance.now() + askAgainMs;
+    if (cluster && this.#learnsAddresses) this.connection.learn(cluster.nodes);
   }
 }
 
 interface RequestOptions {
   /** Sends a new idempotency key, the same for all attempts. */
-  readonly hasKey: boolean;
+  readonly hasKey?: boolean;
   /** Some fields of the mutation have a key in their input, which the node uses for them. */
   readonly hasOwnKeys?: boolean;
-  /** False: a second attempt could take effect twice. */
-  readonly mayRepeat: boolean;
   readonly signal?: AbortSignal | undefined;
   readonly unansweredMs?: number | undefined;
   readonly keepalive?: boolean;
@@ -377,7 +365,7 @@ interface RequestOptions {
 
 interface ClusterNodes {
   readonly id: string;
-  readonly nodes: readonly { readonly id: string; readonly publicUrl: string; readonly version: string }[];
+  readonly nodes: readonly { readonly id: string; readonly publicUrl: string }[];
 }
 
 /** Null: the text is not JSON. */

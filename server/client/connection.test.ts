@@ -76,8 +76,8 @@ test('if the cluster has lost the commit that the client has seen last, a new su
   await expect.poll(() => heard).toEqual([errors]);
 });
 
-test('a node of a former version answers a live query once, so it is asked again', async () => {
-  const node = await scriptedNode('n1', { version: '0.2.0' });
+test('a live query that a node ends is sent again', async () => {
+  const node = await scriptedNode('n1');
   const { heard } = follow([node.url], { query: '{ event }' });
   await expect.poll(node.asked).toMatchObject([{ live: true }]);
   node.sendEvent(1);

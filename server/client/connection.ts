@@ -289,7 +289,7 @@ export class Connection {
     if (stream === undefined) return;
     if (type === 'next') return this.#deliver(stream, payload as GraphResult);
     const errors = type === 'error' ? (payload as readonly GraphResultError[]) : [];
-    // A live query has no end. Nodes before version 0.2.1 answer it once.
+    // A live query has no end, so it is sent again if a node completes it.
     const isLiveQuery = stream.request.isLive === true && stream.arrived === 0;
     if (stream.hasFailed || this.#mayGoOn(stream, errors) || (type === 'complete' && isLiveQuery))
       return this.#retry(id, stream);

@@ -83,7 +83,7 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
         `/path/${person(1).id}/${person(2).id}`,
         '/cluster',
         '/cluster?sel=n2',
-        // Addresses of earlier versions.
+        // Bookmarks may have parameters that the page no longer knows.
         '/cluster?view=matrix&kinds=role,vote&entry=3',
         '/cluster?at=n1.gone.7&speed=16&all=true',
         '/?monitor=columns',

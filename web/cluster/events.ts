@@ -45,9 +45,10 @@ export function useEvents(): { readonly happened: readonly HappenedEvent[]; read
       follow({ kinds: ['MESSAGE'] }, (event) => traffic.add(event, Date.now())),
       follow({ kinds: ['ROLE', 'VOTE', 'LINK'], after: [] }, (event) => list.add(event)),
     ];
-    // A single node sends no messages, so no new event shows its clock. Nodes up to version 0.2.1 refuse the query.
+    // A single node sends no messages, so no new event shows its clock.
     graph.query(ClusterClockDocument).then(
       ({ cluster }) => list.measureClock(cluster, Date.now()),
+      // For mixed nodes of 0.2.1: they refuse the query.
       () => undefined,
     );
     const timer = setInterval(() => setHappened(list.newestFirst()), LIST_EVERY_MS);

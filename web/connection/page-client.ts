@@ -39,7 +39,7 @@ function wantedIndex(): string | null {
   return mayBeStale ? null : String(Math.max(connection.seen, indexInAddress(location)));
 }
 
-/** The id of the cluster that the page shows; null until a node has told it. */
+/** The id of the cluster that the page shows; null until a node has sent it. */
 let clusterId: string | null = null;
 let isLeaving = false;
 
@@ -47,16 +47,15 @@ interface Acknowledgement {
   readonly role: Role;
   /** People sign in with a password. */
   readonly accounts?: boolean;
-  /** Missing from nodes before version 0.2.1. */
-  readonly instaface?: { readonly cluster: string };
+  readonly instaface: { readonly cluster: string };
 }
 
 function onOpen(acknowledged: unknown): void {
   const { accounts = false, role, instaface } = acknowledged as Acknowledgement;
   ownRole.set(role);
   hasAccounts.set(accounts);
-  clusterId ??= instaface?.cluster ?? null;
-  if (instaface !== undefined && instaface.cluster !== clusterId) beginAnew();
+  clusterId ??= instaface.cluster;
+  if (instaface.cluster !== clusterId) beginAnew();
 }
 
 /**

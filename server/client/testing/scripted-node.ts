@@ -22,7 +22,6 @@ export interface Script {
   /** What the node says of itself. */
   readonly leaderHeardMs?: number;
   readonly cluster?: string;
-  readonly version?: string;
   /** It accepts no other token. */
   readonly token?: string;
 }
@@ -34,9 +33,9 @@ export const done = { body: { data: { done: true } } };
 
 /** A node that speaks the protocols by a script, and records what it receives. */
 export async function scriptedNode(id: string, script: Script = {}) {
-  const { replies = [done], leaderHeardMs = 0, cluster = 'c1', version = '0.2.1', token } = script;
+  const { replies = [done], leaderHeardMs = 0, cluster = 'c1', token } = script;
   const requests: { readonly body: string; readonly headers: Readonly<Record<string, unknown>> }[] = [];
-  const nodes = [{ id, publicUrl: 'http://127.0.0.1:1', version }];
+  const nodes = [{ id, publicUrl: 'http://127.0.0.1:1' }];
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const body = await text(request);
     const isAboutNodes = body.includes('publicUrl');

@@ -14,19 +14,16 @@ const document = 'mutation Import($input: BatchInput!) { batch(input: $input) { 
 export interface BatchTarget {
   /** Everything that was acknowledged before the lines are sent is in a commit up to this one. */
   readonly startIndex: number;
-  /** Whether associations that exist can keep what the file does not say. In earlier versions they cannot. */
-  readonly takesMerges: boolean;
   /** What becomes of the functions of the app. Absent: it has none. */
   readonly functions?: 'called' | 'skipped';
 }
 
-/** What the nodes take in a batch. */
+/** Whether the app has functions: only then can a batch skip them. */
 export async function askForBatchOptions(client: Client): Promise<Omit<BatchTarget, 'startIndex'>> {
   const { batch } = await client.query<{ batch: { inputFields: readonly { name: string }[] } }>(
     'query BatchOptions { batch: __type(name: "BatchInput") { inputFields { name } } }',
   );
-  const names = new Set(batch.inputFields.map(({ name }) => name));
-  return { takesMerges: names.has('mergeAssociations'), ...(names.has('skipFunctions') && { functions: 'called' }) };
+  return batch.inputFields.some(({ name }) => name === 'skipFunctions') ? { functions: 'called' } : {};
 }
 
 export interface BatchAnswer {
@@ -45,12 +42,9 @@ export interface BatchAnswer {
 async function sendBatch(
   client: Client,
   input: { readonly operations: readonly object[]; readonly idempotencyKey: string; readonly allowIncomplete: boolean },
-  { startIndex, takesMerges, functions }: BatchTarget,
+  { startIndex, functions }: BatchTarget,
 ): Promise<BatchAnswer> {
-  const options = {
-    ...(takesMerges && { mergeAssociations: true }),
-    ...(functions === 'skipped' && { skipFunctions: true }),
-  };
+  const options = { mergeAssociations: true, ...(functions === 'skipped' && { skipFunctions: true }) };
   const { batch } = await client.mutate<{
     batch: { ids: (string | null)[]; commit: { index: string; replayed: boolean } };
   }>(document, { input: { ...input, ...options } });

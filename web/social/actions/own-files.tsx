@@ -83,7 +83,7 @@ async function importFile(file: File): Promise<void> {
       `${file.name} has more than ${fileBytesMax / 1_000_000} MB. Import it with the command instaface seed.`,
     );
   const json = parseLocatedJson(file.name, await file.text());
-  const sending = { file: file.name, target: { startIndex: 0, takesMerges: true }, onRefused: null };
+  const sending = { file: file.name, target: { startIndex: 0 }, onRefused: null };
   const { created, present, doubts } = await writeSeed({
     ...json,
     file: file.name,
