@@ -1,10 +1,10 @@
-import { Kind, parse, print, valueFromASTUntyped } from '@0no-co/graphql.web';
+import { print } from '@0no-co/graphql.web';
 import { v7 as newKey } from 'uuid';
 import { nodesQuery } from '#schema/nodes-query.ts';
 import { Connection, pauseAfter, reportOf, type Sink, type StreamRequest } from './connection.ts';
+import { kindOf, ownKeysOf } from './operation-kind.ts';
 import {
   type Answer,
-  type AnyVariables,
   dataOf,
   failure,
   type Follow,
@@ -432,50 +432,4 @@ export function textOf(document: AnyDocument): string {
   const text = texts.get(tree) ?? print(tree as Parameters<typeof print>[0]);
   texts.set(tree, text);
   return text;
-}
-
-/** `live`: a query that has several answers. */
-function kindOf(request: StreamRequest): 'query' | 'mutation' | 'live' | 'subscription' {
-  // Most queries need not be parsed.
-  if (!/\b(mutation|subscription)\b|@(live|defer)\b/.test(request.query)) return 'query';
-  const operation = operationOf(request);
-  // The node reports what is wrong with the document. Should it accept it, a key does no harm.
-  if (operation === undefined) return 'mutation';
-  const type: string = operation.operation;
-  if (type === 'mutation' || type === 'subscription') return type;
-  const isLive = operation.directives?.some(({ name }) => name.value === 'live') ?? false;
-  return isLive || request.query.includes('@defer') ? 'live' : 'query';
-}
-
-/** How many fields of a mutation have an idempotency key of their own. `body`: the request as it is sent. */
-function ownKeysOf(request: StreamRequest, body: string): 'none' | 'some' | 'all' {
-  if (!body.includes('idempotencyKey')) return 'none';
-  const { variables } = JSON.parse(body) as { readonly variables?: Record<string, unknown> | null };
-  const selections = operationOf(request)?.selectionSet.selections ?? [];
-  // A fragment may hold fields with keys, and others.
-  if (selections.length === 0 || selections.some(({ kind }) => kind !== Kind.FIELD)) return 'some';
-  const fields = selections
-    .filter((each) => each.kind === Kind.FIELD)
-    .filter(({ name }) => name.value !== '__typename');
-  const withKey = fields.filter((field) =>
-    field.arguments?.some(({ name, value }) => {
-      const given = valueFromASTUntyped(value, variables);
-      const key = name.value === 'input' ? (given as AnyVariables | null)?.['idempotencyKey'] : undefined;
-      return typeof (name.value === 'idempotencyKey' ? given : key) === 'string';
-    }),
-  );
-  if (withKey.length === 0) return 'none';
-  return withKey.length === fields.length ? 'all' : 'some';
-}
-
-/** Undefined: the document is not valid. */
-function operationOf({ query, operationName }: StreamRequest) {
-  try {
-    const operations = parse(query, { noLocation: true }).definitions.filter(
-      (each) => each.kind === Kind.OPERATION_DEFINITION,
-    );
-    return operations.find(({ name }) => name?.value === operationName) ?? operations[0];
-  } catch {
-    return undefined;
-  }
 }

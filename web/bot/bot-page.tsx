@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import type { BotAction } from '../generated/later/graphql.ts';
-import { formatCount, formatMs, formatShare } from '../parts/figures.ts';
+import { formatCount, formatMs, formatShare } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { BotSettings, useBot, type Bot } from './bot-settings.tsx';
 import '../styles/bot.css';

@@ -1,7 +1,7 @@
 import { useId, useState, useEffect, type FormEvent, type ReactNode } from 'react';
 import { useMay } from '../connection/token.ts';
 import { Observable, useObservable } from '../parts/observable.ts';
-import { formatShare } from '../parts/figures.ts';
+import { formatShare } from '../parts/format.ts';
 import { OperatorNote } from '../parts/operator-note.tsx';
 import { BotDocument, SetBotDocument } from '../generated/later/graphql.ts';
 import type { SetBotInput, BotQuery } from '../generated/later/graphql.ts';

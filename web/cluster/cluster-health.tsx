@@ -2,7 +2,7 @@ import { CircleCheck, TriangleAlert } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useConnection } from '../connection/page-client.ts';
 import { useNow } from '../parts/time.tsx';
-import { formatDuration } from '../parts/figures.ts';
+import { formatDuration } from '../parts/format.ts';
 import { useTelemetry } from './telemetry/cluster-feed.ts';
 import { healthOf, newestCommit, quorumOf, statusOf, type Health } from './telemetry/cluster-reading.ts';
 import { readLinks } from './telemetry/link-reading.ts';

@@ -4,7 +4,7 @@ import { PanelRightClose } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { useConnection } from '../connection/page-client.ts';
 import { EmptyPanel, Skeleton } from '../parts/states.tsx';
-import { formatCount, formatDuration, formatRate } from '../parts/figures.ts';
+import { formatCount, formatDuration, formatRate } from '../parts/format.ts';
 import { useNow } from '../parts/time.tsx';
 import { ClusterHealth } from './cluster-health.tsx';
 import { CommitCharts } from './commit-charts.tsx';

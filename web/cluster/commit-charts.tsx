@@ -1,5 +1,5 @@
 import { memo, useRef, type ReactNode } from 'react';
-import { formatCount, formatMs, formatRate } from '../parts/figures.ts';
+import { formatCount, formatMs, formatRate } from '../parts/format.ts';
 import { useWidth } from '../parts/use-width.ts';
 import { useTelemetry } from './telemetry/cluster-feed.ts';
 import { COMMIT_SAMPLES_MAX, type CommitSample } from './telemetry/telemetry-store.ts';

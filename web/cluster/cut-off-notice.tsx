@@ -4,7 +4,7 @@ import { connect } from '#server/client/client.ts';
 import { connection, useConnection, useEndpoints } from '../connection/page-client.ts';
 import { currentToken } from '../connection/token.ts';
 import { NodeViewDocument } from '../generated/later/graphql.ts';
-import { countOf, formatDuration } from '../parts/figures.ts';
+import { countOf, formatDuration } from '../parts/format.ts';
 import { showToast } from '../parts/toasts.ts';
 import { useNow } from '../parts/time.tsx';
 import { useChooseNode } from '../shell/connection-chip.tsx';

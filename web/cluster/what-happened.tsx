@@ -1,5 +1,5 @@
 import { memo, useRef, type ReactNode } from 'react';
-import { formatDuration } from '../parts/figures.ts';
+import { formatDuration } from '../parts/format.ts';
 import { useNow } from '../parts/time.tsx';
 import { nameOf, type ClusterEvent, type HappenedEvent } from './events.ts';
 

@@ -1,7 +1,7 @@
 import { Client, mapExchange, subscriptionExchange } from 'urql';
 import { useMemo, useSyncExternalStore } from 'react';
 import { connect, type ConnectionState, type Endpoint, type Operation } from '#server/client/client.ts';
-import { compareNodeNames } from '../parts/figures.ts';
+import { compareNodeNames } from '../parts/format.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
 import { hasAccounts, isSignedIn, sessionToken } from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';

@@ -4,7 +4,7 @@ import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 import type { TypedDocumentNode } from 'urql';
 import { useLiveList } from '../social/lists/live-list.tsx';
 import { PagedList } from '../social/lists/paged-list.tsx';
-import { formatKnown } from '../parts/figures.ts';
+import { formatKnown } from '../parts/format.ts';
 import { Modal } from '../parts/modal.tsx';
 import { Problem } from '../parts/states.tsx';
 import { associatedDocument, type Entity } from './entity-documents.ts';

@@ -2,7 +2,7 @@ import { Link, useNavigate } from '@tanstack/react-router';
 import { useMemo, useState, type ReactNode } from 'react';
 import { isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
-import { formatCount } from '../parts/figures.ts';
+import { formatCount } from '../parts/format.ts';
 import { Modal } from '../parts/modal.tsx';
 import { EmptyPanel, ErrorPanel, Problem, Skeleton } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';

@@ -1,4 +1,4 @@
-import { beginningOf } from '../parts/figures.ts';
+import { beginningOf } from '../parts/format.ts';
 import type { EntityTypesQuery, PropertyOfTypeFragment } from '../generated/later/graphql.ts';
 
 export type EntityType = EntityTypesQuery['declared']['entityTypes'][number];

@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { useMay } from '../connection/token.ts';
 import { PicturesInValue } from '../social/pictures/shown-pictures.tsx';
-import { formatTime } from '../parts/figures.ts';
+import { formatTime } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
 import { ExactTime } from '../parts/time.tsx';
 import { labelOf, type Labelled, type Property } from './entity-types.ts';

@@ -1,6 +1,6 @@
 /** Values of properties as people write them in a form, and back. An empty text stands for no value. */
 import { readValue } from '../social/actions/own-properties.tsx';
-import { formatCount } from '../parts/figures.ts';
+import { formatCount } from '../parts/format.ts';
 import type { Property } from './entity-types.ts';
 
 /** What decides how a value is written. */

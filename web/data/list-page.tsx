@@ -5,7 +5,7 @@ import { useSteadyQuery } from '../connection/steady-query.ts';
 import { useMay } from '../connection/token.ts';
 import { useGeneration, useLiveList, type LiveList } from '../social/lists/live-list.tsx';
 import { PagedList } from '../social/lists/paged-list.tsx';
-import { formatKnown } from '../parts/figures.ts';
+import { formatKnown } from '../parts/format.ts';
 import { useTitle } from '../parts/window.ts';
 import { countDocument, listDocument } from './entity-documents.ts';
 import { EntityTable, cellsOf } from './entity-table.tsx';

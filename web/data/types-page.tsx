@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo, type ReactNode } from 'react';
 import { useSteadyQuery } from '../connection/steady-query.ts';
-import { formatKnown } from '../parts/figures.ts';
+import { formatKnown } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { countDocument } from './entity-documents.ts';
 import type { EntityType } from './entity-types.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useState, type ReactNode } from 'react';
-import { formatAgo, formatTime } from './figures.ts';
+import { formatAgo, formatTime } from './format.ts';
 
 /** How long ago it was, with the exact time as the tooltip. */
 export function Time(props: { readonly iso: string }): ReactNode {

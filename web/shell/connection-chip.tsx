@@ -8,7 +8,7 @@ import { useNow } from '../parts/time.tsx';
 import { useObservable } from '../parts/observable.ts';
 import type { ConnectionState } from '#server/client/client.ts';
 import type { ClusterState } from '../cluster/telemetry/telemetry-store.ts';
-import { formatCount, formatDuration, formatMs } from '../parts/figures.ts';
+import { formatCount, formatDuration, formatMs } from '../parts/format.ts';
 
 /** Shows the connected node and the state of the connection, and opens a menu to choose another node. */
 export function ConnectionChip(): ReactNode {

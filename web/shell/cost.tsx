@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { stringifyDocument } from 'urql';
 import { lastAnswer } from '../connection/answers.ts';
 import type { Answered } from '../connection/answers.ts';
-import { countOf, formatCount, formatMs } from '../parts/figures.ts';
+import { countOf, formatCount, formatMs } from '../parts/format.ts';
 import { useObservable } from '../parts/observable.ts';
 
 /** The cost of the latest query for the cluster, in one line below the graph. A click opens this query in the playground. */

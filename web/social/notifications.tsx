@@ -14,7 +14,7 @@ import type {
   NotificationsQuery,
   ReplyNotificationsQuery,
 } from '../generated/later/graphql.ts';
-import { beginningOf } from '../parts/figures.ts';
+import { beginningOf } from '../parts/format.ts';
 import { Time } from '../parts/time.tsx';
 import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
 import { actAs, actingPerson, type ActingPerson } from './actions/acting-person.ts';

@@ -7,7 +7,7 @@ import { useSteadyQuery } from '../connection/steady-query.ts';
 import { FriendPathDocument } from '../generated/later/graphql.ts';
 import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
 import { colourOf, turnOf } from '../parts/colours.ts';
-import { countOf } from '../parts/figures.ts';
+import { countOf } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { Avatar, PersonLine } from './people/person-line.tsx';
 import { PersonPicker } from './people/person-picker.tsx';

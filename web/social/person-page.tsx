@@ -11,7 +11,7 @@ import {
   PersonTimelineDocument,
 } from '../generated/graphql.ts';
 import type { PersonHeadFragment } from '../generated/graphql.ts';
-import { countOf, formatKnown } from '../parts/figures.ts';
+import { countOf, formatKnown } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
 import { ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';

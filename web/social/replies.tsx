@@ -3,7 +3,7 @@ import { MessageCircle } from 'lucide-react';
 import { useEffect, useSyncExternalStore, type ReactNode } from 'react';
 import { RepliesDocument, ConversationsDocument } from '../generated/later/graphql.ts';
 import type { ConversationFragment, ConversationsQuery } from '../generated/later/graphql.ts';
-import { beginningOf, countOf } from '../parts/figures.ts';
+import { beginningOf, countOf } from '../parts/format.ts';
 import { ExternalStore } from '../parts/observable.ts';
 import { willPass } from '../connection/failure.ts';
 import { urqlClient } from '../connection/page-client.ts';

@@ -14,7 +14,7 @@ import {
   FeedLiveDocument,
   PersonFeedDocument,
 } from '../generated/graphql.ts';
-import { countOf, formatCount, formatKnown } from '../parts/figures.ts';
+import { countOf, formatCount, formatKnown } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { showFailure } from '../parts/toasts.ts';
 import { AppTypes, Composer, EgoPreview } from '../chunks.tsx';

@@ -6,7 +6,7 @@ import { isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { StatusDocument, StatusLikersDocument, StatusLiveDocument, type StatusQuery } from '../generated/graphql.ts';
 import { ErrorBoundary, EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
-import { beginningOf, countOf } from '../parts/figures.ts';
+import { beginningOf, countOf } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
 import { useTitle } from '../parts/window.ts';
 import { Time } from '../parts/time.tsx';

@@ -1,6 +1,7 @@
-import { useState, useCallback, useEffect, useEffectEvent, useRef } from 'react';
+import { useEffect, useState } from 'react';
 import { useSubscription, type AnyVariables, type TypedDocumentNode, type CombinedError } from 'urql';
 import { EdgeChangesDocument, StatusPostedDocument, type EdgeChangesSubscription } from '../generated/graphql.ts';
+import { useDelayed } from '../parts/use-delayed.ts';
 
 export type EdgeChange = EdgeChangesSubscription['associationsChanged'];
 
@@ -100,25 +101,6 @@ export function useLiveQuery<Data, Variables extends AnyVariables>(options: Live
     },
   );
   useRecovery(error, sendAgain);
-}
-
-/** A function that runs `act` once, `delayMs` after the first of a burst of calls. */
-export function useDelayed(act: () => void, delayMs: number): () => void {
-  const timer = useRef<ReturnType<typeof setTimeout>>(undefined);
-  const run = useEffectEvent(() => {
-    timer.current = undefined;
-    act();
-  });
-  useEffect(
-    () => () => {
-      clearTimeout(timer.current);
-      timer.current = undefined;
-    },
-    [],
-  );
-  return useCallback(() => {
-    timer.current ??= setTimeout(run, delayMs);
-  }, [delayMs]);
 }
 
 /** Delay before a subscription or live query that a node ended is started again, for example because there were too many. */

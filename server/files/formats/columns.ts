@@ -1,8 +1,11 @@
 /** The columns of a table: which hold the ends of an edge or the id of a node, and the roles of the others. */
-import { isMissing, isSpreadsheetError, isTime, isWholeNumber, numberIn, secondsMin } from './column.ts';
-import { FormatError, withoutApostrophe } from './column.ts';
+import { isTime, secondsMin } from './cell-times.ts';
+import { isMissing, isSpreadsheetError, isWholeNumber, numberIn } from './cell-values.ts';
+import { withoutApostrophe } from './column.ts';
+import { FormatError } from './format-error.ts';
 import type { Column, ColumnForm, ValueKind, Writing } from './column.ts';
-import type { FileValues, FormatOptions } from './graph-record.ts';
+import type { FormatOptions } from './graph-record.ts';
+import type { FileValues } from './file-values.ts';
 
 export type TableColumn =
   /** `isNumber`: all names in the column are whole numbers. */

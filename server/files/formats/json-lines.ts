@@ -1,8 +1,10 @@
 /** Lines of JSON that other programs write: an object for each edge or node, or the export of Neo4j. */
 import { roundedNumber } from '#schema/exact-numbers.ts';
-import { writtenByPrograms, FormatError } from './column.ts';
+import { writtenByPrograms } from './column.ts';
+import { FormatError } from './format-error.ts';
 import { columnsNamedBy, columnsOf, neo4jRoles, partsOfName, type NamedColumns } from './columns.ts';
-import { orUnread, type FileValues, type FormatOptions, type PlainRecord } from './graph-record.ts';
+import { orUnread, type FormatOptions, type PlainRecord } from './graph-record.ts';
+import { type FileValues } from './file-values.ts';
 import { RowRecords } from './table-rows.ts';
 
 type JsonObject = Readonly<Record<string, unknown>>;

@@ -1,5 +1,7 @@
 /** Refuses files in other forms. Many of their lines would pass for edges. */
-import { isTime, isWholeNumber, numberIn, FormatError } from './column.ts';
+import { isTime } from './cell-times.ts';
+import { isWholeNumber, numberIn } from './cell-values.ts';
+import { FormatError } from './format-error.ts';
 import { isSpace, type Row, type Separator } from './table-rows.ts';
 
 const saveGraph = 'save the graph as GraphML, GEXF or CSV, for example with Gephi or NetworkX';

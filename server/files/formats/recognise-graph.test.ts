@@ -1,7 +1,7 @@
 // Goal: graph files from other programs and people are read correctly, or refused with the cause. Method: a small file in the form of each
 // format, with its graph as lines: `a b` is an edge from a to b, `a` alone is an entity; time and properties follow.
 import { expect, test } from 'vitest';
-import { FormatError } from './column.ts';
+import { FormatError } from './format-error.ts';
 import { recogniseGraph } from './recognise-graph.ts';
 import { graphOf, linesOf } from './testing/records-of.ts';
 

@@ -1,5 +1,6 @@
-import { FileValues, type FormatOptions, type PlainRecord } from './graph-record.ts';
-import { FormatError } from './column.ts';
+import { type FormatOptions, type PlainRecord } from './graph-record.ts';
+import { FileValues } from './file-values.ts';
+import { FormatError } from './format-error.ts';
 import { isOtherJsonLine, readJsonLines } from './json-lines.ts';
 import { refuseOtherText } from './other-forms.ts';
 import { readTable, formOf } from './table-form.ts';

@@ -1,5 +1,5 @@
 /** Finds the rows in which a spreadsheet sums up the rows above them. In a table of entities, they look like one more entity. */
-import { numberIn } from './column.ts';
+import { numberIn } from './cell-values.ts';
 import type { PlainNode } from './graph-record.ts';
 
 const sumName =

@@ -1,4 +1,7 @@
-import { isMissing, isSpreadsheetError, isTime, isWholeNumber, numberIn, FormatError, type Writing } from './column.ts';
+import { type Writing } from './column.ts';
+import { isTime } from './cell-times.ts';
+import { isMissing, isSpreadsheetError, isWholeNumber, numberIn } from './cell-values.ts';
+import { FormatError } from './format-error.ts';
 import {
   columnsNamedBy,
   columnsOf,
@@ -9,7 +12,8 @@ import {
   wantsTitles,
 } from './columns.ts';
 import type { NamedColumns, TableColumn } from './columns.ts';
-import { orUnread, type FileValues, type FormatOptions, type PlainRecord } from './graph-record.ts';
+import { orUnread, type FormatOptions, type PlainRecord } from './graph-record.ts';
+import { type FileValues } from './file-values.ts';
 import { refuseOtherLists } from './other-forms.ts';
 import { arrowIn, isSpace, RowSplitting, withoutDictionary, RowRecords } from './table-rows.ts';
 import type { RowForm, Row, Separator, Splitting } from './table-rows.ts';

@@ -1,7 +1,10 @@
 import Papa from 'papaparse';
-import { FormatError, nameIn, withoutApostrophe, type Column, type Writing } from './column.ts';
+import { withoutApostrophe, type Column, type Writing } from './column.ts';
+import { nameIn } from './cell-values.ts';
+import { FormatError } from './format-error.ts';
 import type { TableColumn } from './columns.ts';
-import type { FileValues, Fields, PlainEdge, PlainNode } from './graph-record.ts';
+import type { Fields, PlainEdge, PlainNode } from './graph-record.ts';
+import type { FileValues } from './file-values.ts';
 
 /** The separator between the cells of a row. `white space`: any number of spaces and tabs. `no-break spaces`: also of those. */
 export type Separator = '\t' | ';' | ',' | '|' | 'white space' | 'no-break spaces';

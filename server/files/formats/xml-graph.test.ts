@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FileValues } from './graph-record.ts';
+import { FileValues } from './file-values.ts';
 import { recordsOf } from './testing/records-of.ts';
 import { readXmlGraph } from './xml-graph.ts';
 

@@ -1,8 +1,11 @@
 /** GraphML (http://graphml.graphdrawing.org) and GEXF (https://gexf.net), as NetworkX, Gephi, igraph and yEd write them. */
 import { SAXParser } from 'sax';
-import { nameIn, FormatError, writtenByPrograms, type Column } from './column.ts';
+import { writtenByPrograms, type Column } from './column.ts';
+import { nameIn } from './cell-values.ts';
+import { FormatError } from './format-error.ts';
 import { declaredForm, kindNamed, type DeclaredColumns } from './columns.ts';
-import { orUnread, type FileValues, type PlainRecord } from './graph-record.ts';
+import { orUnread, type PlainRecord } from './graph-record.ts';
+import { type FileValues } from './file-values.ts';
 
 /** A property that the file declares: a `key` of GraphML, an `attribute` of GEXF. */
 interface DeclaredValue {

@@ -1,4 +1,5 @@
-import { FormatError, type PropertyValue } from '#server/files/formats/column.ts';
+import { type PropertyValue } from '#server/files/formats/cell-values.ts';
+import { FormatError } from '#server/files/formats/format-error.ts';
 import { plain } from '#server/files/formats/columns.ts';
 import type { JsonObject, LocatedJson } from './located-json.ts';
 import { endsIn, groupsIn, isObject, isOfCluster, itemsIn, partsOf, SeedError, textOf } from './seed-forms.ts';

@@ -2,14 +2,15 @@ import { DatabaseSync } from 'node:sqlite';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import type {
   Fields,
-  FileValues,
   GraphRecord,
   EdgeRecord,
   PlainEdge,
   PlainRecord,
   UnreadRecord,
 } from '#server/files/formats/graph-record.ts';
-import { FormatError, type Habits } from '#server/files/formats/column.ts';
+import type { FileValues } from '#server/files/formats/file-values.ts';
+import { type Habits } from '#server/files/formats/column.ts';
+import { FormatError } from '#server/files/formats/format-error.ts';
 import { plain } from '#server/files/formats/columns.ts';
 import { SumRows } from '#server/files/formats/sum-rows.ts';
 import { recogniseGraph, type RecognisedGraph } from '#server/files/formats/recognise-graph.ts';

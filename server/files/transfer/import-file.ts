@@ -1,5 +1,5 @@
 import { connect, GraphError } from '#server/client/client.ts';
-import { FormatError } from '#server/files/formats/column.ts';
+import { FormatError } from '#server/files/formats/format-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { untilMaterialized } from './wait-for-cluster.ts';
 import { openNotes, openSource } from './import-source.ts';

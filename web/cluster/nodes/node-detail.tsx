@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { formatCount, formatDuration, formatMs } from '../../parts/figures.ts';
+import { formatCount, formatDuration, formatMs } from '../../parts/format.ts';
 import type { NodeReading } from '../telemetry/cluster-reading.ts';
 import type { LinkReading } from '../telemetry/link-reading.ts';
 import { linkKey } from '../telemetry/telemetry-store.ts';

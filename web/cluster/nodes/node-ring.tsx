@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo, useRef, type ReactNode } from 'react';
-import { formatCount } from '../../parts/figures.ts';
+import { formatCount } from '../../parts/format.ts';
 import { useWidth } from '../../parts/use-width.ts';
 import { nameOf, TRIP_MS, type Traffic, type Trip } from '../events.ts';
 import { useTelemetry } from '../telemetry/cluster-feed.ts';

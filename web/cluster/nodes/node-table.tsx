@@ -1,6 +1,6 @@
 import { MapPin } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { formatCount } from '../../parts/figures.ts';
+import { formatCount } from '../../parts/format.ts';
 import { OperatorNote } from '../../parts/operator-note.tsx';
 import { useAnsweringNode } from '../telemetry/cluster-feed.ts';
 import { hitRateOf, type NodeReading } from '../telemetry/cluster-reading.ts';

@@ -1,4 +1,4 @@
-import { compareNodeNames, formatShare } from '../../parts/figures.ts';
+import { compareNodeNames, formatShare } from '../../parts/format.ts';
 import type { ClusterState, NodeState, Telemetry } from './telemetry-store.ts';
 
 type NodeStatus = 'follower' | 'leader' | 'unreachable';

@@ -5,7 +5,7 @@ import { parseLocatedJson } from '#server/files/seed/located-json.ts';
 import { sendLines } from '#server/files/seed/send-lines.ts';
 import { writeSeed } from '#server/files/seed/write-seed.ts';
 import { graph } from '../../connection/page-client.ts';
-import { countOf } from '../../parts/figures.ts';
+import { countOf } from '../../parts/format.ts';
 import { Problem } from '../../parts/states.tsx';
 import { showToast } from '../../parts/toasts.ts';
 import { ownData } from './own-data.ts';

@@ -3,7 +3,7 @@ import { v7 as newKey } from 'uuid';
 import { failureOf, type Failure } from '../../connection/failure.ts';
 import { urqlClient, type SendingOptions } from '../../connection/page-client.ts';
 import { PersonByIdDocument, type CommitNoteFragment } from '../../generated/graphql.ts';
-import { formatCount, formatMs } from '../../parts/figures.ts';
+import { formatCount, formatMs } from '../../parts/format.ts';
 import { dismissToast, showToast } from '../../parts/toasts.ts';
 import { actingPerson } from './acting-person.ts';
 

@@ -1,6 +1,6 @@
 import { Pencil } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { formatCount } from '../../parts/figures.ts';
+import { formatCount } from '../../parts/format.ts';
 import { LinkedText } from '../../parts/linked-text.tsx';
 import { Time } from '../../parts/time.tsx';
 import { PicturesInValue } from '../pictures/shown-pictures.tsx';

@@ -1,6 +1,6 @@
 import { useNavigate, useRouter } from '@tanstack/react-router';
 import { useEffect, useEffectEvent, useMemo, useRef, useState, type ReactNode } from 'react';
-import { countOf } from '../../parts/figures.ts';
+import { countOf } from '../../parts/format.ts';
 import { useTheme } from '../../parts/theme.ts';
 import { useMedia } from '../../parts/window.ts';
 import type { Size } from '../../parts/use-width.ts';

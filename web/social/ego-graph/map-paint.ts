@@ -1,5 +1,5 @@
 import { colourOf } from '../../parts/colours.ts';
-import { initialsOf, lettersOf } from '../../parts/figures.ts';
+import { initialsOf, lettersOf } from '../../parts/format.ts';
 import type { Size } from '../../parts/use-width.ts';
 import { discScale, type Camera } from './map-camera.ts';
 import type { MapMotion } from './map-layout.ts';

@@ -1,6 +1,6 @@
 import type { EgoMapQuery } from '../../generated/later/graphql.ts';
 import type { EgoView } from './ego-view.ts';
-import { countOf } from '../../parts/figures.ts';
+import { countOf } from '../../parts/format.ts';
 
 /** A person on the map. People refer to each other by their index in the list. */
 export interface MapPerson {

@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { Heart } from 'lucide-react';
 import type { StatusCardFragment } from '../../generated/graphql.ts';
-import { beginningOf, formatKnown } from '../../parts/figures.ts';
+import { beginningOf, formatKnown } from '../../parts/format.ts';
 import { LinkedText } from '../../parts/linked-text.tsx';
 import { Time } from '../../parts/time.tsx';
 import { useObservable } from '../../parts/observable.ts';

@@ -2,7 +2,7 @@ import { Share2 } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { pageRoot } from '../../connection/page-client.ts';
 import type { StatusCardFragment } from '../../generated/graphql.ts';
-import { beginningOf } from '../../parts/figures.ts';
+import { beginningOf } from '../../parts/format.ts';
 import { showToast } from '../../parts/toasts.ts';
 import { useActingPerson } from '../actions/acting-person.ts';
 import { OwnTool } from '../actions/own-tools.tsx';

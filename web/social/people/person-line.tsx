@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import type { PersonLineFragment } from '../../generated/graphql.ts';
 import { colourOf, turnOf } from '../../parts/colours.ts';
-import { initialsOf } from '../../parts/figures.ts';
+import { initialsOf } from '../../parts/format.ts';
 import { isPicture, Picture } from '../../parts/picture.tsx';
 import { Time } from '../../parts/time.tsx';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { beginningOf, formatAgo, formatCount, formatDuration, formatMs, formatTime, initialsOf } from './figures.ts';
+import { beginningOf, formatAgo, formatCount, formatDuration, formatMs, formatTime, initialsOf } from './format.ts';
 
 describe('figures', () => {
   it('set thousands apart, beyond what a number can hold too', () => {

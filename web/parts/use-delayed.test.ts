@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { runHook } from '#server/client/testing/run-hook.ts';
-import { useDelayed } from './use-changes.ts';
+import { useDelayed } from './use-delayed.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
