@@ -2,7 +2,7 @@ import { base, en, Faker } from '@faker-js/faker';
 import { expect, test } from 'vitest';
 import { KnownGraph, nextAction } from './actions.ts';
 
-const dice = (seed: number): Faker => new Faker({ locale: [en, base], seed });
+const random = (seed: number): Faker => new Faker({ locale: [en, base], seed });
 
 function knownGraph(): KnownGraph {
   const known = new KnownGraph();
@@ -12,7 +12,7 @@ function knownGraph(): KnownGraph {
 }
 
 function draw(seed: number, count: number): readonly string[] {
-  const faker = dice(seed);
+  const faker = random(seed);
   const known = knownGraph();
   return Array.from({ length: count }, () => JSON.stringify(nextAction(faker, known)));
 }
@@ -28,7 +28,7 @@ test('a few hundred actions include every kind of action', () => {
 });
 
 test('in an empty graph people join first', () => {
-  expect(nextAction(dice(1), new KnownGraph()).name).toBe('join');
+  expect(nextAction(random(1), new KnownGraph()).name).toBe('join');
 });
 
 test('no person befriends themselves', () => {
@@ -48,7 +48,7 @@ test('the memory of the bot is bounded', () => {
 
 test('some posts are replies, where the schema has them', () => {
   const known = knownGraph();
-  const faker = dice(5);
+  const faker = random(5);
   const repliedTo = () =>
     Array.from({ length: 600 }, () => nextAction(faker, known))
       .filter(({ name }) => name === 'post')

@@ -20,8 +20,8 @@ export class KnownGraph {
 
   forget(id: string): void {
     for (const list of [this.people, this.statuses]) {
-      const place = list.indexOf(id);
-      if (place >= 0) list.splice(place, 1);
+      const index = list.indexOf(id);
+      if (index >= 0) list.splice(index, 1);
     }
   }
 }

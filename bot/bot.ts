@@ -41,10 +41,10 @@ export async function runBot(options: BotOptions): Promise<BotCounters> {
     },
   });
   let settings: BotSettings = { rate: options.rate, seed: options.seed, mix: usualMix, version: 0 };
-  let faker = diceOf(settings.seed);
+  let faker = randomOf(settings.seed);
   const pace = new Pace(settings.rate);
   const onSettings = (next: BotSettings): void => {
-    if (next.seed !== settings.seed) faker = diceOf(next.seed);
+    if (next.seed !== settings.seed) faker = randomOf(next.seed);
     settings = next;
     pace.change(next.rate);
   };
@@ -75,7 +75,7 @@ export async function runBot(options: BotOptions): Promise<BotCounters> {
   return counters;
 }
 
-function diceOf(seed: number): Faker {
+function randomOf(seed: number): Faker {
   return new Faker({ locale: [en, base], seed });
 }
 

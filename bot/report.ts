@@ -82,7 +82,7 @@ export function startReporting({ urls, record, settings, onSettings }: Reporting
   const clients = urls.map((url) => connect([url], { timeoutMs, patienceMs: 0 }));
   const busy = new Set<Client>();
   const stop = new AbortController();
-  const tell = async (client: Client): Promise<void> => {
+  const send = async (client: Client): Promise<void> => {
     busy.add(client);
     try {
       const data = await client.mutate(report, { input: reportOf(id, record, settings()) }, stop.signal);
@@ -95,7 +95,7 @@ export function startReporting({ urls, record, settings, onSettings }: Reporting
     }
   };
   const timer = setInterval(() => {
-    for (const client of clients) if (!busy.has(client)) void tell(client);
+    for (const client of clients) if (!busy.has(client)) void send(client);
   }, reportEveryMs);
   return () => {
     clearInterval(timer);

@@ -18,12 +18,12 @@ function bellAfter(failures: number) {
         `a bell with ${count}`,
   );
   for (let nth = 0; nth < failures; nth += 1) load.mockRejectedValueOnce(new Error('404'));
-  return inChunk(load, ({ count }: BellProps) => `a place for ${count}`, { isOptional: true });
+  return inChunk(load, ({ count }: BellProps) => `a placeholder for ${count}`, { isOptional: true });
 }
 
 it('a component is requested again when the network has changed', async () => {
   const shown = runHook(bellAfter(1), { count: 1 });
-  expect(shown.result()).toBe('a place for 1');
+  expect(shown.result()).toBe('a placeholder for 1');
   await vi.runAllTimersAsync();
   shown.rerun({ count: 2 });
   expect(shown.result()).toMatchObject({ props: { count: 2 } });
@@ -35,7 +35,7 @@ it('an optional component that was not loaded leaves its placeholder, and is loa
   const first = runHook(Bell, { count: 1 });
   await vi.runAllTimersAsync();
   first.rerun({ count: 2 });
-  expect(first.result()).toBe('a place for 2');
+  expect(first.result()).toBe('a placeholder for 2');
   first.stop();
 
   const second = runHook(Bell, { count: 3 });

@@ -29,9 +29,9 @@ void urqlClient.query(DeclaredDocument, {}).toPromise();
 if (location.pathname === `${pagePath}/cluster` || matchMedia('(min-width: 1200px)').matches) loadClusterNow();
 loadChunksSoon(2_000);
 
-const place = document.getElementById('root');
-if (place === null) throw new Error('index.html has no element with the id root');
-createRoot(place).render(
+const root = document.getElementById('root');
+if (root === null) throw new Error('index.html has no element with the id root');
+createRoot(root).render(
   <StrictMode>
     <Provider value={urqlClient}>
       <RouterProvider router={router} />

@@ -81,11 +81,11 @@ test('the key does not change if the key of another field is refused', async () 
 
 test.each(['subscribe', 'watch'] as const)('`%s` sends a mutation once, with a key', async (method) => {
   const node = await scriptedNode('n1');
-  const heard: unknown[] = [];
-  const sink = { next: (result: unknown) => heard.push(result), error: (error: unknown) => heard.push(error) };
+  const received: unknown[] = [];
+  const sink = { next: (result: unknown) => received.push(result), error: (error: unknown) => received.push(error) };
   const query = 'mutation { postStatus(input: { text: "about @defer" }) { __typename } }';
-  connect([node.url], options)[method]({ query }, { ...sink, complete: () => heard.push('end') });
-  await expect.poll(() => heard).toEqual([done.body, 'end']);
+  connect([node.url], options)[method]({ query }, { ...sink, complete: () => received.push('end') });
+  await expect.poll(() => received).toEqual([done.body, 'end']);
   expect(node.requests.map(({ headers }) => headers['idempotency-key'])).toEqual([expect.any(String)]);
 });
 
@@ -254,8 +254,11 @@ test('a signal ends a request that waits, with its reason', async () => {
 
 test('`subscribe` answers a query once, like a transport of a GraphQL library', async () => {
   const node = await scriptedNode('n1');
-  const heard: unknown[] = [];
-  const sink = { next: (result: unknown) => heard.push(result), error: (error: unknown) => heard.push(error) };
-  connect([node.url], options).subscribe({ query: '{ subscription }' }, { ...sink, complete: () => heard.push('end') });
-  await expect.poll(() => heard).toEqual([{ data: { done: true } }, 'end']);
+  const received: unknown[] = [];
+  const sink = { next: (result: unknown) => received.push(result), error: (error: unknown) => received.push(error) };
+  connect([node.url], options).subscribe(
+    { query: '{ subscription }' },
+    { ...sink, complete: () => received.push('end') },
+  );
+  await expect.poll(() => received).toEqual([{ data: { done: true } }, 'end']);
 });

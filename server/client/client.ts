@@ -234,7 +234,7 @@ export class Client implements Operations {
       const ownPause = isAnswered || attempt > 1 ? pauseAfter(attempt, pauseMs) : 0;
       const pause = typeof retryAfterSeconds === 'number' ? 1_000 * retryAfterSeconds : ownPause;
       const nowMs = performance.now();
-      // A node that answers again gets the rest of the patience.
+      // A node that answers again gets the rest of `patienceMs`.
       if (!isAnswered) untilMs += nowMs - failedAtMs;
       failedAtMs = nowMs;
       const endMs = Math.min(isAnswered ? untilMs : Infinity, beganMs + unansweredMs);
@@ -329,7 +329,7 @@ export class Client implements Operations {
     return this.#renewal ?? tokenOf(typeof token === 'function' ? () => token(false) : () => token);
   }
 
-  /** A mutation such as `changePassword` ends the session before its answer brings the next token. The app gets a turn to take that token. */
+  /** A mutation such as `changePassword` ends the session before its answer brings the next token. The app gets one tick to take that token. */
   async #afterMutations(ask: () => Promise<string | null>): Promise<string | null> {
     if (this.#mutations.size > 0) {
       await Promise.all(this.#mutations);

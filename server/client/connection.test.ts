@@ -6,37 +6,37 @@ import { scriptedNode } from './testing/scripted-node.ts';
 /** Follows a subscription, or a live query. */
 function follow(urls: readonly string[], options: ClientOptions & { readonly query?: string } = {}) {
   const graph = connect(urls, options);
-  const heard: unknown[] = [];
-  const next = ({ data }: GraphResult): void => void heard.push((data as { readonly event: number }).event);
+  const received: unknown[] = [];
+  const next = ({ data }: GraphResult): void => void received.push((data as { readonly event: number }).event);
   const { query = 'subscription { event }' } = options;
-  graph.watch({ query }, { next, error: (error) => heard.push(error), complete: () => heard.push('end') });
+  graph.watch({ query }, { next, error: (error) => received.push(error), complete: () => received.push('end') });
   onTestFinished(() => graph.close());
-  return { connection: graph.connection, heard };
+  return { connection: graph.connection, received };
 }
 
 test('a subscription goes on at the next node, where the events of the last commit come again', async () => {
   const [first, second] = [await scriptedNode('n1'), await scriptedNode('n2')];
-  const { heard, connection } = follow([first.url, second.url]);
+  const { received, connection } = follow([first.url, second.url]);
   await expect.poll(first.asked).toMatchObject([{ atLeast: '7', fromCommit: '8' }]);
   first.sendEvent(1, '8');
   first.sendEvent(2, '9');
   first.sendEvent(3, '9');
-  await expect.poll(() => heard).toEqual([1, 2, 3]);
+  await expect.poll(() => received).toEqual([1, 2, 3]);
   first.stop();
   await expect.poll(second.asked).toMatchObject([{ atLeast: '9', fromCommit: '9' }]);
   for (const event of [2, 3, 4]) second.sendEvent(event, '9');
   second.sendEvent(5, '10');
-  await expect.poll(() => heard).toEqual([1, 2, 3, 4, 5]);
+  await expect.poll(() => received).toEqual([1, 2, 3, 4, 5]);
   expect(connection.state).toMatchObject({ kind: 'live', endpoint: { nodeId: 'n2', origin: second.url } });
 });
 
 test('a subscription may start at an earlier commit than the latest', async () => {
   const node = await scriptedNode('n1');
-  const { heard } = follow([node.url], { query: 'subscription { event(fromCommit: 3) }' });
+  const { received } = follow([node.url], { query: 'subscription { event(fromCommit: 3) }' });
   await expect.poll(node.asked).toHaveLength(1);
   node.sendEvent(1, '3');
   node.sendEvent(2, '4');
-  await expect.poll(() => heard).toEqual([1, 2]);
+  await expect.poll(() => received).toEqual([1, 2]);
 });
 
 test.each([
@@ -44,7 +44,7 @@ test.each([
   ['ended', 'next', { errors: [{ message: 'no', extensions: { code: 'OVERLOADED' } }] }],
 ])('a subscription that is %s because of a passing error goes on', async (_name, type, payload) => {
   const node = await scriptedNode('n1');
-  const { heard } = follow([node.url]);
+  const { received } = follow([node.url]);
   await expect.poll(node.asked).toHaveLength(1);
   node.sendEvent(1, '8');
   node.say(type, payload);
@@ -52,39 +52,39 @@ test.each([
   await expect.poll(node.asked).toMatchObject([{ fromCommit: '8' }, { fromCommit: '8' }]);
   node.sendEvent(1, '8');
   node.sendEvent(2, '9');
-  await expect.poll(() => heard).toEqual([1, 2]);
+  await expect.poll(() => received).toEqual([1, 2]);
 });
 
 test('it ends if the log no longer holds the next event', async () => {
   const node = await scriptedNode('n1');
-  const { heard } = follow([node.url]);
+  const { received } = follow([node.url]);
   await expect.poll(node.asked).toHaveLength(1);
   node.sendEvent(1, '8');
   const errors = [{ message: 'no', extensions: { code: 'HISTORY_GONE' } }];
   node.say('error', errors);
-  await expect.poll(() => heard).toEqual([1, errors]);
+  await expect.poll(() => received).toEqual([1, errors]);
 });
 
 test('if the cluster has lost the commit that the client has seen last, a new subscription begins with the next one', async () => {
   const node = await scriptedNode('n1');
-  const { heard } = follow([node.url]);
+  const { received } = follow([node.url]);
   await expect.poll(node.asked).toHaveLength(1);
   const errors = [{ message: 'no', extensions: { code: 'HISTORY_GONE' } }];
   node.say('error', errors);
   await expect.poll(node.asked).toMatchObject([{ fromCommit: '8' }, { atLeast: '0' }]);
   node.say('error', errors);
-  await expect.poll(() => heard).toEqual([errors]);
+  await expect.poll(() => received).toEqual([errors]);
 });
 
 test('a live query that a node ends is sent again', async () => {
   const node = await scriptedNode('n1');
-  const { heard } = follow([node.url], { query: '{ event }' });
+  const { received } = follow([node.url], { query: '{ event }' });
   await expect.poll(node.asked).toMatchObject([{ live: true }]);
   node.sendEvent(1);
   node.say('complete');
   await expect.poll(node.asked).toHaveLength(2);
   node.sendEvent(2);
-  await expect.poll(() => heard).toEqual([1, 2]);
+  await expect.poll(() => received).toEqual([1, 2]);
 });
 
 test('a node that has lost the cluster is left, unless the client wants to watch it, or all have', async () => {
@@ -100,10 +100,10 @@ test('a node that has lost the cluster is left, unless the client wants to watch
 
 test('at a cluster that was started anew, nothing is expected of the old log', async () => {
   const [old, anew] = [await scriptedNode('n1'), await scriptedNode('n1', { cluster: 'c2' })];
-  const { heard } = follow([old.url, anew.url]);
+  const { received } = follow([old.url, anew.url]);
   await expect.poll(old.asked).toHaveLength(1);
   old.sendEvent(1, '900');
-  await expect.poll(() => heard).toEqual([1]);
+  await expect.poll(() => received).toEqual([1]);
   old.stop();
   await expect.poll(anew.asked).toMatchObject([{ atLeast: '7', fromCommit: '8' }]);
 });
@@ -163,9 +163,9 @@ test('while no token can be had, as without a network, the client goes on trying
   const node = await scriptedNode('n1', { token: 'new' });
   const token = vi.fn(async () => 'new');
   token.mockRejectedValueOnce(new TypeError('fetch failed')).mockRejectedValueOnce(new TypeError('fetch failed'));
-  const { connection, heard } = follow([node.url], { token });
+  const { connection, received } = follow([node.url], { token });
   await expect.poll(() => connection.state.kind).toBe('live');
-  expect(heard).toEqual([]);
+  expect(received).toEqual([]);
   const client = connect([node.url], { token });
   token.mockRejectedValueOnce(new TypeError('fetch failed'));
   await expect(client.query('{ a }')).resolves.toEqual({ done: true });
@@ -173,9 +173,9 @@ test('while no token can be had, as without a network, the client goes on trying
 
 test('a token that stays refused ends everything that is live', async () => {
   const node = await scriptedNode('n1', { token: 'new' });
-  const { heard } = follow([node.url], { token: () => 'old' });
+  const { received } = follow([node.url], { token: () => 'old' });
   const error = { message: 'the token has expired', extensions: { code: 'UNAUTHENTICATED' } };
-  await expect.poll(() => heard).toEqual([[error]]);
+  await expect.poll(() => received).toEqual([[error]]);
 });
 
 test('`live` has the latest answer to a query, and every event of a subscription', async () => {

@@ -108,7 +108,7 @@ export class Connection {
   #failures = 0;
   #refusals = 0;
   #pingedAtMs = 0;
-  #heardAtMs = 0;
+  #receivedAtMs = 0;
   #lastId = 0;
   #cluster: string | null = null;
   #seen = 0;
@@ -155,8 +155,8 @@ export class Connection {
 
   /** The endpoint after this one, in a fixed round. */
   after(origin: string): Endpoint {
-    const place = this.#endpoints.findIndex((endpoint) => endpoint.origin === origin);
-    return this.#endpoints[(place + 1) % this.#endpoints.length] ?? this.#state.endpoint;
+    const position = this.#endpoints.findIndex((endpoint) => endpoint.origin === origin);
+    return this.#endpoints[(position + 1) % this.#endpoints.length] ?? this.#state.endpoint;
   }
 
   see(index: string | number = 0): void {
@@ -282,8 +282,8 @@ export class Connection {
   }
 
   #receive({ type, id = '', payload }: Message): void {
-    this.#heardAtMs = performance.now();
-    if (type === 'connection_ack' || type === 'pong') return this.#hear(type, payload);
+    this.#receivedAtMs = performance.now();
+    if (type === 'connection_ack' || type === 'pong') return this.#onReport(type, payload);
     if (type === 'ping') return this.#send({ type: 'pong' });
     const stream = this.#streams.get(id);
     if (stream === undefined) return;
@@ -298,7 +298,7 @@ export class Connection {
     else stream.sink.complete();
   }
 
-  #hear(type: 'connection_ack' | 'pong', payload: unknown): void {
+  #onReport(type: 'connection_ack' | 'pong', payload: unknown): void {
     const report = (payload as { readonly instaface?: NodeReport } | null)?.instaface ?? {};
     const { cluster, node = this.#state.endpoint.nodeId, index, leaderHeardMs = 0 } = report;
     const isSilent = leaderHeardMs === null || leaderHeardMs > silentMsMax;
@@ -378,7 +378,10 @@ export class Connection {
   #expectAnswer(): void {
     clearTimeout(this.#timer);
     const sinceMs = performance.now();
-    this.#timer = setTimeout(() => (this.#heardAtMs > sinceMs ? this.#expectAnswer() : this.#lose()), answerWithinMs);
+    this.#timer = setTimeout(
+      () => (this.#receivedAtMs > sinceMs ? this.#expectAnswer() : this.#lose()),
+      answerWithinMs,
+    );
   }
 
   #send(message: Message): void {
@@ -403,14 +406,14 @@ export class Connection {
     if (this.#streams.size === 0) this.#closing = setTimeout(() => this.close(), idleMsMax);
   }
 
-  #endAll(tell: (sink: Sink<GraphResult>) => void): void {
+  #endAll(end: (sink: Sink<GraphResult>) => void): void {
     const streams = [...this.#streams.values()];
     this.#streams.clear();
     this.#refusals = 0;
     this.#drop({ kind: 'idle', endpoint: this.#state.endpoint, lostAtMs: Date.now() });
     for (const { sink, retry } of streams) {
       clearTimeout(retry);
-      tell(sink);
+      end(sink);
     }
   }
 

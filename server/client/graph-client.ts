@@ -65,8 +65,8 @@ export class GraphClient {
     return this.#options.urls[this.#current % this.#options.urls.length] ?? '';
   }
 
-  useNode(place: number): void {
-    this.#current = place;
+  useNode(index: number): void {
+    this.#current = index;
   }
 
   /** Rejects with `RequestRefused`, or with `NoAnswer` after `patienceMs`. */
@@ -77,7 +77,7 @@ export class GraphClient {
   ): Promise<GraphQlAnswer> {
     const { urls, requestTimeoutMs: timeoutMs, patienceMs, token, onRetry, onWait } = this.#options;
     const first = this.#current % urls.length;
-    let isWaitTold = false;
+    let isWaitReported = false;
     // Each request has a client of its own, since `onWait` is called once for each.
     const client = connect([...urls.slice(first), ...urls.slice(0, first)], {
       timeoutMs,
@@ -87,8 +87,8 @@ export class GraphClient {
       atLeast: () => null,
       onRetry: (reason, waitedMs) => {
         onRetry?.(reason);
-        if (!isWaitTold && waitedMs > waitMsMin) onWait?.(reason);
-        isWaitTold ||= waitedMs > waitMsMin;
+        if (!isWaitReported && waitedMs > waitMsMin) onWait?.(reason);
+        isWaitReported ||= waitedMs > waitMsMin;
       },
     });
     const answer = await client.ask({ query, variables }, signal).catch((error: unknown) => {

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import { parseJson } from '#server/files/text/parse-json.ts';
 import { readBytes, readTextFile } from '#server/files/text/read-text-file.ts';
-import type { Place } from '#server/files/text/text-file-error.ts';
+import type { TextLocation } from '#server/files/text/text-file-error.ts';
 import type { ReadOptions } from '#server/files/text/read-text-file.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { decodeText, UndecodableBytes } from '#server/files/text/text-encoding.ts';
@@ -43,7 +43,7 @@ function readTokenFile(source: ConfigSource): Pick<Config, 'tokenRoles' | 'token
   const tokens = new Map<string, ClientRole>();
   const names = new Map<string, string>();
   const problemsBefore = source.problems.length;
-  const refuse = (reason: string, place: Place | null = null): void =>
+  const refuse = (reason: string, place: TextLocation | null = null): void =>
     source.refuseFile(file, new TextFileError(file.text, reason, place), allowed);
   for (const [place, line] of text.split(/\r\n|\n|\r/).entries()) {
     const forms = formsOf(line).map(tokenIn);

@@ -21,7 +21,7 @@ export function readAndParse(name: string, file: string): ParsedFile {
     return isOfClient ? { ...parsed, definitions: [] } : parsed;
   } catch (error) {
     if (!(error instanceof TextFileError)) throw error;
-    const { line, column = 1 } = error.place ?? { line: 1 };
+    const { line, column = 1 } = error.location ?? { line: 1 };
     // A text made of line ends and spaces, so that the error gets this place.
     const source = new Source(`${'\n'.repeat(line - 1)}${' '.repeat(column)}`, name);
     const place = { source, positions: [source.body.length - 1] };

@@ -72,7 +72,7 @@ export async function openPage(browser: Browser, options: BrowserContextOptions 
 }
 
 /**
- * Each accessibility rule that the page breaks, with the first place. Our pages have no frames, and rules that pass are of no interest:
+ * Each accessibility rule that the page breaks, with the first element. Our pages have no frames, and rules that pass are of no interest:
  * without both, axe takes half the time. With `rules`, only these are checked.
  */
 export async function axeViolations(page: Page, rules?: string[]): Promise<readonly string[]> {

@@ -41,11 +41,11 @@ describeWithService('the pages of declared types', findChromium(), (chromium: Ch
     served = await serveClient(chromium, { nodes: 1, env: { INSTAFACE_SCHEMA: schema } });
     const operations = [
       ...['Ada', 'Bob'].map((name) => ({ createUser: { handle: name.toLowerCase(), name } })),
-      ...Array.from({ length: tools }, (_, place) => ({
+      ...Array.from({ length: tools }, (_, index) => ({
         createTool: {
-          code: `t${place}`,
-          name: `Hammer ${place}`,
-          stars: (place % 5) + 1,
+          code: `t${index}`,
+          name: `Hammer ${index}`,
+          stars: (index % 5) + 1,
           kind: 'WORKSHOP',
           owner: '#0',
         },

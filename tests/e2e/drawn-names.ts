@@ -39,9 +39,9 @@ export async function drawnNames(
   page: Page,
 ): Promise<{ readonly count: number; readonly touching: readonly string[] }> {
   const names = await page.evaluate<readonly DrawnName[]>('window.drawnNames()');
-  const touching = names.flatMap((one, place) =>
+  const touching = names.flatMap((one, index) =>
     names
-      .slice(place + 1)
+      .slice(index + 1)
       .filter((other) => one.left < other.right && other.left < one.right)
       .filter((other) => one.top < other.bottom && other.top < one.bottom)
       .map((other) => `${one.text} and ${other.text}`),

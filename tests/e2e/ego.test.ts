@@ -43,7 +43,7 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
   const address = (search: string): string => `${suite.cluster.urls[1]}/u/${suite.graph.hub}?view=graph${search}`;
 
   it.each(sizes)(
-    'is the same for the same address, $width pixels wide, whether people moved to their places or not',
+    'is the same for the same address, $width pixels wide, whether people moved to their positions or not',
     { timeout: testBoundMs },
     async (viewport) => {
       const search = `&sel=${suite.graph.friends.at(-1)}&zoom=2&pin=${suite.graph.friends.at(-2)}:-60,40`;

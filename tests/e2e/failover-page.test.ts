@@ -1,5 +1,5 @@
 // Goal: during a failover, readers can keep using the page: the switches stay where they are, the roles are shown in full, and a page whose
-// node is unplugged offers another node. Method: three node processes and Chromium; the places of the switches are read with every frame.
+// node is unplugged offers another node. Method: three node processes and Chromium; the positions of the switches are read with every frame.
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { askForData } from '../support/cluster/cluster-process.ts';
@@ -12,23 +12,25 @@ const testBoundMs = 180_000;
 const wide = { width: 1440, height: 900 };
 const phone = { width: 390, height: 844 };
 
-/** From now on, records every place that a switch of the table has. */
+/** From now on, records every position that a switch of the table has. */
 const watchSwitches = `(() => {
-  window.places = {};
+  window.positions = {};
   const look = () => {
     for (const one of document.querySelectorAll('.node-table [role=switch]')) {
       const { x, y } = one.getBoundingClientRect();
-      (window.places[one.ariaLabel] ??= new Set()).add(Math.round(x + scrollX) + ' ' + Math.round(y + scrollY));
+      (window.positions[one.ariaLabel] ??= new Set()).add(Math.round(x + scrollX) + ' ' + Math.round(y + scrollY));
     }
     requestAnimationFrame(look);
   };
   look();
 })()`;
 
-const placesOf = (page: Page): Promise<Readonly<Record<string, readonly string[]>>> =>
-  page.evaluate('Object.fromEntries(Object.entries(window.places).map(([name, places]) => [name, [...places]]))');
+const positionsOf = (page: Page): Promise<Readonly<Record<string, readonly string[]>>> =>
+  page.evaluate(
+    'Object.fromEntries(Object.entries(window.positions).map(([name, positions]) => [name, [...positions]]))',
+  );
 
-/** Roles in the table that are longer than their place, such as `unreachable`. */
+/** Roles in the table that are longer than their cell, such as `unreachable`. */
 const cutRoles = (page: Page): Promise<readonly string[]> =>
   page.evaluate(`[...document.querySelectorAll('.node-table .role')]
     .filter((role) => role.scrollWidth > role.clientWidth)
@@ -41,32 +43,36 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     { path: '/cluster', width: 1440 },
     { path: '/?monitor=ring', width: 1440 },
     { path: '/cluster', width: 390 },
-  ])('keeps the plug switches of $path in their places, $width pixels wide', { timeout: testBoundMs }, async (view) => {
-    const [other] = await suite.cluster.followers();
-    const otherId = String(other?.options.id);
-    const leaderId = (await suite.cluster.leader()).options.id;
-    const url = String(other?.url);
-    const plug = (id: string, plugged: boolean) =>
-      askForData(url, `mutation { setPlugged(node: "${id}", plugged: ${plugged}) { id } }`);
-    const { page, close } = await openPage(suite.browser, { viewport: { width: view.width, height: 900 } });
-    await page.goto(`${url}${view.path}`);
-    await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
-    await page.evaluate(watchSwitches);
-    await plug(leaderId, false);
-    await page.locator('[data-node-row] .role-leader').waitFor();
-    // Without a majority there are several notices, and long ones.
-    await plug(otherId, false);
-    await page.getByText(/^1 of 3 voters/).waitFor();
-    expect(await cutRoles(page)).toEqual([]);
-    await plug(otherId, true);
-    await plug(leaderId, true);
-    await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
-    const places = await placesOf(page);
-    expect(Object.keys(places)).toHaveLength(3);
-    expect(Object.entries(places).filter(([, all]) => all.length > 1)).toEqual([]);
-    await close();
-    await suite.cluster.waitUntilReady();
-  });
+  ])(
+    'keeps the plug switches of $path in their positions, $width pixels wide',
+    { timeout: testBoundMs },
+    async (view) => {
+      const [other] = await suite.cluster.followers();
+      const otherId = String(other?.options.id);
+      const leaderId = (await suite.cluster.leader()).options.id;
+      const url = String(other?.url);
+      const plug = (id: string, plugged: boolean) =>
+        askForData(url, `mutation { setPlugged(node: "${id}", plugged: ${plugged}) { id } }`);
+      const { page, close } = await openPage(suite.browser, { viewport: { width: view.width, height: 900 } });
+      await page.goto(`${url}${view.path}`);
+      await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
+      await page.evaluate(watchSwitches);
+      await plug(leaderId, false);
+      await page.locator('[data-node-row] .role-leader').waitFor();
+      // Without a majority there are several notices, and long ones.
+      await plug(otherId, false);
+      await page.getByText(/^1 of 3 voters/).waitFor();
+      expect(await cutRoles(page)).toEqual([]);
+      await plug(otherId, true);
+      await plug(leaderId, true);
+      await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
+      const positions = await positionsOf(page);
+      expect(Object.keys(positions)).toHaveLength(3);
+      expect(Object.entries(positions).filter(([, all]) => all.length > 1)).toEqual([]);
+      await close();
+      await suite.cluster.waitUntilReady();
+    },
+  );
 
   it('names the role of a dead node in full beside the graph', { timeout: testBoundMs }, async () => {
     const [follower] = await suite.cluster.followers();
@@ -145,7 +151,7 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
       suite.cluster.nodes
         .filter((node) => node !== follower)
         .flatMap(({ options }) => [`from: "${options.id}", to: "${id}"`, `from: "${id}", to: "${options.id}"`])
-        .map((ends, place) => `l${place}: setLink(${ends}, connected: ${connected}) { id }`);
+        .map((ends, index) => `l${index}: setLink(${ends}, connected: ${connected}) { id }`);
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${follower?.url}/`);
     await page.getByRole('button', { name: `Connection: live via ${id}` }).waitFor();

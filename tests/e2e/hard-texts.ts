@@ -17,15 +17,15 @@ const texts = [
 ];
 
 export interface HardTexts {
-  /** Each posted the status at the same place, and all are friends who like every status. Each status replies to the one before. */
+  /** Each posted the status at the same index, and all are friends who like every status. Each status replies to the one before. */
   readonly people: readonly { readonly id: string; readonly name: string }[];
   readonly statuses: readonly string[];
 }
 
 export async function writeHardTexts(url: string): Promise<HardTexts> {
-  const everybody = people.map((_, place) => place);
-  const users = people.map(({ name, handle }, place) => {
-    const bio = texts[place] ?? '';
+  const everybody = people.map((_, index) => index);
+  const users = people.map(({ name, handle }, index) => {
+    const bio = texts[index] ?? '';
     return { createEntity: { type: 'User', properties: { name, handle, bio, [`key${'y'.repeat(90)}`]: bio } } };
   });
   const statuses = texts.map((text) => ({ createEntity: { type: 'Status', properties: { text } } }));
@@ -35,13 +35,13 @@ export async function writeHardTexts(url: string): Promise<HardTexts> {
   const ids = await writeBatch(url, [
     ...users,
     ...statuses,
-    ...everybody.map((place) => edge(place, 'posted', people.length + place)),
-    ...everybody.flatMap((from) => everybody.map((place) => edge(from, 'likes', people.length + place))),
-    ...everybody.slice(1).map((place) => edge(people.length + place, 'repliesto', people.length + place - 1)),
+    ...everybody.map((index) => edge(index, 'posted', people.length + index)),
+    ...everybody.flatMap((from) => everybody.map((index) => edge(from, 'likes', people.length + index))),
+    ...everybody.slice(1).map((index) => edge(people.length + index, 'repliesto', people.length + index - 1)),
     ...everybody.flatMap((from) => everybody.slice(from + 1).map((to) => edge(from, 'friend', to))),
   ]);
   return {
-    people: people.map(({ name }, place) => ({ name, id: ids[place] ?? '' })),
+    people: people.map(({ name }, index) => ({ name, id: ids[index] ?? '' })),
     statuses: ids.slice(people.length, people.length + texts.length),
   };
 }

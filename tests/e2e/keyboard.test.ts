@@ -71,12 +71,12 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
     await page.getByRole('heading', { name: 'Status 14 of Barbara Liskov', level: 1 }).waitFor();
     await tabTo(page, 'button', 'Like, 1 like');
     await page.keyboard.press('Space');
-    const told = page.getByRole('status');
+    const announced = page.getByRole('status');
     await waitFor('the like to be committed', async () => {
       // An election may happen in between. The page then offers to retry the like.
-      const again = told.getByRole('button', { name: 'Retry' });
+      const again = announced.getByRole('button', { name: 'Retry' });
       if ((await again.count()) > 0) await again.first().press('Enter');
-      return (await told.filter({ hasText: /Liked committed/ }).count()) > 0;
+      return (await announced.filter({ hasText: /Liked committed/ }).count()) > 0;
     });
     await page.getByRole('button', { name: 'Like, 2 likes', pressed: true }).and(page.locator(':focus')).waitFor();
     expect(troubles).toEqual([]);
@@ -169,23 +169,26 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
     const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
     await page.goto(follower?.url ?? '');
     await open(page, 'link', 'Cluster');
-    const told = page.getByRole('status').filter({ hasText: /n\d is the leader; / });
-    const leaderTold = async (): Promise<string> => /(n\d) is the leader; /.exec(await told.innerText())?.[1] ?? '';
-    let old = await leaderTold();
+    const announced = page.getByRole('status').filter({ hasText: /n\d is the leader; / });
+    const announcedLeader = async (): Promise<string> =>
+      /(n\d) is the leader; /.exec(await announced.innerText())?.[1] ?? '';
+    let old = await announcedLeader();
     if (old === follower?.options.id) {
       // This node was elected in the meantime, so the test uses another one.
       await page.goto(`${suite.cluster.nodes.find((node) => node !== follower)?.url}/cluster`);
-      old = await leaderTold();
+      old = await announcedLeader();
     }
     await tabTo(page, 'switch', `${old} plugged in`);
     await page.keyboard.press('Space');
     await page.getByRole('switch', { name: `${old} plugged in`, checked: false }).waitFor();
     const isAway = new RegExp(`Still working without ${old}`);
-    await told.filter({ hasText: isAway }).waitFor({ timeout: electionBoundMs });
-    await expect.poll(leaderTold).not.toBe(old);
+    await announced.filter({ hasText: isAway }).waitFor({ timeout: electionBoundMs });
+    await expect.poll(announcedLeader).not.toBe(old);
 
     await page.keyboard.press('Space');
-    await told.filter({ hasText: /is the leader; 2 of 2 followers connected/ }).waitFor({ timeout: electionBoundMs });
+    await announced
+      .filter({ hasText: /is the leader; 2 of 2 followers connected/ })
+      .waitFor({ timeout: electionBoundMs });
     expect(troubles).toEqual([]);
     await close();
   });

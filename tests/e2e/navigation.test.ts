@@ -16,11 +16,11 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, async (url) => {
     const graph = await writeSmallGraph(url);
     const author = graph.people[0]?.id ?? '';
-    const statuses = Array.from({ length: more }, (_, place) => ({
-      createEntity: { type: 'Status', properties: { text: `Later status ${place}` } },
+    const statuses = Array.from({ length: more }, (_, index) => ({
+      createEntity: { type: 'Status', properties: { text: `Later status ${index}` } },
     }));
-    const edges = statuses.map((_, place) => ({
-      addAssociation: { from: author, type: 'posted', to: `#${place}` },
+    const edges = statuses.map((_, index) => ({
+      addAssociation: { from: author, type: 'posted', to: `#${index}` },
     }));
     await writeBatch(url, [...statuses, ...edges]);
     return graph;

@@ -43,7 +43,7 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
     for (const file of stdout.trim().split('\n')) cpSync(join(root, file), join(folder, file));
     const ports = await freePorts(composeNodes.length);
     urls = ports.map((port) => `http://127.0.0.1:${port}`);
-    const own = Object.fromEntries(ports.map((port, place) => [`NODE${place + 1}_PORT`, String(port)]));
+    const own = Object.fromEntries(ports.map((port, index) => [`NODE${index + 1}_PORT`, String(port)]));
     // The default of the MySQL image: the first start loads time zones. So the replication history of each server begins with different
     // transactions.
     const image = { MYSQL_SKIP_TIME_ZONES: '' };

@@ -39,7 +39,7 @@ function withMetadata(jpeg: Buffer): Buffer {
   metadata.writeUInt16LE(2, 44);
   entry(40, [1, 2, 2, 'N'.charCodeAt(0)]);
   entry(52, [2, 5, 3, 68]);
-  for (const [place, value] of [52, 1, 31, 1, 12, 1].entries()) metadata.writeUInt32LE(value, 74 + 4 * place);
+  for (const [index, value] of [52, 1, 31, 1, 12, 1].entries()) metadata.writeUInt32LE(value, 74 + 4 * index);
   const head = Buffer.from([0xff, 0xe1, 0, metadata.length + 2]);
   return Buffer.concat([jpeg.subarray(0, 2), head, metadata, jpeg.subarray(2)]);
 }
@@ -49,11 +49,11 @@ async function photograph(page: Page): Promise<string> {
   const data: string = await page.evaluate(`(() => {
     const canvas = Object.assign(document.createElement('canvas'), { width: 4000, height: 3000 });
     const context = canvas.getContext('2d');
-    for (let place = 0; place < 4000; place++) {
-      context.fillStyle = 'hsl(220 90% ' + (30 + (place * 7) % 40) + '%)';
-      context.fillRect(place, 0, 1, 1500);
-      context.fillStyle = 'hsl(0 90% ' + (30 + (place * 7) % 40) + '%)';
-      context.fillRect(place, 1500, 1, 1500);
+    for (let index = 0; index < 4000; index++) {
+      context.fillStyle = 'hsl(220 90% ' + (30 + (index * 7) % 40) + '%)';
+      context.fillRect(index, 0, 1, 1500);
+      context.fillStyle = 'hsl(0 90% ' + (30 + (index * 7) % 40) + '%)';
+      context.fillRect(index, 1500, 1, 1500);
     }
     return canvas.toDataURL('image/jpeg').split(',')[1];
   })()`);

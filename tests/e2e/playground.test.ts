@@ -131,7 +131,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('has room for variables on a phone', { timeout: testBoundMs }, async () => {
+  it('has space for variables on a phone', { timeout: testBoundMs }, async () => {
     const { page, close } = await visit('/playground', { viewport: { width: 360, height: 740 } });
     await page.getByRole('button', { name: 'Variables', exact: true }).click();
     // Fails if the response covers the editor.

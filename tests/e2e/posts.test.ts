@@ -13,11 +13,11 @@ const testBoundMs = 120_000;
 describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
-  const openAs = async (place: number, path = '/') => {
+  const openAs = async (index: number, path = '/') => {
     const watched = await openPage(suite.browser, { permissions: ['clipboard-read', 'clipboard-write'] });
-    const value = JSON.stringify(JSON.stringify(suite.graph.people[place]));
+    const value = JSON.stringify(JSON.stringify(suite.graph.people[index]));
     await watched.page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
-    await watched.page.goto(`${suite.cluster.urls[place % 3]}${path}`);
+    await watched.page.goto(`${suite.cluster.urls[index % 3]}${path}`);
     return watched;
   };
   const post = async ({ page }: Awaited<ReturnType<typeof openAs>>, text: string): Promise<void> => {

@@ -17,17 +17,17 @@ export async function writeSmallGraph(url: string): Promise<SmallGraph> {
       properties: { name, handle: name.toLowerCase().replace(' ', '.'), field: 'computing', works: [1, 2, 3] },
     },
   }));
-  const statuses = Array.from({ length: names.length * statusesEach }, (_, place) => ({
-    createEntity: { type: 'Status', properties: { text: `Status ${place} of ${names[place % names.length]}` } },
+  const statuses = Array.from({ length: names.length * statusesEach }, (_, index) => ({
+    createEntity: { type: 'Status', properties: { text: `Status ${index} of ${names[index % names.length]}` } },
   }));
   const edges = [
-    ...statuses.map((_, place) => edge(place % names.length, 'posted', names.length + place)),
-    ...statuses.map((_, place) => edge((place + 1) % names.length, 'likes', names.length + place)),
-    ...names.slice(1).map((_, place) => edge(0, 'friend', place + 1)),
+    ...statuses.map((_, index) => edge(index % names.length, 'posted', names.length + index)),
+    ...statuses.map((_, index) => edge((index + 1) % names.length, 'likes', names.length + index)),
+    ...names.slice(1).map((_, index) => edge(0, 'friend', index + 1)),
   ];
   const ids = await writeBatch(url, [...users, ...statuses, ...edges]);
   return {
-    people: names.map((name, place) => ({ name, id: ids[place] ?? '' })),
+    people: names.map((name, index) => ({ name, id: ids[index] ?? '' })),
     statuses: ids.slice(names.length, names.length + statuses.length),
   };
 }

@@ -40,9 +40,9 @@ interface LinkReport {
 describeWithService('the web client', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
-  const person = (place: number) => {
-    const found = suite.graph.people[place];
-    if (found === undefined) throw new Error(`the small graph has no person ${place}`);
+  const person = (index: number) => {
+    const found = suite.graph.people[index];
+    if (found === undefined) throw new Error(`the small graph has no person ${index}`);
     return found;
   };
 
@@ -98,13 +98,13 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
         await page.locator('h1').waitFor();
         await page.locator('.dot-ok').first().waitFor();
         await waitFor('the page to have loaded', async () => (await page.locator('.skeleton').count()) === 0);
-        const place = `${path} ${viewport.width} ${colorScheme}`;
-        expect([place, await axeViolations(page)]).toEqual([place, []]);
-        expect([place, Math.max(await sidewaysOverflow(page), 0)]).toEqual([place, 0]);
+        const view = `${path} ${viewport.width} ${colorScheme}`;
+        expect([view, await axeViolations(page)]).toEqual([view, []]);
+        expect([view, Math.max(await sidewaysOverflow(page), 0)]).toEqual([view, 0]);
         await page.emulateMedia({ colorScheme: otherScheme });
-        expect([place, await runningAnimations(page)]).toEqual([place, 0]);
-        expect([place, otherScheme, await axeViolations(page, colourRules)]).toEqual([place, otherScheme, []]);
-        expect([place, troubles]).toEqual([place, []]);
+        expect([view, await runningAnimations(page)]).toEqual([view, 0]);
+        expect([view, otherScheme, await axeViolations(page, colourRules)]).toEqual([view, otherScheme, []]);
+        expect([view, troubles]).toEqual([view, []]);
         await close();
       }
     },

@@ -13,22 +13,22 @@ const firstNames = ['Ada', 'Grace', 'Barbara', 'Edsger', 'Leslie', 'Radia', 'Ton
 const lastNames = ['Byron', 'Hopper-Murray', 'Liskov', 'Dijkstra', 'Lamport', 'Wolfeschlegelsteinhausen'];
 
 export async function writeWideGraph(url: string): Promise<WideGraph> {
-  const nameOf = (place: number): string =>
-    `${firstNames[place % firstNames.length]} ${lastNames[Math.floor(place / firstNames.length) % lastNames.length]}`;
+  const nameOf = (index: number): string =>
+    `${firstNames[index % firstNames.length]} ${lastNames[Math.floor(index / firstNames.length) % lastNames.length]}`;
   const count = 1 + friendCount + friendCount * othersEach;
-  const people = Array.from({ length: count }, (_, place) => ({
+  const people = Array.from({ length: count }, (_, index) => ({
     createEntity: {
       type: 'User',
-      properties: { name: place === 0 ? 'Hedy Lamarr' : nameOf(place - 1), handle: `wide.${place}` },
+      properties: { name: index === 0 ? 'Hedy Lamarr' : nameOf(index - 1), handle: `wide.${index}` },
     },
   }));
-  const edges = Array.from({ length: friendCount }, (_, place) => [
-    befriend(0, place + 1),
-    befriend(place + 1, ((place + 7) % friendCount) + 1),
+  const edges = Array.from({ length: friendCount }, (_, index) => [
+    befriend(0, index + 1),
+    befriend(index + 1, ((index + 7) % friendCount) + 1),
     ...Array.from({ length: othersEach }, (__, other) =>
-      befriend(place + 1, 1 + friendCount + place * othersEach + other),
+      befriend(index + 1, 1 + friendCount + index * othersEach + other),
     ),
-    befriend(place + 1, 1 + friendCount + (place % 20)),
+    befriend(index + 1, 1 + friendCount + (index % 20)),
   ]).flat();
   const ids = await writeBatch(url, [...people, ...edges]);
   return { hub: ids[0] ?? '', friends: ids.slice(1, 1 + friendCount) };

@@ -34,7 +34,7 @@ export function BotPage(): ReactNode {
 function Outcome({ bot }: { readonly bot: Bot }): ReactNode {
   const { sent, committed, refused, unanswered, retried, replayed } = bot;
   const underWay = Number(sent) - Number(committed) - Number(refused) - Number(unanswered);
-  const figures = [
+  const stats = [
     ['sent', sent],
     ['committed', committed],
     ['refused', refused],
@@ -46,8 +46,8 @@ function Outcome({ bot }: { readonly bot: Bot }): ReactNode {
   return (
     <section aria-labelledby="bot-outcome">
       <h2 id="bot-outcome">Results</h2>
-      <dl className="bot-figures">
-        {figures.map(([name, count]) => (
+      <dl className="bot-stats">
+        {stats.map(([name, count]) => (
           <div key={name} data-figure={name}>
             <dt className="faint">{name}</dt>
             <dd className="figure">{formatCount(count)}</dd>

@@ -34,7 +34,7 @@ export function BotSettings({ settings }: { readonly settings: Bot['settings'] }
     setBusy(false);
   };
   const acts = settings.rate > 0;
-  const turn = (): void => {
+  const toggle = (): void => {
     if (acts) sessionStorage.setItem(STORAGE_KEY, `${settings.rate}`);
     void setBot({ rate: acts ? 0 : Number(sessionStorage.getItem(STORAGE_KEY) ?? RATE_USUAL) });
   };
@@ -47,7 +47,7 @@ export function BotSettings({ settings }: { readonly settings: Bot['settings'] }
         onSubmit={(event) => void apply(event)}
         aria-describedby={problem === null ? undefined : problemId}
       >
-        <div className="bot-turn">
+        <div className="bot-toggle">
           <button
             type="button"
             role="switch"
@@ -55,7 +55,7 @@ export function BotSettings({ settings }: { readonly settings: Bot['settings'] }
             aria-checked={acts}
             aria-label="Acts"
             disabled={!mayOperate}
-            onClick={turn}
+            onClick={toggle}
           >
             <span className="switch-knob" />
           </button>

@@ -68,7 +68,7 @@ describe('the notices', () => {
     expect(texts(clusterOf({ nodes, leader: null, hasQuorum: false }))).toEqual(['No leader: n2 asks for votes.']);
   });
 
-  it('say which node repairs its log, as long as it is heard', () => {
+  it('say which node repairs its log, as long as it is reachable', () => {
     const repairing = nodeOf('n3', { repairing: true });
     const cluster = clusterOf({ nodes: [nodeOf('n1', { role: 'LEADER' }), nodeOf('n2'), repairing] });
     expect(texts(cluster)).toEqual([

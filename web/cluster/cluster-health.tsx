@@ -104,8 +104,8 @@ function usualNotice(cluster: ClusterState): Notice {
 
 /** How many more nodes may fail before changes stop. */
 function whatMayFail(cluster: ClusterState, isOneAway: boolean): string {
-  const { heard, needed } = quorumOf(cluster);
-  const spare = heard - needed;
+  const { connected, needed } = quorumOf(cluster);
+  const spare = connected - needed;
   if (spare === 0) return `Changes stop if ${isOneAway ? 'another' : 'a'} node fails.`;
   return `${spare === 1 ? 'One' : spare} ${isOneAway ? 'more ' : ''}${spare === 1 ? 'node' : 'nodes'} may fail.`;
 }
@@ -120,8 +120,8 @@ const DATABASE_AWAY: Notice = {
 
 const HEALTH_NOTICES: Record<Exclude<Health, 'well'>, (cluster: ClusterState) => Notice> = {
   'no-quorum': (cluster) => {
-    const { heard, voters, needed } = quorumOf(cluster);
-    const text = `${heard} of ${voters} voters are connected, ${needed} are needed. Data may be old; changes are refused.`;
+    const { connected, voters, needed } = quorumOf(cluster);
+    const text = `${connected} of ${voters} voters are connected, ${needed} are needed. Data may be old; changes are refused.`;
     return { tone: 'bad', title: 'No majority', text };
   },
   'no-leader': (cluster) => ({ tone: 'warn', title: 'No leader', text: leaderlessText(cluster) }),
@@ -178,6 +178,6 @@ const DIFFERING_MS = 1_000;
 function differenceOf({ differingSinceMs }: Telemetry, cluster: ClusterState, nowMs: number): Notice | null {
   if (differingSinceMs === null || nowMs - differingSinceMs < DIFFERING_MS) return null;
   const views = [...viewsOf(cluster)].toSorted(([, a], [, b]) => b.length - a.length);
-  const told = views.map(([leader, ids]) => `${ids.join(', ')}: ${leader}`).join('; ');
-  return { tone: 'warn', title: 'The nodes disagree about the leader', text: `${told}.` };
+  const summary = views.map(([leader, ids]) => `${ids.join(', ')}: ${leader}`).join('; ');
+  return { tone: 'warn', title: 'The nodes disagree about the leader', text: `${summary}.` };
 }

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { useMedia } from '../parts/window.ts';
 import { useNodeReadings } from './telemetry/cluster-feed.ts';
 
-/** One mark for each node, the leader filled. Opens the cluster: beside the page, or on its own page where there is no room. */
+/** One mark for each node, the leader filled. Opens the cluster: beside the page, or on its own page where there is no space. */
 export function ClusterLight({ children }: { readonly children?: ReactNode }): ReactNode {
   const readings = useNodeReadings();
   const isWide = useMedia('(min-width: 1200px)');

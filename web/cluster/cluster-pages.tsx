@@ -37,7 +37,7 @@ export function ClusterPage({ selected }: { readonly selected: string | null }):
       {readings.length === 0 && kind !== 'waiting' ? <Skeleton rows={8} kind="line" /> : null}
       {readings.length === 0 ? null : (
         <div className="cluster-body">
-          <ClusterFigures electedAtMs={happened.find(({ event }) => isElection(event))?.atMs} />
+          <ClusterStats electedAtMs={happened.find(({ event }) => isElection(event))?.atMs} />
           <CommitCharts />
           <NodeRing readings={readings} selected={selected} traffic={traffic} isOnClusterPage />
           <NodeTable readings={readings} selected={selected} />
@@ -90,7 +90,7 @@ export function ClusterPanel(): ReactNode {
         <Skeleton rows={8} kind="line" />
       ) : (
         <div className="cluster-body">
-          <ClusterFigures />
+          <ClusterStats />
           <NodeRing readings={readings} selected={null} traffic={traffic} isOnClusterPage={false} />
           <NodeTable readings={readings} />
         </div>
@@ -99,18 +99,18 @@ export function ClusterPanel(): ReactNode {
   );
 }
 
-/** The main figures of the cluster. `electedAtMs`: when a leader was last elected, as far as the nodes remember. */
-export function ClusterFigures({ electedAtMs }: { readonly electedAtMs?: number | undefined }): ReactNode {
+/** The main stats of the cluster. `electedAtMs`: when a leader was last elected, as far as the nodes remember. */
+export function ClusterStats({ electedAtMs }: { readonly electedAtMs?: number | undefined }): ReactNode {
   const { cluster, leaderlessSinceMs } = useTelemetry();
   // Without a leader the state may not change, so the displayed duration needs a timer.
   const nowMs = useNow(leaderlessSinceMs !== null);
   if (cluster === null) return null;
-  const { heard, voters } = quorumOf(cluster);
+  const { connected, voters } = quorumOf(cluster);
   const none = leaderlessSinceMs === null ? '–' : `none, ${formatDuration(Math.max(nowMs - leaderlessSinceMs, 0))}`;
   return (
-    <dl className="cluster-figures">
+    <dl className="cluster-stats">
       <Item name="leader">{cluster.leader?.id ?? none}</Item>
-      <Item name="voters">{`${heard} of ${voters}`}</Item>
+      <Item name="voters">{`${connected} of ${voters}`}</Item>
       <Item name="writes/s">{formatRate(cluster.commits.mutationsPerSecond)}</Item>
       <Item name="commit">{formatCount(cluster.commitIndex)}</Item>
       <Item name="term">{cluster.term}</Item>

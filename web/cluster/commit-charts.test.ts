@@ -4,7 +4,7 @@ import { lineThrough, roundTop } from './commit-charts.tsx';
 const size = { width: 100, height: 10, fromMs: 0, toMs: 10_000, top: 10 };
 
 it('draws a line through the values, interrupted where one is missing or the page was not connected', () => {
-  const points = [0, 5, null, 10, 0].map((value, place) => ({ atMs: place * 1_000, value }));
+  const points = [0, 5, null, 10, 0].map((value, index) => ({ atMs: index * 1_000, value }));
   expect(lineThrough(points, size)).toBe('M0.0 10.0L10.0 5.0M30.0 0.0L40.0 10.0');
   const far = [0, 9_000].map((atMs) => ({ atMs, value: 20 }));
   expect(lineThrough(far, size)).toBe('M0.0 0.0M90.0 0.0');

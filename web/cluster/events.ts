@@ -125,7 +125,7 @@ export interface Trip {
   readonly event: MessageEvent;
   readonly lane: string;
   readonly look: TripLook;
-  /** When the page heard of them. */
+  /** When the page received them. */
   readonly atMs: number;
 }
 

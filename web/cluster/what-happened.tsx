@@ -4,7 +4,7 @@ import { useNow } from '../parts/time.tsx';
 import { nameOf, type ClusterEvent, type HappenedEvent } from './events.ts';
 
 /**
- * Elections, votes and links, newest first, below a time line. The browser keeps the place of a reader who has scrolled down. A click on a
+ * Elections, votes and links, newest first, below a time line. The browser keeps the position of a reader who has scrolled down. A click on a
  * mark of the time line goes to its event.
  */
 export const WhatHappened = memo(function WhatHappened(props: {

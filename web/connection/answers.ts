@@ -8,8 +8,8 @@ export interface Answer {
   readonly index: string;
   /** Time since this node last heard from a leader; null if it never has. */
   readonly leaderHeardMs: number | null;
-  /** Under rules, only operators get the figures below. For others they are 0. */
-  readonly hidesFigures?: true;
+  /** Under rules, only operators get the stats below. For others they are 0. */
+  readonly hidesStats?: true;
   readonly cacheHits: number;
   readonly cacheMisses: number;
   readonly leaderFetches: number;

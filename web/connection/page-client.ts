@@ -26,7 +26,7 @@ function rootOf(icon: HTMLLinkElement | null): string {
 }
 
 /** How long a query is tried before the page says that it failed. The page repeats it later (`useSteadyQuery`). */
-const PATIENCE_MS = 10_000;
+const QUERY_TIMEOUT_MS = 10_000;
 
 /** True while the connected node is unplugged or the cluster does not accept changes. Queries then accept whatever data the node has. */
 let mayBeStale = false;
@@ -77,7 +77,7 @@ export const graph = connect(pageRoot, {
   },
   onOpen,
   atLeast: wantedIndex,
-  patienceMs: PATIENCE_MS,
+  patienceMs: QUERY_TIMEOUT_MS,
   // What is there is shown at once. The page asks for the rest later (`useSteadyQuery`).
   takesPartial: true,
   // Readers may watch a node that is cut off. The page says so, and offers another one.

@@ -7,7 +7,7 @@ import { Problem } from '../parts/states.tsx';
 import { UnsavedNote, useUnsaved } from '../parts/unsaved.tsx';
 import type { Entity } from './entity-documents.ts';
 import { entityInput, propertyField, type Written } from './entity-input.ts';
-import { heldBy, writeReference, labelOf, type EntityType, type Labelled } from './entity-types.ts';
+import { edgeValuesOf, writeReference, labelOf, type EntityType, type Labelled } from './entity-types.ts';
 import { AssociationField, PropertyField } from './form-fields.tsx';
 import { writeField } from './field-values.ts';
 
@@ -73,7 +73,7 @@ function textsOf(type: EntityType, entity: Entity | null, given: Written): Writt
       [association.field, writeReference((entity[association.field] as Labelled | null | undefined) ?? null)],
       ...association.properties.map((property) => [
         propertyField(association.field, property),
-        writeField(property, heldBy(entity, association)[property.name]),
+        writeField(property, edgeValuesOf(entity, association)[property.name]),
       ]),
     ]);
   return Object.fromEntries([...ofProperties, ...ofAssociations]) as Written;

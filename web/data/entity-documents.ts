@@ -131,16 +131,16 @@ export function findDocument(
   types: readonly EntityType[],
   hasText: boolean,
 ): TypedDocumentNode<Readonly<Record<string, Found>>, { readonly text: string; readonly first: number }> {
-  const parts = found.map((type, place) => {
+  const parts = found.map((type, index) => {
     const fields = labelFields([type.type], types);
     const label = labelOfType(type);
     const listed = (field: string, args: string): string => `${field}(${args}) { edges { node { ${fields} } } }`;
-    if (!hasText) return `latest${place}: ${listed(type.plural, 'first: $first')}`;
-    if (type.search !== null) return `found${place}: ${listed(type.search, 'text: $text, first: $first')}`;
+    if (!hasText) return `latest${index}: ${listed(type.plural, 'first: $first')}`;
+    if (type.search !== null) return `found${index}: ${listed(type.search, 'text: $text, first: $first')}`;
     if (label?.isIndexed === true)
-      return `found${place}: ${listed(type.plural, `where: { ${label.name}: { startsWith: $text } }, first: $first`)}`;
-    if (type.key !== null) return `found${place}: ${type.singular}(${type.key}: $text) { ${fields} }`;
-    return `compared${place}: ${listed(type.plural, `first: ${latestMax}`)}`;
+      return `found${index}: ${listed(type.plural, `where: { ${label.name}: { startsWith: $text } }, first: $first`)}`;
+    if (type.key !== null) return `found${index}: ${type.singular}(${type.key}: $text) { ${fields} }`;
+    return `compared${index}: ${listed(type.plural, `first: ${latestMax}`)}`;
   });
   const body = parts.join(' ');
   // A variable that is not used is an error, and so are parentheses around none.

@@ -9,7 +9,7 @@ import { useTitle } from '../parts/window.ts';
 import { AssociationLists } from './association-lists.tsx';
 import { entityDocument, type Entity } from './entity-documents.ts';
 import { EntityDialog, useOperation } from './entity-dialog.tsx';
-import { heldBy, labelOf, type Association, type EntityType, type Labelled } from './entity-types.ts';
+import { edgeValuesOf, labelOf, type Association, type EntityType, type Labelled } from './entity-types.ts';
 import { EntityLink, FieldValue } from './field-value.tsx';
 import { useRights, type Rights } from './own-rights.ts';
 import { OfType } from './of-type.tsx';
@@ -107,16 +107,16 @@ function Fields(props: { readonly type: EntityType; readonly entity: Entity; rea
 function Single(props: { readonly entity: Entity; readonly association: Association }): ReactNode {
   const { entity, association } = props;
   const other = (entity[association.field] as Labelled | null | undefined) ?? null;
-  const held = heldBy(entity, association);
+  const edgeValues = edgeValuesOf(entity, association);
   return (
     <>
       <EntityLink entity={other} />
       {other === null
         ? null
         : association.properties.map((property) => (
-            <span key={property.name} className="held">
+            <span key={property.name} className="edge-value">
               <span className="faint">{property.name}</span>{' '}
-              <FieldValue property={property} value={held[property.name]} />
+              <FieldValue property={property} value={edgeValues[property.name]} />
             </span>
           ))}
     </>

@@ -35,7 +35,7 @@ interface EntityTableProps {
   /** Absent: the table has the order of its list. */
   readonly onSort?: (sort: string | undefined) => void;
   /** The properties of the associations that lead to the entities. */
-  readonly held?: readonly Property[];
+  readonly edgeProperties?: readonly Property[];
   /** What a button in the last column of each row does. */
   readonly act?: string | undefined;
   /** The body: a `PagedList` with `columns`. */
@@ -43,7 +43,15 @@ interface EntityTableProps {
 }
 
 /** Entities of one type, with a column for each property and each single association. */
-export function EntityTable({ type, known, sort, onSort, held = [], act, children }: EntityTableProps): ReactNode {
+export function EntityTable({
+  type,
+  known,
+  sort,
+  onSort,
+  edgeProperties = [],
+  act,
+  children,
+}: EntityTableProps): ReactNode {
   const label = labelOfType(type)?.name ?? 'id';
   const sorted = new Set(onSort === undefined ? [] : indexedOf(type).map(({ name }) => name));
   const head = (name: string, description: string | null): ReactNode => {
@@ -69,8 +77,8 @@ export function EntityTable({ type, known, sort, onSort, held = [], act, childre
         <thead>
           <tr>
             {head(label, labelOfType(type)?.description ?? null)}
-            {held.map(({ name, description }) => (
-              <th key={`held ${name}`} scope="col" title={description ?? undefined}>
+            {edgeProperties.map(({ name, description }) => (
+              <th key={`edgeProperties ${name}`} scope="col" title={description ?? undefined}>
                 {name}
               </th>
             ))}
@@ -82,7 +90,7 @@ export function EntityTable({ type, known, sort, onSort, held = [], act, childre
             )}
           </tr>
         </thead>
-        {children(1 + held.length + columns.length + (act === undefined ? 0 : 1))}
+        {children(1 + edgeProperties.length + columns.length + (act === undefined ? 0 : 1))}
       </table>
     </div>
   );
@@ -90,7 +98,7 @@ export function EntityTable({ type, known, sort, onSort, held = [], act, childre
 
 interface CellOptions {
   readonly known?: string | undefined;
-  readonly held?: readonly Property[];
+  readonly edgeProperties?: readonly Property[];
   /** The values of these properties. */
   readonly values?: Readonly<Record<string, unknown>> | undefined;
   readonly act?: ReactNode;
@@ -98,14 +106,14 @@ interface CellOptions {
 
 /** The cells of an entity, for a table with the same options. */
 export function cellsOf(type: EntityType, entity: Entity, options: CellOptions = {}): ReactNode {
-  const { known, held = [], values = {}, act } = options;
+  const { known, edgeProperties = [], values = {}, act } = options;
   return (
     <>
       <th scope="row">
         <EntityLink entity={entity} />
       </th>
-      {held.map((property) => (
-        <td key={`held ${property.name}`}>
+      {edgeProperties.map((property) => (
+        <td key={`edgeProperties ${property.name}`}>
           <FieldValue property={property} value={values[property.name]} />
         </td>
       ))}

@@ -46,7 +46,7 @@ export function readReference(written: string): { readonly id: string; readonly 
 }
 
 /** The properties of a single association of an entity. */
-export function heldBy(entity: Labelled, { propertiesField }: Association): Readonly<Record<string, unknown>> {
-  const held = propertiesField === null ? null : entity[propertiesField];
-  return (held ?? {}) as Readonly<Record<string, unknown>>;
+export function edgeValuesOf(entity: Labelled, { propertiesField }: Association): Readonly<Record<string, unknown>> {
+  const values = propertiesField === null ? null : entity[propertiesField];
+  return (values ?? {}) as Readonly<Record<string, unknown>>;
 }

@@ -58,24 +58,24 @@ export function AssociationField({
   const written = fields[field] ?? '';
   const chosen = written === '' ? [] : written.split('\n');
   const shown = isList ? [...chosen, ''] : [written];
-  const write = (place: number, next: string): void => {
-    const all = isList ? shown.with(place, next).filter((each) => each !== '') : [next];
+  const write = (index: number, next: string): void => {
+    const all = isList ? shown.with(index, next).filter((each) => each !== '') : [next];
     onWrite({ [field]: [...new Set(all)].join('\n') });
   };
   return (
     <>
       <FormRow id={id} name={field} isNeeded={isRequired} note={description ?? ''} problem={problems[field]}>
-        {shown.map((reference, place) => (
+        {shown.map((reference, index) => (
           <EntityPicker
             key={readReference(reference)?.id ?? ''}
-            {...(place === shown.length - 1 ? { id } : {})}
+            {...(index === shown.length - 1 ? { id } : {})}
             label={field}
             among={to}
             types={types}
             written={reference}
             isInvalid={problems[field] !== undefined}
             describedBy={`${id}-note`}
-            onWrite={(next) => write(place, next)}
+            onWrite={(next) => write(index, next)}
           />
         ))}
       </FormRow>

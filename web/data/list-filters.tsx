@@ -21,14 +21,14 @@ export function ListFilters({ type, types, where, onChange }: ListFiltersProps):
   const fields = conditionFields(type);
   return (
     <div className="filters">
-      {where.map((condition, place) => (
+      {where.map((condition, index) => (
         <span key={condition.join(' ')} className="filter">
           {textOf(condition, fields)}
           <button
             type="button"
             className="icon-button"
             aria-label={`Remove the condition ${textOf(condition, fields)}`}
-            onClick={() => onChange(where.toSpliced(place, 1))}
+            onClick={() => onChange(where.toSpliced(index, 1))}
           >
             <X size={13} aria-hidden />
           </button>

@@ -23,7 +23,7 @@ interface ChoiceBoxProps extends Omit<ComponentProps<'input'>, 'list'> {
   readonly children?: ReactNode;
 }
 
-/** The place of the selected choice; null: there is none to take. Arrow keys select another one. */
+/** The index of the selected choice; null: there is none to take. Arrow keys select another one. */
 function useChosen({ choices, settled, isShown = true, onClose }: ChoiceBoxProps) {
   const [at, setAt] = useState(0);
   // Enter was pressed. It is carried out as soon as there is a choice to take.
@@ -85,13 +85,13 @@ export function ChoiceBox(props: ChoiceBoxProps): ReactNode {
         className={list.className}
         hidden={!isShown || (choices.length === 0 && children === undefined)}
       >
-        {choices.map(({ key, shows, run }, place) => (
+        {choices.map(({ key, shows, run }, index) => (
           <li
             key={key}
-            id={`${listId}-${place}`}
-            ref={place === chosen ? keepInView : undefined}
+            id={`${listId}-${index}`}
+            ref={index === chosen ? keepInView : undefined}
             role="option"
-            aria-selected={place === chosen}
+            aria-selected={index === chosen}
             className="picker-option"
             // The box keeps the focus, without which the list might close before the click.
             onMouseDown={(event) => event.preventDefault()}

@@ -1,12 +1,12 @@
 /**
  * The colour of a person or a group, by a direction from 0 to 1. White text on it has a contrast of 4.5. The range leaves out olive.
  */
-export function colourOf(turn: number, { strength = 1, alpha = 1 } = {}): string {
-  return `oklch(0.53 ${(0.04 + 0.11 * strength).toFixed(3)} ${Math.round(145 + 270 * (turn % 1)) % 360} / ${alpha})`;
+export function colourOf(hue: number, { strength = 1, alpha = 1 } = {}): string {
+  return `oklch(0.53 ${(0.04 + 0.11 * strength).toFixed(3)} ${Math.round(145 + 270 * (hue % 1)) % 360} / ${alpha})`;
 }
 
 /** The direction that stands for a person, which follows from the id. */
-export function turnOf(id: string): number {
+export function hueOf(id: string): number {
   let sum = 0;
   for (const letter of id) sum = (sum * 31 + (letter.codePointAt(0) ?? 0)) % 9973;
   return (sum % 13) / 13;

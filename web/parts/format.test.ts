@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { beginningOf, formatAgo, formatCount, formatDuration, formatMs, formatTime, initialsOf } from './format.ts';
 
-describe('figures', () => {
+describe('formats', () => {
   it('set thousands apart, beyond what a number can hold too', () => {
     expect(formatCount('4828')).toBe('4,828');
     expect(formatCount('9007199254740993')).toBe('9,007,199,254,740,993');

@@ -1,7 +1,7 @@
 import { useNavigate } from '@tanstack/react-router';
 import { useEffect } from 'react';
 import { Observable } from './observable.ts';
-import { turnTheme } from './theme.ts';
+import { cycleTheme } from './theme.ts';
 
 const STORAGE_KEY = 'instaface.keys';
 const SEQUENCE_MS = 1_000;
@@ -69,7 +69,7 @@ function actOn(key: string): boolean {
       isHelpOpen.set(true);
       return true;
     case 't':
-      turnTheme();
+      cycleTheme();
       return true;
     case 'j':
       return walk(1);

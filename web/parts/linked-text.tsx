@@ -13,9 +13,9 @@ interface LinkedTextProps {
  * which cannot access this one (`noopener`).
  */
 export function LinkedText({ text, between = (plain) => plain }: LinkedTextProps): ReactNode {
-  return partsOf(text).map((part, place) => (
+  return partsOf(text).map((part, index) => (
     // The position of a part in the text is its only identity.
-    <span key={place}>{part.kind === 'plain' ? between(part.text) : linkTo(part)}</span>
+    <span key={index}>{part.kind === 'plain' ? between(part.text) : linkTo(part)}</span>
   ));
 }
 

@@ -1,6 +1,6 @@
 import { useSyncExternalStore } from 'react';
 
-/** A store that tells components when something in it has changed. */
+/** A store that notifies components when something in it has changed. */
 export class ExternalStore {
   private readonly listeners = new Set<() => void>();
 
@@ -11,7 +11,7 @@ export class ExternalStore {
     };
   };
 
-  protected tell(): void {
+  protected notify(): void {
     for (const listener of this.listeners) listener();
   }
 }
@@ -30,7 +30,7 @@ export class Observable<Value> extends ExternalStore {
   set(next: Value): void {
     if (Object.is(next, this.value)) return;
     this.value = next;
-    this.tell();
+    this.notify();
   }
 }
 

@@ -8,7 +8,7 @@ const theme = new Observable<Theme>(remembered());
 apply(theme.get());
 
 /** Switches to the next theme: system, light, dark. */
-export function turnTheme(): void {
+export function cycleTheme(): void {
   const next = THEMES[(THEMES.indexOf(theme.get()) + 1) % THEMES.length] ?? 'system';
   theme.set(next);
   localStorage.setItem(STORAGE_KEY, next);

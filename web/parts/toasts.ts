@@ -28,7 +28,7 @@ let lastId = 0;
 export function showToast(toast: Omit<Toast, 'id'>): number {
   const id = ++lastId;
   const all = [...toasts.get(), { ...toast, id }];
-  // The oldest one makes room, but first those that offer nothing.
+  // The oldest one makes space, but first those that offer nothing.
   const oldest = all.slice(0, -1).find(({ retry }) => retry === null) ?? all[0];
   toasts.set(all.length > SHOWN_MAX ? all.filter((one) => one !== oldest) : all);
   // A toast with a retry button stays until the reader closes it or retries.

@@ -30,11 +30,11 @@ test('a form that was closed opens with what was typed, until that is saved', ()
 test('typed texts can be discarded, and that can be undone', () => {
   typeIn('discarded', 'typed');
   const again = open('discarded', 'saved');
-  again.result().turnDiscarded();
+  again.result().toggleDiscarded();
   again.rerun(null);
   expect(open('discarded', 'saved').result()).toMatchObject({ fields: { text: 'saved' }, found: 'nothing' });
   expect(again.result()).toMatchObject({ fields: { text: 'saved' }, isDiscarded: true });
-  again.result().turnDiscarded();
+  again.result().toggleDiscarded();
   again.rerun(null);
   expect(again.result().fields.text).toBe('typed');
 });
@@ -47,7 +47,7 @@ test('a form says if somebody else has changed what it would replace', () => {
 
 test('forms are there again after a reload, the latest twenty of them', () => {
   const forms = new UnsavedForms(tab);
-  for (let place = 0; place < 21; place++) forms.keep({ form: `${place}`, typed: { text: 'typed' }, saved: {} });
+  for (let index = 0; index < 21; index++) forms.keep({ form: `${index}`, typed: { text: 'typed' }, saved: {} });
   const later = new UnsavedForms(tab);
   expect([later.get('0'), later.get('1')?.typed, later.get('20')?.typed]).toEqual([
     null,

@@ -51,7 +51,7 @@ export interface Unsaved<Field extends string> {
   readonly found: 'nothing' | 'unsaved' | 'outdated';
   readonly isDiscarded: boolean;
   /** Shows what is saved instead of the texts that were found. The next call takes that back. */
-  readonly turnDiscarded: () => void;
+  readonly toggleDiscarded: () => void;
 }
 
 /**
@@ -83,7 +83,7 @@ export function useUnsaved<Field extends string>(form: string, savedNow: Texts<F
     forget: () => forms.keep({ form, typed: {}, saved }),
     found: found === null ? 'nothing' : isOutdated ? 'outdated' : 'unsaved',
     isDiscarded: discarded !== null,
-    turnDiscarded: () => {
+    toggleDiscarded: () => {
       set(discarded ?? {});
       setDiscarded(discarded === null ? typed : null);
     },
@@ -101,7 +101,7 @@ export function UnsavedNote({ of }: { readonly of: Omit<Unsaved<string>, 'write'
   return (
     <p className="unsaved faint" role="status">
       {of.isDiscarded ? 'Discarded.' : TEXTS[of.found]}{' '}
-      <button type="button" className="act" onClick={of.turnDiscarded}>
+      <button type="button" className="act" onClick={of.toggleDiscarded}>
         {of.isDiscarded ? 'Undo' : 'Discard'}
       </button>
     </p>

@@ -152,8 +152,8 @@ export function OperationTabs(): ReactNode {
   const tabs = useGraphiQL(({ tabs: all }) => all);
   const active = useGraphiQL(({ activeTabIndex }) => activeTabIndex);
   const actions = useGraphiQLActions();
-  const close = (place: number): void => {
-    if (tabs.length > 1) actions.closeTab(place);
+  const close = (index: number): void => {
+    if (tabs.length > 1) actions.closeTab(index);
   };
   const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
     const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
@@ -166,15 +166,15 @@ export function OperationTabs(): ReactNode {
   return (
     <div className="operation-tabs">
       <div role="tablist" aria-label="Operations" onKeyDown={onKeyDown}>
-        {tabs.map(({ id, title }, place) => (
+        {tabs.map(({ id, title }, index) => (
           <button
             key={id}
             type="button"
             role="tab"
-            aria-selected={place === active}
+            aria-selected={index === active}
             aria-controls="graphiql-session"
-            tabIndex={place === active ? 0 : -1}
-            onClick={() => actions.changeTab(place)}
+            tabIndex={index === active ? 0 : -1}
+            onClick={() => actions.changeTab(index)}
           >
             {title}
           </button>

@@ -11,7 +11,7 @@ import {
   type Answer,
   type NewSession,
 } from '../connection/session.ts';
-import { actAs, asStored, personQuestion, useActingPerson } from '../social/actions/acting-person.ts';
+import { actAs, asStored, personPrompt, useActingPerson } from '../social/actions/acting-person.ts';
 import { ProfileFields } from '../social/actions/acting-person-dialog.tsx';
 import { usePerson } from '../social/people/use-person.ts';
 import { useIsSocial } from '../social/use-declared.ts';
@@ -35,7 +35,7 @@ export function AccountDialog(): ReactNode {
   const [isNew, setIsNew] = useState(false);
   // What a person of another type consists of, only the app knows.
   const canSignUp = useIsSocial() !== false;
-  const close = (): void => personQuestion.set(null);
+  const close = (): void => personPrompt.set(null);
   if (isSignedIn())
     return (
       <Modal title="Your account" isWrittenIn onClose={close}>
@@ -261,7 +261,7 @@ function PasskeyForm(): ReactNode {
 
 function done(text: string): void {
   showToast({ text, tone: 'ok', note: '', retry: null });
-  personQuestion.set(null);
+  personPrompt.set(null);
 }
 
 function ownMistake(errors: Answer<unknown>['errors']): string | null {

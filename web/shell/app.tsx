@@ -17,7 +17,7 @@ import {
 import { connection, useEndpoints } from '../connection/page-client.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { ownRole, tokenNeed, useMay } from '../connection/token.ts';
-import { personQuestion } from '../social/actions/acting-person.ts';
+import { personPrompt } from '../social/actions/acting-person.ts';
 import { ownTask } from '../social/actions/own-tools.tsx';
 import { useOwnEdgeReports } from '../social/actions/own-actions.ts';
 import { useDeclared } from '../social/use-declared.ts';
@@ -105,7 +105,7 @@ function useFocusOnNewPage(path: string): void {
 }
 
 function Dialogs(): ReactNode {
-  const isChoosing = useObservable(personQuestion) !== null;
+  const isChoosing = useObservable(personPrompt) !== null;
   const mayWrite = useMay('write');
   const isOfAccounts = useHasAccounts();
   const hasOwnTask = useObservable(ownTask) !== null;

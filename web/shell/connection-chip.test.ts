@@ -8,7 +8,7 @@ const live: ConnectionState = { kind: 'live', endpoint, roundTripMs: 2.04 };
 
 describe('the connection in words', () => {
   it('names the node and how far it is', () => {
-    expect(describeConnection(live, clusterOf({}), 0)).toEqual({ tone: 'ok', text: 'live via n2', figures: '2.0 ms' });
+    expect(describeConnection(live, clusterOf({}), 0)).toEqual({ tone: 'ok', text: 'live via n2', details: '2.0 ms' });
   });
 
   it('says that an unplugged node serves what it has', () => {
@@ -18,7 +18,7 @@ describe('the connection in words', () => {
     expect(describeConnection(live, cluster, 0)).toEqual({
       tone: 'warn',
       text: 'n2 is unplugged: data may be old',
-      figures: '7 behind',
+      details: '7 behind',
     });
   });
 
@@ -38,7 +38,7 @@ describe('the connection in words', () => {
     expect(describeConnection(waiting, null, 1_000)).toEqual({
       tone: 'bad',
       text: 'offline',
-      figures: 'retrying in 2.0 s',
+      details: 'retrying in 2.0 s',
     });
   });
 

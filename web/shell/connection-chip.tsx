@@ -18,12 +18,12 @@ export function ConnectionChip(): ReactNode {
   const words = describeConnection(state, cluster, nowMs);
   const menuId = useId();
   return (
-    <div className="chip-place">
-      <button type="button" className="chip" title={words.figures} popoverTarget={menuId}>
+    <div className="chip-slot">
+      <button type="button" className="chip" title={words.details} popoverTarget={menuId}>
         <span className="unseen">Connection: </span>
         <span className={`dot dot-${words.tone}`} aria-hidden />
         <span className="chip-text">{words.text} </span>
-        {words.tone === 'ok' ? null : <span className="figure faint chip-figures">{words.figures}</span>}
+        {words.tone === 'ok' ? null : <span className="figure faint chip-details">{words.details}</span>}
       </button>
       <NodeMenu id={menuId} />
     </div>
@@ -89,8 +89,8 @@ function NodeMenu(props: { readonly id: string }): ReactNode {
 interface ConnectionWords {
   readonly tone: 'ok' | 'warn' | 'bad';
   readonly text: string;
-  /** Figures after the text. They are separate because they change constantly. */
-  readonly figures: string;
+  /** Numbers after the text. They are separate because they change constantly. */
+  readonly details: string;
 }
 
 /** The state of the page's connection in a few words: `live via n3 · 2 ms`. */
@@ -103,12 +103,12 @@ export function describeConnection(
   switch (state.kind) {
     case 'idle':
     case 'connecting':
-      return { tone: 'warn', text: `connecting to ${name}`, figures: '' };
+      return { tone: 'warn', text: `connecting to ${name}`, details: '' };
     case 'waiting':
       return {
         tone: 'bad',
         text: 'offline',
-        figures: `retrying in ${formatDuration(Math.max(state.retryAtMs - nowMs, 0))}`,
+        details: `retrying in ${formatDuration(Math.max(state.retryAtMs - nowMs, 0))}`,
       };
     case 'live':
       return describeLive(name, state.roundTripMs, cluster);
@@ -122,14 +122,14 @@ function describeLive(name: string, roundTripMs: number | null, cluster: Cluster
     return {
       tone: 'warn',
       text: `${name} is unplugged: data may be old`,
-      figures: behind > 0n ? `${formatCount(behind)} behind` : '',
+      details: behind > 0n ? `${formatCount(behind)} behind` : '',
     };
   }
   const health = cluster === null ? 'well' : healthOf(cluster);
-  if (health === 'no-quorum') return { tone: 'bad', text: `${name} has no majority`, figures: 'data may be old' };
+  if (health === 'no-quorum') return { tone: 'bad', text: `${name} has no majority`, details: 'data may be old' };
   if (health !== 'well' || own?.knownLeader === null)
-    return { tone: 'warn', text: `${name} has no leader yet`, figures: '' };
-  return { tone: 'ok', text: `live via ${name}`, figures: roundTripMs === null ? '' : `${formatMs(roundTripMs)} ms` };
+    return { tone: 'warn', text: `${name} has no leader yet`, details: '' };
+  return { tone: 'ok', text: `live via ${name}`, details: roundTripMs === null ? '' : `${formatMs(roundTripMs)} ms` };
 }
 
 /** Connects to a node by name, and writes that name into the URL. */

@@ -17,7 +17,7 @@ import { useIsSocial } from '../social/use-declared.ts';
 import { ChoiceBox } from '../parts/choice-box.tsx';
 import { isHelpOpen, isPaletteOpen } from '../parts/keyboard.ts';
 import { Modal } from '../parts/modal.tsx';
-import { turnTheme } from '../parts/theme.ts';
+import { cycleTheme } from '../parts/theme.ts';
 import { useChooseNode } from './connection-chip.tsx';
 import '../styles/palette.css';
 
@@ -117,7 +117,7 @@ function useCommands(types: readonly EntityType[]): readonly Command[] {
           },
         ]
       : []),
-    { title: 'Change theme: system, light, dark', keys: 't', run: turnTheme },
+    { title: 'Change theme: system, light, dark', keys: 't', run: cycleTheme },
     { title: 'Keyboard shortcuts', keys: '?', run: () => isHelpOpen.set(true) },
     ...types.map(({ type }) => ({
       title: `Show all of the type ${type}`,

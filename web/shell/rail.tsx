@@ -4,11 +4,11 @@ import type { ReactNode } from 'react';
 import { pageRoot } from '../connection/page-client.ts';
 import { useIsSocial } from '../social/use-declared.ts';
 import { isHelpOpen } from '../parts/keyboard.ts';
-import { turnTheme, useTheme, type Theme } from '../parts/theme.ts';
+import { cycleTheme, useTheme, type Theme } from '../parts/theme.ts';
 
 const THEME_ICONS: Record<Theme, typeof Sun> = { system: Monitor, light: Sun, dark: Moon };
 
-const PLACES = [
+const PAGES = [
   { to: '/', name: 'Home', keys: 'g g', Icon: Network },
   { to: '/data', name: 'Data', keys: 'g d', Icon: Table2 },
   { to: '/cluster', name: 'Cluster', keys: 'g c', Icon: Activity },
@@ -24,7 +24,7 @@ export function Rail(): ReactNode {
   return (
     <nav className="rail" aria-label="Places">
       <img src={`${pageRoot}/icon.svg`} width={28} height={28} alt="" className="rail-mark" />
-      {PLACES.filter(({ to }) => to !== '/bot' || isSocial !== false).map(({ to, name, keys, Icon }) => (
+      {PAGES.filter(({ to }) => to !== '/bot' || isSocial !== false).map(({ to, name, keys, Icon }) => (
         <Link
           key={to}
           to={to}
@@ -42,7 +42,7 @@ export function Rail(): ReactNode {
         className="rail-item"
         aria-label={`Theme: ${theme}`}
         title={`Theme: ${theme} (t)`}
-        onClick={turnTheme}
+        onClick={cycleTheme}
       >
         <ThemeIcon size={18} aria-hidden />
         <span>Theme</span>

@@ -2,7 +2,7 @@ import { useEffect, useState, type ReactNode } from 'react';
 import { connect } from '#server/client/client.ts';
 import { connection, pageRoot } from '../connection/page-client.ts';
 import { currentToken, dismissToken, isTokenRefused, ownRole, takeToken, type Role } from '../connection/token.ts';
-import { personQuestion } from '../social/actions/acting-person.ts';
+import { personPrompt } from '../social/actions/acting-person.ts';
 import { Modal } from '../parts/modal.tsx';
 
 /** Replaces the whole page if the cluster requires a token and has not accepted one from this page yet. */
@@ -23,7 +23,7 @@ export function SignIn(): ReactNode {
 export function TokenDialog(): ReactNode {
   const close = (): void => {
     dismissToken();
-    personQuestion.set(null);
+    personPrompt.set(null);
   };
   return (
     <Modal title="Access token" isWrittenIn onClose={close}>

@@ -12,7 +12,7 @@ import { useIsSocial } from '../social/use-declared.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { ConnectionChip } from './connection-chip.tsx';
 
-const PLACE_NAMES: Record<string, string> = {
+const PAGE_NAMES: Record<string, string> = {
   '/': 'Home',
   '/search': 'Search',
   '/u/$id': 'Person',
@@ -29,19 +29,19 @@ const PLACE_NAMES: Record<string, string> = {
 
 /** `offersMonitor`: shows the button that opens the cluster beside the page. */
 export function TopBar(props: { readonly offersMonitor: boolean }): ReactNode {
-  const place = useMatches({ select: (matches) => PLACE_NAMES[matches.at(-1)?.routeId ?? '/'] ?? 'Page not found' });
+  const pageName = useMatches({ select: (matches) => PAGE_NAMES[matches.at(-1)?.routeId ?? '/'] ?? 'Page not found' });
   const page = useMatches({ select: (matches) => matches.at(-1)?.id });
   const clusterId = useClusterId();
   // Before the effects of the page itself, which may know a better title.
   useLayoutEffect(() => {
-    document.title = `${place} · Instaface`;
-  }, [place, page]);
+    document.title = `${pageName} · Instaface`;
+  }, [pageName, page]);
   const isSocial = useIsSocial();
   const isOfAccounts = useHasAccounts();
   return (
     <header className="top">
       <p className="crumbs">
-        <span title={clusterId}>{place}</span>
+        <span title={clusterId}>{pageName}</span>
       </p>
       {isSocial === true ? <People /> : <span className="top-search" />}
       {isSocial === false && isOfAccounts ? <WhoActs /> : null}

@@ -6,7 +6,7 @@ import { failureOf, isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { FriendPathDocument } from '../generated/later/graphql.ts';
 import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
-import { colourOf, turnOf } from '../parts/colours.ts';
+import { colourOf, hueOf } from '../parts/colours.ts';
 import { countOf } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { Avatar, PersonLine } from './people/person-line.tsx';
@@ -119,7 +119,7 @@ function NotAnswered(props: { readonly error: CombinedError; readonly onRetry: (
 
 /** The path as people in a row, or in several, with a line from each to the next. */
 function Chain({ people }: { readonly people: readonly PersonLineFragment[] }): ReactNode {
-  const colours = people.map(({ id }) => colourOf(turnOf(id)));
+  const colours = people.map(({ id }) => colourOf(hueOf(id)));
   return (
     <div className="path-found">
       <div role="status">
@@ -128,20 +128,20 @@ function Chain({ people }: { readonly people: readonly PersonLineFragment[] }): 
         </h2>
       </div>
       <ol aria-label="People on the path" style={{ maxInlineSize: people.length * STEP_MAX_PX }}>
-        {people.map((person, place) => (
+        {people.map((person, index) => (
           <li
             key={person.id}
             style={
               {
-                '--before': colours[place - 1],
-                '--own': colours[place],
-                '--after': colours[place + 1],
+                '--before': colours[index - 1],
+                '--own': colours[index],
+                '--after': colours[index + 1],
               } as CSSProperties
             }
           >
             <Link to="/u/$id" params={{ id: person.id }} className="path-step">
               <span className="path-disc">
-                <Avatar of={person} size={place === 0 || place === people.length - 1 ? 'large' : 'small'} />
+                <Avatar of={person} size={index === 0 || index === people.length - 1 ? 'large' : 'small'} />
               </span>
               <bdi className="person-name">{person.name}</bdi>
               <span className="figure faint">@{person.handle}</span>

@@ -25,17 +25,17 @@ function openPage() {
 
 const settled = () => new Promise((done) => setImmediate(done));
 
-test('all cards of a page are read with one request, and each is told', async () => {
+test('all cards of a page are read with one request, and each is notified', async () => {
   const { conversations, asked, render } = openPage();
-  let told = 0;
-  conversations.subscribe(() => (told += 1));
+  let notified = 0;
+  conversations.subscribe(() => (notified += 1));
   for (const id of ['s1', 's2', 's1']) conversations.read(id);
   render();
   expect(asked.map(({ ids }) => ids)).toEqual([['s1', 's2']]);
   expect(conversations.get('s1')).toBeNull();
   asked[0]?.answer([conversation('s1', 3)]);
   await settled();
-  expect([conversations.get('s1')?.replies?.totalCount, conversations.get('s2'), told]).toEqual([3, null, 1]);
+  expect([conversations.get('s1')?.replies?.totalCount, conversations.get('s2'), notified]).toEqual([3, null, 1]);
 });
 
 test('what was read stays while it is read again, also if that fails', async () => {

@@ -102,7 +102,7 @@ export class Conversations extends ExternalStore {
   /** Reads a status, also if it is known already. */
   readonly read: (id: string) => void;
   private readonly known = new Map<string, ConversationFragment>();
-  /** While components are told of a failure: the statuses that could not be read. */
+  /** While components are notified of a failure: the statuses that could not be read. */
   private unread: ReadonlySet<string> = new Set();
 
   constructor({ load, afterRender }: ConversationsOptions) {
@@ -120,7 +120,7 @@ export class Conversations extends ExternalStore {
   /** Only the statuses that are still shown are read again. Until then, the data from earlier queries stays. */
   private askAgain(ids: readonly string[]): void {
     this.unread = new Set(ids);
-    this.tell();
+    this.notify();
     this.unread = new Set();
   }
 
@@ -130,7 +130,7 @@ export class Conversations extends ExternalStore {
       this.known.set(conversation.id, conversation);
     }
     for (const id of [...this.known.keys()].slice(0, -KNOWN_MAX)) this.known.delete(id);
-    this.tell();
+    this.notify();
   }
 }
 

@@ -44,7 +44,7 @@ export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): R
           {me === null ? null : (
             <>
               <Composer me={me} onPosted={list.showNew} />
-              <Audience />
+              <FeedChoice />
             </>
           )}
           <NewPill list={list} one="status" many="statuses" />
@@ -91,7 +91,7 @@ function Welcome(): ReactNode {
 }
 
 /** Whose statuses are shown. */
-function Audience(): ReactNode {
+function FeedChoice(): ReactNode {
   return (
     <nav className="views" aria-label="Whose statuses">
       <Link to="/" className="view-link" activeOptions={{ exact: true }} replace resetScroll={false}>

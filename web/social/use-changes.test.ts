@@ -8,7 +8,7 @@ import { useEdgeChanges } from './use-changes.ts';
 
 interface Listening {
   readonly fromCommit: unknown;
-  readonly tell: (result: ExecutionResult) => void;
+  readonly send: (result: ExecutionResult) => void;
 }
 
 function listening() {
@@ -20,50 +20,50 @@ function listening() {
       subscriptionExchange({
         forwardSubscription: ({ variables }) => ({
           subscribe: (sink) => {
-            begun.push({ fromCommit: variables?.['fromCommit'], tell: (result) => sink.next(result) });
+            begun.push({ fromCommit: variables?.['fromCommit'], send: (result) => sink.next(result) });
             return { unsubscribe: () => undefined };
           },
         }),
       }),
     ],
   });
-  const told: string[] = [];
+  const calls: string[] = [];
   const hook = runHook<{ readonly after: string | null; readonly name: string }, void>(
     ({ after, name }) =>
       useEdgeChanges({
         from: 'u1',
         types: ['friend'],
         after,
-        onChange: ({ to }) => told.push(`${name} hears of ${to}`),
-        onLost: () => told.push(`${name} reads again`),
+        onChange: ({ to }) => calls.push(`${name} receives ${to}`),
+        onLost: () => calls.push(`${name} reads again`),
       }),
     { after: null, name: 'the first' },
     (child) => createElement(Provider, { value: client, children: child }),
   );
-  return { begun, told, hook };
+  return { begun, calls, hook };
 }
 
 const change = (to: string) => ({ data: { associationsChanged: { type: 'friend', to, kind: 'ADDED' } } });
 const waiting = { timeout: 10_000, interval: 5 };
 
 it('listening begins behind what was read, once, and tells the handler of now', async () => {
-  const { begun, told, hook } = listening();
+  const { begun, calls, hook } = listening();
   expect(begun).toEqual([]);
   hook.rerun({ after: '10', name: 'the first' });
   await vi.waitFor(() => expect(begun).toMatchObject([{ fromCommit: '11' }]), waiting);
   hook.rerun({ after: '20', name: 'the second' });
-  begun[0]?.tell(change('u2'));
-  await vi.waitFor(() => expect(told).toEqual(['the second hears of u2']), waiting);
+  begun[0]?.send(change('u2'));
+  await vi.waitFor(() => expect(calls).toEqual(['the second receives u2']), waiting);
   expect(begun).toHaveLength(1);
   hook.stop();
 });
 
 it('what a node does not remember is read again, and listening goes on behind that', async () => {
-  const { begun, told, hook } = listening();
+  const { begun, calls, hook } = listening();
   hook.rerun({ after: '10', name: 'the list' });
   await vi.waitFor(() => expect(begun).toHaveLength(1), waiting);
-  begun[0]?.tell({ data: null, errors: [{ message: 'gone', extensions: { code: 'HISTORY_GONE' } }] });
-  await vi.waitFor(() => expect(told).toEqual(['the list reads again']), waiting);
+  begun[0]?.send({ data: null, errors: [{ message: 'gone', extensions: { code: 'HISTORY_GONE' } }] });
+  await vi.waitFor(() => expect(calls).toEqual(['the list reads again']), waiting);
   expect(begun).toHaveLength(1);
   hook.rerun({ after: '30', name: 'the list' });
   await vi.waitFor(() => expect(begun[1]).toMatchObject({ fromCommit: '31' }), waiting);
@@ -71,11 +71,11 @@ it('what a node does not remember is read again, and listening goes on behind th
 });
 
 it('listening begins again, also if the list was read at the same index as before', async () => {
-  const { begun, told, hook } = listening();
+  const { begun, calls, hook } = listening();
   hook.rerun({ after: '10', name: 'the list' });
   await vi.waitFor(() => expect(begun).toHaveLength(1), waiting);
-  begun[0]?.tell({ data: null, errors: [{ message: 'There are too many subscriptions.' }] });
-  await vi.waitFor(() => expect(told).toEqual(['the list reads again']), waiting);
+  begun[0]?.send({ data: null, errors: [{ message: 'There are too many subscriptions.' }] });
+  await vi.waitFor(() => expect(calls).toEqual(['the list reads again']), waiting);
   hook.rerun({ after: '10', name: 'the list' });
   await vi.waitFor(() => expect(begun).toMatchObject([{}, { fromCommit: '11' }]), waiting);
   hook.stop();

@@ -58,14 +58,14 @@ export function useStatusesPosted(options: ChangesOptions<{ entityId: string; co
 }
 
 /** Keeps the index at which the subscription started, so that reading the list again does not restart it. */
-function useStart(subject: string | null, after: string | null, onLost: () => void) {
-  const [start, setStart] = useState<{ subject: string | null; after: string } | null>(null);
+function useStart(topic: string | null, after: string | null, onLost: () => void) {
+  const [start, setStart] = useState<{ topic: string | null; after: string } | null>(null);
   const [lostAt, setLostAt] = useState<string | null>(null);
   // If nothing was committed since, the list is read at the same index again.
   const acceptSameIndex = useDelayed(() => setLostAt(null), AGAIN_AFTER_MS);
   const isKnown = after !== null && (after === 'now' || after !== lostAt);
-  if (isKnown && start?.subject !== subject) setStart({ subject, after });
-  const isWaiting = start === null || start.subject !== subject;
+  if (isKnown && start?.topic !== topic) setStart({ topic, after });
+  const isWaiting = start === null || start.topic !== topic;
   return {
     fromCommit: isWaiting || start.after === 'now' ? null : (BigInt(start.after) + 1n).toString(),
     isWaiting,

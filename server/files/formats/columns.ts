@@ -93,13 +93,13 @@ export function columnsNamedBy(titles: readonly string[], options: FormatOptions
   const names = titles.map(plain);
   const wanted = options.id ?? options.key;
   const key = wanted === undefined ? -1 : names.indexOf(plain(wanted));
-  if (key >= 0) return nodes(titles.map((_, place) => (place === key ? 'id' : null)));
-  if (wantsTitles(options) && [options.from, options.to].some((name) => placeOf(titles, name) >= 0))
+  if (key >= 0) return nodes(titles.map((_, index) => (index === key ? 'id' : null)));
+  if (wantsTitles(options) && [options.from, options.to].some((name) => columnIndexOf(titles, name) >= 0))
     return namedEdges(titles, options);
   if (options.id !== undefined) return null;
   const ofTypes = endsNamedAfterTypes(names, options);
   if (ofTypes !== null)
-    return edges(ofTypes.map((end, place) => end ?? (roleOf(titles[place] ?? '') === 'time' ? 'time' : null)));
+    return edges(ofTypes.map((end, index) => end ?? (roleOf(titles[index] ?? '') === 'time' ? 'time' : null)));
   const roles = titles.map((title) =>
     options.key !== undefined && options.foreignKeys?.has(plain(title)) ? null : roleOf(title),
   );
@@ -111,10 +111,10 @@ export function columnsNamedBy(titles: readonly string[], options: FormatOptions
   if (options.key === undefined) {
     const isFollower = names.map((name) => followers.has(name));
     if (isOfPerson && isFollower.includes(true))
-      return edges(roles.map((role, place) => (isFollower[place] ? 'from' : role === 'id' ? 'to' : role)));
+      return edges(roles.map((role, index) => (isFollower[index] ? 'from' : role === 'id' ? 'to' : role)));
     const ends = names.map((name) => (otherEnds.from.test(name) ? 'from' : otherEnds.to.test(name) ? 'to' : null));
     if (ends.includes('from') && ends.includes('to'))
-      return edges(ends.map((end, place) => end ?? (roles[place] === 'time' ? 'time' : null)));
+      return edges(ends.map((end, index) => end ?? (roles[index] === 'time' ? 'time' : null)));
   }
   if (has('id') && !has('from') && !has('to')) return nodes(roles);
   const isOfPeople = names.length === 2 && names.some((name) => wholeNames.has(name));
@@ -131,9 +131,9 @@ function endsNamedAfterTypes(names: readonly string[], { endTitles }: FormatOpti
   const from = isOneType ? 0 : names.findIndex((name) => endTitles?.from.includes(name));
   const to = isOneType
     ? 1
-    : names.findIndex((name, place) => place !== from && endTitles?.to.some((title) => isRepeated(name, title)));
+    : names.findIndex((name, index) => index !== from && endTitles?.to.some((title) => isRepeated(name, title)));
   if (from < 0 || to < 0) return null;
-  return names.map((_, place) => (place === from ? 'from' : place === to ? 'to' : null));
+  return names.map((_, index) => (index === from ? 'from' : index === to ? 'to' : null));
 }
 
 /** The columns that the user named with `--from` and `--to`, or by `--columns`. */
@@ -141,9 +141,9 @@ export function namedEdges(titles: readonly string[], options: FormatOptions): N
   const roles = titles.map((title) => (roleOf(title) === 'time' ? 'time' : null) as Role | null);
   const ends = { from: options.from ?? '1', to: options.to ?? '2' };
   for (const role of ['from', 'to'] as const) {
-    const place = placeOf(titles, ends[role]);
-    if (place < 0) throw new FormatError(`there is no column ${ends[role]}; there are ${titles.join(', ')}`);
-    roles[place] = role;
+    const index = columnIndexOf(titles, ends[role]);
+    if (index < 0) throw new FormatError(`there is no column ${ends[role]}; there are ${titles.join(', ')}`);
+    roles[index] = role;
   }
   if (!roles.includes('from')) throw new FormatError(`--from and --to name the same column, ${ends.from}`);
   return { holds: 'edges', titles, roles: firstOfEach(roles) };
@@ -153,10 +153,10 @@ export function wantsTitles({ from = '1', to = '1' }: FormatOptions): boolean {
   return !/^\d+$/.test(from) || !/^\d+$/.test(to);
 }
 
-function placeOf(titles: readonly string[], name: string | undefined): number {
+function columnIndexOf(titles: readonly string[], name: string | undefined): number {
   if (name === undefined) return -1;
-  const place = titles.findIndex((title) => title === name || plain(title) === plain(name));
-  return place < 0 && /^\d+$/.test(name) && Number(name) <= titles.length ? Number(name) - 1 : place;
+  const index = titles.findIndex((title) => title === name || plain(title) === plain(name));
+  return index < 0 && /^\d+$/.test(name) && Number(name) <= titles.length ? Number(name) - 1 : index;
 }
 
 function roleOf(title: string): Role | null {
@@ -168,18 +168,18 @@ function roleOf(title: string): Role | null {
   return (['from', 'to', 'id', 'time'] as const).find((role) => roleOfName[role].has(name)) ?? null;
 }
 
-/** The places of the first and the last name in an address book, or of a column such as `Full Name`. Empty if there is a column `name`. */
+/** The indexes of the first and the last name in an address book, or of a column such as `Full Name`. Empty if there is a column `name`. */
 export function partsOfName(titles: readonly string[]): readonly number[] {
   const names = titles.map(plain);
   if (names.some((name) => name === 'name' || name === 'label')) return [];
   const whole = names.findIndex((name) => wholeNames.has(name));
   if (whole >= 0) return [whole];
-  return partsOfNames.map((part) => names.findIndex((name) => part.has(name))).filter((place) => place >= 0);
+  return partsOfNames.map((part) => names.findIndex((name) => part.has(name))).filter((index) => index >= 0);
 }
 
 /** Of several times, the first one that a row has counts. */
 function firstOfEach(roles: readonly (Role | null)[]): readonly (Role | null)[] {
-  return roles.map((role, place) => (role === 'time' || roles.indexOf(role) === place ? role : null));
+  return roles.map((role, index) => (role === 'time' || roles.indexOf(role) === index ? role : null));
 }
 
 /** The groups of ids that the header of Neo4j names for both ends, such as Person and Movie. */
@@ -204,17 +204,17 @@ export interface ColumnOptions {
 export function columnsOf(named: NamedColumns, options: ColumnOptions): readonly TableColumn[] {
   const { holds, titles, roles, keepsAll = false } = named;
   const names = new Set<string>();
-  return titles.map((title, place) => {
-    const cells = (options.samples[place] ?? []).filter((cell) => cell !== '');
-    const role = roles[place] ?? null;
+  return titles.map((title, index) => {
+    const cells = (options.samples[index] ?? []).filter((cell) => cell !== '');
+    const role = roles[index] ?? null;
     if (role !== null && role !== 'time') return { role, title, isNumber: areNumbers(cells) };
     const isDirection =
       holds === 'edges' && plain(title) === 'type' && cells.every((cell) => gephiDirection.test(cell));
     const isOfNoUse = isDirection || ofNoUse[holds].has(plain(title)) || /:IGNORE$/i.test(title);
     // pandas writes the numbers of the rows into a column without a name.
     if ((isOfNoUse && role === null && !keepsAll) || title === '-' || title === '') return { role: 'left out', title };
-    const form = formOfProperty({ title, place, holds, titles }, options);
-    const name = names.has(form.name) ? `${form.name} ${place + 1}` : form.name;
+    const form = formOfProperty({ title, index, holds, titles }, options);
+    const name = names.has(form.name) ? `${form.name} ${index + 1}` : form.name;
     names.add(name);
     const all = { ...form, name, isTime: role === 'time' };
     return { role: 'value', title, column: options.values.column(holds === 'edges' ? 'edge' : 'node', all) };
@@ -224,17 +224,17 @@ export function columnsOf(named: NamedColumns, options: ColumnOptions): readonly
 function formOfProperty(
   of: {
     readonly title: string;
-    readonly place: number;
+    readonly index: number;
     readonly holds: 'edges' | 'nodes';
     readonly titles: readonly string[];
   },
   { declared, samples, writing }: ColumnOptions,
 ): ColumnForm {
-  const { title, place, holds, titles } = of;
+  const { title, index, holds, titles } = of;
   // The names of JSON fields contain no kinds.
   const hasKind = writing.isTable || title.startsWith(':');
   const [, written = title, type = '', list] = (hasKind ? neo4j.exec(title) : null) ?? [];
-  const name = nameOfProperty({ name: writing.isTable ? withoutApostrophe(written) : written, type, place });
+  const name = nameOfProperty({ name: writing.isTable ? withoutApostrophe(written) : written, type, index });
   const form = declaredForm(name, { holds, titles, declared });
   if (form !== null) return { title, ...form, writing };
   const { kinds = new Map() } = declared;
@@ -243,8 +243,9 @@ function formOfProperty(
     return { title, name, kind: 'text', isLabel: true, writing };
   if (!writing.isTable) return { title, name, kind: 'given', writing };
   const stated = kindNamed(type.toLowerCase());
-  const told = list === undefined ? stated : stated === 'number' ? 'numbers' : 'texts';
-  const kind = name === 'weight' ? 'number' : (told ?? (areDictionaries(samples[place] ?? []) ? 'dictionary' : null));
+  const statedKind = list === undefined ? stated : stated === 'number' ? 'numbers' : 'texts';
+  const kind =
+    name === 'weight' ? 'number' : (statedKind ?? (areDictionaries(samples[index] ?? []) ? 'dictionary' : null));
   return { title, name, kind, writing };
 }
 
@@ -261,9 +262,9 @@ function areNumbers(names: readonly string[]): boolean {
 }
 
 /** `type`: what the header of Neo4j says about the column. */
-function nameOfProperty(of: { readonly name: string; readonly type: string; readonly place: number }): string {
+function nameOfProperty(of: { readonly name: string; readonly type: string; readonly index: number }): string {
   const name = of.name.trim();
-  if (name === '') return /^(TYPE|LABEL)$/i.test(of.type) ? of.type.toLowerCase() : `column${of.place + 1}`;
+  if (name === '') return /^(TYPE|LABEL)$/i.test(of.type) ? of.type.toLowerCase() : `column${of.index + 1}`;
   const known = name.toLowerCase();
   return propertyNames.has(known) ? known : name;
 }
@@ -301,28 +302,28 @@ export function kindNamed(type: string): ValueKind | null {
 
 /**
  * The columns of a list without names: first both ends, then columns that are recognised by their values. Their order differs: SNAP has the
- * time third. `timePlace`: where it stands if the format tells it.
+ * time third. `timeIndex`: where it stands if the format tells it.
  */
-export function unnamedColumns(samples: readonly (readonly string[])[], timePlace: number | null = null): NamedColumns {
+export function unnamedColumns(samples: readonly (readonly string[])[], timeIndex: number | null = null): NamedColumns {
   const titles: string[] = [];
   const roles: (Role | null)[] = [];
-  for (const [place, all] of samples.entries()) {
+  for (const [index, all] of samples.entries()) {
     const cells = all.filter((cell) => cell !== '');
     const isDate =
-      timePlace === null
+      timeIndex === null
         ? cells.length > 0 && cells.every((cell) => isTime(cell) && (numberIn(cell) ?? secondsMin) >= secondsMin)
-        : place === timePlace;
+        : index === timeIndex;
     const free = (name: string): boolean => !titles.includes(name);
     const title =
-      place < 2
-        ? (['from', 'to'][place] ?? '')
+      index < 2
+        ? (['from', 'to'][index] ?? '')
         : isDate && free('time')
           ? 'time'
           : cells.length > 0 && cells.every((cell) => numberIn(cell, true) !== null) && free('weight')
             ? 'weight'
             : cells.every((cell) => numberIn(cell, true) === null) && free('label')
               ? 'label'
-              : `column${place + 1}`;
+              : `column${index + 1}`;
     titles.push(title);
     roles.push(title === 'from' || title === 'to' || title === 'time' ? title : null);
   }

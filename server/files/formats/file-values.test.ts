@@ -1,5 +1,5 @@
-// Goal: a value whose meaning is not sure stays the text that stands in the file, whichever format it has, and the user is told. Method: a
-// small file for each way to write a value, with its graph as lines (`graphOf`), and what the user is told.
+// Goal: a value whose meaning is not sure stays the text that stands in the file, whichever format it has, and the user is warned. Method: a
+// small file for each way to write a value, with its graph as lines (`graphOf`), and the warning that the user gets.
 import { expect, test } from 'vitest';
 import { graphOf, linesOf, recordsOf } from './testing/records-of.ts';
 
@@ -8,7 +8,7 @@ async function doubtsOf(text: string): Promise<string> {
   return found === 'lines of export' ? found : found.doubts.join('\n');
 }
 
-type Case = readonly [name: string, text: string, graph: readonly string[], told?: RegExp];
+type Case = readonly [name: string, text: string, graph: readonly string[], warned?: RegExp];
 
 const numbers: readonly Case[] = [
   [
@@ -216,11 +216,11 @@ const properties: readonly Case[] = [
 
 const cases = [...numbers, ...times, ...more, ...missing, ...names, ...properties];
 
-test.each(cases.map(([name, text, graph, told = /^/]) => ({ name, text, graph, told })))(
+test.each(cases.map(([name, text, graph, warned = /^/]) => ({ name, text, graph, warned })))(
   '$name',
-  async ({ text, graph, told }) => {
+  async ({ text, graph, warned }) => {
     expect(await graphOf(text)).toEqual(graph);
-    expect(await doubtsOf(text)).toMatch(told);
+    expect(await doubtsOf(text)).toMatch(warned);
   },
 );
 

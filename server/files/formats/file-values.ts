@@ -37,7 +37,7 @@ export class FileValues {
       if (record.kind === 'unread' || record.fields === null) return record;
       const { columns, values } = record.fields;
       return orUnread(record, () => {
-        for (const [place, column] of columns.entries()) column?.see(values[place], record.line);
+        for (const [index, column] of columns.entries()) column?.see(values[index], record.line);
         return record;
       });
     });
@@ -93,13 +93,13 @@ export class FileValues {
     const found: (readonly [string, PropertyValue])[] = [];
     let time: string | null = null;
     let label: PropertyValue | undefined;
-    for (const [place, column] of columns.entries()) {
+    for (const [index, column] of columns.entries()) {
       if (column === null) continue;
       const { name, kind, isDeclared = false, isTime = false, isLabel = false } = column.form;
-      const itsTime: string | null | undefined = isTime && time === null ? column.timeOf(values[place]) : null;
+      const itsTime: string | null | undefined = isTime && time === null ? column.timeOf(values[index]) : null;
       time ??= itsTime ?? null;
-      if (itsTime !== null && !isDeclared && !isSpan(values[place])) continue;
-      const value = column.valueOf(values[place], this.#habits);
+      if (itsTime !== null && !isDeclared && !isSpan(values[index])) continue;
+      const value = column.valueOf(values[index], this.#habits);
       if (value === undefined) continue;
       if (kind === 'dictionary' && typeof value === 'object') found.push(...Object.entries(value));
       else if (isLabel) label = value;

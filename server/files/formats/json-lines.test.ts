@@ -73,7 +73,7 @@ test('an export of Neo4j is read, unless it joins types and no association is na
   expect(await recordsOf([likes], { joinsTypes: true })).toMatchObject([{ from: '0', to: '2' }]);
 });
 
-test('an id that a reader of JSON would round, and a line that is cut off, are told', async () => {
+test('an id that a reader of JSON would round, and a line that is cut off, are reported', async () => {
   expect(await recordsOf([{ id: 'a' }, '{"id":12345678901234567890}', '{"id":"b'])).toMatchObject([
     { kind: 'node' },
     { kind: 'unread', cause: expect.stringContaining('12345678901234567890') },

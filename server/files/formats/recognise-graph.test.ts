@@ -162,7 +162,7 @@ test.each<readonly [name: string, text: string, cause: string | RegExp]>([
     'line 3: a quote is opened and never closed',
   ],
   ['a date of two meanings', 'from,to,time\n1,2,2024-01-02\n1,3,2024-13-02\n', /13/],
-])('%s is told, and the other lines are read', async (_name, text, cause) => {
+])('%s is reported, and the other lines are read', async (_name, text, cause) => {
   const graph = await graphOf(text);
   expect(graph.join('\n')).toMatch(cause);
 });

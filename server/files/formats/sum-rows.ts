@@ -20,12 +20,12 @@ export class SumRows {
   /** Returns whether the row is an entity. */
   see(row: PlainNode): boolean {
     const { line, name, fields } = row;
-    const numbers = fields.columns.map((column, place) => {
-      const cell = fields.values[place];
+    const numbers = fields.columns.map((column, index) => {
+      const cell = fields.values[index];
       return column !== null && typeof cell === 'string' ? numberIn(cell, true) : null;
     });
     const areSums = (sums: readonly number[]): readonly boolean[] =>
-      numbers.flatMap((number, place) => (number === null || number === 0 ? [] : [isNear(number, sums[place] ?? 0)]));
+      numbers.flatMap((number, index) => (number === null || number === 0 ? [] : [isNear(number, sums[index] ?? 0)]));
     if (sumName.test(name)) {
       const isSure = this.#rows > 1 && [this.#totals, this.#subtotals].some((sums) => areSums(sums).includes(true));
       if (this.#doubts.length < doubtsMax) this.#doubts.push(isSure ? sure(row) : unsure(row));
@@ -39,8 +39,8 @@ export class SumRows {
     const isTelling = this.#rows > 1 && matches.length > 0 && matches.length + this.#rows > 3;
     this.#latest = isTelling && !matches.includes(false) ? row : null;
     this.#rows += 1;
-    for (const [place, number] of numbers.entries())
-      for (const sums of [this.#totals, this.#subtotals]) sums[place] = (sums[place] ?? 0) + (number ?? 0);
+    for (const [index, number] of numbers.entries())
+      for (const sums of [this.#totals, this.#subtotals]) sums[index] = (sums[index] ?? 0) + (number ?? 0);
     return true;
   }
 

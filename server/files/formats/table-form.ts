@@ -54,8 +54,8 @@ export function formOf(sample: readonly string[], options: FormatOptions, values
   const comments = sample.filter(isComment);
   const published = publishedHeader(comments);
   const [given] = /(?<=^sep=)./i.exec(sample[0] ?? '') ?? [];
-  const lines = sample.map((line, place) =>
-    isComment(line) || isFrame(line) || (place === 0 && given !== undefined) ? '' : line,
+  const lines = sample.map((line, index) =>
+    isComment(line) || isFrame(line) || (index === 0 && given !== undefined) ? '' : line,
   );
   const arrow = arrowIn(lines);
   const separator = separators.find((each) => each === given) ?? separatorOf(lines, arrow);
@@ -70,7 +70,7 @@ export function formOf(sample: readonly string[], options: FormatOptions, values
   const named = namesFor({ all, rows, comments, separator, width }, options);
   const data = named.isInFirstRow ? rows.slice(1) : rows;
   const columns = withoutWeight(named, published);
-  const samples = columns.titles.map((_, place) => data.map((row) => cellsOf(row)[place] ?? ''));
+  const samples = columns.titles.map((_, index) => data.map((row) => cellsOf(row)[index] ?? ''));
   if (options.joinsTypes !== true) refuseTypes(published, size, columns.titles);
   const { kinds } = options;
   const writing = writingOf(separator);
@@ -84,8 +84,8 @@ export function formOf(sample: readonly string[], options: FormatOptions, values
     header: named.isInFirstRow ? (rows[0]?.text ?? null) : null,
   };
   const above = all.slice(0, all.length - rows.length).map(({ line }) => line);
-  const isTold = named.isInFirstRow || published !== null;
-  const doubt = isTold ? '' : doubtAbout(form, { row: rows[0] ?? noRow, columns: options.columns });
+  const isStated = named.isInFirstRow || published !== null;
+  const doubt = isStated ? '' : doubtAbout(form, { row: rows[0] ?? noRow, columns: options.columns });
   return { ...form, description: `${describe(form, published, above)}${doubt}` };
 }
 
@@ -214,10 +214,10 @@ function namesFor(
   if (!isDescribed) refuseOtherLists({ rows: all, comments, separator });
   const isJoined = width > 2 && rows.every((row) => /^[^\p{L}\p{N}"]+$/u.test(cellsOf(row)[1] ?? ''));
   const isTitled = isJoined || (width > 2 && wordAboveNumbers(titles, others));
-  const samples = Array.from({ length: width }, (_, place) => rows.map((row) => cellsOf(row)[place] ?? ''));
+  const samples = Array.from({ length: width }, (_, index) => rows.map((row) => cellsOf(row)[index] ?? ''));
   if (options.from !== undefined || options.to !== undefined) {
     if (wantsTitles(options)) throw new FormatError(`no column has that name; the first row is ${titles.join(', ')}`);
-    const unnamed = unnamedColumns(samples).titles.map((title, place) => (place < 2 ? `column${place + 1}` : title));
+    const unnamed = unnamedColumns(samples).titles.map((title, index) => (index < 2 ? `column${index + 1}` : title));
     return { ...namedEdges(unnamed, options), isInFirstRow: false };
   }
   const areNames = !isSpace(separator) && width > 2 && !(samples[0] ?? []).some(isWholeNumber);
@@ -229,8 +229,8 @@ function namesFor(
       .flat()
       .some((cell) => !isMissing(cell) && numberIn(cell, true) === null && !isTime(cell));
   if (width < 2 || isUnclear || isTitled) throw new FormatError(question(titles, options), first?.line ?? null);
-  const timePlace = width > (published?.timePlace ?? width) ? published?.timePlace : null;
-  return { ...unnamedColumns(samples, timePlace), isInFirstRow: false };
+  const timeIndex = width > (published?.timeIndex ?? width) ? published?.timeIndex : null;
+  return { ...unnamedColumns(samples, timeIndex), isInFirstRow: false };
 }
 
 /** What the user has to say about a table whose columns have no known names. */
@@ -252,7 +252,7 @@ function isAboveNumbers(titles: readonly string[], others: readonly Row[]): bool
 /** Whether the first row names a column of numbers, so that it names the others too. */
 function wordAboveNumbers(titles: readonly string[], others: readonly Row[]): boolean {
   if (others.length === 0 || titles.some((title) => numberIn(title) !== null || /^$|^\{/.test(title))) return false;
-  return titles.some((_, place) => others.every((row) => numberIn(cellsOf(row)[place] ?? '') !== null));
+  return titles.some((_, index) => others.every((row) => numberIn(cellsOf(row)[index] ?? '') !== null));
 }
 
 /** In a table of names, a header cannot be distinguished from a row of data. So the user gets a hint about the first row. */
@@ -298,8 +298,8 @@ function describe(
   const what = holds === 'edges' ? 'edges' : 'entities';
   const form = `${published === null ? '' : `${published.format}, `}${what} separated by ${splitting.arrow === null ? '' : 'arrows and '}${separatorNames[splitting.separator]}`;
   const used = columns.map(usedAs);
-  const named = columns.map(({ title }, place) =>
-    header === null || title === used[place] ? used[place] : `${used[place]} (${title})`,
+  const named = columns.map(({ title }, index) =>
+    header === null || title === used[index] ? used[index] : `${used[index]} (${title})`,
   );
   const skipped = above.length === 0 ? '' : `; line${above.length > 1 ? 's' : ''} ${above.join(', ')} left out`;
   return `${form}; columns: ${named.join(', ')}${skipped}`;
@@ -322,7 +322,7 @@ interface PublishedHeader {
   /** The two ends of an edge are numbered separately: 1 on the left and 1 on the right are different entities. */
   readonly joinsTypes: boolean;
   /** The column of the times, if there are so many. */
-  readonly timePlace: number | null;
+  readonly timeIndex: number | null;
 }
 
 const matrixMarket = /^%%\s*MatrixMarket\s+(\S+)\s+(\S+)\s+(\S+)/i;
@@ -338,7 +338,7 @@ function publishedHeader(comments: readonly string[]): PublishedHeader | null {
           `a MatrixMarket file must be a "matrix coordinate" to be a graph, not "${object} ${layout}"`,
         );
       const isUnweighted = field.toLowerCase() === 'pattern';
-      return { format: 'MatrixMarket', hasSizeRow: true, isUnweighted, joinsTypes: false, timePlace: null };
+      return { format: 'MatrixMarket', hasSizeRow: true, isUnweighted, joinsTypes: false, timeIndex: null };
     }
     const [, shape, weights = ''] = konect.exec(comment) ?? [];
     if (shape === undefined) continue;
@@ -349,7 +349,7 @@ function publishedHeader(comments: readonly string[]): PublishedHeader | null {
       hasSizeRow: false,
       isUnweighted: weights.toLowerCase() === 'unweighted',
       joinsTypes: shape.toLowerCase() === 'bip',
-      timePlace: 3,
+      timeIndex: 3,
     };
   }
   return null;

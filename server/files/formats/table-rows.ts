@@ -108,7 +108,7 @@ function plainCells(text: string, separator: Separator): readonly string[] {
   if (text.endsWith('}') && dictionaryAtEnd.test(text)) return withDictionary(text, separator);
   if (isSpace(separator)) return text.trim().split(separator === 'white space' ? /[ \t]+/ : /\s+/);
   const cells = text.split(separator);
-  for (const [place, cell] of cells.entries()) cells[place] = cell.trim();
+  for (const [index, cell] of cells.entries()) cells[index] = cell.trim();
   return cells;
 }
 
@@ -168,17 +168,17 @@ export class RowRecords {
   readonly #to: number;
   readonly #id: number;
   readonly #columns: readonly (Column | null)[];
-  readonly #places: readonly number[];
+  readonly #valueIndexes: readonly number[];
   readonly #fullName: Column | null;
 
   constructor(form: RowForm, values: FileValues) {
     this.#form = form;
-    const placeOf = (role: TableColumn['role']): number => form.columns.findIndex((column) => column.role === role);
-    this.#from = placeOf('from');
-    this.#to = placeOf('to');
-    this.#id = placeOf('id');
+    const indexOf = (role: TableColumn['role']): number => form.columns.findIndex((column) => column.role === role);
+    this.#from = indexOf('from');
+    this.#to = indexOf('to');
+    this.#id = indexOf('id');
     this.#columns = form.columns.map((column) => (column.role === 'value' ? column.column : null));
-    this.#places = this.#columns.flatMap((column, place) => (column === null ? [] : [place]));
+    this.#valueIndexes = this.#columns.flatMap((column, index) => (column === null ? [] : [index]));
     const { writing } = form;
     this.#fullName =
       form.partsOfName.length === 0
@@ -190,7 +190,7 @@ export class RowRecords {
   recordOf(cells: readonly unknown[], origin: Origin): PlainEdge | PlainNode {
     if (this.#form.holds === 'nodes')
       return { kind: 'node', ...origin, name: this.#name(cells, this.#id), fields: this.#fieldsOfNode(cells) };
-    const hasValues = this.#places.some((place) => !isEmpty(cells[place]));
+    const hasValues = this.#valueIndexes.some((index) => !isEmpty(cells[index]));
     return {
       kind: 'edge',
       ...origin,
@@ -203,13 +203,13 @@ export class RowRecords {
   #fieldsOfNode(cells: readonly unknown[]): Fields {
     const fields = { columns: this.#columns, values: cells };
     if (this.#fullName === null) return fields;
-    const parts = this.#form.partsOfName.map((place) => textOf(cells[place])).filter((part) => part !== '');
+    const parts = this.#form.partsOfName.map((index) => textOf(cells[index])).filter((part) => part !== '');
     return { columns: [this.#fullName, ...fields.columns], values: [parts.join(' '), ...cells] };
   }
 
-  #name(cells: readonly unknown[], place: number): string {
-    const column = this.#form.columns[place];
-    const text = textOf(cells[place]);
+  #name(cells: readonly unknown[], index: number): string {
+    const column = this.#form.columns[index];
+    const text = textOf(cells[index]);
     const isNumber = column !== undefined && 'isNumber' in column && column.isNumber;
     const { isTable } = this.#form.writing;
     return nameIn(isTable ? withoutApostrophe(text) : text, { isNumber, isOfTable: isTable });

@@ -15,19 +15,19 @@ export function matchEqual(
   candidates: readonly Neighbours[],
 ): readonly (number | null)[] {
   const free = new Set(candidates.keys());
-  const take = (place: number | undefined): number | null => (place !== undefined && free.delete(place) ? place : null);
+  const take = (index: number | undefined): number | null => (index !== undefined && free.delete(index) ? index : null);
   const keyOf = (neighbours: Neighbours): string => JSON.stringify([...new Set(neighbours)].toSorted());
   // Reversed, so that `pop` returns the oldest.
-  const same = Map.groupBy([...free].toReversed(), (place) => keyOf(candidates[place] ?? []));
+  const same = Map.groupBy([...free].toReversed(), (index) => keyOf(candidates[index] ?? []));
   const exact = ofFile.map((neighbours) => take(same.get(keyOf(neighbours))?.pop()));
 
-  const pairs = [...free].flatMap((place) => (candidates[place] ?? []).map((neighbour) => ({ neighbour, place })));
+  const pairs = [...free].flatMap((index) => (candidates[index] ?? []).map((neighbour) => ({ neighbour, index })));
   const sharers = Map.groupBy(pairs, ({ neighbour }) => neighbour);
   const nearest = (neighbours: Neighbours): number | undefined => {
     const shared = neighbours.map((each) => sharers.get(each) ?? []).filter(({ length }) => length <= sharersMax);
     const counts = Map.groupBy(
-      shared.flat().filter(({ place }) => free.has(place)),
-      ({ place }) => place,
+      shared.flat().filter(({ index }) => free.has(index)),
+      ({ index }) => index,
     );
     return [...counts].toSorted(
       ([one, ofOne], [other, ofOther]) => ofOther.length - ofOne.length || one - other,
@@ -35,5 +35,5 @@ export function matchEqual(
   };
   const near = ofFile.map((neighbours, nth) => exact[nth] ?? take(nearest(neighbours)));
   const rest = free.values();
-  return near.map((place) => place ?? rest.next().value ?? null);
+  return near.map((index) => index ?? rest.next().value ?? null);
 }

@@ -18,6 +18,6 @@ test('lines of JSON are a list', () => {
 test.each([
   ['[\n{"a":1}\n{"a":2}]', 'line 3, column 1'],
   ['{"a":1}\n{"a":}', 'line 2, column 1'],
-])('%j is refused at the place of the error', (text, place) => {
-  expect(() => parseLocatedJson('a.json', text)).toThrow(`a.json, ${place}: no JSON`);
+])('%j is refused at the location of the error', (text, location) => {
+  expect(() => parseLocatedJson('a.json', text)).toThrow(`a.json, ${location}: no JSON`);
 });

@@ -157,11 +157,11 @@ class KeylessFinder {
     for (const { entities, candidates } of groups) {
       const free = candidates.filter((candidate) => !taken.has(candidate));
       const ofFile = entities.map((entity) => this.#neighboursOf(entity));
-      for (const [nth, place] of matchEqual(
+      for (const [nth, index] of matchEqual(
         ofFile,
         free.map(({ id }) => lists.get(id) ?? []),
       ).entries()) {
-        const [entity, found] = [entities[nth], free[place ?? -1]];
+        const [entity, found] = [entities[nth], free[index ?? -1]];
         if (entity === undefined || found === undefined) continue;
         this.#present.set(entity, found);
         taken.add(found);

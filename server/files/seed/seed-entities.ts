@@ -134,8 +134,8 @@ export class SeedReader {
   #register(entity: SeedEntity, names: readonly string[], isNested: boolean): SeedEntity {
     const { type, properties, line } = entity;
     const values = type.unique.flatMap((name) => properties.get(name) ?? []).map(textOf);
-    const places = [...names, ...values].map((name) => placeOf(type.type, name));
-    const known = places.map((place) => this.#named.get(place)).find((each) => each !== undefined);
+    const lookupKeys = [...names, ...values].map((name) => lookupKeyOf(type.type, name));
+    const known = lookupKeys.map((lookupKey) => this.#named.get(lookupKey)).find((each) => each !== undefined);
     if (known !== undefined && !isNested && this.#listed.has(known))
       this.#refuse(line, `${type.type} ${[...values, ...names][0]} occurs twice, first in line ${known.line}`);
     if (known === undefined) this.entities.push(entity);
@@ -147,7 +147,7 @@ export class SeedReader {
       this.#readings.push(merge);
       for (const [name, value] of entity.further) known.further.set(name, value);
     }
-    for (const place of places) this.#named.set(place, known ?? entity);
+    for (const lookupKey of lookupKeys) this.#named.set(lookupKey, known ?? entity);
     if (!isNested) this.#listed.add(known ?? entity);
     return known ?? entity;
   }
@@ -212,7 +212,7 @@ export class SeedReader {
 
   /** The entity that a text means: one of the file, or else one that the graph may have. */
   #meant({ field, targets }: SeedAssociation, name: string, line: number): SeedEntity {
-    const found = targets.flatMap((type) => this.#named.get(placeOf(type, name)) ?? []);
+    const found = targets.flatMap((type) => this.#named.get(lookupKeyOf(type, name)) ?? []);
     const [first, second] = found;
     if (second !== undefined) this.#refuse(line, `${field}: ${name} may be a ${targets.join(' or a ')}`);
     if (first !== undefined) return first;
@@ -242,7 +242,7 @@ export class SeedReader {
   }
 }
 
-function placeOf(type: string, name: string): string {
+function lookupKeyOf(type: string, name: string): string {
   return `${type}\n${name.normalize('NFC')}`;
 }
 

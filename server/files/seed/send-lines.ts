@@ -97,21 +97,21 @@ export async function sendLines(client: Client, batch: LineBatch, sending: Sendi
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
     if (error.code === 'CONFLICT' && batch.throwsConflicts === true) throw error;
-    const place = refusedPlace(error.message, lines.length);
+    const position = refusedPosition(error.message, lines.length);
     const cause = error.message
       .replace(/^operations\[\d+\](?:\.|: )/, '')
       .replace(/^properties\./, '')
       .replace(/^operation \d+ /, 'it ');
-    const refused = lines[place ?? -1];
+    const refused = lines[position ?? -1];
     if (onRefused === null || !refusalsOfLines.has(error.code))
       throw new GraphError([
         {
-          message: `${file}, ${placeOf(lines, refused)}: ${cause}${adviceOn(error.code, batch)}`,
+          message: `${file}, ${locationOf(lines, refused)}: ${cause}${adviceOn(error.code, batch)}`,
           extensions: { code: error.code },
         },
       ]);
     if (refused !== undefined) onRefused(refused, cause);
-    const middle = place ?? lines.length >> 1;
+    const middle = position ?? lines.length >> 1;
     const rest = lines.slice(refused === undefined ? middle : middle + 1);
     const before = await sendLines(client, { ...batch, lines: lines.slice(0, middle) }, sending);
     const after = await sendLines(client, { ...batch, lines: rest }, sending);
@@ -133,13 +133,13 @@ function adviceOn(
 }
 
 /** Most refusals name the operation. Null: any of several may be meant. */
-function refusedPlace(message: string, count: number): number | null {
+function refusedPosition(message: string, count: number): number | null {
   if (count === 1) return 0;
-  const [, place] = /^operations?[ [](\d+)/.exec(message) ?? [];
-  return place !== undefined && Number(place) < count ? Number(place) : null;
+  const [, position] = /^operations?[ [](\d+)/.exec(message) ?? [];
+  return position !== undefined && Number(position) < count ? Number(position) : null;
 }
 
-function placeOf(lines: readonly LineOperation[], refused: LineOperation | undefined): string {
+function locationOf(lines: readonly LineOperation[], refused: LineOperation | undefined): string {
   if (refused !== undefined) return `line ${refused.line}`;
   return `lines ${lines[0]?.line} to ${lines.at(-1)?.line}`;
 }

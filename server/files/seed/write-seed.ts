@@ -68,7 +68,7 @@ class SeedWriter {
   readonly #send: SendSeed;
   readonly #operationsMax: number;
   readonly #present: ReadonlyMap<SeedEntity, PresentEntity>;
-  /** An id, or the place of the operation that creates the entity: `#3`. */
+  /** An id, or the position of the operation that creates the entity: `#3`. */
   readonly #ids: Map<SeedEntity, string>;
   #lines: LineOperation[] = [];
   #bytes = 0;
@@ -86,13 +86,13 @@ class SeedWriter {
     const later: (readonly [SeedEntity, SeedLink])[] = [];
     for (const entity of entities) {
       const own = entity.links.filter(({ association, to }) => !association.isList && this.#ids.has(to));
-      await this.#makeRoom(1 + 2 * own.length);
+      await this.#makeSpace(1 + 2 * own.length);
       this.#writeEntity(entity);
       for (const link of own) this.#writeLink(entity, link);
       for (const link of entity.links) if (!own.includes(link)) later.push([entity, link]);
     }
     for (const [entity, link] of later) {
-      await this.#makeRoom(2);
+      await this.#makeSpace(2);
       this.#writeLink(entity, link);
     }
     await this.#flush();
@@ -127,7 +127,7 @@ class SeedWriter {
     this.#bytes += JSON.stringify(operation).length * 3;
   }
 
-  async #makeRoom(operations: number): Promise<void> {
+  async #makeSpace(operations: number): Promise<void> {
     if (this.#lines.length + operations > this.#operationsMax || this.#bytes > bytesPerBatch) await this.#flush();
   }
 

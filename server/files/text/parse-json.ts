@@ -1,4 +1,4 @@
-import { placeAfter, TextFileError } from './text-file-error.ts';
+import { locationAfter, TextFileError } from './text-file-error.ts';
 
 /**
  * JSON.parse, with errors that name file, line and column: `documents.json, line 3, column 1: no JSON: …`. The message does not contain the
@@ -9,10 +9,10 @@ export function parseJson(file: string, text: string, firstLine = 1): unknown {
     return JSON.parse(text) as unknown;
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    const at = placeOf(error.message, text);
+    const at = offsetOf(error.message, text);
     const isAfterComma = /,\s*$/.test(text.slice(0, at)) && /^[}\]]/.test(text.slice(at));
     const reason = isAfterComma ? `a comma stands before "${text[at]}"` : reasonOf(error.message);
-    throw new TextFileError(file, `no JSON: ${reason}`, placeAfter(text.slice(0, at), firstLine));
+    throw new TextFileError(file, `no JSON: ${reason}`, locationAfter(text.slice(0, at), firstLine));
   }
 }
 
@@ -22,7 +22,7 @@ function reasonOf(message: string): string {
   return `${reason.slice(0, 1).toLowerCase()}${reason.slice(1)}`.replace('end of JSON input', 'end');
 }
 
-function placeOf(message: string, text: string): number {
+function offsetOf(message: string, text: string): number {
   const position = / at position (\d+)/.exec(message)?.[1];
   if (position !== undefined) return Number(position);
   if (!isUnexpectedToken(text)) return text.length;

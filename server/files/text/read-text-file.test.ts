@@ -44,7 +44,7 @@ test.each([
   ['', 'line 1, column 1: no JSON: unexpected end'],
   ['{} {}', 'line 1, column 4: no JSON: unexpected non-whitespace character'],
   ['<html>', `line 1, column 1: no JSON: unexpected token '<'`],
-])('%j is refused at the place of the error', (text, expected) => {
+])('%j is refused at the location of the error', (text, expected) => {
   expect(() => parseJson('a.json', text)).toThrow(expect.objectContaining({ message: `a.json, ${expected}` }));
 });
 

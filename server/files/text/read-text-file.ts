@@ -1,7 +1,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { formatOf } from './file-format.ts';
 import { decodeText, UndecodableBytes } from './text-encoding.ts';
-import { placeAfter, TextFileError } from './text-file-error.ts';
+import { locationAfter, TextFileError } from './text-file-error.ts';
 
 /** Far more than people write by hand, and than any file of settings, keys or documents has. */
 const fileBytesMax = 2 ** 28;
@@ -26,7 +26,7 @@ export function readTextFile(file: string, { bytesMax = fileBytesMax, isAscii = 
   } catch (error) {
     if (!(error instanceof UndecodableBytes)) throw error;
     if (isAscii) return content.toString('latin1');
-    throw new TextFileError(file, error.message, placeAfter(error.before));
+    throw new TextFileError(file, error.message, locationAfter(error.before));
   }
 }
 

@@ -78,7 +78,7 @@ function recognise(head: Buffer): { readonly encoding: TextEncoding; readonly ma
   if (head.length >= 4 && ['fffe0000', '0000feff'].includes(head.toString('hex', 0, 4)))
     throw new UndecodableBytes('', `this is UTF-32; ${saveAsUtf8}`);
   for (const [mark, encoding] of marks)
-    if (mark.every((byte, place) => head[place] === byte)) return { encoding, markBytes: mark.length };
+    if (mark.every((byte, offset) => head[offset] === byte)) return { encoding, markBytes: mark.length };
   return { encoding: unmarkedEncoding(head), markBytes: 0 };
 }
 
@@ -117,16 +117,16 @@ function openUtf16Bytes(bytes: Buffer, encoding: TextEncoding | null): number {
 function utf8Text(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString('utf8');
   // Characters that cannot be read become U+FFFD, which has other bytes.
-  let place = 0;
+  let offset = 0;
   let before = '';
   for (const character of bytes.toString('utf8')) {
     const length = Buffer.byteLength(character);
-    if (bytes.toString('latin1', place, place + length) !== Buffer.from(character).toString('latin1')) break;
-    place += length;
+    if (bytes.toString('latin1', offset, offset + length) !== Buffer.from(character).toString('latin1')) break;
+    offset += length;
     before += character;
   }
-  const byte = bytes[place] ?? 0;
-  const meant = new TextDecoder('windows-1252').decode(bytes.subarray(place, place + 1));
+  const byte = bytes[offset] ?? 0;
+  const meant = new TextDecoder('windows-1252').decode(bytes.subarray(offset, offset + 1));
   const shown = /\p{L}|\p{P}|\p{S}/u.test(meant) ? ` ("${meant}" in Windows-1252 and Latin-1)` : '';
   throw new UndecodableBytes(before, `the byte 0x${byte.toString(16)} is not UTF-8${shown}; ${saveAsUtf8}`);
 }
@@ -135,7 +135,7 @@ function utf16Text(bytes: Buffer, encoding: TextEncoding | null): string {
   const text = (encoding === 'UTF-16LE' ? bytes : Buffer.from(bytes).swap16()).toString('utf16le');
   if (text.isWellFormed()) return text;
   const mended = text.toWellFormed();
-  let place = 0;
-  while (text[place] === mended[place]) place += 1;
-  throw new UndecodableBytes(text.slice(0, place), `half a character of ${encoding}`);
+  let offset = 0;
+  while (text[offset] === mended[offset]) offset += 1;
+  throw new UndecodableBytes(text.slice(0, offset), `half a character of ${encoding}`);
 }

@@ -1,7 +1,7 @@
 import { pipeline, Readable, type Transform } from 'node:stream';
 import { createGunzip, createZstdDecompress } from 'node:zlib';
 import { TextDecoding, UndecodableBytes } from './text-encoding.ts';
-import { placeAfter, TextFileError, type Place } from './text-file-error.ts';
+import { locationAfter, TextFileError, type TextLocation } from './text-file-error.ts';
 import { unreadable } from './read-text-file.ts';
 import { formatOf, headBytes } from './file-format.ts';
 
@@ -31,7 +31,7 @@ export async function* textLines(
     decoding.end();
   } catch (error) {
     if (!(error instanceof UndecodableBytes)) throw unreadable(file, error);
-    throw new TextFileError(file, error.message, split.placeAfter(error.before));
+    throw new TextFileError(file, error.message, split.locationAfter(error.before));
   }
   yield split.end();
 }
@@ -43,7 +43,7 @@ class LineSplitting {
   /** The beginning of a line that continues in the next piece. */
   #open = '';
   /** A carriage return at the end of the last piece, which a line feed may follow. */
-  #held = '';
+  #pending = '';
 
   constructor(file: string, lengthMax: number) {
     this.#file = file;
@@ -52,9 +52,9 @@ class LineSplitting {
 
   /** The lines that end in this piece of the text. */
   lines(piece: string): readonly string[] {
-    let text = `${this.#held}${piece}`;
-    this.#held = text.endsWith('\r') ? '\r' : '';
-    if (this.#held !== '') text = text.slice(0, -1);
+    let text = `${this.#pending}${piece}`;
+    this.#pending = text.endsWith('\r') ? '\r' : '';
+    if (this.#pending !== '') text = text.slice(0, -1);
     if (text.includes('\r')) text = text.replaceAll('\r\n', '\n').replaceAll('\r', '\n');
     const lines = text.split('\n');
     lines[0] = `${this.#open}${lines[0] ?? ''}`;
@@ -70,11 +70,11 @@ class LineSplitting {
 
   /** The last line, if only the end of the file shows that it is complete. */
   end(): readonly string[] {
-    return this.#open === '' && this.#held === '' ? [] : [this.#open];
+    return this.#open === '' && this.#pending === '' ? [] : [this.#open];
   }
 
-  placeAfter(text: string): Place {
-    return placeAfter(`${this.#open}${this.#held}${text}`, this.#linesBefore + 1);
+  locationAfter(text: string): TextLocation {
+    return locationAfter(`${this.#open}${this.#pending}${text}`, this.#linesBefore + 1);
   }
 }
 

@@ -23,7 +23,7 @@ import { clientLibraries, type ClientLibraries, followWithAll, postingBy } from 
 import { hashingClients } from './plain-clients.ts';
 import { startProxiedCluster, type ProxiedCluster } from './proxied-cluster.ts';
 
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
   let served: ProxiedCluster;
@@ -163,7 +163,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
       library === 'urql'
         ? clients.urql.query(query, variables).subscribe(show)
         : clients.apollo.watchQuery({ query, variables }).subscribe(show);
-    await waitFor('the first answer', () => texts.length > 0, patienceMs);
+    await waitFor('the first answer', () => texts.length > 0, timeoutMs);
     // Another client writes, so the cache of this one does not follow.
     const other = (await postingBy(clients)).get('Relay') ?? expect.fail('Relay posts');
     for (const [text, by] of [
@@ -171,7 +171,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
       ['two', post],
     ] as const) {
       await by({ author, text });
-      await waitFor(`an answer after ${text}`, () => texts.at(-1)?.startsWith(text) ?? false, patienceMs);
+      await waitFor(`an answer after ${text}`, () => texts.at(-1)?.startsWith(text) ?? false, timeoutMs);
     }
     watching.unsubscribe();
   });
@@ -301,17 +301,17 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
     clients.live.on('closed', (event) => closed.push((event as CloseEvent).code));
     const { id: author, commit: fromCommit } = await create('expiring');
     const before = served.tokens();
-    const { heard, stop } = await followWithAll(clients, { authors: [author], fromCommit });
+    const { received, stop } = await followWithAll(clients, { authors: [author], fromCommit });
     // One for each WebSocket and one for the server-sent events, and then the next ones.
-    await waitFor('new tokens', () => closed.includes(4403) && served.tokens() >= before + 6, patienceMs);
+    await waitFor('new tokens', () => closed.includes(4403) && served.tokens() >= before + 6, timeoutMs);
     const post = (await postingBy(clients)).get('urql');
     await post?.({ author, text: 'later' });
-    await waitFor('all to hear of it', () => [...heard.values()].every((texts) => texts.length > 0), patienceMs);
+    await waitFor('all to receive it', () => [...received.values()].every((texts) => texts.length > 0), timeoutMs);
     stop();
-    expect(new Set([...heard.values()].flat())).toEqual(new Set(['later']));
+    expect(new Set([...received.values()].flat())).toEqual(new Set(['later']));
   });
 
-  test('all write once and miss no change while the leader is killed', { timeout: 3 * patienceMs }, async () => {
+  test('all write once and miss no change while the leader is killed', { timeout: 3 * timeoutMs }, async () => {
     const { cluster } = served;
     const posts = await postingBy(clients);
     const written = new Map<string, string[]>();
@@ -323,7 +323,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
       fromCommit ||= commit;
       written.set(library, []);
     }
-    const { heard, stop } = await followWithAll(clients, { authors, fromCommit });
+    const { received, stop } = await followWithAll(clients, { authors, fromCommit });
     const ending = new AbortController();
     const writing = Promise.all(
       [...posts].map(async ([library, post], nth) => {
@@ -339,7 +339,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
       const counts = [...written.values()].map((texts) => texts.length);
       const haveWritten = (): boolean =>
         [...written.values()].every((texts, nth) => texts.length > (counts[nth] ?? 0) + 2);
-      return Promise.race([writing, waitFor(what, haveWritten, patienceMs)]);
+      return Promise.race([writing, waitFor(what, haveWritten, timeoutMs)]);
     };
     await allWrite('all to write');
     const leader = await cluster.leader();
@@ -361,10 +361,10 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
     }
     const all = [...written.values()].flat().sort();
     const lacking = (): readonly string[] =>
-      [...heard].filter(([, texts]) => new Set(texts).size < all.length).map(([library]) => library);
-    await waitFor('all to hear of all statuses', () => lacking().length === 0, patienceMs);
+      [...received].filter(([, texts]) => new Set(texts).size < all.length).map(([library]) => library);
+    await waitFor('all to receive all statuses', () => lacking().length === 0, timeoutMs);
     stop();
-    for (const [library, texts] of heard) expect([library, [...new Set(texts)].sort()]).toEqual([library, all]);
+    for (const [library, texts] of received) expect([library, [...new Set(texts)].sort()]).toEqual([library, all]);
   });
 });
 

@@ -31,7 +31,7 @@ interface Created {
   readonly createUser: { readonly user: { readonly id: string } };
 }
 
-interface Heard {
+interface Received {
   readonly text: string;
   readonly atMs: number;
 }
@@ -90,17 +90,17 @@ describeWithService('pages of an app', findChromium(), (found) => {
       await page.goto(`${originOf(site)}/${name}.html?${nodes}`);
       pages.set(name, page);
     }
-    const heardBy = (name: string): Promise<readonly Heard[]> =>
-      pages.get(name)?.evaluate('heard') ?? expect.fail(name);
+    const receivedBy = (name: string): Promise<readonly Received[]> =>
+      pages.get(name)?.evaluate('received') ?? expect.fail(name);
     await waitFor('both pages to follow', async () => {
       await askForData(cluster.urls[0] ?? '', post, { input: { author, text: 'before' } }, { headers });
-      return (await heardBy('react')).length > 0 && (await heardBy('urql')).length > 0;
+      return (await receivedBy('react')).length > 0 && (await receivedBy('urql')).length > 0;
     });
     for (const [name, page] of pages)
       await page.evaluate(`window.ending = { isOver: false }; window.over = write('${author}', '${name}', ending); 0`);
     /**
-     * Both pages hear of something that happened after this call, and end the write that they had begun. One that waited through two faults
-     * would run out of patience.
+     * Both pages receive something that happened after this call, and end the write that they had begun. One that waited through two faults
+     * would time out.
      */
     const allGoOn = async (what: string): Promise<void> => {
       const fromMs = Date.now();
@@ -108,7 +108,7 @@ describeWithService('pages of an app', findChromium(), (found) => {
         const writes = (): Promise<number> => page.evaluate('written.length');
         const before = await writes();
         const goesOn = async (): Promise<boolean> =>
-          ((await heardBy(name)).at(-1)?.atMs ?? 0) > fromMs && (await writes()) > before;
+          ((await receivedBy(name)).at(-1)?.atMs ?? 0) > fromMs && (await writes()) > before;
         await waitFor(`${name} to go on after ${what}`, goesOn, 60_000);
       }
     };
@@ -120,7 +120,7 @@ describeWithService('pages of an app', findChromium(), (found) => {
       await allGoOn(what);
       const window = { fromMs, endMs: Date.now() };
       for (const name of pages.keys()) {
-        const times = (await heardBy(name)).map(({ atMs }) => atMs);
+        const times = (await receivedBy(name)).map(({ atMs }) => atMs);
         (gaps[what] ??= {})[name] = Math.round(longestGap(times, window));
       }
     };
@@ -158,8 +158,8 @@ describeWithService('pages of an app', findChromium(), (found) => {
     }
     for (const [name, page] of pages) {
       const texts = async (): Promise<readonly string[]> =>
-        (await heardBy(name)).map(({ text }) => text).filter((text) => text !== 'before');
-      await waitFor(`${name} to hear of everything`, async () => (await texts()).length >= written.length);
+        (await receivedBy(name)).map(({ text }) => text).filter((text) => text !== 'before');
+      await waitFor(`${name} to receive everything`, async () => (await texts()).length >= written.length);
       expect(new Set(await texts()).size, 'no event comes twice').toBe((await texts()).length);
       expect((await texts()).toSorted()).toEqual(written.toSorted());
       await expect.poll(() => page.locator('li').allTextContents()).toEqual((await texts()).slice(-10).reverse());

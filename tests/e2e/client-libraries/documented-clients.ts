@@ -113,7 +113,7 @@ const statuses = `subscription ($authors: [ID!]!, $fromCommit: LogIndex) {
 
 export interface Followers {
   /** By library, the texts that it has received so far. */
-  readonly heard: ReadonlyMap<string, readonly string[]>;
+  readonly received: ReadonlyMap<string, readonly string[]>;
   readonly stop: () => void;
 }
 
@@ -123,10 +123,10 @@ export async function followWithAll(
   variables: { readonly authors: readonly string[]; readonly fromCommit: string },
 ): Promise<Followers> {
   const { apollo, urql, relay, relayDocument, live, sse } = clients;
-  const heard = new Map<string, string[]>();
+  const received = new Map<string, string[]>();
   const listener = (library: string): ((event: unknown) => void) => {
     const texts: string[] = [];
-    heard.set(library, texts);
+    received.set(library, texts);
     return (event) => {
       const { association } = (event as StatusEvent | null | undefined)?.associationsChanged ?? {};
       texts.push(association?.to.text ?? `nothing: ${JSON.stringify(event)}`);
@@ -164,5 +164,5 @@ export async function followWithAll(
     ofRelay.dispose();
     for (const end of others) end();
   };
-  return { heard, stop };
+  return { received, stop };
 }

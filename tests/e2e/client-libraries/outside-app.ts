@@ -17,16 +17,16 @@ const graph = connect(new URLSearchParams(location.search).getAll('node'), {
 });`;
 
 /** What the test reads: events with the time of their arrival, and the texts of the statuses that this page has written. */
-const report = `const heard: { text: string; atMs: number }[] = [];
+const report = `const received: { text: string; atMs: number }[] = [];
 const written: string[] = [];
-Object.assign(window, { heard, written, write: async (author: string, name: string, ending: { isOver: boolean }) => {
+Object.assign(window, { received, written, write: async (author: string, name: string, ending: { isOver: boolean }) => {
   for (let nth = 0; !ending.isOver; nth += 1) {
     await post({ author, text: name + ' ' + nth });
     written.push(name + ' ' + nth);
   }
 } });
 const take = (event: { statusPosted: { entity: { text: string } | null } }) =>
-  heard.push({ text: event.statusPosted.entity?.text ?? 'nothing', atMs: performance.timeOrigin + performance.now() });`;
+  received.push({ text: event.statusPosted.entity?.text ?? 'nothing', atMs: performance.timeOrigin + performance.now() });`;
 
 const statusPosted = '`subscription { statusPosted { entity { ... on Status { text } } } }`';
 const postStatus = '`mutation ($input: PostStatusInput!) { postStatus(input: $input) { status { text } } }`';

@@ -10,7 +10,7 @@ import { linkKey } from '../telemetry/telemetry-store.ts';
 import { useMedia } from '../../parts/window.ts';
 import { useNow } from '../../parts/time.tsx';
 import { NodeDetail } from './node-detail.tsx';
-import { layOutRing, NODE_RADIUS_PX, type RingLane, type RingPlace } from './ring-layout.ts';
+import { layOutRing, NODE_RADIUS_PX, type RingLane, type RingPosition } from './ring-layout.ts';
 
 const WIDTH_FIRST_PX = 620;
 
@@ -60,13 +60,13 @@ export function NodeRing({ readings, selected, traffic, isOnClusterPage }: NodeR
             ))}
           </g>
           <RingTrips traffic={traffic} lanes={layout.lanes} />
-          {layout.places.map((place) => (
+          {layout.positions.map((position) => (
             <RingNode
-              key={place.id}
-              place={place}
+              key={position.id}
+              position={position}
               readings={readings}
-              hears={[...links.values()].filter((link) => link.to === place.id && link.state === 'open').length}
-              isSelected={place.id === selected}
+              hears={[...links.values()].filter((link) => link.to === position.id && link.state === 'open').length}
+              isSelected={position.id === selected}
               isOnClusterPage={isOnClusterPage}
             />
           ))}
@@ -119,7 +119,7 @@ function angleOf({ x1, y1, x2, y2 }: RingLane): number {
 }
 
 interface RingNodeProps {
-  readonly place: RingPlace;
+  readonly position: RingPosition;
   readonly readings: readonly NodeReading[];
   /** How many other nodes reach it. */
   readonly hears: number;
@@ -128,11 +128,11 @@ interface RingNodeProps {
   readonly isOnClusterPage: boolean;
 }
 
-function RingNode({ place, readings, hears, isSelected, isOnClusterPage }: RingNodeProps): ReactNode {
-  const reading = readings.find((one) => one.node.id === place.id);
+function RingNode({ position, readings, hears, isSelected, isOnClusterPage }: RingNodeProps): ReactNode {
+  const reading = readings.find((one) => one.node.id === position.id);
   if (reading === undefined) return null;
   const { node, status, word } = reading;
-  const { label } = place;
+  const { label } = position;
   const applied = formatCount(node.appliedIndex);
   return (
     <Link
@@ -146,10 +146,10 @@ function RingNode({ place, readings, hears, isSelected, isOnClusterPage }: RingN
       replace={isOnClusterPage}
       resetScroll={!isOnClusterPage}
     >
-      <circle cx={place.x} cy={place.y} r={NODE_RADIUS_PX + 5} className="ring-halo" />
-      <circle cx={place.x} cy={place.y} r={NODE_RADIUS_PX - 2} className="ring-disc" />
-      <Votes place={place} votes={votesFor(reading, readings)} />
-      <text x={place.x} y={place.y} dy="0.36em" textAnchor="middle" className="ring-id">
+      <circle cx={position.x} cy={position.y} r={NODE_RADIUS_PX + 5} className="ring-halo" />
+      <circle cx={position.x} cy={position.y} r={NODE_RADIUS_PX - 2} className="ring-disc" />
+      <Votes position={position} votes={votesFor(reading, readings)} />
+      <text x={position.x} y={position.y} dy="0.36em" textAnchor="middle" className="ring-id">
         {`${node.id} `}
       </text>
       <text x={label.x} y={label.y - 4} textAnchor={label.anchor} className="ring-word">
@@ -173,8 +173,8 @@ function votesFor({ node }: NodeReading, readings: readonly NodeReading[]): numb
   return readings.filter((one) => one.node.votedFor === node.id && one.node.term === node.term).length;
 }
 
-function Votes(props: { readonly place: RingPlace; readonly votes: number }): ReactNode {
-  const { place, votes } = props;
+function Votes(props: { readonly position: RingPosition; readonly votes: number }): ReactNode {
+  const { position, votes } = props;
   const reach = NODE_RADIUS_PX + 5;
   return Array.from({ length: votes }, (_, vote) => {
     const angle = (vote - (votes - 1) / 2) * 0.4;
@@ -182,8 +182,8 @@ function Votes(props: { readonly place: RingPlace; readonly votes: number }): Re
       <circle
         key={vote}
         className="ring-vote"
-        cx={place.x + reach * Math.sin(angle)}
-        cy={place.y - reach * Math.cos(angle)}
+        cx={position.x + reach * Math.sin(angle)}
+        cy={position.y - reach * Math.cos(angle)}
         r={3}
       />
     );

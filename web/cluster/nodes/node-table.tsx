@@ -12,15 +12,15 @@ export interface NodeTableProps {
   readonly selected?: string | null;
 }
 
-interface Figure {
+interface Stat {
   readonly name: string;
   readonly cell: string;
-  /** Left out where there is little room. */
+  /** Left out where there is little space. */
   readonly isWide: boolean;
   readonly of: (reading: NodeReading) => string | number;
 }
 
-const FIGURES: readonly Figure[] = [
+const STATS: readonly Stat[] = [
   { name: 'Term', cell: 'term', isWide: false, of: ({ node }) => node.term },
   { name: 'Voted for', cell: 'voted-for', isWide: true, of: ({ node }) => node.votedFor ?? '–' },
   { name: 'Commit', cell: 'commit', isWide: false, of: ({ node }) => formatCount(node.commitIndex) },
@@ -37,7 +37,7 @@ export function NodeTable({ readings, selected = null }: NodeTableProps): ReactN
           <tr>
             <th scope="col">Node</th>
             <th scope="col">Role</th>
-            {FIGURES.map(({ name, isWide }) => (
+            {STATS.map(({ name, isWide }) => (
               <th key={name} scope="col" className={isWide ? 'number wide-only' : 'number'}>
                 {name}
               </th>
@@ -71,7 +71,7 @@ function Row({ reading, isSelected }: RowProps): ReactNode {
       <td data-cell="role" className={`role role-${status}`}>
         {word}
       </td>
-      {FIGURES.map(({ cell, isWide, of }) => (
+      {STATS.map(({ cell, isWide, of }) => (
         <td key={cell} className={isWide ? 'number figure wide-only' : 'number figure'} data-cell={cell}>
           {of(reading)}
         </td>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LABEL_CENTRED_WIDTH_PX, LABEL_HEIGHT_PX, LABEL_WIDTH_PX, layOutRing, NODE_RADIUS_PX } from './ring-layout.ts';
-import type { RingPlace } from './ring-layout.ts';
+import type { RingPosition } from './ring-layout.ts';
 
 interface Box {
   readonly left: number;
@@ -9,16 +9,16 @@ interface Box {
   readonly bottom: number;
 }
 
-const idsOf = (count: number): readonly string[] => Array.from({ length: count }, (_, place) => `n${place + 1}`);
+const idsOf = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `n${index + 1}`);
 
-function labelBox({ label }: RingPlace): Box {
+function labelBox({ label }: RingPosition): Box {
   const width = label.anchor === 'middle' ? LABEL_CENTRED_WIDTH_PX : LABEL_WIDTH_PX;
   const left = { start: label.x, middle: label.x - width / 2, end: label.x - width }[label.anchor];
   const top = label.y - LABEL_HEIGHT_PX / 2;
   return { left, right: left + width, top, bottom: top + LABEL_HEIGHT_PX };
 }
 
-function circleBox({ x, y }: RingPlace): Box {
+function circleBox({ x, y }: RingPosition): Box {
   return { left: x - NODE_RADIUS_PX, right: x + NODE_RADIUS_PX, top: y - NODE_RADIUS_PX, bottom: y + NODE_RADIUS_PX };
 }
 
@@ -28,9 +28,9 @@ const overlap = (a: Box, b: Box): boolean =>
 describe('the ring', () => {
   it.each([358, 480, 620, 1000])('is %i px wide without a label on a label or a node, for 1 to 7 nodes', (width) => {
     for (const count of [1, 2, 3, 4, 5, 6, 7]) {
-      const { places } = layOutRing(idsOf(count), width);
-      for (const one of places) {
-        for (const other of places) {
+      const { positions } = layOutRing(idsOf(count), width);
+      for (const one of positions) {
+        for (const other of positions) {
           expect([count, one.id, other.id, overlap(labelBox(one), circleBox(other))]).toEqual([
             count,
             one.id,
@@ -46,8 +46,8 @@ describe('the ring', () => {
   it('keeps everything inside the drawing', () => {
     for (const width of [358, 480, 1000]) {
       for (const count of [1, 3, 5, 7]) {
-        const { top, height, places } = layOutRing(idsOf(count), width);
-        for (const box of [...places.map(labelBox), ...places.map(circleBox)]) {
+        const { top, height, positions } = layOutRing(idsOf(count), width);
+        for (const box of [...positions.map(labelBox), ...positions.map(circleBox)]) {
           expect(box.left).toBeGreaterThanOrEqual(-width / 2);
           expect(box.right).toBeLessThanOrEqual(width / 2);
           expect(box.top).toBeGreaterThanOrEqual(top);
@@ -66,6 +66,6 @@ describe('the ring', () => {
   });
 
   it('puts a single node in the middle', () => {
-    expect(layOutRing(['n1'], 620)).toMatchObject({ places: [{ x: 0, y: 0 }], lanes: [] });
+    expect(layOutRing(['n1'], 620)).toMatchObject({ positions: [{ x: 0, y: 0 }], lanes: [] });
   });
 });

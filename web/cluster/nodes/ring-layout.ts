@@ -1,5 +1,5 @@
 /** The position of a node on the ring and that of its label, in pixels from the middle of the drawing. */
-export interface RingPlace {
+export interface RingPosition {
   readonly id: string;
   readonly x: number;
   readonly y: number;
@@ -42,20 +42,20 @@ export function layOutRing(ids: readonly string[], width: number) {
   const besides = isBeside ? NODE_RADIUS_PX + LABEL_GAP_PX + LABEL_WIDTH_PX : LABEL_CENTRED_WIDTH_PX / 2;
   const radius = Math.min(Math.max(width / 2 - besides - EDGE_PX, RADIUS_MIN_PX), RADIUS_MAX_PX);
   const stretch = isBeside ? 1 : Math.max(ids.length / ROUND_UP_TO_NODES, 1);
-  const places = ids.map((id, place): RingPlace => {
-    const angle = (2 * Math.PI * place) / ids.length;
+  const positions = ids.map((id, index): RingPosition => {
+    const angle = (2 * Math.PI * index) / ids.length;
     const x = ids.length === 1 ? 0 : radius * Math.sin(angle);
     const y = ids.length === 1 ? 0 : -radius * stretch * Math.cos(angle);
     return { id, x, y, label: labelAt(x, y, isBeside) };
   });
   const reach = NODE_RADIUS_PX + LABEL_GAP_PX + LABEL_HEIGHT_PX;
-  const top = Math.min(0, ...places.map(({ y }) => y)) - reach;
-  const bottom = Math.max(0, ...places.map(({ y }) => y)) + reach;
+  const top = Math.min(0, ...positions.map(({ y }) => y)) - reach;
+  const bottom = Math.max(0, ...positions.map(({ y }) => y)) + reach;
   // The drawing reaches from `top` for `height` downwards.
-  return { top, height: bottom - top, places, lanes: lanesBetween(places) };
+  return { top, height: bottom - top, positions, lanes: lanesBetween(positions) };
 }
 
-function labelAt(x: number, y: number, isBeside: boolean): RingPlace['label'] {
+function labelAt(x: number, y: number, isBeside: boolean): RingPosition['label'] {
   // At the top and the bottom of the ring the neighbours stand beside a node, so its label goes above or below.
   if (isBeside && Math.abs(x) > NODE_RADIUS_PX) {
     const away = NODE_RADIUS_PX + LABEL_GAP_PX;
@@ -65,9 +65,9 @@ function labelAt(x: number, y: number, isBeside: boolean): RingPlace['label'] {
   return { x, y: y > -1 ? y + away : y - away, anchor: 'middle' };
 }
 
-function lanesBetween(places: readonly RingPlace[]): readonly RingLane[] {
-  return places.flatMap((from) =>
-    places.flatMap((to): readonly RingLane[] => {
+function lanesBetween(positions: readonly RingPosition[]): readonly RingLane[] {
+  return positions.flatMap((from) =>
+    positions.flatMap((to): readonly RingLane[] => {
       if (from === to) return [];
       const length = Math.hypot(to.x - from.x, to.y - from.y);
       const [along, across] = [(to.x - from.x) / length, (to.y - from.y) / length];

@@ -5,7 +5,7 @@ import { clusterOf, nodeOf, telemetryOf } from '../testing/cluster-samples.ts';
 const leader = nodeOf('n1', { role: 'LEADER' });
 
 describe('where a node stands', () => {
-  it('is one of three places, the unplugged leader among the unreachable', () => {
+  it('is one of three groups, the unplugged leader among the unreachable', () => {
     const cluster = clusterOf({
       nodes: [
         nodeOf('n1', { role: 'LEADER', plugged: false }),
@@ -49,9 +49,9 @@ describe('a reading', () => {
 });
 
 describe('the quorum', () => {
-  it('counts voters that are heard, learners apart', () => {
+  it('counts voters that are connected, learners apart', () => {
     const nodes = [leader, nodeOf('n2', { plugged: false }), nodeOf('n3'), nodeOf('n4', { voter: false })];
-    expect(quorumOf(clusterOf({ nodes }))).toEqual({ heard: 2, voters: 3, needed: 2 });
+    expect(quorumOf(clusterOf({ nodes }))).toEqual({ connected: 2, voters: 3, needed: 2 });
   });
 });
 

@@ -63,23 +63,23 @@ export function hitRateOf(node: NodeState): string {
   return node.cache.hits + node.cache.misses === 0 ? '–' : formatShare(node.cache.hitRate);
 }
 
-/** How many voters are reachable and plugged in (`heard`), how many there are, and how many make a majority. */
+/** How many voters are reachable and plugged in (`connected`), how many there are, and how many make a majority. */
 export function quorumOf(cluster: ClusterState): {
-  readonly heard: number;
+  readonly connected: number;
   readonly voters: number;
   readonly needed: number;
 } {
   const voters = cluster.nodes.filter((node) => node.voter);
-  const heard = voters.filter((node) => node.plugged && node.reachable).length;
-  return { heard, voters: voters.length, needed: Math.floor(voters.length / 2) + 1 };
+  const connected = voters.filter((node) => node.plugged && node.reachable).length;
+  return { connected, voters: voters.length, needed: Math.floor(voters.length / 2) + 1 };
 }
 
 /** Whether the cluster accepts changes (`well`), or the reason why it does not. */
 export type Health = 'well' | 'no-quorum' | 'no-leader' | 'leader-alone';
 
 export function healthOf(cluster: ClusterState): Health {
-  const { heard, needed } = quorumOf(cluster);
-  if (heard < needed) return 'no-quorum';
+  const { connected, needed } = quorumOf(cluster);
+  if (connected < needed) return 'no-quorum';
   if (cluster.leader === null) return 'no-leader';
   return cluster.hasQuorum ? 'well' : 'leader-alone';
 }

@@ -6,21 +6,21 @@ function started() {
   const clock = { nowMs: 1_000 };
   const frames: (() => void)[] = [];
   const store = new TelemetryStore({ nowMs: () => clock.nowMs, onNextFrame: (flush) => frames.push(flush) });
-  const told = { times: 0 };
-  store.subscribe(() => told.times++);
+  const notified = { times: 0 };
+  store.subscribe(() => notified.times++);
   const frame = () => {
     for (const flush of frames.splice(0)) flush();
   };
-  return { store, clock, frame, told };
+  return { store, clock, frame, notified };
 }
 
 describe('the telemetry', () => {
   it('reaches components once a frame, with the newest value', () => {
-    const { store, frame, told } = started();
+    const { store, frame, notified } = started();
     for (let term = 1; term <= 50; term++) store.receive(clusterOf({ term }));
     expect(store.get().cluster).toBeNull();
     frame();
-    expect(told.times).toBe(1);
+    expect(notified.times).toBe(1);
     expect(store.get().cluster?.term).toBe(50);
   });
 

@@ -95,7 +95,7 @@ export class TelemetryStore extends ExternalStore {
     this.options.onNextFrame(() => {
       this.isFlushPlanned = false;
       this.shown = this.next;
-      this.tell();
+      this.notify();
     });
   }
 }

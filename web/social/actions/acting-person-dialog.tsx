@@ -6,14 +6,14 @@ import { Problem } from '../../parts/states.tsx';
 import { useUnsaved } from '../../parts/unsaved.tsx';
 import { FoundPerson } from '../people/person-line.tsx';
 import { PersonPicker } from '../people/person-picker.tsx';
-import { answerWhoActs, personQuestion, useActingPerson, type ActingPerson } from './acting-person.ts';
+import { answerWhoActs, personPrompt, useActingPerson, type ActingPerson } from './acting-person.ts';
 import { useSending } from './attempts.ts';
 import { perform } from './perform.ts';
 
 export function ActingPersonDialog(): ReactNode {
   const me = useActingPerson();
   return (
-    <Modal title="Choose a profile" isWrittenIn onClose={() => personQuestion.set(null)}>
+    <Modal title="Choose a profile" isWrittenIn onClose={() => personPrompt.set(null)}>
       <p className="faint">This is a demo without passwords. Pick anyone, or create a profile.</p>
       <PersonPicker label="Find a profile" placeholder="Name or handle" onPick={answerWhoActs} />
       <Suggestions onChoose={answerWhoActs} />

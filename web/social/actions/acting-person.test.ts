@@ -86,7 +86,7 @@ test('what the reader wanted to do goes on for the person they choose, and not i
   here.askWhoActs((me) => done.push(me.id));
   here.answerWhoActs(bob);
   here.askWhoActs((me) => done.push(me.id));
-  here.personQuestion.set(null);
+  here.personPrompt.set(null);
   here.answerWhoActs(ada);
   expect(done).toEqual([bob.id]);
 });

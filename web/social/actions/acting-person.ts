@@ -73,23 +73,23 @@ function become(person: ActingPerson | null, known: string | null): void {
 }
 
 /** The action that waits until the reader has chosen a person. */
-interface Question {
+interface Prompt {
   readonly goOn: (me: ActingPerson) => void;
 }
 
 /** Open while the dialog to choose a person is shown. */
-export const personQuestion = new Observable<Question | null>(null);
+export const personPrompt = new Observable<Prompt | null>(null);
 
 /** Asks the reader to choose a person, and then calls `goOn` with that person. Without a choice, `goOn` is dropped. */
 export function askWhoActs(goOn: (me: ActingPerson) => void = () => undefined): void {
-  personQuestion.set({ goOn });
+  personPrompt.set({ goOn });
 }
 
 export function answerWhoActs(person: ActingPerson | null): void {
-  const question = personQuestion.get();
-  personQuestion.set(null);
+  const prompt = personPrompt.get();
+  personPrompt.set(null);
   actAs(person);
-  if (person !== null) question?.goOn(person);
+  if (person !== null) prompt?.goOn(person);
 }
 
 function openedTab(): TabState {

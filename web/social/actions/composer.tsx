@@ -16,14 +16,14 @@ export interface ComposerProps {
 
 /** The form in which the acting person writes a status. A text that is not posted yet is kept for all pages of this tab. */
 export function Composer({ me, inReplyTo, onPosted }: ComposerProps): ReactNode {
-  const place = { author: me.id, inReplyTo: inReplyTo ?? null };
+  const slot = { author: me.id, inReplyTo: inReplyTo ?? null };
   const person = usePerson(me) ?? null;
   const act = inReplyTo === undefined ? 'Post' : 'Reply';
-  const draft = useSyncExternalStore(posts.subscribe, () => posts.get(place));
+  const draft = useSyncExternalStore(posts.subscribe, () => posts.get(slot));
   const { text, isSending, problem } = draft;
   const send = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
-    if (await posts.post(place)) onPosted();
+    if (await posts.post(slot)) onPosted();
   };
   return (
     <form className="composer" onSubmit={(event) => void send(event)}>
@@ -36,11 +36,11 @@ export function Composer({ me, inReplyTo, onPosted }: ComposerProps): ReactNode 
           aria-label={person === null ? act : `${act} as ${person.name}`}
           placeholder={inReplyTo === undefined ? 'What’s new?' : 'Write a reply'}
           aria-invalid={problem !== null}
-          onChange={(event) => posts.write(place, event.target.value)}
+          onChange={(event) => posts.write(slot, event.target.value)}
         />
         <Problem text={problem} />
       </div>
-      <DraftPictures place={place} />
+      <DraftPictures slot={slot} />
       <button type="submit" className="button button-primary" aria-disabled={isSending || !isComplete(draft)}>
         {isSending ? 'Posting' : act}
       </button>

@@ -47,12 +47,12 @@ export class OwnEdges extends ExternalStore {
       const present = await load(me, type, ids);
       if (me === this.me) this.onLoaded(type, ids, present);
     };
-    // After a failure the edges stay unknown, which is safe for the buttons. Those that are shown ask again when they are told.
+    // After a failure the edges stay unknown, which is safe for the buttons. Those that are shown ask again when they are notified.
     const loadOf = (type: OwnEdgeType) =>
       inBatches(
         afterRender,
         (ids) => read(type, ids),
-        () => this.tell(),
+        () => this.notify(),
       );
     this.load = Object.fromEntries(ALL_TYPES.map((type) => [type, loadOf(type)])) as typeof this.load;
   }
@@ -62,7 +62,7 @@ export class OwnEdges extends ExternalStore {
     if (me === this.me) return;
     this.me = me;
     this.states.clear();
-    this.tell();
+    this.notify();
   }
 
   /** The edge as currently known. An unknown edge is queried. */
@@ -94,7 +94,7 @@ export class OwnEdges extends ExternalStore {
     const confirmed = change.confirmed === undefined ? (before?.confirmed ?? null) : change.confirmed;
     const wanted = change.wanted === undefined ? (before?.wanted ?? null) : change.wanted;
     this.states.set(key, { confirmed, wanted, edge: { isPresent: wanted ?? confirmed, isPending: wanted !== null } });
-    this.tell();
+    this.notify();
   }
 
   private onLoaded(type: OwnEdgeType, asked: readonly string[], present: readonly string[]): void {

@@ -23,8 +23,8 @@ export interface Draft {
   readonly attempt?: Attempt | null;
 }
 
-/** The place of a draft: a new status of a person, or their reply to another status. */
-export interface Place {
+/** The slot of a draft: a new status of a person, or their reply to another status. */
+export interface DraftSlot {
   readonly author: string;
   /** The status to which it replies; null for a new status. */
   readonly inReplyTo: string | null;
@@ -37,7 +37,7 @@ interface Attempt {
   readonly key: string;
 }
 
-export type Post = Place & Attempt;
+export type Post = DraftSlot & Attempt;
 
 export interface PostsOptions {
   /** Keeps drafts for the life of the tab. */
@@ -66,39 +66,39 @@ export class Posts extends ExternalStore {
     this.drafts = new Map(kept.map(({ author, ...draft }) => [author, { ...EMPTY, attempt: null, ...draft }]));
   }
 
-  get(place: Place): Draft {
-    return this.drafts.get(keyOf(place)) ?? EMPTY;
+  get(slot: DraftSlot): Draft {
+    return this.drafts.get(keyOf(slot)) ?? EMPTY;
   }
 
-  write(place: Place, text: string): void {
-    this.change(place, { ...this.get(place), text, problem: null });
+  write(slot: DraftSlot, text: string): void {
+    this.change(slot, { ...this.get(slot), text, problem: null });
   }
 
-  attach(place: Place, change: Partial<Pick<Draft, 'pictures' | 'picturesOnTheWay' | 'problem'>>): void {
-    this.change(place, { ...this.get(place), problem: null, ...change });
+  attach(slot: DraftSlot, change: Partial<Pick<Draft, 'pictures' | 'picturesOnTheWay' | 'problem'>>): void {
+    this.change(slot, { ...this.get(slot), problem: null, ...change });
   }
 
   /** Posts what the person has written. Returns whether it was posted. */
-  async post(place: Place): Promise<boolean> {
-    const draft = this.get(place);
+  async post(slot: DraftSlot): Promise<boolean> {
+    const draft = this.get(slot);
     const { pictures = [] } = draft;
     const text = draft.text.trim();
     if (!isComplete(draft) || draft.isSending) return false;
     const isRepeated = draft.attempt?.text === text && isSame(draft.attempt.pictures, pictures);
     const attempt = { text, pictures, key: (isRepeated && draft.attempt?.key) || newKey() };
     // The attempt is stored before it is sent, because the answer is lost if the page is reloaded.
-    this.change(place, { ...draft, isSending: true, problem: null, attempt });
-    const outcome = await this.options.send({ ...place, ...attempt });
-    const { attempt: _, ...written } = this.get(place);
+    this.change(slot, { ...draft, isSending: true, problem: null, attempt });
+    const outcome = await this.options.send({ ...slot, ...attempt });
+    const { attempt: _, ...written } = this.get(slot);
     if ('failure' in outcome) {
       const { failure } = outcome;
       const refused = { ...written, isSending: false, problem: failure.text };
-      this.change(place, keepsKey(failure, isRepeated) ? { ...refused, attempt } : refused);
+      this.change(slot, keepsKey(failure, isRepeated) ? { ...refused, attempt } : refused);
       return false;
     }
     // The person may have gone on writing.
     const isOther = written.text.trim() !== text || !isSame(written.pictures, pictures);
-    this.change(place, isOther ? { ...written, isSending: false } : EMPTY);
+    this.change(slot, isOther ? { ...written, isSending: false } : EMPTY);
     return true;
   }
 
@@ -107,22 +107,22 @@ export class Posts extends ExternalStore {
     if (from === to) return;
     for (const [key, draft] of this.drafts) {
       const [author = '', inReplyTo = null] = key.split(' ');
-      const place = { author: to, inReplyTo };
-      if (author !== from || draft.attempt || isEmpty(draft) || !isEmpty(this.get(place))) continue;
+      const slot = { author: to, inReplyTo };
+      if (author !== from || draft.attempt || isEmpty(draft) || !isEmpty(this.get(slot))) continue;
       this.change({ author, inReplyTo }, EMPTY);
-      this.change(place, { ...draft, problem: null });
+      this.change(slot, { ...draft, problem: null });
     }
   }
 
-  private change(place: Place, draft: Draft): void {
-    const key = keyOf(place);
+  private change(slot: DraftSlot, draft: Draft): void {
+    const key = keyOf(slot);
     // Deleted and set again, so that the latest draft is the last in the map.
     this.drafts.delete(key);
     if (!isEmpty(draft) || draft.isSending || draft.attempt || draft.problem !== null) this.drafts.set(key, draft);
     for (const old of [...this.drafts.keys()].slice(0, -DRAFTS_MAX)) this.drafts.delete(old);
     const kept = [...this.drafts].map(([author, { text, pictures, attempt }]) => ({ author, text, pictures, attempt }));
     store(this.options.storage, STORAGE_KEY, kept);
-    this.tell();
+    this.notify();
   }
 }
 
@@ -140,6 +140,6 @@ function isSame(left: readonly DraftPicture[] = [], right: readonly DraftPicture
 }
 
 /** Ids do not contain spaces. */
-function keyOf({ author, inReplyTo }: Place): string {
+function keyOf({ author, inReplyTo }: DraftSlot): string {
   return inReplyTo === null ? author : `${author} ${inReplyTo}`;
 }

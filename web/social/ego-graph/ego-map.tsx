@@ -30,14 +30,14 @@ export function EgoMap({ people, size, view, onChange }: EgoMapProps): ReactNode
   const goToId = useGoTo(view);
   const motion = useMapMotion(people, size, view);
   const [pointed, setPointed] = useState<string | null>(null);
-  const placeIn = (id: string | null): number | null => {
-    const place = people.findIndex((person) => person.id === id);
-    return place < 0 ? null : place;
+  const indexOf = (id: string | null): number | null => {
+    const index = people.findIndex((person) => person.id === id);
+    return index < 0 ? null : index;
   };
-  const selected = placeIn(view.selected);
-  const spot = useSpot(placeIn(pointed) ?? selected);
+  const selected = indexOf(view.selected);
+  const spot = useSpot(indexOf(pointed) ?? selected);
   const paintSpot = (): void => {
-    const canvas = box.current?.querySelectorAll('canvas')[2 + spot.turn];
+    const canvas = box.current?.querySelectorAll('canvas')[2 + spot.canvasIndex];
     if (spot.isOn) paintAround(canvas, { motion, camera: camera(), size }, spot.person);
   };
   const paint = (): void => {
@@ -78,11 +78,16 @@ export function EgoMap({ people, size, view, onChange }: EgoMapProps): ReactNode
       >
         <canvas className="ego-light" aria-hidden />
         <canvas aria-hidden />
-        {[0, 1].map((turn) => (
-          <canvas key={turn} aria-hidden className="ego-spot" data-on={spot.isOn && spot.turn === turn} />
+        {[0, 1].map((canvasIndex) => (
+          <canvas
+            key={canvasIndex}
+            aria-hidden
+            className="ego-spot"
+            data-on={spot.isOn && spot.canvasIndex === canvasIndex}
+          />
         ))}
       </div>
-      <EgoSelection people={people} view={view} onChange={onChange} placeOf={(place) => motion.placeOf(place)} />
+      <EgoSelection people={people} view={view} onChange={onChange} positionOf={(index) => motion.positionOf(index)} />
     </>
   );
 }
@@ -101,10 +106,14 @@ function useMapMotion(people: readonly MapPerson[], { width, height }: Size, vie
   return next;
 }
 
-/** The person on whom the light is. Two canvases take turns, so that one person fades out while the next one fades in. */
-function useSpot(person: number | null): { readonly person: number; readonly turn: number; readonly isOn: boolean } {
-  const [spot, setSpot] = useState({ person: -1, turn: 0 });
-  if (person !== null && person !== spot.person) setSpot({ person, turn: 1 - spot.turn });
+/** The person on whom the light is. Two canvases alternate, so that one person fades out while the next one fades in. */
+function useSpot(person: number | null): {
+  readonly person: number;
+  readonly canvasIndex: number;
+  readonly isOn: boolean;
+} {
+  const [spot, setSpot] = useState({ person: -1, canvasIndex: 0 });
+  if (person !== null && person !== spot.person) setSpot({ person, canvasIndex: 1 - spot.canvasIndex });
   return { ...spot, isOn: person !== null };
 }
 

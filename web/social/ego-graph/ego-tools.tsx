@@ -47,7 +47,7 @@ export function EgoTools({ view, onChange }: ToolsProps): ReactNode {
               act={() => zoomBy(-1)}
             />
             <Tool icon={Plus} name="Larger" title="Zoom in (+)" isOff={zoom === ZOOM_MAX} act={() => zoomBy(1)} />
-            {document.fullscreenEnabled ? <Tool icon={Expand} name="Full screen" act={turnFullScreen} /> : null}
+            {document.fullscreenEnabled ? <Tool icon={Expand} name="Full screen" act={toggleFullScreen} /> : null}
           </>
         )}
         <Tool
@@ -75,7 +75,7 @@ function Tool(props: {
   );
 }
 
-function turnFullScreen(): void {
+function toggleFullScreen(): void {
   if (document.fullscreenElement === null) void document.querySelector('.ego')?.requestFullscreen();
   else void document.exitFullscreen();
 }
@@ -91,13 +91,13 @@ function resetText({ pins, hidden }: EgoView): string {
 interface SelectionProps extends ToolsProps {
   readonly people: readonly MapPerson[];
   /** Where a person stands, by index. */
-  readonly placeOf: (place: number) => Point;
+  readonly positionOf: (index: number) => Point;
 }
 
 /** Describes the selected person, with links and buttons for them. Without a selection it shows how many people there are. */
-export function EgoSelection({ people, view, onChange, placeOf }: SelectionProps): ReactNode {
-  const place = people.findIndex(({ id }) => id === view.selected);
-  const person = people[place];
+export function EgoSelection({ people, view, onChange, positionOf }: SelectionProps): ReactNode {
+  const index = people.findIndex(({ id }) => id === view.selected);
+  const person = people[index];
   return (
     <div className="ego-selection">
       <p aria-live="polite">
@@ -123,7 +123,7 @@ export function EgoSelection({ people, view, onChange, placeOf }: SelectionProps
           <button
             type="button"
             className="button"
-            onClick={() => onChange(pin(view, view.pins.has(person.id) ? null : placeOf(place)))}
+            onClick={() => onChange(pin(view, view.pins.has(person.id) ? null : positionOf(index)))}
           >
             {view.pins.has(person.id) ? 'Unpin' : 'Pin'}
           </button>

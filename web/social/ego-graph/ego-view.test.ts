@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { egoSearchOf, keptPlace, readEgoView, writeEgoView, keptZoom, zoomed, ZOOM_MAX } from './ego-view.ts';
+import { egoSearchOf, keptPosition, readEgoView, writeEgoView, keptZoom, zoomed, ZOOM_MAX } from './ego-view.ts';
 import type { EgoView } from './ego-view.ts';
 
 const anyId = fc.string({ minLength: 1, maxLength: 24, size: 'max' });
@@ -8,14 +8,14 @@ const anyView: fc.Arbitrary<EgoView> = fc.record({
   hops: fc.constantFrom(1, 2),
   selected: fc.option(anyId),
   pins: fc
-    .array(fc.tuple(anyId, fc.record({ x: fc.integer(), y: fc.integer() }).map(keptPlace)), {
+    .array(fc.tuple(anyId, fc.record({ x: fc.integer(), y: fc.integer() }).map(keptPosition)), {
       maxLength: 20,
       size: 'max',
     })
     .map((pins) => new Map(pins)),
   hidden: fc.array(anyId, { maxLength: 20, size: 'max' }).map((ids) => new Set(ids)),
   zoom: fc.double({ min: 0, max: 9, noNaN: true }).map(keptZoom),
-  middle: fc.option(fc.record({ x: fc.integer(), y: fc.integer() }).map(keptPlace)),
+  middle: fc.option(fc.record({ x: fc.integer(), y: fc.integer() }).map(keptPosition)),
   as: fc.constantFrom('map', 'list'),
 });
 
@@ -57,9 +57,9 @@ describe('the view of a drawing in its address', () => {
   });
 
   it('keeps at most sixty pins', () => {
-    const pins = new Map(Array.from({ length: 80 }, (_, place) => [`p${place}`, { x: place, y: 0 }]));
+    const pins = new Map(Array.from({ length: 80 }, (_, index) => [`p${index}`, { x: index, y: 0 }]));
     const read = readEgoView(writeEgoView({ ...readEgoView({}), pins }));
-    expect([...read.pins.keys()]).toEqual(Array.from({ length: 60 }, (_, place) => `p${place + 20}`));
+    expect([...read.pins.keys()]).toEqual(Array.from({ length: 60 }, (_, index) => `p${index + 20}`));
   });
 
   it('zooms in steps, at last to the whole drawing', () => {

@@ -39,7 +39,7 @@ export const ZOOM_MAX = 8;
 const ZOOM_STEP = 1.5;
 const PINS_MAX = 60;
 const HIDDEN_MAX = 60;
-const PLACE_MAX_PX = 4_000;
+const POSITION_MAX_PX = 4_000;
 
 /** Picks the parameters of the drawing from those of a URL. Invalid ones are dropped. */
 export function egoSearchOf(search: Record<string, unknown>): EgoSearch {
@@ -68,7 +68,7 @@ export function readEgoView(search: EgoSearch): EgoView {
     pins: new Map(pins),
     hidden: new Set(hidden.filter((id) => id !== '')),
     zoom: search.zoom ?? 1,
-    middle: readPlace(search.mid ?? ''),
+    middle: readPosition(search.mid ?? ''),
     as: search.as ?? 'map',
   };
 }
@@ -91,8 +91,8 @@ export function searchThere({ hops }: Pick<EgoView, 'hops'>) {
   return { view: 'graph' as const, ...(hops === 1 ? { hops } : {}) };
 }
 
-/** A position as it is kept in the URL: in whole pixels, and at most `PLACE_MAX_PX` from the centre in each direction. */
-export function keptPlace({ x, y }: Point): Point {
+/** A position as it is kept in the URL: in whole pixels, and at most `POSITION_MAX_PX` from the centre in each direction. */
+export function keptPosition({ x, y }: Point): Point {
   return { x: within(x), y: within(y) };
 }
 
@@ -103,11 +103,11 @@ export function hide(view: EgoView): EgoView {
 }
 
 /** Pins the selected person at a position; null unpins them. */
-export function pin(view: EgoView, place: Point | null): EgoView {
+export function pin(view: EgoView, position: Point | null): EgoView {
   const { selected } = view;
   const pins = new Map(view.pins);
   pins.delete(`${selected}`);
-  if (selected !== null && place !== null) pins.set(selected, keptPlace(place));
+  if (selected !== null && position !== null) pins.set(selected, keptPosition(position));
   return { ...view, pins };
 }
 
@@ -122,19 +122,19 @@ export function keptZoom(zoom: number): number {
 }
 
 function readPin(written: string): readonly (readonly [string, Point])[] {
-  const [id = '', place = ''] = written.split(':');
-  const point = readPlace(place);
+  const [id = '', position = ''] = written.split(':');
+  const point = readPosition(position);
   return id === '' || point === null ? [] : [[unescaped(id), point]];
 }
 
-function readPlace(written: string): Point | null {
+function readPosition(written: string): Point | null {
   const [x, y] = written.split(',').map(Number);
-  return x === undefined || y === undefined || !Number.isFinite(x + y) ? null : keptPlace({ x, y });
+  return x === undefined || y === undefined || !Number.isFinite(x + y) ? null : keptPosition({ x, y });
 }
 
 function within(px: number): number {
   // Adding 0 turns -0 into 0: the URL cannot hold -0.
-  return Math.round(Math.min(Math.max(px, -PLACE_MAX_PX), PLACE_MAX_PX)) + 0;
+  return Math.round(Math.min(Math.max(px, -POSITION_MAX_PX), POSITION_MAX_PX)) + 0;
 }
 
 function textOf(value: unknown): string | null {

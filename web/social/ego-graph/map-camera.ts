@@ -1,7 +1,7 @@
 import { useEffect, useEffectEvent, useRef, useLayoutEffect, useState } from 'react';
 import type { Size } from '../../parts/use-width.ts';
 import { useMedia } from '../../parts/window.ts';
-import { keptPlace, keptZoom, ZOOM_MAX, type EgoView, type Point } from './ego-view.ts';
+import { keptPosition, keptZoom, ZOOM_MAX, type EgoView, type Point } from './ego-view.ts';
 import type { MapMotion } from './map-layout.ts';
 
 /** What the map shows, and what can be done on it, for the code that reads the pointer and the keys. People are given by their index. */
@@ -11,7 +11,7 @@ export interface MapScene {
   readonly view: EgoView;
   readonly selected: number | null;
   readonly camera: () => Camera;
-  /** Moves the camera at once. The URL names its place a little later. */
+  /** Moves the camera at once. The URL names its position a little later. */
   readonly look: (camera: Camera) => void;
   /** Changes this part of the view, and keeps the camera where it is. */
   readonly change: (part: Partial<EgoView>) => void;
@@ -27,7 +27,7 @@ export interface Camera extends Point {
   readonly zoom: number;
 }
 
-/** Discs grow less than the space between them, so that zooming in makes room for names. */
+/** Discs grow less than the space between them, so that zooming in makes space for names. */
 const DISC_GROWTH = 0.6;
 /** How far the map can be dragged beyond its edge, as a share of its size. */
 const BEYOND = 0.25;
@@ -40,7 +40,7 @@ function cameraOf({ zoom, middle }: EgoView, selected: Point | null, size: Size)
 
 /** The view with what the camera shows, as far as the URL can hold it. */
 function viewFrom(view: EgoView, camera: Camera): EgoView {
-  const middle = keptPlace(camera);
+  const middle = keptPosition(camera);
   const zoom = keptZoom(camera.zoom);
   return { ...view, zoom, middle: zoom === 1 && middle.x === 0 && middle.y === 0 ? null : middle };
 }
@@ -83,7 +83,7 @@ function bounded({ x, y, zoom }: Camera, { width, height }: Size, beyond: number
 }
 
 const GLIDE_MS = 200;
-/** The URL names the place of the camera this long after its last movement, because browsers limit how often the URL may change. */
+/** The URL names the position of the camera this long after its last movement, because browsers limit how often the URL may change. */
 const WRITTEN_AFTER_MS = 300;
 
 interface CameraOptions {
@@ -125,7 +125,7 @@ export function useCamera(options: CameraOptions): Pick<MapScene, 'camera' | 'lo
 }
 
 /**
- * Moves something to a new place whenever `to` changes: in each frame by a share of what is left of the way, which grows to 1 in `lastsMs`.
+ * Moves something to a new position whenever `to` changes: in each frame by a share of what is left of the way, which grows to 1 in `lastsMs`.
  * With `prefers-reduced-motion` it is there at once. Returns whether it has arrived.
  */
 export function useGlide(to: unknown, lastsMs: number, moveOn: (share: number) => void): boolean {

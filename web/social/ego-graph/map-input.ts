@@ -26,20 +26,20 @@ export function usePointer(scene: MapScene, onPoint: (id: string | null) => void
   /** Where the pressed pointers are, in pixels from the middle of the canvas. */
   const pressed = useRef(new Map<number, Point>());
   const grip = useRef<Grip | null>(null);
-  const under = (event: MouseEvent): number | null => personAt(scene, placeOf(event));
+  const under = (event: MouseEvent): number | null => personAt(scene, positionOf(event));
   const release = (event: PointerEvent): void => {
     pressed.current.delete(event.pointerId);
     const person = grip.current?.person ?? null;
     if (grip.current?.isMoved === true && person !== null)
-      change(pin({ ...view, selected: idOf(person) }, motion.placeOf(person)));
+      change(pin({ ...view, selected: idOf(person) }, motion.positionOf(person)));
   };
   return {
     onPointerDown: (event: PointerEvent): void => {
       if (event.button !== 0) return;
       const person = under(event);
-      // A finger drags only the selected person. Otherwise the map would hardly have room to be dragged.
+      // A finger drags only the selected person. Otherwise the map would hardly have space to be dragged.
       const isDragged = idOf(person) !== null && (event.pointerType !== 'touch' || person === scene.selected);
-      pressed.current.set(event.pointerId, placeOf(event));
+      pressed.current.set(event.pointerId, positionOf(event));
       const isSecond = pressed.current.size > 1;
       grip.current = { person: isDragged && !isSecond ? person : null, isMoved: isSecond };
       event.currentTarget.setPointerCapture(event.pointerId);
@@ -47,7 +47,7 @@ export function usePointer(scene: MapScene, onPoint: (id: string | null) => void
     onPointerMove: (event: PointerEvent): void => {
       const from = pressed.current.get(event.pointerId);
       if (from === undefined || grip.current === null) return onPoint(idOf(under(event)));
-      const to = placeOf(event);
+      const to = positionOf(event);
       const by = { x: to.x - from.x, y: to.y - from.y };
       grip.current.isMoved ||= Math.hypot(by.x, by.y) >= DRAG_FROM_PX;
       if (!grip.current.isMoved) return;
@@ -88,7 +88,7 @@ export function useWheel(canvas: RefObject<HTMLElement | null>, { camera, look, 
     event.preventDefault();
     const px = event.deltaY * (event.deltaMode === WheelEvent.DOM_DELTA_LINE ? WHEEL_LINE_PX : 1);
     const by = Math.exp(-px * (event.ctrlKey ? PINCH_ZOOM : WHEEL_ZOOM));
-    if (canvas.current !== null) look(zoomedAbout(camera(), by, placeOf(event, canvas.current), size));
+    if (canvas.current !== null) look(zoomedAbout(camera(), by, positionOf(event, canvas.current), size));
   });
   useEffect(() => {
     // A finger scrolls the page, where that is possible, unless the map is enlarged. Two fingers always zoom the map.
@@ -109,12 +109,12 @@ function fillsPage(): boolean {
 }
 
 /** In pixels from the middle of the canvas. */
-function placeOf(event: MouseEvent | WheelEvent, canvas: Element = event.currentTarget as Element): Point {
+function positionOf(event: MouseEvent | WheelEvent, canvas: Element = event.currentTarget as Element): Point {
   const { left, top, width, height } = canvas.getBoundingClientRect();
   return { x: event.clientX - left - width / 2, y: event.clientY - top - height / 2 };
 }
 
-/** The index of the person nearest to this place; null if there is none near it. */
+/** The index of the person nearest to this position; null if there is none near it. */
 function personAt({ motion, camera, size }: MapScene, { x, y }: Point): number | null {
   let [found, least]: [number | null, number] = [null, POINTED_WITHIN_PX];
   for (const person of motion.layout.people.keys()) {
@@ -147,7 +147,7 @@ export function onMapKey(event: KeyboardEvent, scene: MapScene): void {
     e: () => change({ hops: view.hops === 1 ? 2 : 1 }),
     x: () => change(hide(view)),
     p: () =>
-      selected !== null && change(pin(view, view.pins.has(`${view.selected}`) ? null : motion.placeOf(selected))),
+      selected !== null && change(pin(view, view.pins.has(`${view.selected}`) ? null : motion.positionOf(selected))),
   };
   const act = hasKeys.get() ? keys[event.key] : undefined;
   if (event.key === 'Enter') goTo(selected, isTab ? 'tab' : 'key');
@@ -171,13 +171,13 @@ function nextTowards({ x, y }: MapLayout, from: number, [alongX, alongY]: readon
   const [hereX = 0, hereY = 0] = [x[from], y[from]];
   let next = from;
   let least = Infinity;
-  for (const [place, thereX] of x.entries()) {
-    const thereY = y[place] ?? 0;
+  for (const [index, thereX] of x.entries()) {
+    const thereY = y[index] ?? 0;
     const ahead = (thereX - hereX) * alongX + (thereY - hereY) * alongY;
     const aside = Math.abs((thereX - hereX) * alongY - (thereY - hereY) * alongX);
     if (ahead <= 1 || ahead + 2 * aside >= least) continue;
     least = ahead + 2 * aside;
-    next = place;
+    next = index;
   }
   return next;
 }

@@ -10,12 +10,12 @@ const mapPeopleOf = (centre: Centre, hops: 1 | 2 = 2) => chosenOf(centre, { hops
 function centreOf(order: 1 | -1 = 1): Centre {
   const user = (id: string) => ({ id, name: `Person ${id}` });
   const ordered = <Item>(items: readonly Item[]): Item[] => (order === 1 ? [...items] : items.toReversed());
-  const friends = Array.from({ length: 100 }, (_, place) => ({
-    ...user(`f${place}`),
+  const friends = Array.from({ length: 100 }, (_, index) => ({
+    ...user(`f${index}`),
     friends: {
       edges: ordered(
         Array.from({ length: 40 }, (__, other) => ({
-          node: other < 4 ? user(`f${(place + other + 1) % 100}`) : user(`g${(place * 29 + other) % 2_900}`),
+          node: other < 4 ? user(`f${(index + other + 1) % 100}`) : user(`g${(index * 29 + other) % 2_900}`),
         })),
       ),
     },
@@ -31,11 +31,11 @@ it('holds two thousand people, the best known of them, and only friendships betw
   expect(people.filter(({ hop }) => hop === 1)).toHaveLength(100);
   const far = people.slice(101).map(({ knows }) => knows.length);
   expect(far).toEqual(far.toSorted((a, b) => b - a));
-  for (const [place, { knows }] of people.entries())
-    for (const other of knows) expect(people[other]?.knows).toContain(place);
+  for (const [index, { knows }] of people.entries())
+    for (const other of knows) expect(people[other]?.knows).toContain(index);
 });
 
-it('gives everybody a place of their own around the middle, the same each time', () => {
+it('gives everybody a position of their own around the middle, the same each time', () => {
   const people = mapPeopleOf(centreOf());
   const { x, y } = new MapLayout(people, size);
   expect([x[0], y[0]]).toEqual([0, 0]);
@@ -44,7 +44,7 @@ it('gives everybody a place of their own around the middle, the same each time',
     for (let other = one + 1; other < people.length; other += 1)
       nearest = Math.min(nearest, Math.hypot((x[one] ?? 0) - (x[other] ?? 0), (y[one] ?? 0) - (y[other] ?? 0)));
   expect(nearest).toBeGreaterThan(6);
-  expect(Math.max(...people.map((_, place) => Math.hypot(x[place] ?? 0, y[place] ?? 0)))).toBeLessThan(700);
+  expect(Math.max(...people.map((_, index) => Math.hypot(x[index] ?? 0, y[index] ?? 0)))).toBeLessThan(700);
   const again = new MapLayout(people, size);
   expect([again.x, again.y]).toEqual([x, y]);
 });

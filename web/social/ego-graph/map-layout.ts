@@ -3,7 +3,7 @@ import type { Size } from '../../parts/use-width.ts';
 import type { MapPerson } from './map-people.ts';
 import type { Point } from './ego-view.ts';
 
-/** The number of steps is fixed, so that the same people always get the same places. */
+/** The number of steps is fixed, so that the same people always get the same positions. */
 const STEPS = 90;
 const BEGINS_AT = 0.4;
 /**
@@ -16,7 +16,7 @@ const FRIEND_MIN_PX = 9;
 const GAP_PX = 3;
 /** How much of the picture discs may cover. With more people, all discs are smaller. */
 const COVERED_MAX = 0.2;
-/** With more friends there are several rings, or there would be no room for their names. */
+/** With more friends there are several rings, or there would be no space for their names. */
 const FRIENDS_ON_RING = 12;
 /** With friends on one ring only, discs are this much larger. */
 const LARGER = 1.5;
@@ -28,7 +28,7 @@ const HUES = 48;
 const STRENGTHS = 3;
 
 /**
- * The places and colours of everybody on the map. People move from near the middle towards a target: friends around the person, with those
+ * The positions and colours of everybody on the map. People move from near the middle towards a target: friends around the person, with those
  * who know each other side by side and a gap between groups; friends of friends near the friends who know them. On the way people push each
  * other apart, so that no disc covers another one. The direction from the middle is also the colour, so a group has one colour, and people
  * between groups are paler.
@@ -40,7 +40,7 @@ export class MapLayout {
   readonly y: Float64Array;
   readonly radius: Float64Array;
   /** The direction from the middle, from 0 to below 1. It is also the colour. */
-  readonly turn: Float64Array;
+  readonly hue: Float64Array;
   readonly colours: readonly string[];
   /** In this order they are drawn: dots below discs, the person in the middle on top, and between them those of one colour together. */
   readonly order: readonly number[];
@@ -64,38 +64,38 @@ export class MapLayout {
     const needed = radii.reduce((sum, radius) => sum + Math.PI * (radius + GAP_PX) ** 2, 0);
     const largest = people.filter(({ hop }) => hop === 1).length > FRIENDS_ON_RING ? 1 : LARGER;
     const scale = Math.min(largest, Math.sqrt((COVERED_MAX * size.width * size.height) / needed));
-    this.radius = Float64Array.from(people, ({ hop }, place) =>
-      Math.max((radii[place] ?? 0) * scale, hop === 2 ? 1.5 : FRIEND_MIN_PX),
+    this.radius = Float64Array.from(people, ({ hop }, index) =>
+      Math.max((radii[index] ?? 0) * scale, hop === 2 ? 1.5 : FRIEND_MIN_PX),
     );
     this.half = { x: size.width / 2, y: size.height / 2 };
     const reach = { x: this.half.x - Math.min(70, size.width / 8), y: this.half.y - Math.min(60, size.height / 8) };
     // If the picture has become too small for a pin, the nearest position inside is used.
     const pinned = new Map(
-      people.flatMap(({ id }, place): [number, Point][] => {
+      people.flatMap(({ id }, index): [number, Point][] => {
         const pin = pins.get(id);
         const bound = (part: 'x' | 'y'): number => within(pin?.[part] ?? 0, this.half[part] - CENTRE_PX) / reach[part];
-        return pin === undefined ? [] : [[place, { x: bound('x'), y: bound('y') }]];
+        return pin === undefined ? [] : [[index, { x: bound('x'), y: bound('y') }]];
       }),
     );
     const friends = friendTargets(people);
     const directions = targetsOf(people, friends);
-    this.turn = Float64Array.from(directions, ({ x, y }) => {
-      const turn = (Math.atan2(y, x) / (2 * Math.PI) + 1.25) % 1;
-      return Math.floor(turn * HUES) / HUES;
+    this.hue = Float64Array.from(directions, ({ x, y }) => {
+      const hue = (Math.atan2(y, x) / (2 * Math.PI) + 1.25) % 1;
+      return Math.floor(hue * HUES) / HUES;
     });
-    this.colours = directions.map(({ x, y }, place) => {
+    this.colours = directions.map(({ x, y }, index) => {
       const strength = Math.min(1, Math.ceil(Math.hypot(x, y) * 2.5 * STRENGTHS) / STRENGTHS);
-      return colourOf(this.turn[place] ?? 0, { strength });
+      return colourOf(this.hue[index] ?? 0, { strength });
     });
-    const colourOrder = (place: number): string => `${2 - (people[place]?.hop ?? 2)}${this.colours[place]}`;
+    const colourOrder = (index: number): string => `${2 - (people[index]?.hop ?? 2)}${this.colours[index]}`;
     this.order = [...people.keys()].toSorted((a, b) => (colourOrder(a) < colourOrder(b) ? -1 : 1));
     this.targets = targetsOf(people, new Map([...friends, ...pinned])).map(({ x, y }) => ({
       x: x * reach.x,
       y: y * reach.y,
     }));
-    this.isFixed = people.map((_, place) => place === 0 || pinned.has(place));
-    const start = (part: 'x' | 'y') => (target: Point, place: number) =>
-      target[part] * (this.isFixed[place] === true ? 1 : BEGINS_AT);
+    this.isFixed = people.map((_, index) => index === 0 || pinned.has(index));
+    const start = (part: 'x' | 'y') => (target: Point, index: number) =>
+      target[part] * (this.isFixed[index] === true ? 1 : BEGINS_AT);
     this.x = Float64Array.from(this.targets, start('x'));
     this.y = Float64Array.from(this.targets, start('y'));
     // The person in the middle is far larger than the others, and compared with everybody instead.
@@ -167,30 +167,30 @@ function radiusOf({ hop, knows }: MapPerson): number {
 
 /** Where friends want to be, by their index: from -1 to 1 in both directions. */
 function friendTargets(people: readonly MapPerson[]): ReadonlyMap<number, Point> {
-  const friends = people.flatMap(({ hop, id, knows }, place) =>
-    hop === 1 ? [{ id, place, knows: knows.map((other) => people[other]?.id ?? '') }] : [],
+  const friends = people.flatMap(({ hop, id, knows }, index) =>
+    hop === 1 ? [{ id, index, knows: knows.map((other) => people[other]?.id ?? '') }] : [],
   );
   const order = neighboursFirst(friends);
   const rings = Math.min(Math.ceil(order.length / FRIENDS_ON_RING), RINGS_MAX);
-  let turn = 0;
-  const turns = order.map(({ knows }, nth) => {
+  let arc = 0;
+  const arcs = order.map(({ knows }, nth) => {
     const isAmongFriends = order.slice(Math.max(nth - 4, 0), nth).some(({ id }) => knows.includes(id));
-    turn += isAmongFriends ? 1 : BETWEEN_GROUPS;
-    return turn;
+    arc += isAmongFriends ? 1 : BETWEEN_GROUPS;
+    return arc;
   });
   return new Map(
-    order.map(({ place }, nth): [number, Point] => {
-      const angle = (2 * Math.PI * (turns[nth] ?? 0)) / turn - Math.PI / 2;
+    order.map(({ index }, nth): [number, Point] => {
+      const angle = (2 * Math.PI * (arcs[nth] ?? 0)) / arc - Math.PI / 2;
       const distance = rings < 2 ? 0.6 : 0.42 + (0.5 * (nth % rings)) / (rings - 1);
-      return [place, { x: Math.cos(angle) * distance, y: Math.sin(angle) * distance }];
+      return [index, { x: Math.cos(angle) * distance, y: Math.sin(angle) * distance }];
     }),
   );
 }
 
 /** The targets of everybody. Those of friends of friends are between the friends who know them. */
 function targetsOf(people: readonly MapPerson[], friends: ReadonlyMap<number, Point>): readonly Point[] {
-  return people.map(({ knows }, place): Point => {
-    const own = place === 0 ? { x: 0, y: 0 } : friends.get(place);
+  return people.map(({ knows }, index): Point => {
+    const own = index === 0 ? { x: 0, y: 0 } : friends.get(index);
     if (own !== undefined) return own;
     const via = knows.flatMap((other) => friends.get(other) ?? []);
     const mean = (part: 'x' | 'y'): number => via.reduce((sum, one) => sum + one[part], 0) / Math.max(via.length, 1);
@@ -225,14 +225,14 @@ function within(value: number, bound: number): number {
 }
 
 /** The fallback only satisfies the type checker: within its bounds a typed array has a number everywhere. */
-function at(values: Float64Array | Int32Array, place: number): number {
-  return values[place] ?? 0;
+function at(values: Float64Array | Int32Array, index: number): number {
+  return values[index] ?? 0;
 }
 
-/** Where people begin on the way to their first places, as a share of the way. */
+/** Where people begin on the way to their first positions, as a share of the way. */
 const MOVES_FROM = 0.4;
 
-/** The people of a layout on the way to their places: from where they were in the layout before, or from the middle. */
+/** The people of a layout on the way to their positions: from where they were in the layout before, or from the middle. */
 export class MapMotion {
   readonly layout: MapLayout;
   readonly x: Float64Array;
@@ -242,36 +242,36 @@ export class MapMotion {
 
   constructor(layout: MapLayout, before: MapMotion | null) {
     this.layout = layout;
-    const places = new Map(before?.layout.people.map(({ id }, place) => [id, before.placeOf(place)]));
-    const begins = layout.people.map(({ id, knows }, place): Point => {
+    const positions = new Map(before?.layout.people.map(({ id }, index) => [id, before.positionOf(index)]));
+    const begins = layout.people.map(({ id, knows }, index): Point => {
       // Those who were not there come out of the first person who was, and knows them.
-      const from = places.get(id) ?? places.get(layout.people[knows[0] ?? 0]?.id ?? '');
-      return from ?? { x: (layout.x[place] ?? 0) * MOVES_FROM, y: (layout.y[place] ?? 0) * MOVES_FROM };
+      const from = positions.get(id) ?? positions.get(layout.people[knows[0] ?? 0]?.id ?? '');
+      return from ?? { x: (layout.x[index] ?? 0) * MOVES_FROM, y: (layout.y[index] ?? 0) * MOVES_FROM };
     });
     this.x = Float64Array.from(begins, ({ x }) => x);
     this.y = Float64Array.from(begins, ({ y }) => y);
   }
 
-  placeOf(place: number): Point {
-    return { x: this.x[place] ?? 0, y: this.y[place] ?? 0 };
+  positionOf(index: number): Point {
+    return { x: this.x[index] ?? 0, y: this.y[index] ?? 0 };
   }
 
   /** Moves everybody by this share of what is left of their way. */
   moveOn(share: number): void {
     const { x, y, layout } = this;
     this.isStill = share === 1;
-    for (let place = 0; place < x.length; place += 1) {
-      x[place] = (x[place] ?? 0) * (1 - share) + (layout.x[place] ?? 0) * share;
-      y[place] = (y[place] ?? 0) * (1 - share) + (layout.y[place] ?? 0) * share;
+    for (let index = 0; index < x.length; index += 1) {
+      x[index] = (x[index] ?? 0) * (1 - share) + (layout.x[index] ?? 0) * share;
+      y[index] = (y[index] ?? 0) * (1 - share) + (layout.y[index] ?? 0) * share;
     }
   }
 
   /** Moves a person, together with those whom nobody else on the map knows. */
-  drag(place: number, { x, y }: Point): void {
-    const before = this.placeOf(place);
+  drag(index: number, { x, y }: Point): void {
+    const before = this.positionOf(index);
     const { people } = this.layout;
-    const only = (people[place]?.knows ?? []).filter((other) => other > 0 && people[other]?.knows.length === 1);
-    for (const one of [place, ...only]) {
+    const only = (people[index]?.knows ?? []).filter((other) => other > 0 && people[other]?.knows.length === 1);
+    for (const one of [index, ...only]) {
       this.x[one] = (this.x[one] ?? 0) + x - before.x;
       this.y[one] = (this.y[one] ?? 0) + y - before.y;
     }

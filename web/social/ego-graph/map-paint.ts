@@ -52,16 +52,16 @@ export function paintAround(canvas: HTMLCanvasElement | undefined, picture: MapP
 
 /** A soft light in the colour of the group behind each friend. */
 function paintLight(context: Context, { motion, camera, size }: MapPicture): void {
-  const { people, turn } = motion.layout;
-  const friends = people.flatMap(({ hop }, place) => (hop === 1 ? [place] : []));
+  const { people, hue } = motion.layout;
+  const friends = people.flatMap(({ hop }, index) => (hop === 1 ? [index] : []));
   const larger = Math.max(1, Math.min(2, LIGHTS_FULL / friends.length));
   const fainter = Math.min(1, Math.sqrt(LIGHTS_FULL / friends.length));
   const reach = (Math.min(size.width, size.height) / 3.5) * camera.zoom * larger;
-  for (const place of friends) {
-    const [x, y] = seen(place, motion, camera, size);
+  for (const index of friends) {
+    const [x, y] = seen(index, motion, camera, size);
     const fill = context.createRadialGradient(x, y, 0, x, y, reach);
     for (const [nth, alpha] of [0.6, 0.2, 0].entries())
-      fill.addColorStop(nth / 2, colourOf(turn[place] ?? 0, { alpha: alpha * fainter }));
+      fill.addColorStop(nth / 2, colourOf(hue[index] ?? 0, { alpha: alpha * fainter }));
     context.fillStyle = fill;
     context.fillRect(x - reach, y - reach, 2 * reach, 2 * reach);
   }
@@ -85,13 +85,13 @@ function paintPeople(context: Context, picture: MapPicture, lit: number | null):
   context.textBaseline = 'middle';
   const { backgroundColor, fontFamily } = getComputedStyle(context.canvas.parentElement ?? context.canvas);
   const near = lit === null ? null : new Set(around(people, lit));
-  for (const place of order) {
-    if (near?.has(place) === false) continue;
-    const [x, y, radius] = seen(place, motion, camera, size);
+  for (const index of order) {
+    if (near?.has(index) === false) continue;
+    const [x, y, radius] = seen(index, motion, camera, size);
     if (x < -radius || y < -radius || x > size.width + radius || y > size.height + radius) continue;
-    const { name = '', hop = 2 } = people[place] ?? {};
+    const { name = '', hop = 2 } = people[index] ?? {};
     if (hop < 2) paintDisc(context, [x, y, radius + 2], backgroundColor);
-    paintDisc(context, [x, y, radius], place === 0 ? CENTRE_COLOUR : (colours[place] ?? ''));
+    paintDisc(context, [x, y, radius], index === 0 ? CENTRE_COLOUR : (colours[index] ?? ''));
     if (radius < INITIALS_FROM_PX) continue;
     context.fillStyle = '#fff';
     context.font = `600 ${Math.max(radius * 0.72, 8)}px ${fontFamily}`;
@@ -140,7 +140,7 @@ function linesOf(
   { motion, camera, size }: MapPicture,
   isDrawn: (one: number, other: number) => boolean,
 ): readonly Path2D[] {
-  const { people, turn } = motion.layout;
+  const { people, hue } = motion.layout;
   const paths = Array.from({ length: LINE_HUES }, () => new Path2D());
   const [middleX, middleY] = seen(0, motion, camera, size);
   for (const [one, { knows }] of people.entries()) {
@@ -148,7 +148,7 @@ function linesOf(
       if (other <= one || !isDrawn(one, other)) continue;
       const [x1, y1] = seen(one, motion, camera, size);
       const [x2, y2] = seen(other, motion, camera, size);
-      const path = paths[Math.floor((turn[other] ?? 0) * LINE_HUES)];
+      const path = paths[Math.floor((hue[other] ?? 0) * LINE_HUES)];
       path?.moveTo(x1, y1);
       if (one === 0 || people[other]?.hop === 2) path?.lineTo(x2, y2);
       else path?.quadraticCurveTo((x1 + x2) * 0.4 + middleX * 0.2, (y1 + y2) * 0.4 + middleY * 0.2, x2, y2);
@@ -165,7 +165,7 @@ interface Box {
 }
 
 /**
- * Names people by the size of their discs, as far as there is room. A name that would touch another one is shortened to its first word, or
+ * Names people by the size of their discs, as far as there is space. A name that would touch another one is shortened to its first word, or
  * left out. The name of the highlighted person is always there.
  */
 function paintNames(context: Context, { motion, camera, size }: MapPicture, lit: number | null): void {
@@ -179,18 +179,18 @@ function paintNames(context: Context, { motion, camera, size }: MapPicture, lit:
   context.textAlign = 'center';
   context.textBaseline = 'top';
   const near = lit === null ? people.keys() : new Set(around(people, lit));
-  const spots = Array.from(near, (place) => ({ place, at: seen(place, motion, camera, size) })).filter(
+  const spots = Array.from(near, (index) => ({ index, at: seen(index, motion, camera, size) })).filter(
     ({ at: [x, y, radius] }) => x > -radius && y > -radius && x < size.width + radius && y < size.height + radius,
   );
-  // Names may lie on small dots, or there would be no room for them.
+  // Names may lie on small dots, or there would be no space for them.
   const taken = spots.flatMap(({ at: [x, y, radius] }) =>
     radius < NAMED_FROM_PX ? [] : [{ left: x - radius, right: x + radius, top: y - radius, bottom: y + radius }],
   );
-  for (const { place, at } of spots) {
-    const person = people[place];
-    const isLit = place === lit;
+  for (const { index, at } of spots) {
+    const person = people[index];
+    const isLit = index === lit;
     if (person === undefined || (at[2] < NAMED_FROM_PX && lit === null)) continue;
-    context.font = `${place === 0 || isLit ? 650 : 500} ${NAME_PX}px ${fontFamily}`;
+    context.font = `${index === 0 || isLit ? 650 : 500} ${NAME_PX}px ${fontFamily}`;
     for (const text of labelsOf(person)) {
       const box = nameBox(at, context.measureText(text).width, isLit ? size : null);
       const isInside = box.left >= 0 && box.right <= size.width && box.bottom <= size.height && box.top >= 0;
@@ -216,7 +216,7 @@ function labelsOf(person: MapPerson): readonly string[] {
   return fitting;
 }
 
-/** The place of a name below its disc. `inside`: it is moved sideways to be inside of this size. */
+/** The position of a name below its disc. `inside`: it is moved sideways to be inside of this size. */
 function nameBox([x, y, radius]: Seen, width: number, inside: Size | null): Box {
   const half = width / 2 + 1;
   const middle = inside === null ? x : Math.max(half, Math.min(x, inside.width - half));
@@ -231,11 +231,11 @@ function touches(a: Box, b: Box): boolean {
 /** Middle and radius of a disc, in pixels of the canvas. */
 type Seen = readonly [x: number, y: number, radius: number];
 
-export function seen(place: number, { x, y, layout }: MapMotion, camera: Camera, { width, height }: Size): Seen {
+export function seen(index: number, { x, y, layout }: MapMotion, camera: Camera, { width, height }: Size): Seen {
   return [
-    ((x[place] ?? 0) - camera.x) * camera.zoom + width / 2,
-    ((y[place] ?? 0) - camera.y) * camera.zoom + height / 2,
-    (layout.radius[place] ?? 0) * discScale(camera),
+    ((x[index] ?? 0) - camera.x) * camera.zoom + width / 2,
+    ((y[index] ?? 0) - camera.y) * camera.zoom + height / 2,
+    (layout.radius[index] ?? 0) * discScale(camera),
   ];
 }
 
@@ -261,7 +261,7 @@ function prepared(canvas: HTMLCanvasElement | undefined, size: Size, scale = Mat
   return context;
 }
 
-/** Width of a narrow letter in a drawing, at 12 px. Generous, so that a label keeps to its place. */
+/** Width of a narrow letter in a drawing, at 12 px. Generous, so that a label stays within its space. */
 export const LETTER_PX = 7.5;
 /** Letters that are about twice as wide: emoji, and the scripts of East Asia. */
 const wide =

@@ -42,12 +42,12 @@ export function mapPeopleOf(centre: Centre, { hops, hidden }: Pick<EgoView, 'hop
     .filter((id) => !near.has(id))
     .toSorted((a, b) => weight(b) - weight(a) || (a < b ? -1 : 1));
   const all = [...near, ...far].slice(0, MAP_PEOPLE_MAX);
-  const places = new Map(all.map((id, place) => [id, place]));
-  return all.map((id, place) => ({
+  const indexes = new Map(all.map((id, index) => [id, index]));
+  return all.map((id, index) => ({
     id,
     name: names.get(id) ?? '',
-    hop: place === 0 ? 0 : near.has(id) ? 1 : 2,
-    knows: [...(known.get(id) ?? [])].flatMap((other) => places.get(other) ?? []),
+    hop: index === 0 ? 0 : near.has(id) ? 1 : 2,
+    knows: [...(known.get(id) ?? [])].flatMap((other) => indexes.get(other) ?? []),
   }));
 }
 
@@ -61,15 +61,15 @@ export function totalsOf(people: readonly MapPerson[]): string {
   return `${countOf(people.length, 'person', 'people')}, ${countOf(friendships, 'friendship', 'friendships')}`;
 }
 
-const NAMES_TOLD = 3;
+const NAMES_LISTED = 3;
 
 /** Describes a person: `knows 4 of the others here`, or `a friend of Ada and Grace`. */
 export function detailsOf(people: readonly MapPerson[], { hop, knows }: MapPerson): string {
   if (hop === 0) return countOf(knows.length, 'friend', 'friends');
   if (hop === 1) return `a friend, knows ${knows.length - 1} of the others here`;
-  const told = knows.slice(0, NAMES_TOLD).map((place) => nameOf(people[place]));
-  const more = knows.length > NAMES_TOLD ? [`${knows.length - NAMES_TOLD} more`] : [];
-  const last = [...told, ...more].at(-1);
-  const others = [...told, ...more].slice(0, -1).join(', ');
+  const listed = knows.slice(0, NAMES_LISTED).map((index) => nameOf(people[index]));
+  const more = knows.length > NAMES_LISTED ? [`${knows.length - NAMES_LISTED} more`] : [];
+  const last = [...listed, ...more].at(-1);
+  const others = [...listed, ...more].slice(0, -1).join(', ');
   return `a friend of ${others === '' ? '' : `${others} and `}${last}`;
 }

@@ -6,7 +6,7 @@ const added = (member: string, commitIndex: string): ListChange => ({ member, ki
 const members = (held: HeldBack) => held.added.map((change) => change.member);
 
 describe('held back changes', () => {
-  it('count each new member once, however often its commit is told', () => {
+  it('count each new member once, however often its commit is reported', () => {
     expect(members(fold([added('a', '1'), added('b', '2'), added('b', '2'), added('a', '1')]))).toEqual(['a', 'b']);
   });
 
@@ -14,7 +14,7 @@ describe('held back changes', () => {
     expect(members(fold([added('a', '1'), { member: 'a', kind: 'REMOVED', commitIndex: '2' }]))).toEqual([]);
   });
 
-  it('are not stirred by a commit told twice after its undoing', () => {
+  it('are not stirred by a commit reported twice after its undoing', () => {
     const held = fold([added('a', '1'), { member: 'a', kind: 'REMOVED', commitIndex: '2' }, added('a', '1')]);
     expect(members(held)).toEqual([]);
   });
@@ -29,14 +29,14 @@ describe('held back changes', () => {
     expect(members(readUpTo(held, '10'))).toEqual(['c']);
   });
 
-  it('leave out what the reading had already when it is told late', () => {
+  it('leave out what the reading had already when it is reported late', () => {
     const read = readUpTo(nothingHeldBack, '10');
     expect(members(holdBack(read, added('own', '10')))).toEqual([]);
     expect(members(holdBack(read, added('next', '11')))).toEqual(['next']);
   });
 
   it('do not grow without end', () => {
-    const held = fold(Array.from({ length: 1_000 }, (_, place) => added(`m${place}`, `${place}`)));
+    const held = fold(Array.from({ length: 1_000 }, (_, index) => added(`m${index}`, `${index}`)));
     expect(held.added).toHaveLength(HELD_BACK_MAX);
     expect(held.seen.size).toBe(2 * HELD_BACK_MAX);
   });

@@ -39,7 +39,7 @@ export interface PagedListProps<Data, Variables, Node> {
   readonly skeleton: 'card' | 'line';
   /** The list is the body of a table with so many columns, and `render` returns the cells of a row. */
   readonly columns?: number;
-  /** Counts new members, and says when the reader asks for them. It is told at which log index the first page was read. */
+  /** Counts new members, and says when the reader asks for them. It receives the log index at which the first page was read. */
   readonly list?: LiveList;
 }
 
@@ -60,7 +60,7 @@ function keep<Key, Value>(kept: Map<Key, Value>, key: Key, value: Value): void {
 
 /**
  * A list that loads further pages on request. Each page starts at the current end of the one before it, so there are no gaps. Back shows the
- * list as the reader left it, so that they find their place again.
+ * list as the reader left it, so that they find their position again.
  */
 export function PagedList<Data, Variables, Node>(props: PagedListProps<Data, Variables, Node>): ReactNode {
   const entry = useLocation({ select: (location) => location.state.__TSR_key ?? '' });

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import type { PersonLineFragment } from '../../generated/graphql.ts';
-import { colourOf, turnOf } from '../../parts/colours.ts';
+import { colourOf, hueOf } from '../../parts/colours.ts';
 import { initialsOf } from '../../parts/format.ts';
 import { isPicture, Picture } from '../../parts/picture.tsx';
 import { Time } from '../../parts/time.tsx';
@@ -17,9 +17,9 @@ export function Avatar({ of, size = 'small' }: AvatarProps): ReactNode {
   const className = `avatar avatar-${size}`;
   if (of === null) return <span className={className} aria-hidden />;
   const { picture } = of.properties ?? {};
-  const turn = turnOf(of.id);
+  const hue = hueOf(of.id);
   // Towards the other end of the range, because the colours between its ends are left out.
-  const background = `linear-gradient(135deg, ${colourOf(turn)}, ${colourOf(turn < 0.86 ? turn + 0.14 : turn - 0.14)})`;
+  const background = `linear-gradient(135deg, ${colourOf(hue)}, ${colourOf(hue < 0.86 ? hue + 0.14 : hue - 0.14)})`;
   return (
     <span className={className} style={{ background }} aria-hidden>
       {initialsOf(of.name)}

@@ -2,7 +2,7 @@ import { ImagePlus, X } from 'lucide-react';
 import { useEffect, useRef, useSyncExternalStore, type ReactNode } from 'react';
 import { Picture } from '../../parts/picture.tsx';
 import { posts } from '../actions/own-posts.ts';
-import type { Place } from '../actions/posts.ts';
+import type { DraftSlot } from '../actions/posts.ts';
 import { PICTURE_SIDE_MAX } from './picture-input.tsx';
 import { sendPicture } from './send-picture.ts';
 import { useTakesPictures } from './use-takes-pictures.ts';
@@ -11,22 +11,22 @@ import '../../styles/pictures.css';
 const PICTURES_MAX = 4;
 
 /** In the form of a status: the button to add pictures, and those that were added. They can also be pasted and dropped into the form. */
-export function DraftPictures({ place }: { readonly place: Place }): ReactNode {
+export function DraftPictures({ slot }: { readonly slot: DraftSlot }): ReactNode {
   const takesPictures = useTakesPictures();
   if (takesPictures === null) return <span className="icon-button" />;
-  return takesPictures ? <Pictures place={place} /> : null;
+  return takesPictures ? <Pictures slot={slot} /> : null;
 }
 
-function Pictures({ place }: { readonly place: Place }): ReactNode {
-  const { pictures = [], picturesOnTheWay = 0 } = useSyncExternalStore(posts.subscribe, () => posts.get(place));
+function Pictures({ slot }: { readonly slot: DraftSlot }): ReactNode {
+  const { pictures = [], picturesOnTheWay = 0 } = useSyncExternalStore(posts.subscribe, () => posts.get(slot));
   const button = useRef<HTMLButtonElement>(null);
   const input = useRef<HTMLInputElement>(null);
-  useFilesOf(button, (files) => void addPictures(place, files));
+  useFilesOf(button, (files) => void addPictures(slot, files));
   const isFull = pictures.length + picturesOnTheWay >= PICTURES_MAX;
   const write = (at: number, text: string): void =>
-    posts.attach(place, { pictures: pictures.map((each, nth) => (nth === at ? { ...each, text } : each)) });
+    posts.attach(slot, { pictures: pictures.map((each, nth) => (nth === at ? { ...each, text } : each)) });
   const remove = (at: number): void => {
-    posts.attach(place, { pictures: pictures.filter((_, nth) => nth !== at) });
+    posts.attach(slot, { pictures: pictures.filter((_, nth) => nth !== at) });
     button.current?.focus();
   };
   return (
@@ -49,7 +49,7 @@ function Pictures({ place }: { readonly place: Place }): ReactNode {
         multiple
         hidden
         onChange={({ target }) => {
-          void addPictures(place, [...(target.files ?? [])]);
+          void addPictures(slot, [...(target.files ?? [])]);
           // So that the same file can be chosen again.
           target.value = '';
         }}
@@ -87,18 +87,18 @@ function Pictures({ place }: { readonly place: Place }): ReactNode {
 }
 
 /** Sends pictures one after the other: each takes much memory while it is made small. */
-async function addPictures(place: Place, files: readonly File[]): Promise<void> {
-  const { pictures = [], picturesOnTheWay = 0 } = posts.get(place);
+async function addPictures(slot: DraftSlot, files: readonly File[]): Promise<void> {
+  const { pictures = [], picturesOnTheWay = 0 } = posts.get(slot);
   const taken = files.slice(0, Math.max(0, PICTURES_MAX - pictures.length - picturesOnTheWay));
-  posts.attach(place, {
+  posts.attach(slot, {
     picturesOnTheWay: picturesOnTheWay + taken.length,
     problem: taken.length < files.length ? `A status has at most ${PICTURES_MAX} pictures.` : null,
   });
   for (const file of taken) {
     const sent = await sendPicture(file, PICTURE_SIDE_MAX);
-    const { pictures: present = [], picturesOnTheWay: left = 1, problem } = posts.get(place);
+    const { pictures: present = [], picturesOnTheWay: left = 1, problem } = posts.get(slot);
     const isNew = 'address' in sent && present.every(({ address }) => address !== sent.address);
-    posts.attach(place, {
+    posts.attach(slot, {
       picturesOnTheWay: left - 1,
       pictures: isNew ? [...present, { address: sent.address, text: '' }] : present,
       problem: 'problem' in sent ? sent.problem : problem,

@@ -20,9 +20,9 @@ export function StatusPictures({ of }: { readonly of: Pick<StatusCardFragment, '
   if (pictures.length === 0) return null;
   return (
     <div className={`pictures pictures-${pictures.length}`}>
-      {pictures.map(({ address, text }, place) => (
-        <button key={address} type="button" onClick={() => setOpen(place)}>
-          <Picture address={address} text={text || nameOf(place, pictures)} />
+      {pictures.map(({ address, text }, index) => (
+        <button key={address} type="button" onClick={() => setOpen(index)}>
+          <Picture address={address} text={text || nameOf(index, pictures)} />
         </button>
       ))}
       {open === null ? null : <LargeView pictures={pictures} first={open} onClose={() => setOpen(null)} />}
@@ -59,9 +59,9 @@ export function PicturesInValue({ value, children }: PicturesInValueProps): Reac
   if (addresses.length === 0 || addresses.length < all.length) return children;
   return (
     <span className="pictures-in-value">
-      {addresses.map((address, place) => (
-        <a key={place} href={`${pageRoot}/${address}`} target="_blank" rel="noopener">
-          <Picture address={address} text={nameOf(place, addresses)} />
+      {addresses.map((address, index) => (
+        <a key={index} href={`${pageRoot}/${address}`} target="_blank" rel="noopener">
+          <Picture address={address} text={nameOf(index, addresses)} />
         </a>
       ))}
     </span>
@@ -75,16 +75,16 @@ interface LargeViewProps {
 }
 
 function LargeView({ pictures, first, onClose }: LargeViewProps): ReactNode {
-  const [place, setPlace] = useState(first);
-  const shown = pictures[place];
+  const [index, setPlace] = useState(first);
+  const shown = pictures[index];
   if (shown === undefined) return null;
-  const go = (step: number): void => setPlace((place + step + pictures.length) % pictures.length);
+  const go = (step: number): void => setPlace((index + step + pictures.length) % pictures.length);
   const onKey = (event: KeyboardEvent): void => {
     if (event.key === 'ArrowLeft') go(-1);
     if (event.key === 'ArrowRight') go(1);
   };
   return (
-    <Modal title={nameOf(place, pictures)} onClose={onClose}>
+    <Modal title={nameOf(index, pictures)} onClose={onClose}>
       <figure className="large-picture" onKeyDown={onKey}>
         <Picture key={shown.address} address={shown.address} text={shown.text} />
         {shown.text === '' ? null : (
@@ -109,12 +109,12 @@ function LargeView({ pictures, first, onClose }: LargeViewProps): ReactNode {
 
 function picturesOf({ pictures, pictureTexts }: StatusCardFragment['properties']): readonly ShownPicture[] {
   const texts = [pictureTexts].flat();
-  return [pictures].flat().flatMap((address, place) => {
-    const text = texts[place];
+  return [pictures].flat().flatMap((address, index) => {
+    const text = texts[index];
     return isPicture(address) ? [{ address, text: typeof text === 'string' ? text : '' }] : [];
   });
 }
 
-function nameOf(place: number, { length }: readonly unknown[]): string {
-  return length === 1 ? 'Picture' : `Picture ${place + 1} of ${length}`;
+function nameOf(index: number, { length }: readonly unknown[]): string {
+  return length === 1 ? 'Picture' : `Picture ${index + 1} of ${length}`;
 }
