@@ -4,7 +4,7 @@ import { isMissing, isSpreadsheetError, isWholeNumber, numberIn } from './cell-v
 import { withoutApostrophe } from './column.ts';
 import { FormatError } from './format-error.ts';
 import type { Column, ColumnForm, ValueKind, Writing } from './column.ts';
-import type { FormatOptions } from './graph-record.ts';
+import type { FormatOptions } from './format-options.ts';
 import type { FileValues } from './file-values.ts';
 
 export type TableColumn =

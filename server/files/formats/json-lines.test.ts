@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FormatOptions } from './graph-record.ts';
+import type { FormatOptions } from './format-options.ts';
 import { recordsOf as read } from './testing/records-of.ts';
 
 async function* linesOf(values: readonly unknown[]): AsyncGenerator<readonly string[]> {

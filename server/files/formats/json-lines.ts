@@ -3,7 +3,8 @@ import { roundedNumber } from '#schema/exact-numbers.ts';
 import { writtenByPrograms } from './column.ts';
 import { FormatError } from './format-error.ts';
 import { columnsNamedBy, columnsOf, neo4jRoles, partsOfName, type NamedColumns } from './columns.ts';
-import { orUnread, type FormatOptions, type PlainRecord } from './graph-record.ts';
+import { orUnread, type PlainRecord } from './graph-record.ts';
+import { type FormatOptions } from './format-options.ts';
 import { type FileValues } from './file-values.ts';
 import { RowRecords } from './table-rows.ts';
 

@@ -1,4 +1,5 @@
-import { type FormatOptions, type PlainRecord } from './graph-record.ts';
+import { type PlainRecord } from './graph-record.ts';
+import { type FormatOptions } from './format-options.ts';
 import { FileValues } from './file-values.ts';
 import { FormatError } from './format-error.ts';
 import { isOtherJsonLine, readJsonLines } from './json-lines.ts';

@@ -12,7 +12,8 @@ import {
   wantsTitles,
 } from './columns.ts';
 import type { NamedColumns, TableColumn } from './columns.ts';
-import { orUnread, type FormatOptions, type PlainRecord } from './graph-record.ts';
+import { orUnread, type PlainRecord } from './graph-record.ts';
+import { type FormatOptions } from './format-options.ts';
 import { type FileValues } from './file-values.ts';
 import { refuseOtherLists } from './other-forms.ts';
 import { arrowIn, isSpace, RowSplitting, withoutDictionary, RowRecords } from './table-rows.ts';

@@ -1,4 +1,5 @@
-import type { FormatOptions, GraphRecord } from '../graph-record.ts';
+import type { GraphRecord } from '../graph-record.ts';
+import type { FormatOptions } from '#server/files/formats/format-options.ts';
 import { recogniseGraph } from '../recognise-graph.ts';
 
 /** Reads lines as an import does: a first time to learn what their values mean, and a second time to use it. */
