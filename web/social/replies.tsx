@@ -13,6 +13,7 @@ import { Composer } from './actions/composer.tsx';
 import { NewPill, useLiveList } from './lists/live-list.tsx';
 import { PagedList } from './lists/paged-list.tsx';
 import { StatusCard } from './lists/status-card.tsx';
+import { usePerson } from './people/use-person.ts';
 import { useEdgeChanges } from './use-changes.ts';
 import { useHaveReplies } from './use-declared.ts';
 import { inBatches } from './in-batches.ts';
@@ -74,6 +75,7 @@ function Note({ status }: { readonly status: string }): ReactNode {
   useEffect(() => conversations.read(status), [status]);
   // The link does not wait for the number, which a node that is cut off may not know.
   const inReplyTo = conversation?.inReplyTo ?? null;
+  const author = usePerson(inReplyTo?.author ?? null);
   const count = conversation?.replies?.totalCount ?? 0;
   return (
     <>
@@ -83,7 +85,7 @@ function Note({ status }: { readonly status: string }): ReactNode {
       </Link>
       {inReplyTo === null ? null : (
         <Link to="/s/$id" params={{ id: inReplyTo.id }} className="act act-to" title={beginningOf(inReplyTo.text, 200)}>
-          to <bdi>{inReplyTo.author?.name ?? 'a deleted user'}</bdi>
+          to <bdi>{inReplyTo.author === null ? 'a deleted user' : author?.name}</bdi>
         </Link>
       )}
     </>
