@@ -106,14 +106,14 @@ export function AssociationList(props: ListProps): ReactNode {
           )}
         />
       ) : (
-        <EntityTable type={only} known={back?.field} edgeProperties={properties} act={mayRemove ? 'Remove' : undefined}>
+        <EntityTable type={only} known={back?.field} ofEdge={properties} act={mayRemove ? 'Remove' : undefined}>
           {(columns) => (
             <PagedList
               {...common}
               columns={columns}
               render={(listed, _time, values) => {
                 const act = mayRemove ? { act: removal(listed) } : {};
-                return cellsOf(only, listed, { known: back?.field, edgeProperties: properties, values, ...act });
+                return cellsOf(only, listed, { known: back?.field, ofEdge: properties, values, ...act });
               }}
             />
           )}

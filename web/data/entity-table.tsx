@@ -35,7 +35,7 @@ interface EntityTableProps {
   /** Absent: the table has the order of its list. */
   readonly onSort?: (sort: string | undefined) => void;
   /** The properties of the associations that lead to the entities. */
-  readonly edgeProperties?: readonly Property[];
+  readonly ofEdge?: readonly Property[];
   /** What a button in the last column of each row does. */
   readonly act?: string | undefined;
   /** The body: a `PagedList` with `columns`. */
@@ -43,15 +43,7 @@ interface EntityTableProps {
 }
 
 /** Entities of one type, with a column for each property and each single association. */
-export function EntityTable({
-  type,
-  known,
-  sort,
-  onSort,
-  edgeProperties = [],
-  act,
-  children,
-}: EntityTableProps): ReactNode {
+export function EntityTable({ type, known, sort, onSort, ofEdge = [], act, children }: EntityTableProps): ReactNode {
   const label = labelOfType(type)?.name ?? 'id';
   const sorted = new Set(onSort === undefined ? [] : indexedOf(type).map(({ name }) => name));
   const head = (name: string, description: string | null): ReactNode => {
@@ -77,8 +69,8 @@ export function EntityTable({
         <thead>
           <tr>
             {head(label, labelOfType(type)?.description ?? null)}
-            {edgeProperties.map(({ name, description }) => (
-              <th key={`edgeProperties ${name}`} scope="col" title={description ?? undefined}>
+            {ofEdge.map(({ name, description }) => (
+              <th key={`ofEdge ${name}`} scope="col" title={description ?? undefined}>
                 {name}
               </th>
             ))}
@@ -90,7 +82,7 @@ export function EntityTable({
             )}
           </tr>
         </thead>
-        {children(1 + edgeProperties.length + columns.length + (act === undefined ? 0 : 1))}
+        {children(1 + ofEdge.length + columns.length + (act === undefined ? 0 : 1))}
       </table>
     </div>
   );
@@ -98,7 +90,7 @@ export function EntityTable({
 
 interface CellOptions {
   readonly known?: string | undefined;
-  readonly edgeProperties?: readonly Property[];
+  readonly ofEdge?: readonly Property[];
   /** The values of these properties. */
   readonly values?: Readonly<Record<string, unknown>> | undefined;
   readonly act?: ReactNode;
@@ -106,14 +98,14 @@ interface CellOptions {
 
 /** The cells of an entity, for a table with the same options. */
 export function cellsOf(type: EntityType, entity: Entity, options: CellOptions = {}): ReactNode {
-  const { known, edgeProperties = [], values = {}, act } = options;
+  const { known, ofEdge = [], values = {}, act } = options;
   return (
     <>
       <th scope="row">
         <EntityLink entity={entity} />
       </th>
-      {edgeProperties.map((property) => (
-        <td key={`edgeProperties ${property.name}`}>
+      {ofEdge.map((property) => (
+        <td key={`ofEdge ${property.name}`}>
           <FieldValue property={property} value={values[property.name]} />
         </td>
       ))}

@@ -1,8 +1,7 @@
 import { useNavigate } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { stringifyDocument } from 'urql';
-import { lastAnswer } from '../connection/answers.ts';
-import type { Answered } from '../connection/answers.ts';
+import { lastAnswer, type Answered } from '../connection/answers.ts';
 import { countOf, formatCount, formatMs } from '../parts/format.ts';
 import { useObservable } from '../parts/observable.ts';
 

@@ -1,9 +1,8 @@
 /** The columns of a table: which hold the ends of an edge or the id of a node, and the roles of the others. */
 import { isTime, secondsMin } from './cell-times.ts';
 import { isMissing, isSpreadsheetError, isWholeNumber, numberIn } from './cell-values.ts';
-import { withoutApostrophe } from './column.ts';
+import { withoutApostrophe, type Column, type ColumnForm, type ValueKind, type Writing } from './column.ts';
 import { FormatError } from './format-error.ts';
-import type { Column, ColumnForm, ValueKind, Writing } from './column.ts';
 import type { FormatOptions } from './format-options.ts';
 import type { FileValues } from './file-values.ts';
 

@@ -1,7 +1,6 @@
 /** Gives the values of a seed their meaning with the reader of `import`: all values of a property are one column, and decide together. */
-import { Column, writtenByPrograms } from '#server/files/formats/column.ts';
+import { Column, writtenByPrograms, type Habits } from '#server/files/formats/column.ts';
 import { FormatError } from '#server/files/formats/format-error.ts';
-import type { Habits } from '#server/files/formats/column.ts';
 import type { PropertyValue } from '#server/files/formats/cell-values.ts';
 import { plainValue, textOf } from './seed-forms.ts';
 import type { SeedProperty } from './seed-types.ts';

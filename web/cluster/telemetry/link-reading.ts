@@ -1,5 +1,4 @@
-import { linkKey } from './telemetry-store.ts';
-import type { Telemetry } from './telemetry-store.ts';
+import { linkKey, type Telemetry } from './telemetry-store.ts';
 
 /**
  * One direction of the link between two nodes. `cut`: both nodes are reachable, but messages in this direction do not arrive. `off`: one of

@@ -37,7 +37,7 @@ export function EgoMap({ people, size, view, onChange }: EgoMapProps): ReactNode
   const selected = indexOf(view.selected);
   const spot = useSpot(indexOf(pointed) ?? selected);
   const paintSpot = (): void => {
-    const canvas = box.current?.querySelectorAll('canvas')[2 + spot.canvasIndex];
+    const canvas = box.current?.querySelectorAll('canvas')[2 + spot.layer];
     if (spot.isOn) paintAround(canvas, { motion, camera: camera(), size }, spot.person);
   };
   const paint = (): void => {
@@ -78,13 +78,8 @@ export function EgoMap({ people, size, view, onChange }: EgoMapProps): ReactNode
       >
         <canvas className="ego-light" aria-hidden />
         <canvas aria-hidden />
-        {[0, 1].map((canvasIndex) => (
-          <canvas
-            key={canvasIndex}
-            aria-hidden
-            className="ego-spot"
-            data-on={spot.isOn && spot.canvasIndex === canvasIndex}
-          />
+        {[0, 1].map((layer) => (
+          <canvas key={layer} aria-hidden className="ego-spot" data-on={spot.isOn && spot.layer === layer} />
         ))}
       </div>
       <EgoSelection people={people} view={view} onChange={onChange} positionOf={(index) => motion.positionOf(index)} />
@@ -107,13 +102,9 @@ function useMapMotion(people: readonly MapPerson[], { width, height }: Size, vie
 }
 
 /** The person on whom the light is. Two canvases alternate, so that one person fades out while the next one fades in. */
-function useSpot(person: number | null): {
-  readonly person: number;
-  readonly canvasIndex: number;
-  readonly isOn: boolean;
-} {
-  const [spot, setSpot] = useState({ person: -1, canvasIndex: 0 });
-  if (person !== null && person !== spot.person) setSpot({ person, canvasIndex: 1 - spot.canvasIndex });
+function useSpot(person: number | null) {
+  const [spot, setSpot] = useState({ person: -1, layer: 0 });
+  if (person !== null && person !== spot.person) setSpot({ person, layer: 1 - spot.layer });
   return { ...spot, isOn: person !== null };
 }
 

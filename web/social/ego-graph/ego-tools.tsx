@@ -2,10 +2,8 @@ import { Link } from '@tanstack/react-router';
 import { Expand, List, Minus, Network, Plus } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { formatCount } from '../../parts/format.ts';
-import { hide, pin, searchThere, zoomed, ZOOM_MAX } from './ego-view.ts';
-import type { EgoView, Point } from './ego-view.ts';
-import { detailsOf, nameOf, totalsOf } from './map-people.ts';
-import type { MapPerson } from './map-people.ts';
+import { hide, pin, searchThere, zoomed, ZOOM_MAX, type EgoView, type Point } from './ego-view.ts';
+import { detailsOf, nameOf, totalsOf, type MapPerson } from './map-people.ts';
 
 interface ToolsProps {
   readonly view: EgoView;
