@@ -1,6 +1,6 @@
 import { base, en, Faker } from '@faker-js/faker';
 import { expect, test } from 'vitest';
-import { KnownGraph, nextAction } from './actions.ts';
+import { KnownGraph, nextAction, join, type FoundUser, isInvented } from './actions.ts';
 
 const random = (seed: number): Faker => new Faker({ locale: [en, base], seed });
 
@@ -60,4 +60,10 @@ test('some posts are replies, where the schema has them', () => {
   expect(replies.length).toBeGreaterThan(10);
   expect(replies.length).toBeLessThan(statuses.length / 2);
   expect(replies.every((status) => known.statuses.includes(status as string))).toBe(true);
+});
+
+test('the bot recognises all people that it invents', () => {
+  const faker = random(3);
+  const people = Array.from({ length: 5_000 }, () => join(faker).input as Omit<FoundUser, 'id'>);
+  expect(people.filter((person) => !isInvented(person))).toEqual([]);
 });

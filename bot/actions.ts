@@ -126,6 +126,17 @@ export function join(faker: Faker): Action {
   };
 }
 
+export interface FoundUser {
+  readonly id: string;
+  readonly handle: string;
+  readonly properties: Readonly<Record<string, unknown>>;
+}
+
+/** Whether a user looks like those of `join`. The bot must not act as real people, edit their statuses or delete them. */
+export function isInvented({ handle, properties }: Omit<FoundUser, 'id'>): boolean {
+  return /^[a-z]+\.[a-z]+\.[a-z0-9]{5}$/.test(handle) && typeof properties['city'] === 'string';
+}
+
 export function post(faker: Faker, author: string): Action {
   return {
     name: 'post',

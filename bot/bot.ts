@@ -1,6 +1,15 @@
 import { base, en, Faker } from '@faker-js/faker';
 import { connect, GraphError, type Client } from '#server/client/client.ts';
-import { KnownGraph, nextAction, createdId, usualMix, type Action, type ActionResult } from './actions.ts';
+import {
+  KnownGraph,
+  nextAction,
+  createdId,
+  usualMix,
+  type Action,
+  type ActionResult,
+  isInvented,
+  type FoundUser,
+} from './actions.ts';
 import { Pace } from './pace.ts';
 import { BotRecord, startReporting, type BotCounters, type BotActionRecord, type BotSettings } from './report.ts';
 
@@ -118,20 +127,23 @@ function forgetWhatIsGone(action: Action, known: KnownGraph): void {
 }
 
 /**
- * Loads people and statuses that already exist. If the graph cannot be read yet, retries for as long as a mutation
+ * Loads the people and statuses of earlier bots and of the demo graph. If the graph cannot be read yet, retries for as long as a mutation
  * would.
  */
 async function meetPeople(client: Client, known: KnownGraph, signal: AbortSignal): Promise<void> {
-  const query =
-    '{ randomUsers(count: 200) { id } randomStatuses(count: 400) { id } post: __type(name: "PostStatusInput") { inputFields { name } } }';
+  const query = `{
+    randomUsers(count: 200) { id handle properties }
+    randomStatuses(count: 400) { id author { id handle properties } }
+    post: __type(name: "PostStatusInput") { inputFields { name } }
+  }`;
   const { randomUsers, randomStatuses, post } = await client.query<Met>(query, {}, signal);
-  for (const { id } of randomUsers) known.addPerson(id);
-  for (const { id } of randomStatuses) known.addStatus(id);
+  for (const user of randomUsers) if (isInvented(user)) known.addPerson(user.id);
+  for (const { id, author } of randomStatuses) if (author !== null && isInvented(author)) known.addStatus(id);
   known.hasReplies = post?.inputFields.some(({ name }) => name === 'inReplyTo') ?? false;
 }
 
 interface Met {
-  readonly randomUsers: readonly { readonly id: string }[];
-  readonly randomStatuses: readonly { readonly id: string }[];
+  readonly randomUsers: readonly FoundUser[];
+  readonly randomStatuses: readonly { readonly id: string; readonly author: FoundUser | null }[];
   readonly post: { readonly inputFields: readonly { readonly name: string }[] } | null;
 }

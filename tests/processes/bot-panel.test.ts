@@ -60,3 +60,20 @@ test('every node shows the bot, and any node can change it', { timeout: testBoun
   expect(committed + refused + unanswered).toBe(sent);
   await waitFor('its silence to be noticed', async () => (await ask(first)) === null);
 });
+
+test('the bot leaves real people and their statuses alone', { timeout: testBoundMs }, async () => {
+  const [url = ''] = cluster.urls;
+  const { createUser } = await askForData<{ readonly createUser: { readonly user: { readonly id: string } } }>(
+    url,
+    'mutation { createUser(input: { handle: "anna.maria.lopez", name: "Anna" }) { user { id } } }',
+  );
+  const { id } = createUser.user;
+  await askForData(url, `mutation { postStatus(input: { author: "${id}", text: "Mine" }) { status { id } } }`);
+  const anna = `{ user(id: "${id}") {
+    version friends { totalCount } likes { totalCount } statuses { nodes { version likedBy { totalCount } } } } }`;
+  const before = await askForData(url, anna);
+  const { signal } = new AbortController();
+  const { committed } = await runBot({ urls: [url], rate: 2_000, seed: 8, count: 1_000, signal });
+  expect(committed).toBeGreaterThan(500);
+  expect(await askForData(url, `query @read(consistency: LINEARIZABLE) ${anna}`)).toEqual(before);
+});
