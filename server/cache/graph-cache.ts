@@ -5,7 +5,7 @@ import { assert } from '#server/graph/errors.ts';
 import { createdIn } from '#server/graph/identifiers.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
-import type { LoggedEntry } from '#server/graph/payload/payload-codec.ts';
+import type { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { CacheRecords } from './cache-records.ts';
 import { Coverage } from './coverage.ts';
@@ -349,8 +349,8 @@ export class GraphCache implements GraphView {
   }
 
   /** Updates the cached values that an effect changes. The effect is decoded only if there are some. */
-  #roll({ head, place }: ScannedEffect, index: LogIndex): void {
-    const decode = (): Effect => this.tail.effectAt(index, place);
+  #roll({ head, offset }: ScannedEffect, index: LogIndex): void {
+    const decode = (): Effect => this.tail.effectAt(index, offset);
     const key = changedKey(head);
     const { isTracking } = this.coverage;
     if (key.kind === 'association') this.#rollEdge(key, decode, head.kind === 'association-put');

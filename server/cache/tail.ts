@@ -17,8 +17,8 @@ import {
   decodeHead,
   decodeRecord,
   scanPayload,
-} from '#server/graph/payload/payload-codec.ts';
-import type { PayloadHead } from '#server/graph/payload/payload-codec.ts';
+} from '#server/graph/payload/decode-payload.ts';
+import type { PayloadHead } from '#server/graph/payload/decode-payload.ts';
 import { findTouches, touchOfEntity, touchOfKey, touchOfMutation, touchOfType } from '#server/graph/dependencies.ts';
 import type { Touch, OnTouch } from '#server/graph/dependencies.ts';
 
@@ -142,7 +142,7 @@ export class Tail {
   effectAt(index: LogIndex, place: number): Effect {
     const data = this.#dataOf(index);
     if (this.#head?.data !== data) this.#head = { data, head: decodeHead(data) };
-    return decodeEffect(data, { index, place, head: this.#head.head });
+    return decodeEffect(data, { index, offset: place, head: this.#head.head });
   }
 
   /** The effects of entries after this index, up to another one, that concern a key, in order. `after` must not be before the horizon. */
@@ -236,7 +236,7 @@ export class Tail {
     if (from === this.lastIndex) return undefined;
     let recorded: RecordedMutation | undefined;
     this.#touched.visit(touchOfMutation(idempotencyKey), from, (index, place) => {
-      const { record, time, leader } = decodeRecord(this.#dataOf(index), { index, place });
+      const { record, time, leader } = decodeRecord(this.#dataOf(index), { index, offset: place });
       if (record.key !== idempotencyKey) return false;
       const { key, hash, outcome } = record;
       const term = this.#terms[this.#placeOf(index)] ?? (0 as Term);

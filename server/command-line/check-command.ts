@@ -53,7 +53,7 @@ export async function checkCommand(
   const errors = findings
     .filter(({ code }) => code === 'RENAME_REFUSED')
     .map(({ subject, message, advice }) => {
-      const place = renames.find((rename) => rename.subject === subject)?.place ?? 'schema';
+      const place = renames.find((rename) => rename.path === subject)?.location ?? 'schema';
       return `${place}: ${subject}: ${message}\n  → ${advice}`;
     });
   const usable = errors.length === 0;

@@ -16,27 +16,27 @@ export interface AssociationClaim extends AssociationDeclaration {
  */
 export function joinClaims(
   claims: readonly AssociationClaim[],
-  contradictions: SchemaErrors,
+  errors: SchemaErrors,
 ): ReadonlyMap<string, AssociationDeclaration> {
   const stated = new Map<string, AssociationClaim>();
   for (const claim of claims) {
     const before = stated.get(claim.type);
     const wrong = before === undefined ? null : wrongRepetition(claim, before);
-    if (wrong !== null) contradictions.add(claim.node, wrong);
+    if (wrong !== null) errors.add(claim.node, wrong);
     else
       stated.set(claim.type, {
         ...claim,
         fromType: joinTypes([...typesIn(before?.fromType ?? claim.fromType), claim.fromType]),
       });
   }
-  for (const claim of stated.values()) shareProperties(stated, claim, contradictions);
+  for (const claim of stated.values()) shareProperties(stated, claim, errors);
   const associations = new Map<string, AssociationDeclaration>();
   for (const { node: _, ...declaration } of stated.values()) associations.set(declaration.type, declaration);
   for (const claim of stated.values()) {
     if (claim.inverse === null) continue;
     const other = stated.get(claim.inverse);
     const wrong = other === undefined ? addInverse(associations, claim, claim.inverse) : pairProblem(claim, other);
-    if (wrong !== null) contradictions.add(claim.node, wrong);
+    if (wrong !== null) errors.add(claim.node, wrong);
   }
   return associations;
 }
@@ -54,16 +54,13 @@ function wrongRepetition(claim: AssociationClaim, before: AssociationClaim): str
 function shareProperties(
   stated: Map<string, AssociationClaim>,
   { node, type, inverse, properties }: AssociationClaim,
-  contradictions: SchemaErrors,
+  errors: SchemaErrors,
 ): void {
   const other = inverse === null ? undefined : stated.get(inverse);
   if (properties === undefined || other === undefined) return;
   if (other.properties === undefined) stated.set(other.type, { ...other, properties });
   else if (other.properties.type !== properties.type)
-    contradictions.add(
-      node,
-      `${type} has the properties ${properties.type}, but its inverse has ${other.properties.type}`,
-    );
+    errors.add(node, `${type} has the properties ${properties.type}, but its inverse has ${other.properties.type}`);
 }
 
 /** Adds a type that is only named as an inverse: it is a list in the opposite direction. Returns an error message, or null. */
@@ -108,7 +105,7 @@ function fromTo({ fromType, toType }: AssociationClaim): string {
 export function rulesOf(
   claim: AssociationClaim,
   directive: ConstDirectiveNode,
-  contradictions: SchemaErrors,
+  errors: SchemaErrors,
 ): Pick<AssociationDeclaration, 'required' | 'onDelete'> {
   const { node, fromType, toType: types, inverse } = claim;
   // The type as written in the schema. It may be a union or an interface.
@@ -118,7 +115,7 @@ export function rulesOf(
   const stated = value?.kind === Kind.ENUM ? value.value : null;
   if (!claim.single) {
     if (stated !== null)
-      contradictions.add(
+      errors.add(
         node,
         `${name} is a list, and onDelete says what happens to the ${fromType}: state it at the other end, at the field of ${toType} that leads to one ${fromType}`,
       );
@@ -126,22 +123,19 @@ export function rulesOf(
   }
   const required = node.type.kind === Kind.NON_NULL_TYPE;
   if (required && fromType === types && inverse !== null)
-    contradictions.add(
+    errors.add(
       node,
       `${name} must be nullable, since the first ${toType} cannot lead to another one: write ${name}: ${toType}`,
     );
   else if (required && inverse === null)
-    contradictions.add(
+    errors.add(
       node,
       `${name} must be nullable, since the ${toType} may be missing or deleted: write ${name}: ${toType}, or name an inverse, by which it is enforced`,
     );
   else if (stated !== null && inverse === null)
-    contradictions.add(
-      node,
-      `${name} needs an inverse for onDelete: by it, a deleted ${toType} leads to the ${fromType}`,
-    );
+    errors.add(node, `${name} needs an inverse for onDelete: by it, a deleted ${toType} leads to the ${fromType}`);
   if (required && stated === 'DETACH')
-    contradictions.add(node, `a ${fromType} cannot be without its ${name}: onDelete must be CASCADE or RESTRICT`);
+    errors.add(node, `a ${fromType} cannot be without its ${name}: onDelete must be CASCADE or RESTRICT`);
   const onDelete = stated === 'CASCADE' || stated === 'RESTRICT' ? stated : required ? 'RESTRICT' : null;
   return { ...(required ? { required } : {}), ...(onDelete === null ? {} : { onDelete }) };
 }
@@ -150,14 +144,14 @@ export function rulesOf(
 export function refuseSameIndexes(
   { node, type, toType, single }: AssociationClaim,
   { entities, associations }: Pick<Declarations, 'entities' | 'associations'>,
-  contradictions: SchemaErrors,
+  errors: SchemaErrors,
 ): void {
   const own = entities.get(toType)?.properties;
   const properties = associations.get(type)?.properties;
   if (single || properties === undefined) return;
   for (const { name, isIndexed } of properties.properties.values())
     if (isIndexed === true && own?.get(name)?.isIndexed === true)
-      contradictions.add(
+      errors.add(
         node,
         `${node.name.value} cannot be searched by both ${toType}.${name} and ${properties.type}.${name}: give one of them another name, or leave its @index out`,
       );

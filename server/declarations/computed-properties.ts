@@ -28,7 +28,7 @@ class NotComputable extends Error {}
 export function withComputed(
   { definitions }: DocumentNode,
   declared: Declared,
-  contradictions: SchemaErrors,
+  errors: SchemaErrors,
 ): Declared['entities'] {
   const objects = definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
   const reader = new ComputationReader(objects, declared);
@@ -46,7 +46,7 @@ export function withComputed(
         entities.set(declaration.type, { ...declaration, properties });
       } catch (error) {
         if (!(error instanceof NotComputable)) throw error;
-        contradictions.add(field, `${field.name.value} cannot be computed, since ${error.message}`);
+        errors.add(field, `${field.name.value} cannot be computed, since ${error.message}`);
       }
   return entities;
 }

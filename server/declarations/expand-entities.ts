@@ -2,7 +2,7 @@
  * Turns the short form of the sources into the schema that clients see: a type with `@entity` gets the fields of `Entity`, and a list
  * with `@association` becomes a connection with its arguments, edge and connection types. Extensions are merged into what they extend.
  */
-import { GraphQLError, Kind, parse, print } from 'graphql';
+import { GraphQLError, Kind, parse } from 'graphql';
 import type {
   DefinitionNode,
   DocumentNode,
@@ -14,15 +14,14 @@ import type {
   ObjectTypeDefinitionNode,
   TypeDefinitionNode,
   TypeExtensionNode,
-  NamedTypeNode,
 } from 'graphql';
+import { inheritFields, expandInterfaces, isRepeated, withEntity } from './expand-interfaces.ts';
 import { directiveOf, namedType, locatedAt } from './type-nodes.ts';
 import { addOperations } from './typed/add-operations.ts';
 import { aggregateOfList } from './typed/aggregates.ts';
 import { listTypesOf, plainListTypes, propertiesOfSingle, type ListTypes } from './typed/association-properties.ts';
 import { listFilters } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
-import { builtIn, ownInterfaces } from './typed/own-interfaces.ts';
 
 /** The lists that clients can read, by connection type, each with a place for the errors in the types that are generated for it. */
 type Lists = Map<string, ListTypes & { readonly place: Location | undefined }>;
@@ -220,98 +219,4 @@ function objectType(source: string): ObjectTypeDefinitionNode {
   const definition = parse(source, { noLocation: true }).definitions[0];
   if (definition?.kind !== Kind.OBJECT_TYPE_DEFINITION) throw new Error(`Not an object type: ${source}`);
   return definition;
-}
-
-/**
- * Interfaces and unions of entity types, which associations may lead to. An entity type gets the fields of its interfaces, as it gets those
- * of `Entity`: the SDL need not repeat them. An interface that only entity types implement also gets the fields of `Entity`, so that
- * clients can read them through it.
- */
-
-/** The object types that each interface and union stands for. */
-export function memberTypes(definitions: readonly DefinitionNode[]): ReadonlyMap<string, readonly string[]> {
-  const members = new Map<string, readonly string[]>();
-  const add = (name: string, types: readonly string[]): void =>
-    void members.set(name, [...(members.get(name) ?? []), ...types]);
-  for (const definition of definitions) {
-    if (definition.kind === Kind.UNION_TYPE_DEFINITION)
-      add(
-        definition.name.value,
-        (definition.types ?? []).map(({ name }) => name.value),
-      );
-    if (definition.kind === Kind.OBJECT_TYPE_DEFINITION)
-      for (const { name } of definition.interfaces ?? []) add(name.value, [definition.name.value]);
-  }
-  return members;
-}
-
-/** Adds to each entity type the fields of its interfaces that it lacks, or only repeats. */
-function inheritFields(definitions: readonly DefinitionNode[]): readonly DefinitionNode[] {
-  const interfaces = ownInterfaces(definitions);
-  if (interfaces.size === 0) return definitions;
-  return definitions.map((definition) => {
-    if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION || directiveOf(definition, 'entity') === undefined)
-      return definition;
-    const inherited = (definition.interfaces ?? []).flatMap(({ name }) => interfaces.get(name.value)?.fields ?? []);
-    const byName = new Map(inherited.toReversed().map((field) => [field.name.value, field]));
-    const own = (definition.fields ?? []).map((field) => {
-      const other = byName.get(field.name.value);
-      byName.delete(field.name.value);
-      return other !== undefined && isRepeated(field, other) ? other : field;
-    });
-    return { ...definition, fields: [...own, ...[...byName.values()].toReversed()] };
-  });
-}
-
-/** Whether a type repeats a field of an interface, as GraphQL usually requires, and adds neither arguments nor directives to it. */
-function isRepeated(field: FieldDefinitionNode, other: FieldDefinitionNode): boolean {
-  const isBare = (field.arguments ?? []).length === 0 && (field.directives ?? []).length === 0;
-  return field.name.value === other.name.value && isBare && print(field.type) === print(other.type);
-}
-
-/**
- * Changes interfaces like the types that implement them: adds the fields of `Entity`, and turns lists of associations into connections.
- * `expanded`: with the entity types in their final form.
- */
-function expandInterfaces(
-  expanded: readonly DefinitionNode[],
-  entityInterface: InterfaceTypeDefinitionNode,
-): readonly DefinitionNode[] {
-  const interfaces = ownInterfaces(expanded);
-  if (interfaces.size === 0) return expanded;
-  const objects = expanded.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
-  return expanded.map((definition) => {
-    if (definition.kind !== Kind.INTERFACE_TYPE_DEFINITION || !interfaces.has(definition.name.value)) return definition;
-    const members = objects.filter((object) => names(object).includes(definition.name.value));
-    const areEntities = members.every((object) => directiveOf(object, 'entity') !== undefined);
-    if (members.length === 0 || !areEntities) return definition;
-    const inherited = entityInterface.fields ?? [];
-    const own = (definition.fields ?? []).filter((field) => !inherited.some((other) => isRepeated(field, other)));
-    return {
-      ...definition,
-      interfaces: withEntity(definition.interfaces ?? [], entityInterface),
-      fields: [...inherited, ...own.map((field) => asIn(members, field))],
-    };
-  });
-}
-
-/** The interfaces that a type declares, and those of every entity. */
-function withEntity(
-  stated: readonly NamedTypeNode[],
-  entityInterface: InterfaceTypeDefinitionNode,
-): readonly NamedTypeNode[] {
-  const own = stated.filter(({ name }) => !builtIn.has(name.value));
-  return [...(entityInterface.interfaces ?? []), { kind: Kind.NAMED_TYPE, name: entityInterface.name }, ...own];
-}
-
-function asIn(members: readonly ObjectTypeDefinitionNode[], field: FieldDefinitionNode): FieldDefinitionNode {
-  const forms = members.flatMap(({ fields = [] }) => fields.filter(({ name }) => name.value === field.name.value));
-  const list = forms.find(
-    (form) => directiveOf(form, 'association') !== undefined && (form.arguments ?? []).length > 0,
-  );
-  return list === undefined ? field : { ...field, type: list.type, arguments: list.arguments ?? [] };
-}
-
-function names({ interfaces = [] }: ObjectTypeDefinitionNode): readonly string[] {
-  return interfaces.map(({ name }) => name.value);
 }

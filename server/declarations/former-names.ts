@@ -28,10 +28,10 @@ export interface AllFormerNames {
 
 export interface Rename {
   /** `Photo` for a type, `Photo.title` for a property, `Photo.audience.CLOSE` for a value of one. */
-  readonly subject: string;
+  readonly path: string;
   readonly was: string;
   /** File and line. */
-  readonly place: string;
+  readonly location: string;
 }
 
 type Declared = Pick<Declarations, 'entities' | 'associations'>;
@@ -39,7 +39,7 @@ type Declared = Pick<Declarations, 'entities' | 'associations'>;
 interface FormerName {
   readonly name: string;
   readonly was: string;
-  readonly place: string;
+  readonly location: string;
 }
 
 interface Named {
@@ -48,22 +48,18 @@ interface Named {
 }
 
 /** `declared`: with the names in the schema, not the stored ones. */
-export function formerNamesIn(
-  typeDefs: DocumentNode,
-  declared: Declared,
-  contradictions: SchemaErrors,
-): AllFormerNames {
+export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): AllFormerNames {
   const renames: Rename[] = [];
   const read = (named: readonly Named[], within = ''): FormerNames => {
-    const found = checkedNames(named, within, contradictions);
-    renames.push(...found.map(({ name, was, place }) => ({ subject: `${within}${name}`, was, place })));
+    const found = checkedNames(named, within, errors);
+    renames.push(...found.map(({ name, was, location }) => ({ path: `${within}${name}`, was, location })));
     return namesOf(found);
   };
   const objects = typeDefs.definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
   const enums = new Map(
-    [...valuesByEnum(typeDefs)].map(([type, named]) => [type, checkedNames(named, `${type}.`, contradictions)]),
+    [...valuesByEnum(typeDefs)].map(([type, named]) => [type, checkedNames(named, `${type}.`, errors)]),
   );
-  const entities = read(objects.flatMap((object) => entityName(object, declared, contradictions)));
+  const entities = read(objects.flatMap((object) => entityName(object, declared, errors)));
   const properties = new Map<string, FormerNames>();
   const values = new Map<string, FormerNames>();
   for (const object of objects) {
@@ -76,34 +72,34 @@ export function formerNamesIn(
       if (found.length === 0) continue;
       const property = `${type}.${field.name.value}`;
       values.set(property, namesOf(found));
-      renames.push(...found.map(({ name, was, place }) => ({ subject: `${property}.${name}`, was, place })));
+      renames.push(...found.map(({ name, was, location }) => ({ path: `${property}.${name}`, was, location })));
     }
-    for (const field of object.fields ?? []) if (!fields.includes(field)) refuseOthers(type, field, contradictions);
+    for (const field of object.fields ?? []) if (!fields.includes(field)) refuseOthers(type, field, errors);
   }
   return { entities, associations: read(associationNames(objects, declared)), properties, values, renames };
 }
 
 /** Rejects a former name that something else of the same kind has or had. */
-function checkedNames(named: readonly Named[], within: string, contradictions: SchemaErrors): readonly FormerName[] {
+function checkedNames(named: readonly Named[], within: string, errors: SchemaErrors): readonly FormerName[] {
   const present = new Set(named.map(({ name }) => name));
   const found: FormerName[] = [];
   for (const { name, directive } of named) {
     if (directive === undefined) continue;
     const was = directiveText(directive, 'name') ?? '';
     const other = found.find((each) => each.was === was)?.name;
-    const subject = `${within}${name}`;
+    const path = `${within}${name}`;
     const wrong =
       was === name
-        ? `${subject} has this name now: leave @was out`
+        ? `${path} has this name now: leave @was out`
         : present.has(was)
-          ? `${subject} cannot have been ${was}, because ${within}${was} is still declared`
+          ? `${path} cannot have been ${was}, because ${within}${was} is still declared`
           : other !== undefined
-            ? `${subject} cannot have been ${was}, because ${within}${other} was`
+            ? `${path} cannot have been ${was}, because ${within}${other} was`
             : /^(?!__)[A-Za-z_]\w*$/.test(was)
               ? null
-              : `${subject} cannot have been ${JSON.stringify(was)}, which is not a name`;
-    if (wrong === null) found.push({ name, was, place: locationOf(directive) });
-    else contradictions.add(directive, wrong);
+              : `${path} cannot have been ${JSON.stringify(was)}, which is not a name`;
+    if (wrong === null) found.push({ name, was, location: locationOf(directive) });
+    else errors.add(directive, wrong);
   }
   return found;
 }
@@ -112,22 +108,17 @@ function namesOf(found: readonly FormerName[]): FormerNames {
   return new Map(found.map(({ name, was }) => [name, was]));
 }
 
-function entityName(
-  object: ObjectTypeDefinitionNode,
-  { entities }: Declared,
-  contradictions: SchemaErrors,
-): readonly Named[] {
+function entityName(object: ObjectTypeDefinitionNode, { entities }: Declared, errors: SchemaErrors): readonly Named[] {
   const { value: name } = object.name;
   const directive = directiveOf(object, 'was');
   if (!entities.has(name)) {
     if (directive !== undefined)
-      contradictions.add(directive, `${name} is not an @entity type, so its name is not stored: leave @was out`);
+      errors.add(directive, `${name} is not an @entity type, so its name is not stored: leave @was out`);
     return [];
   }
   // The code of the built-in types uses their stored names, so an extension must not rename them.
   const isExtension = directive !== undefined && directive.loc?.source !== object.name.loc?.source;
-  if (isExtension)
-    contradictions.add(directive, `${name} can only be renamed where it is defined, ${locationOf(object)}`);
+  if (isExtension) errors.add(directive, `${name} can only be renamed where it is defined, ${locationOf(object)}`);
   return [{ name, directive: isExtension ? undefined : directive }];
 }
 
@@ -141,10 +132,10 @@ function propertiesOf(
   return [...associations.values()].find(({ properties }) => properties?.type === type)?.properties?.properties;
 }
 
-function refuseOthers(type: string, field: FieldDefinitionNode, contradictions: SchemaErrors): void {
+function refuseOthers(type: string, field: FieldDefinitionNode, errors: SchemaErrors): void {
   const directive = directiveOf(field, 'was');
   if (directive === undefined || directiveOf(field, 'association') !== undefined) return;
-  contradictions.add(directive, `${type}.${field.name.value} is not a property: nothing is stored under its name`);
+  errors.add(directive, `${type}.${field.name.value} is not a property: nothing is stored under its name`);
 }
 
 /** All association types. Those that a field declares can be renamed there; those that are only named as an inverse cannot. */

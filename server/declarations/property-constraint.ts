@@ -9,13 +9,13 @@ import type { SchemaErrors } from './schema-errors.ts';
 export function withConstraint(
   field: FieldDefinitionNode,
   property: PropertyDeclaration | null,
-  contradictions: SchemaErrors,
+  errors: SchemaErrors,
 ): PropertyDeclaration | null {
   const directive = directiveOf(field, 'constraint');
   if (directive === undefined) return property;
   const constraint = numbersIn(directive);
   const wrong = property === null ? 'it is not a property' : problemOf(property, directive, constraint);
-  if (wrong !== null) contradictions.add(directive, `${field.name.value} cannot have this @constraint, since ${wrong}`);
+  if (wrong !== null) errors.add(directive, `${field.name.value} cannot have this @constraint, since ${wrong}`);
   return property && { ...property, constraint };
 }
 

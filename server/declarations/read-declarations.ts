@@ -1,63 +1,17 @@
-/**
- * Derives the model of the graph from the directives in the schema files. The two sides of an association type must agree. A contradiction
- * is rejected with file and line before anything is started.
- */
-import { createHash } from 'node:crypto';
-import {
-  buildASTSchema,
-  Kind,
-  print,
-  validateSchema,
-  valueFromASTUntyped,
-  GraphQLError,
-  getNamedType,
-  isEnumType,
-  valueFromAST,
-  visit,
-} from 'graphql';
-import type {
-  ASTNode,
-  ConstDirectiveNode,
-  DocumentNode,
-  FieldDefinitionNode,
-  ObjectTypeDefinitionNode,
-  TypeNode,
-  GraphQLSchema,
-  GraphQLType,
-} from 'graphql';
-import { validateSDL } from 'graphql/validation/validate.js';
+/** Derives the model of the graph from the schema files. Every error is reported with file and line, before anything is started. */
+import { GraphQLError } from 'graphql';
+import type { DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
-import { memberTypes } from './expand-entities.ts';
-import { builtInName } from './later-files.ts';
+import { DeclarationReader } from './declaration-reader.ts';
+import { digestOf } from './digest.ts';
+import { sdlErrors, checkTypes } from './graphql-checks.ts';
 import type { SchemaModule } from './schema-module.ts';
 import { scalarsOf } from './schema-module.ts';
-import { directiveOf, namedType } from './type-nodes.ts';
 import { parseSchema, type SchemaOptions } from './read-schema.ts';
-import {
-  constraintBounds,
-  propertyKinds,
-  joinTypes,
-  spaceCharactersMax,
-  spaceOf,
-  type ReferenceScalar,
-} from '#server/graph/declarations.ts';
-import type {
-  AssociationDeclaration,
-  DeclaredProperties,
-  Declarations,
-  PropertyConstraint,
-  EntityDeclaration,
-  PropertyDeclaration,
-  PropertyKind,
-} from '#server/graph/declarations.ts';
-import type { AccessRules } from '#server/graph/access-rules.ts';
-import { checkName } from '#server/graph/json.ts';
-import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
-import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from './association-claims.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
 import { formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
-import { withConstraint } from './property-constraint.ts';
-import { canonicalRules, withNullableProperties, withStoredRules, readRules } from './read-rules.ts';
+import { withNullableProperties, withStoredRules, readRules } from './read-rules.ts';
 import { SchemaErrors } from './schema-errors.ts';
 
 export interface SchemaDeclarations {
@@ -76,442 +30,35 @@ export interface ReadOptions extends SchemaOptions {
 
 /** Reads the built-in schema with the types of the app. Throws SchemaError, which lists all errors. */
 export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations {
-  const { document, errors, isConsequence } = parseSchema(options);
-  const further = [...validateSDL(document), ...(options.check?.(document) ?? [])].filter(
-    (error) => !isConsequence(error),
-  );
+  const { document, errors, broken } = parseSchema(options);
+  const scalars = [...scalarsOf(options.modules ?? []).keys()];
+  const further = [...sdlErrors(document, broken, scalars), ...(options.check?.(document) ?? [])];
   const declared = declarationsOf(document, [...errors, ...further], options.modules);
   const typeDefs = withNullableProperties(document);
   if (options.path || options.text) checkTypes(typeDefs);
   return { typeDefs, ...declared };
 }
 
-/** Throws SchemaError for errors that GraphQL finds only in a whole schema, such as an interface that a type does not fulfil. */
-function checkTypes(typeDefs: DocumentNode): void {
-  const contradictions = new SchemaErrors();
-  const schema = buildASTSchema(typeDefs, { assumeValidSDL: true });
-  for (const error of [...validateSchema(schema), ...wrongArguments(typeDefs, schema)])
-    contradictions.addError(error, adviceFor(error, typeDefs));
-  contradictions.end();
-}
-
-/** Throws SchemaError, which also lists `errors`: those that GraphQL itself has found in the document. */
+/** Throws SchemaError, which also lists `reported`: those that GraphQL itself has found in the document. */
 export function declarationsOf(
   typeDefs: DocumentNode,
-  errors: readonly GraphQLError[] = [],
+  reported: readonly GraphQLError[] = [],
   modules: ReadOptions['modules'] = [],
 ): Omit<SchemaDeclarations, 'typeDefs'> {
-  const contradictions = new SchemaErrors();
-  const scalars = scalarsOf(modules);
-  const reader = new DeclarationReader(typeDefs, scalars, contradictions);
+  const errors = new SchemaErrors();
+  const reader = new DeclarationReader(typeDefs, scalarsOf(modules), errors);
   const declared = reader.read();
-  const names = formerNamesIn(typeDefs, declared, contradictions);
-  const stated = readRules(typeDefs, declared, contradictions);
-  for (const error of errors) {
+  const names = formerNamesIn(typeDefs, declared, errors);
+  const stated = readRules(typeDefs, declared, errors);
+  for (const error of reported) {
     // GraphQL reports such a field as a duplicate of the one that every entity has. `#checkNames` has reported it already.
-    if (!error.nodes?.some((node) => reader.builtIn.has(node)))
-      contradictions.addError(error, adviceFor(error, typeDefs, scalars));
+    if (!error.nodes?.some((node) => reader.builtIn.has(node))) errors.addError(error);
   }
   const { entities: written, associations } = withStoredNames(declared, names);
   const rules = stated && withStoredRules(stated, names);
-  const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, contradictions);
-  contradictions.end();
+  const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
+  errors.end();
   const digest = digestOf(entities, associations, rules);
   const declarations = { entities, associations, ...(rules && { rules }), modules, digest };
   return { declarations, renames: names.renames };
-}
-
-/** Continues after a contradiction, so that all of them are found. */
-class DeclarationReader {
-  /** The name nodes of fields that redefine a field of the interface Entity. */
-  readonly builtIn = new Set<ASTNode>();
-  readonly #contradictions: SchemaErrors;
-  readonly #scalars: ReadonlyMap<string, ReferenceScalar>;
-  readonly #objects = new Map<string, ObjectTypeDefinitionNode>();
-  readonly #typeNames = new Set<string>(propertyKinds);
-  /** The types that each union and interface stands for. */
-  readonly #members: ReadonlyMap<string, readonly string[]>;
-  /** The names that each enum allows, in the order of their declaration. */
-  readonly #enums = new Map<string, string[]>();
-  /** The fields of the interface Entity, which the expansion has added to every @entity type. */
-  #entityFields: ReadonlyMap<string, FieldDefinitionNode> = new Map();
-
-  constructor(typeDefs: DocumentNode, scalars: ReadonlyMap<string, ReferenceScalar>, contradictions: SchemaErrors) {
-    this.#scalars = scalars;
-    this.#contradictions = contradictions;
-    this.#members = memberTypes(typeDefs.definitions);
-    for (const definition of typeDefs.definitions) {
-      if ('name' in definition && definition.name) this.#typeNames.add(definition.name.value);
-      if (definition.kind === Kind.OBJECT_TYPE_DEFINITION) this.#objects.set(definition.name.value, definition);
-      if (definition.kind === Kind.ENUM_TYPE_DEFINITION || definition.kind === Kind.ENUM_TYPE_EXTENSION) {
-        const values = definition.values?.map(({ name }) => name.value) ?? [];
-        this.#enums.set(definition.name.value, [...(this.#enums.get(definition.name.value) ?? []), ...values]);
-      }
-      if (definition.kind === Kind.INTERFACE_TYPE_DEFINITION && definition.name.value === 'Entity')
-        this.#entityFields = new Map(definition.fields?.map((field) => [field.name.value, field]));
-    }
-  }
-
-  /** The declarations, with the names in the schema and not the stored ones. */
-  read(): Pick<Declarations, 'entities' | 'associations'> {
-    const entities = new Map<string, EntityDeclaration>();
-    const claims: AssociationClaim[] = [];
-    for (const object of this.#objects.values()) {
-      const directive = directiveOf(object, 'entity');
-      if (directive === undefined) continue;
-      this.#checkNames(object);
-      entities.set(object.name.value, this.#entityOf(object, directive));
-      for (const field of object.fields ?? []) claims.push(...this.#claimsOf(object, field));
-    }
-    const associations = joinClaims(claims, this.#contradictions);
-    for (const claim of claims) refuseSameIndexes(claim, { entities, associations }, this.#contradictions);
-    return { entities, associations };
-  }
-
-  /** Rejects fields that redefine one of the interface. An unchanged repetition is valid GraphQL; the expansion has already removed it. */
-  #checkNames(object: ObjectTypeDefinitionNode): void {
-    for (const field of object.fields ?? []) {
-      const name = field.name.value;
-      const own = this.#entityFields.get(name);
-      if (own === undefined || own === field) continue;
-      this.builtIn.add(field.name);
-      this.#contradictions.add(
-        field,
-        `${object.name.value}.${name} has the name of a field that every entity has (${print(own.type)}): give it another name`,
-      );
-    }
-  }
-
-  /** Whether the field holds a property: it belongs to this type only, and has neither arguments nor an association. */
-  #isProperty(field: FieldDefinitionNode): boolean {
-    return (
-      !this.#entityFields.has(field.name.value) &&
-      directiveOf(field, 'association') === undefined &&
-      directiveOf(field, 'propertiesOf') === undefined &&
-      (field.arguments ?? []).length === 0
-    );
-  }
-
-  #entityOf(object: ObjectTypeDefinitionNode, directive: ConstDirectiveNode): EntityDeclaration {
-    const properties = new Map<string, PropertyDeclaration>();
-    for (const field of object.fields ?? []) {
-      const own = withConstraint(field, this.#isProperty(field) ? this.#propertyOf(field) : null, this.#contradictions);
-      const property = withSearch(field, own, this.#contradictions);
-      if (property !== null) properties.set(field.name.value, property);
-    }
-    const key = this.#textArgument(directive, 'key');
-    if (key !== null) {
-      const property = properties.get(key);
-      if (property?.kind !== 'String' || property.list || !property.required || property.values !== undefined)
-        this.#contradictions.add(
-          directive,
-          `the key ${key} of ${object.name.value} must be a property of type String!`,
-        );
-    }
-    const unique = this.#uniqueOf(object, key, properties);
-    const declaration = { type: object.name.value, key, properties, ...(unique.length === 0 ? {} : { unique }) };
-    for (const field of object.fields ?? []) this.#checkDefault(field, declaration);
-    return declaration;
-  }
-
-  /** The properties with `@unique`, except the key, which is unique anyway. */
-  #uniqueOf(
-    object: ObjectTypeDefinitionNode,
-    key: string | null,
-    properties: ReadonlyMap<string, PropertyDeclaration>,
-  ): readonly string[] {
-    const marked = (object.fields ?? []).filter((field) => directiveOf(field, 'unique') !== undefined);
-    for (const field of marked) {
-      const property = properties.get(field.name.value);
-      if (property?.kind !== 'String' || property.list || property.values !== undefined)
-        this.#contradictions.add(field, `${field.name.value} is @unique and must be a property of type String`);
-      const space = spaceOf(object.name.value, field.name.value);
-      if (space.length > spaceCharactersMax)
-        this.#contradictions.add(
-          field,
-          `${space} has ${space.length} characters; for @unique at most ${spaceCharactersMax} fit`,
-        );
-    }
-    return marked.map(({ name }) => name.value).filter((name) => name !== key);
-  }
-
-  #propertyOf(field: FieldDefinitionNode): PropertyDeclaration | null {
-    const name = field.name.value;
-    const type = namedType(field.type).name.value;
-    const values = this.#enums.get(type);
-    const scalar = this.#objects.has(type) ? null : builtInName(type);
-    const kinds = [...propertyKinds, ...this.#scalars.keys()];
-    const kind = values === undefined ? kinds.find((known) => known === scalar) : 'String';
-    if (kind === undefined) {
-      // GraphQL itself already reports types that are not declared.
-      const advice = this.#isEntity(type)
-        ? `declare it with @association(type: "…")`
-        : `a property must be an enum or one of ${kinds.join(', ')}`;
-      if (this.#typeNames.has(type)) this.#contradictions.add(field, `${name} is of type ${type}; ${advice}`);
-      return null;
-    }
-    const item = itemOf(field.type);
-    if (item !== null && itemOf(item) !== null)
-      this.#contradictions.add(
-        field,
-        `${name} is a list of lists, which no property can be: declare it as ${name}: JSON`,
-      );
-    this.#check(field, () => checkName(name, 'an entity'));
-    const reference = this.#scalars.get(kind);
-    const directive = directiveOf(field, 'default');
-    const value = directive?.arguments?.find((argument) => argument.name.value === 'value')?.value;
-    return {
-      name,
-      kind,
-      ...(reference && { reference }),
-      list: item !== null,
-      ...(values === undefined ? {} : { values }),
-      required: field.type.kind === Kind.NON_NULL_TYPE,
-      defaultValue:
-        value === undefined ? undefined : (valueFromASTUntyped(value) as PropertyDeclaration['defaultValue']),
-      ...(this.#hasIndex(field, kind) ? { isIndexed: true } : {}),
-    };
-  }
-
-  #hasIndex(field: FieldDefinitionNode, kind: PropertyKind): boolean {
-    if (directiveOf(field, 'index') === undefined) return false;
-    if (kind !== 'JSON' && !this.#scalars.has(kind) && itemOf(field.type) === null) return true;
-    const reason = this.#scalars.has(kind) ? kind.toLowerCase() : 'list or JSON';
-    this.#contradictions.add(field, `${field.name.value} cannot have an index, since it is a ${reason}`);
-    return false;
-  }
-
-  /** Rejects a default value that the property itself would not accept. */
-  #checkDefault(field: FieldDefinitionNode, declaration: EntityDeclaration): void {
-    const value = declaration.properties.get(field.name.value)?.defaultValue;
-    if (value === undefined) return;
-    const properties = { [field.name.value]: value };
-    this.#check(field, () => checkEntityProperties({ properties, declaration, create: false, path: '@default' }));
-  }
-
-  /** Runs a check that is otherwise applied to the mutations of clients. Its error is reported as a contradiction of the schema. */
-  #check(field: FieldDefinitionNode, check: () => void): void {
-    try {
-      check();
-    } catch (error) {
-      this.#contradictions.add(field, error instanceof Error ? error.message : String(error));
-    }
-  }
-
-  #claimsOf(object: ObjectTypeDefinitionNode, field: FieldDefinitionNode): readonly AssociationClaim[] {
-    const directive = directiveOf(field, 'association');
-    if (directive === undefined) return [];
-    const name = field.name.value;
-    if (directiveOf(field, 'index') !== undefined)
-      this.#contradictions.add(field, `${name} cannot have an index, since it is an association`);
-    const named = namedType(field.type).name.value;
-    // The expansion has turned lists into connections. The type of `nodes` is the item type of the original list.
-    const nodes = this.#objects.get(named)?.fields?.find((inner) => inner.name.value === 'nodes');
-    const toType = nodes === undefined ? named : namedType(nodes.type).name.value;
-    const targets = this.#members.get(toType) ?? [toType];
-    const wrong = targets.find((target) => !this.#isEntity(target));
-    if (wrong !== undefined || targets.length === 0) {
-      const reason = wrong === toType || wrong === undefined ? 'which is' : `and ${wrong} among it is`;
-      if (this.#typeNames.has(toType))
-        this.#contradictions.add(field, `${name} leads to ${toType}, ${reason} not an @entity type`);
-      return [];
-    }
-    const type = this.#textArgument(directive, 'type');
-    if (type === null || type === '') {
-      this.#contradictions.add(directive, 'an association needs a type');
-      return [];
-    }
-    const inverse = this.#textArgument(directive, 'inverse');
-    const ends = { fromType: object.name.value, toType: joinTypes(targets) };
-    const claim = { node: field, field: name, type, inverse, ...ends, single: nodes === undefined };
-    const properties = this.#associationProperties(field, directive);
-    return [{ ...claim, ...rulesOf(claim, directive, this.#contradictions), ...(properties && { properties }) }];
-  }
-
-  #isEntity(type: string): boolean {
-    const object = this.#objects.get(type);
-    return object !== undefined && directiveOf(object, 'entity') !== undefined;
-  }
-
-  /** The properties of the field's associations, from the object type that its directive names; null if it names none. */
-  #associationProperties(field: FieldDefinitionNode, directive: ConstDirectiveNode): DeclaredProperties | null {
-    const type = this.#textArgument(directive, 'properties');
-    if (type === null) return null;
-    const object = this.#objects.get(type);
-    if (object === undefined || this.#isEntity(type)) {
-      this.#contradictions.add(
-        field,
-        `properties of ${field.name.value} must name an object type without @entity, not ${type}`,
-      );
-      return null;
-    }
-    const properties = new Map<string, PropertyDeclaration>();
-    for (const each of object.fields ?? []) {
-      const { value: name } = each.name;
-      if (name === 'id')
-        this.#contradictions.add(each, `${type}.id has the name under which the other entity is given`);
-      if ((each.arguments ?? []).length > 0)
-        this.#contradictions.add(each, `${type}.${name} is a property and takes no arguments`);
-      const property = withConstraint(each, this.#propertyOf(each), this.#contradictions);
-      if (property?.reference !== undefined)
-        this.#contradictions.add(
-          each,
-          `${type}.${name} cannot be a ${property.kind.toLowerCase()}: only entities can have one`,
-        );
-      withSearch(each, null, this.#contradictions);
-      if (property !== null) properties.set(name, property);
-    }
-    for (const each of object.fields ?? [])
-      // Other defaults were not checked in earlier versions, whose schemas must stay valid.
-      if (directiveOf(each, 'constraint') !== undefined) this.#checkDefault(each, { type, key: null, properties });
-    return { type, properties };
-  }
-
-  #textArgument(directive: ConstDirectiveNode, name: string): string | null {
-    const value = directive.arguments?.find((argument) => argument.name.value === name)?.value;
-    if (value === undefined || value.kind === Kind.NULL) return null;
-    if (value.kind === Kind.STRING) return value.value;
-    this.#contradictions.add(directive, `${name} of @${directive.name.value} must be a string`);
-    return null;
-  }
-}
-
-/** The item type of a list; null if the type is not a list. */
-function itemOf(type: TypeNode): TypeNode | null {
-  const nullable = type.kind === Kind.NON_NULL_TYPE ? type.type : type;
-  return nullable.kind === Kind.LIST_TYPE ? nullable.type : null;
-}
-
-/** `maxItems` is left out if it is not stated, so that the digest is the same as in earlier versions. */
-function boundsIn({ maxItems, ...bounds }: PropertyConstraint): readonly unknown[] {
-  return [...constraintBounds.map((bound) => bounds[bound] ?? null), ...(maxItems === undefined ? [] : [maxItems])];
-}
-
-/** The SHA-256 of everything that two nodes must agree on. It does not depend on the order of the declarations. */
-function digestOf(
-  entities: ReadonlyMap<string, EntityDeclaration>,
-  associations: ReadonlyMap<string, AssociationDeclaration>,
-  rules: AccessRules | undefined,
-): string {
-  const byName = <Value>(map: ReadonlyMap<string, Value>): readonly Value[] =>
-    [...map].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, value]) => value);
-  const propertiesIn = (properties: ReadonlyMap<string, PropertyDeclaration>): readonly unknown[] =>
-    byName(properties).map(({ name, kind, list, required, defaultValue, values, constraint, computed }) => [
-      name,
-      kind,
-      list,
-      required,
-      defaultValue ?? null,
-      // Left out where they do not apply, so that the digest is the same as in earlier versions.
-      ...(values === undefined ? [] : [[...values].sort()]),
-      ...(constraint === undefined ? [] : [boundsIn(constraint)]),
-      ...(computed === undefined ? [] : [computed.key]),
-    ]);
-  const canonical = [
-    byName(entities).map(({ type, key, properties, unique }) => [
-      type,
-      key,
-      propertiesIn(properties),
-      ...(unique === undefined ? [] : [unique.toSorted()]),
-    ]),
-    byName(associations).map(
-      ({ type, inverse, fromType, toType, single, required = false, onDelete = null, properties = null }) => [
-        type,
-        inverse,
-        fromType,
-        toType,
-        single,
-        ...(required || onDelete !== null ? [required, onDelete] : []),
-        ...(properties === null ? [] : [propertiesIn(properties.properties)]),
-      ],
-    ),
-    ...(rules === undefined ? [] : [canonicalRules(rules)]),
-  ];
-  return createHash('sha256').update(JSON.stringify(canonical)).digest('hex');
-}
-
-/** Marks the property as searched if its field has `@search`. Reports an error if the field is not a property, or not a text. */
-function withSearch(
-  field: FieldDefinitionNode,
-  property: PropertyDeclaration | null,
-  contradictions: SchemaErrors,
-): PropertyDeclaration | null {
-  const directive = directiveOf(field, 'search');
-  if (directive === undefined) return property;
-  const isPost = directive.arguments?.some(({ value }) => value.kind === Kind.BOOLEAN && value.value) === true;
-  if (property?.kind === 'String' && property.values === undefined)
-    return { ...property, isSearched: true, ...(isPost ? { isPost } : {}) };
-  const reason =
-    property === null ? 'it is not a property of an entity' : 'it is not of the type String or a list of it';
-  contradictions.add(field, `${field.name.value} cannot be searched, since ${reason}`);
-  return property;
-}
-
-/** Mistakes in the schema of an app that GraphQL does not find, or does not explain. */
-
-/**
- * An error for each argument of a directive that is not of its type, such as `onDelete: "CASCADE"` with quotation marks. GraphQL does not
- * check them in schemas, and the argument would have no effect. JSON can be anything.
- */
-export function wrongArguments(typeDefs: DocumentNode, schema: GraphQLSchema): readonly GraphQLError[] {
-  const errors: GraphQLError[] = [];
-  visit(typeDefs, {
-    Directive({ name, arguments: given = [] }) {
-      const declared = schema.getDirective(name.value)?.args ?? [];
-      for (const argument of given) {
-        const type = declared.find((each) => each.name === argument.name.value)?.type;
-        const wanted = type === undefined ? null : valuesOf(type);
-        if (type === undefined || wanted === null || valueFromAST(argument.value, type) !== undefined) continue;
-        const message = `${argument.name.value} of @${name.value} must be ${wanted}, not ${print(argument.value)}`;
-        errors.push(new GraphQLError(message, { nodes: argument }));
-      }
-    },
-  });
-  return errors;
-}
-
-const scalarsInWords: ReadonlyMap<string, string> = new Map([
-  ['String', 'a text in quotation marks'],
-  ['Int', 'a whole number'],
-  ['Float', 'a number'],
-]);
-
-/** What an argument can be, in words. Null if it can be anything. */
-function valuesOf(type: GraphQLType): string | null {
-  const named = getNamedType(type);
-  if (isEnumType(named))
-    return `one of ${named
-      .getValues()
-      .map(({ name }) => name)
-      .join(', ')}`;
-  return scalarsInWords.get(named.name) ?? null;
-}
-
-const places: ReadonlySet<string> = new Set(['OBJECT', 'FIELD_DEFINITION', 'ENUM_VALUE']);
-
-/**
- * What can be written instead of a name that GraphQL does not know, if GraphQL has no proposal. Schemas that were written for other programs
- * have scalars and directives of their own. Empty for other errors.
- */
-export function adviceFor(
-  { message }: GraphQLError,
-  typeDefs: DocumentNode,
-  scalars: ReadonlyMap<string, unknown> = new Map(),
-): string {
-  if (/^Unknown type "\w+"\.$/.test(message))
-    return ` Properties are enums or ${[...propertyKinds, ...scalars.keys()].join(', ')}; associations lead to types with @entity.`;
-  const [, type, property] = /^Interface field .* but (\w+)\.(\w+) is type /.exec(message) ?? [];
-  const object = typeDefs.definitions.find(
-    (each) => each.kind === Kind.OBJECT_TYPE_DEFINITION && each.name.value === type,
-  );
-  const fields = object?.kind === Kind.OBJECT_TYPE_DEFINITION ? (object.fields ?? []) : [];
-  if (fields.some((field) => field.name.value === property && directiveOf(field, 'access') !== undefined))
-    return ` With @access, it is null for those who may not read it: leave out the ! in the interface.`;
-  if (!/^Unknown directive "@\w+"\.$/.test(message)) return '';
-  const known = typeDefs.definitions.flatMap((definition) =>
-    definition.kind === Kind.DIRECTIVE_DEFINITION && definition.locations.some(({ value }) => places.has(value))
-      ? [`@${definition.name.value}`]
-      : [],
-  );
-  return ` There are ${known.toSorted().join(', ')}.`;
 }

@@ -43,28 +43,24 @@ const target = 'target';
 const stepsMax = 5;
 
 /** `declared` and the result have the names in the schema, not the stored ones. Undefined: there are no rules. */
-export function readRules(
-  typeDefs: DocumentNode,
-  declared: Declared,
-  contradictions: SchemaErrors,
-): AccessRules | undefined {
+export function readRules(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): AccessRules | undefined {
   const objects = new Map(
     typeDefs.definitions.flatMap((definition) =>
       definition.kind === Kind.OBJECT_TYPE_DEFINITION ? [[definition.name.value, definition]] : [],
     ),
   );
-  const subject = subjectIn(objects, declared, contradictions);
+  const subject = subjectIn(objects, declared, errors);
   const statements = [...objects.values()].flatMap(statementsOf);
   if (subject === null && statements.length === 0) return undefined;
   const needing = subject === null ? statements.find(({ directive }) => hasPaths(directive)) : undefined;
   if (needing !== undefined) {
-    contradictions.add(
+    errors.add(
       needing.directive,
       '@access needs to know whom a token stands for: mark one property with @subject, such as handle: String! @subject',
     );
     return undefined;
   }
-  const reader = new RuleReader(objects, declared, contradictions, subject);
+  const reader = new RuleReader(objects, declared, errors, subject);
   for (const statement of statements) reader.add(statement);
   return reader.rules();
 }
@@ -76,7 +72,7 @@ function hasPaths({ arguments: stated = [] }: ConstDirectiveNode): boolean {
   );
 }
 
-function subjectIn(objects: Objects, { entities }: Declared, contradictions: SchemaErrors): SubjectProperty | null {
+function subjectIn(objects: Objects, { entities }: Declared, errors: SchemaErrors): SubjectProperty | null {
   const marked = [...objects.values()].flatMap((object) => [
     ...(directiveOf(object, 'subject')
       ? [{ object, node: object, property: entities.get(object.name.value)?.key }]
@@ -89,14 +85,14 @@ function subjectIn(objects: Objects, { entities }: Declared, contradictions: Sch
   if (first === undefined) return null;
   const type = first.object.name.value;
   if (second !== undefined)
-    contradictions.add(
+    errors.add(
       second.node,
       `@subject is already at ${type}.${first.property}: a token stands for one entity, so one property in the schema names it`,
     );
   const declaration = entities.get(type);
   const held = declaration && keySpaces(declaration).find(({ property }) => property === first.property);
   if (held !== undefined) return { type, ...held };
-  contradictions.add(first.node, `@subject must be at the key or a @unique property of an @entity type`);
+  errors.add(first.node, `@subject must be at the key or a @unique property of an @entity type`);
   return null;
 }
 
@@ -119,14 +115,14 @@ class RuleReader {
   readonly #associations = new Map<string, AssociationRules>();
   readonly #objects: Objects;
   readonly #declared: Declared;
-  readonly #contradictions: SchemaErrors;
+  readonly #errors: SchemaErrors;
   readonly #subject: SubjectProperty | null;
   readonly #stated = new Set<ConstDirectiveNode>();
 
-  constructor(objects: Objects, declared: Declared, contradictions: SchemaErrors, subject: SubjectProperty | null) {
+  constructor(objects: Objects, declared: Declared, errors: SchemaErrors, subject: SubjectProperty | null) {
     this.#objects = objects;
     this.#declared = declared;
-    this.#contradictions = contradictions;
+    this.#errors = errors;
     this.#subject = subject;
   }
 
@@ -147,11 +143,11 @@ class RuleReader {
     const type = object.name.value;
     const declaration = this.#declared.entities.get(type);
     if (declaration === undefined)
-      return this.#contradictions.add(directive, `${type} has @access, and is not an @entity type`);
+      return this.#errors.add(directive, `${type} has @access, and is not an @entity type`);
     const property = declaration.properties.get(field ?? '');
     const association = field === null ? null : this.#associationAt(type, field);
     if (field !== null && property === undefined && association === null)
-      return this.#contradictions.add(directive, `@access: ${type} has no property or association ${field}`);
+      return this.#errors.add(directive, `@access: ${type} has no property or association ${field}`);
     const kind = field === null ? 'type' : property === undefined ? 'association' : 'property';
     const right: readonly string[] = argumentsOf[kind];
     const stated = (directive.arguments ?? []).map(({ name }) => name.value).filter((name) => name !== 'field');
@@ -159,12 +155,9 @@ class RuleReader {
     if (stated.length === 0 || stray !== undefined) {
       const what = field === null ? `the type ${type}` : `${type}.${field}`;
       const wanted = right.length === 1 ? right.join('') : `one or more of ${right.join(', ')}`;
-      if (stray === undefined) return this.#contradictions.add(directive, `@access of ${what} must state ${wanted}`);
+      if (stray === undefined) return this.#errors.add(directive, `@access of ${what} must state ${wanted}`);
       const remedy = kind === 'association' && stray === 'read' ? hiddenAssociations : '';
-      return this.#contradictions.add(
-        directive,
-        `@access of ${what} takes no ${stray}: it must state ${wanted}${remedy}`,
-      );
+      return this.#errors.add(directive, `@access of ${what} takes no ${stray}: it must state ${wanted}${remedy}`);
     }
     if (association !== null) this.#addAssociation(association, `${type}.${field}`, directive);
     else if (property !== undefined) this.#addProperty(type, property, directive);
@@ -176,7 +169,7 @@ class RuleReader {
     this.#types.set(type, paths);
     for (const argument of stated) {
       if (paths.get(argument))
-        return this.#contradictions.add(directive, `${type} already has such an @access: state all paths in one list`);
+        return this.#errors.add(directive, `${type} already has such an @access: state all paths in one list`);
       const allowed = this.#pathsOf(directive, argument, type, null);
       if (allowed !== null) paths.set(argument, allowed);
     }
@@ -186,9 +179,9 @@ class RuleReader {
     const properties = this.#properties.get(type) ?? new Map<string, readonly AccessPath[]>();
     const allowed = this.#pathsOf(directive, 'read', type, null);
     if (properties.has(name))
-      this.#contradictions.add(directive, `${type}.${name} already has an @access: state all paths in one list`);
+      this.#errors.add(directive, `${type}.${name} already has an @access: state all paths in one list`);
     if (isSearched)
-      this.#contradictions.add(
+      this.#errors.add(
         directive,
         `${type}.${name} has @search, by which everybody who sees the ${type} could find out its words: use a property without it`,
       );
@@ -201,7 +194,7 @@ class RuleReader {
     this.#stated.add(directive);
     const { type, inverse, fromType, toType } = association;
     if (this.#associations.has(type) || (inverse !== null && this.#associations.has(inverse)))
-      return this.#contradictions.add(directive, `${name} already has an @access, there or at its other end`);
+      return this.#errors.add(directive, `${name} already has an @access, there or at its other end`);
     this.#associations.set(type, {
       field: name,
       add: this.#pathsOf(directive, 'add', fromType, toType),
@@ -218,7 +211,7 @@ class RuleReader {
       const text = item.kind === Kind.STRING ? item.value : '';
       const path = this.#pathOf(text, type, other);
       if (typeof path === 'object') return [path];
-      this.#contradictions.add(item, `${argument}: ${JSON.stringify(text)} ${path}`);
+      this.#errors.add(item, `${argument}: ${JSON.stringify(text)} ${path}`);
       return [];
     });
   }
@@ -315,28 +308,4 @@ function eachRight(allowedTo: (right: EntityRight) => Allowed): TypeRules {
 
 function storedPath(path: AccessPath, former: FormerNames): AccessPath {
   return { ...path, steps: path.steps.map((step) => ({ ...step, type: storedName(step.type, former) })) };
-}
-
-/** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */
-export function canonicalRules({ subject, types, properties, associations }: AccessRules): unknown {
-  const textsOf = (paths: Allowed): readonly string[] | null =>
-    paths &&
-    paths.map(({ isFromTarget, steps }) => [isFromTarget, ...steps.map(({ type }) => type)].join(' ')).toSorted();
-  const sorted = (entries: readonly (readonly [string, ...unknown[]])[]): readonly unknown[] =>
-    entries.toSorted(([left], [right]) => (left < right ? -1 : 1));
-  const rightsOf = (rights: TypeRules): readonly unknown[] => {
-    const [read, ...others] = entityRights.map((right) => textsOf(rights[right]));
-    // Earlier versions have one right for all changes, and the same rules must have the same form there.
-    return [read, ...(new Set(others.map((each) => JSON.stringify(each))).size === 1 ? others.slice(0, 1) : others)];
-  };
-  const ofProperties = [...properties].flatMap(([type, byName]) =>
-    [...byName].map(([name, paths]) => [`${type}.${name}`, textsOf(paths)] as const),
-  );
-  return [
-    subject?.space ?? null,
-    subject?.property ?? null,
-    sorted([...types].map(([type, rights]) => [type, ...rightsOf(rights)])),
-    sorted([...associations].map(([type, { add, remove }]) => [type, textsOf(add), textsOf(remove)])),
-    ...(ofProperties.length === 0 ? [] : [sorted(ofProperties)]),
-  ];
 }

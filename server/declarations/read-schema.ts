@@ -20,7 +20,6 @@ const engineFolder = join(programFolder, 'schema');
 const laterEngineFiles: ReadonlySet<string> = new Set(['declared.graphql', 'undeclared.graphql']);
 /** Added for apps with functions. */
 const jobsFile = join('functions', 'jobs.graphql');
-const unknownType = /^Unknown type "(\w+)"/;
 
 export interface SchemaOptions {
   /** The folder with the files of the engine. Default: that of the program. */
@@ -46,7 +45,7 @@ export function readSchema(options: SchemaOptions = {}): DocumentNode {
   return document;
 }
 
-/** The same, with the errors beside what could be read: those of syntax, and extensions of what is not defined. */
+/** The same, with the errors beside what could be read: those of syntax, and extensions of what is not defined. `broken`: the types with syntax errors. */
 export function parseSchema(options: SchemaOptions = {}) {
   const { folder = engineFolder, modules = [], path = null, text = null, workingFolder = process.cwd() } = options;
   const own = [
@@ -68,10 +67,8 @@ export function parseSchema(options: SchemaOptions = {}) {
       if (!broken.has(type)) errors.push(error);
     },
   );
-  // Whether another error only follows from one of `errors`: it misses a type whose definition could not be read.
-  const isConsequence = ({ message }: GraphQLError): boolean => broken.has(unknownType.exec(message)?.[1] ?? '');
   const extended = modules.reduce((typeDefs, module) => module.extendSchema?.(typeDefs) ?? typeDefs, document);
-  return { document: extended, errors, isConsequence };
+  return { document: extended, errors, broken };
 }
 
 /** `own`: the files of the app. */

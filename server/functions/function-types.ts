@@ -7,7 +7,7 @@ import {
   type ObjectTypeDefinitionNode,
   type TypeNode,
 } from 'graphql';
-import { memberTypes } from '#server/declarations/expand-entities.ts';
+import { memberTypes } from '#server/declarations/expand-interfaces.ts';
 import { byPresentName, builtInName } from '#server/declarations/later-files.ts';
 import { scalarsOf } from '#server/declarations/schema-module.ts';
 import {

@@ -44,11 +44,11 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
         'this mutation gives no result: a function returns an entity, a list of them, or Boolean',
       );
   const app = { file: basename(file), mutations: declared, entities: declarations.entities };
-  const contradictions = new SchemaErrors();
-  checkExports(functions.loaded, app, contradictions);
-  checkSchedule(functions.loaded, app, contradictions);
+  const errors = new SchemaErrors();
+  checkExports(functions.loaded, app, errors);
+  checkSchedule(functions.loaded, app, errors);
   try {
-    contradictions.end();
+    errors.end();
     return functions;
   } catch (error) {
     await functions.close();
@@ -62,11 +62,11 @@ interface App extends Pick<Declarations, 'entities'> {
 }
 
 /** A function that is meant for a type and never called would let every change pass. */
-function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, contradictions: SchemaErrors): void {
+function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, errors: SchemaErrors): void {
   const { functions, jobs, schedule, unexported } = loaded;
   for (const field of mutations)
     if (!functions.includes(field.name.value))
-      contradictions.add(
+      errors.add(
         field,
         `${file} exports no function ${field.name.value}${jobs.includes(field.name.value) ? ' that is not async' : ''}`,
       );
@@ -74,7 +74,7 @@ function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, co
   for (const name of functions) {
     if (types.has(name) || mutations.some((field) => field.name.value === name)) continue;
     const renamed = entities.get(name)?.renamed;
-    contradictions.add(
+    errors.add(
       file,
       renamed === undefined
         ? `${name} is neither a mutation that the schema declares nor an entity type, so nothing calls it: do not export it, or make it async for later()`
@@ -82,25 +82,21 @@ function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, co
     );
   }
   for (const name of jobs.filter((each) => types.has(each) && !Object.hasOwn(schedule, each)))
-    contradictions.add(
+    errors.add(
       file,
       `${name} is the function of a type, and must not be async: it is a part of a commit. Use later() for what has to wait`,
     );
   for (const name of unexported.filter((each) => types.has(each)))
-    contradictions.add(
-      file,
-      `${name} is only a member of the default export, so nothing calls it: export it by its name`,
-    );
+    errors.add(file, `${name} is only a member of the default export, so nothing calls it: export it by its name`);
 }
 
-function checkSchedule({ jobs, schedule }: LoadedFile, { file }: App, contradictions: SchemaErrors): void {
+function checkSchedule({ jobs, schedule }: LoadedFile, { file }: App, errors: SchemaErrors): void {
   for (const [name, times] of Object.entries(schedule)) {
-    if (!jobs.includes(name))
-      contradictions.add(file, `schedule names ${name}, which is not an exported async function`);
+    if (!jobs.includes(name)) errors.add(file, `schedule names ${name}, which is not an exported async function`);
     try {
-      if (nextTime(times, new Date()) === null) contradictions.add(file, `schedule.${name}: ${times} is never`);
+      if (nextTime(times, new Date()) === null) errors.add(file, `schedule.${name}: ${times} is never`);
     } catch (error) {
-      contradictions.add(file, `schedule.${name}: ${error instanceof Error ? error.message : String(error)}`);
+      errors.add(file, `schedule.${name}: ${error instanceof Error ? error.message : String(error)}`);
     }
   }
 }

@@ -1,11 +1,10 @@
-import { assert, GraphError } from './errors.ts';
-import type { LogIndex } from './identifiers.ts';
-
 /**
  * The identity of a cluster is a UUID. Each recovery from the database (`recover`) appends a dot and the log index of the database at that
  * time. Handshakes, claims and the data for a joining node carry the identity anyway. So every node knows the gaps in its history without a
  * separate message or table.
  */
+import { assert, GraphError } from './errors.ts';
+import type { LogIndex } from './identifiers.ts';
 
 /**
  * How far a recovered log begins after the last index in the database. The old leader cannot have been that far ahead: the number of
@@ -13,7 +12,7 @@ import type { LogIndex } from './identifiers.ts';
  */
 export const gapEntries = 2 ** 30;
 
-/** How an operator founds a new cluster from a database that the logs do not match. */
+/** How an operator bootstraps a new cluster from a database that the logs do not match. */
 export const recoverSteps = 'stop all nodes, move the folder `log` of each away, and run `instaface recover`';
 
 /** Keeps the identity within the lengths that handshakes and the database accept. */

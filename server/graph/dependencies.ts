@@ -172,8 +172,8 @@ export interface Touch {
   readonly aspect: number | null;
 }
 
-/** `place`: the offset of the effect or the record that is about this, in the bytes of the entry. */
-export type OnTouch = (identity: number, aspect: number, place: number) => void;
+/** `offset`: that of the effect or the record that is about this, in the bytes of the entry. */
+export type OnTouch = (identity: number, aspect: number, offset: number) => void;
 
 const own = 0;
 /** Even and not 0, so that it differs from the aspects of values and of lists. Whoever finds it decodes a mutation, not an effect. */
@@ -211,39 +211,39 @@ export function touchOfEntity(id: EntityId): Touch {
 }
 
 /** Calls `onTouch` for the idempotency key of a record, and for each thing that its effects are about. */
-export function findTouches({ key, place, effects }: ScannedRecord, onTouch: OnTouch): void {
-  onTouch(ofMutation(key), recorded, place);
-  for (const effect of effects) findInEffect(effect.head, effect.place, onTouch);
+export function findTouches({ key, offset, effects }: ScannedRecord, onTouch: OnTouch): void {
+  onTouch(ofMutation(key), recorded, offset);
+  for (const effect of effects) findInEffect(effect.head, effect.offset, onTouch);
 }
 
-function findInEffect(head: EffectHead, place: number, onTouch: OnTouch): void {
+function findInEffect(head: EffectHead, offset: number, onTouch: OnTouch): void {
   switch (head.kind) {
     case 'entity-put':
-      onTouch(hashOfId(head.entity.id), own, place);
-      if (head.created) onTouch(ofType(head.entity.type, seeds.members), own, place);
+      onTouch(hashOfId(head.entity.id), own, offset);
+      if (head.created) onTouch(ofType(head.entity.type, seeds.members), own, offset);
       return;
     case 'entity-removed':
-      onTouch(hashOfId(head.id), own, place);
-      return onTouch(ofType(head.type, seeds.members), own, place);
+      onTouch(hashOfId(head.id), own, offset);
+      return onTouch(ofType(head.type, seeds.members), own, offset);
     case 'key-put':
     case 'key-removed':
-      return onTouch(ofUnique(head.type, head.key), own, place);
+      return onTouch(ofUnique(head.type, head.key), own, offset);
     case 'association-put':
-      return findInEdge(head.association, place, onTouch);
+      return findInEdge(head.association, offset, onTouch);
     case 'association-removed':
-      return findInEdge(head, place, onTouch);
+      return findInEdge(head, offset, onTouch);
     case 'count-put':
-      return onTouch(hashOfId(head.from), aspectOf(head.type), place);
+      return onTouch(hashOfId(head.from), aspectOf(head.type), offset);
   }
 }
 
 function findInEdge(
   { from, type, to }: { readonly from: EntityId; readonly type: AssociationType; readonly to: EntityId },
-  place: number,
+  offset: number,
   onTouch: OnTouch,
 ): void {
-  onTouch(hashOfId(from), aspectOf(type), place);
-  onTouch(ofEdge(ofList(from, type), to), edge, place);
+  onTouch(hashOfId(from), aspectOf(type), offset);
+  onTouch(ofEdge(ofList(from, type), to), edge, offset);
 }
 
 function ofMutation(idempotencyKey: string): number {

@@ -4,7 +4,7 @@ import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId } from '#serv
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { SocialGraph } from '#server/graph/testing/social-graph.ts';
-import { decodePayload } from '#server/graph/payload/payload-codec.ts';
+import { decodePayload } from '#server/graph/payload/decode-payload.ts';
 import { Batch, LogEnd, type BatchOptions } from './batch.ts';
 
 const index = 900 as LogIndex;

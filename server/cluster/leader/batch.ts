@@ -9,7 +9,7 @@ import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { evaluate, type Evaluation } from '#server/graph/evaluation/evaluate.ts';
 import { idsPerEntryMax, type EntityId, type TimeMs, type LogIndex, type Term } from '#server/graph/identifiers.ts';
 import { isCreation, type Command, type CommandRequest, type Matches } from '#server/graph/evaluation/command.ts';
-import { PayloadEncoder } from '#server/graph/payload/payload-codec.ts';
+import { PayloadEncoder } from '#server/graph/payload/encode-payload.ts';
 import { futureStamp, type EntryHead, type EntryMoment } from './key-memory.ts';
 import type { PendingCommand } from './pending-command.ts';
 

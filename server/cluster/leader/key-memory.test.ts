@@ -6,7 +6,7 @@ import { v7 } from 'uuid';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { LogPayload, RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import { LoggedEntry, decodePayload } from '#server/graph/payload/payload-codec.ts';
+import { LoggedEntry, decodePayload } from '#server/graph/payload/decode-payload.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { Expiry, KeyMemory } from './key-memory.ts';

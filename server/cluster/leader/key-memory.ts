@@ -27,7 +27,7 @@ import type {
   LogPayload,
   UnseenTime,
 } from '#server/graph/payload/log-payload.ts';
-import { encodePayload } from '#server/graph/payload/payload-codec.ts';
+import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import type { Clock } from '../clock.ts';
 import { RecentKeys } from './recent-keys.ts';
 

@@ -7,7 +7,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
 import type { LogPayload } from '#server/graph/payload/log-payload.ts';
-import { LoggedEntry } from '#server/graph/payload/payload-codec.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { AppliedProgress } from '../read-view/applier.ts';

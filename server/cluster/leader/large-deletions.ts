@@ -8,7 +8,7 @@ import { triggerDeletionStep } from '#server/graph/evaluation/evaluate.ts';
 import { deletionStep, ownDeletionKey } from '#server/graph/evaluation/large-deletion.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
-import { encodePayload } from '#server/graph/payload/payload-codec.ts';
+import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { Fills } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';

@@ -11,7 +11,8 @@ import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } 
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
-import { LoggedEntry, encodePayload } from '#server/graph/payload/payload-codec.ts';
+import { encodePayload } from '#server/graph/payload/encode-payload.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { AppliedProgress } from '../read-view/applier.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
 import type { Fills } from '../read-view/fills.ts';

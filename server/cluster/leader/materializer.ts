@@ -4,7 +4,7 @@ import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import { assert, AssertionFailed } from '#server/graph/errors.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
 import { sizeOfPayload, type AppliedEntry } from '#server/graph/payload/log-payload.ts';
-import { LoggedEntry } from '#server/graph/payload/payload-codec.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { recoverSteps } from '#server/graph/cluster-identity.ts';
 import { StoreError, type GraphStore, type MaterializedMark } from '#server/graph/store-port.ts';
 import type { NodeCore } from '../node-core.ts';

@@ -13,7 +13,7 @@ import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { idsPerEntryMax, type EntityId, type EntityType } from '#server/graph/identifiers.ts';
 import { jsonEqual } from '#server/graph/json.ts';
 import { keyChangeEntitiesMax, putKeys, removeKeys } from '#server/graph/evaluation/unique-keys.ts';
-import { encodePayload } from '#server/graph/payload/payload-codec.ts';
+import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import {
   recordDefaults,
   recordTypes,

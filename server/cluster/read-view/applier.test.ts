@@ -5,7 +5,7 @@ import { LastTouched } from '#server/cache/last-touched.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { Effect, LogPayload, ScannedEntry } from '#server/graph/payload/log-payload.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
-import { encodePayload } from '#server/graph/payload/payload-codec.ts';
+import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { Applier } from './applier.ts';
 
@@ -96,8 +96,8 @@ test('what an old entry expires or deletes is found', async () => {
   const expiry: LogPayload = { kind: 'expiry', time: 3, leader, before: 2 };
   await bench.commit([count(1), gone, expiry]);
   expect(bench.noted.map(({ payload }) => payload)).toMatchObject([
-    { time: 1, records: [{ key: 'key-1', isHeard: false }] },
-    { time: 2, records: [{ key: 'key-2', isHeard: true }] },
+    { time: 1, records: [{ key: 'key-1', reachesBeyondCache: false }] },
+    { time: 2, records: [{ key: 'key-2', reachesBeyondCache: true }] },
     expiry,
   ]);
   expect([bench.cache.tail.outcome('key-1'), bench.cache.tail.outcome('key-2')?.index]).toEqual([undefined, 2]);

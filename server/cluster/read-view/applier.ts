@@ -2,7 +2,7 @@ import type { Entry, SnapshotMark } from '#consensus/core/types.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, TimeMs } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, ScannedEntry } from '#server/graph/payload/log-payload.ts';
-import { LoggedEntry } from '#server/graph/payload/payload-codec.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import { touchDependencies } from '#server/graph/dependencies.ts';
@@ -51,7 +51,7 @@ export type OnEntry = (entry: AppliedEntry, scanned: ScannedEntry, bytes: EntryB
 
 /** Whether the entry holds something that parts of the node must read as a whole: a new schema, or a large deletion. */
 export function isReadByParts({ payload }: ScannedEntry): boolean {
-  return payload?.kind === 'mutations' && payload.records.some((record) => record.isHeard);
+  return payload?.kind === 'mutations' && payload.records.some((record) => record.reachesBeyondCache);
 }
 
 /**

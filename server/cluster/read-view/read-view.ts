@@ -199,7 +199,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
 
   #onEntry(forMember: OnEntry, entry: Parameters<OnEntry>): void {
     const [applied, scanned] = entry;
-    this.schema.onApplied(applied, { isHeard: isReadByParts(scanned) });
+    this.schema.onApplied(applied, { reachesBeyondCache: isReadByParts(scanned) });
     forMember(...entry);
     this.#feed.onApplied();
     this.#preloader?.onApplied();

@@ -160,9 +160,9 @@ export class SchemaWatch {
     ];
   }
 
-  /** `isHeard`: the entry may hold a new schema. */
-  onApplied(entry: AppliedEntry, { isHeard }: { readonly isHeard: boolean }): void {
-    if (!isHeard && this.#conflicting.size === 0) return;
+  /** `reachesBeyondCache`: the entry may hold a new schema. */
+  onApplied(entry: AppliedEntry, { reachesBeyondCache }: { readonly reachesBeyondCache: boolean }): void {
+    if (!reachesBeyondCache && this.#conflicting.size === 0) return;
     const { payload } = entry;
     if (payload?.kind !== 'mutations') return;
     for (const { effects } of payload.records) for (const effect of effects) this.#onEffect(effect);

@@ -3,7 +3,7 @@ import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import { typesIn, type Declarations } from '#server/graph/declarations.ts';
 import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, CommandRecord, LogPayload } from '#server/graph/payload/log-payload.ts';
-import { decodePayload, countRecords } from '#server/graph/payload/payload-codec.ts';
+import { decodePayload, countRecords } from '#server/graph/payload/decode-payload.ts';
 import { schemaEntityId } from '#server/graph/stored-schema.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { NodeCore } from '../node-core.ts';

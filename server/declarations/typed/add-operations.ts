@@ -3,11 +3,12 @@ import { GraphQLError, Kind, parse, type DefinitionNode, type ObjectTypeDefiniti
 import { directiveOf, directiveText, locatedAt } from '../type-nodes.ts';
 import { aggregateOf, aggregateText } from './aggregates.ts';
 import { associationInputText } from './association-properties.ts';
-import { entityTypes, operationsOf, searchFieldText, type EntityOperations } from './entity-operations.ts';
+import { entityTypes, operationsOf, type EntityOperations } from './entity-operations.ts';
 import { filterTexts } from './filters.ts';
 import { createFieldText, inputFields, updateFieldText } from './input-fields.ts';
 import { matchingOf, matchingText } from './matching.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
+import { searchFieldText } from './search-field.ts';
 
 const keyText = `
   "Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See \`Mutation\`."

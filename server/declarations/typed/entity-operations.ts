@@ -140,61 +140,6 @@ function namedTypeOf(field: FieldDefinitionNode | undefined): string | undefined
   return field && namedType(field.type).name.value;
 }
 
-/** The query that finds entities by words, such as `searchPhotos`. An entity type has one if it has a property with `@search`. */
-
-/** The field of Query; null if no property is searched. The same before and after it is added to the schema. */
-export function searchFieldOf(
-  entity: ObjectTypeDefinitionNode,
-  { type, all, connection }: EntityOperations,
-  known: KnownDefinitions,
-): string | null {
-  if (!(entity.fields ?? []).some(isSearchable)) return null;
-  const nameOf = (stem: string): string => `search${capitalized(stem === type ? all : stem)}`;
-  return nameFor(type, nameOf, (name) => {
-    const field = known.field('Query', name);
-    return field === undefined || namedType(field.type).name.value === connection;
-  });
-}
-
-/** Its definition; empty if there is none. */
-export function searchFieldText(
-  entity: ObjectTypeDefinitionNode,
-  operations: EntityOperations,
-  { known, filter }: { readonly known: KnownDefinitions; readonly filter: string },
-): string {
-  const name = searchFieldOf(entity, operations, known);
-  if (name === null) return '';
-  const searched = (entity.fields ?? []).filter(isSearchable).map((field) => `\`${field.name.value}\``);
-  const names = [searched.slice(0, -1).join(', '), searched.at(-1)].filter(Boolean).join(' and ');
-  return `
-    """
-    Entities of the type ${operations.type} that have all words of a text in ${names}, each at least by its beginning or as a part of a longer word.
-    Accents, case and other ways to type a letter do not matter. Those with the very words come first, those with a typing error in one of
-    them last.
-    \`totalCount\` is null if there are more than 10,000. Read from the database.
-    """
-    ${name}(
-      "One or more words, or the beginnings of words."
-      text: String!
-      "The size of the page: 20 by default, at most 1,000."
-      first: Int
-      "The cursor after which the page starts."
-      after: String
-      "Only entities that meet all of these conditions."
-      where: ${filter}
-    ): ${operations.connection}`;
-}
-
-/** Other uses of the directive are contradictions, which the server reports. */
-function isSearchable(field: FieldDefinitionNode): boolean {
-  const { type } = field;
-  const item = type.kind === Kind.NON_NULL_TYPE ? type.type : type;
-  const isList = item.kind === Kind.LIST_TYPE;
-  return directiveOf(field, 'search') !== undefined && namedType(isList ? item.type : item).name.value === 'String';
-}
-
-/** The words that make up the names of queries and mutations. The SDL can replace them: `@entity(singular:, plural:)`. */
-
 /** `Photo` becomes `photo`, `URL` becomes `url`, and `HTTPRoute` becomes `httpRoute`. */
 export function fieldNameOf(type: string): string {
   return type.replace(/^[A-Z]+(?=[A-Z][a-z]|[^A-Za-z]|$)|^[A-Z]/, (capitals) => capitals.toLowerCase());

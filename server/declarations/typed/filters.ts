@@ -179,7 +179,7 @@ export function indexedFields({ fields = [] }: ObjectTypeDefinitionNode, known: 
   return fields.filter((field) => isFilterable(field, known));
 }
 
-/** Other uses of the directive are contradictions, which the server reports. */
+/** Other uses of the directive are errors, which the server reports. */
 function isFilterable(field: FieldDefinitionNode, known: KnownDefinitions): boolean {
   const { type } = field;
   const isList = (type.kind === Kind.NON_NULL_TYPE ? type.type : type).kind === Kind.LIST_TYPE;

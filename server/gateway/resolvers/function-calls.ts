@@ -1,6 +1,6 @@
 /** The resolvers of the mutations that an app declares itself. Its functions carry them out, at the leader (`server/functions`). */
 import { Kind, print, type FieldDefinitionNode, type TypeNode } from 'graphql';
-import { memberTypes } from '#server/declarations/expand-entities.ts';
+import { memberTypes } from '#server/declarations/expand-interfaces.ts';
 import { directiveOf } from '#server/declarations/type-nodes.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { GraphError } from '#server/graph/errors.ts';

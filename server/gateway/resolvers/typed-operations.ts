@@ -4,10 +4,11 @@
  */
 import type { DeleteInput, AssociationListChanges } from '#schema/generated/server.ts';
 import { aggregateOf } from '#server/declarations/typed/aggregates.ts';
-import { allOperations, searchFieldOf, type EntityOperations } from '#server/declarations/typed/entity-operations.ts';
+import { allOperations, type EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import { inputFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { matchingOf, type Matching } from '#server/declarations/typed/matching.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+import { searchFieldOf } from '#server/declarations/typed/search-field.ts';
 import { keySpaces } from '#server/graph/declarations.ts';
 import type {
   AssociationDeclaration,

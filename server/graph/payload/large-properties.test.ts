@@ -10,7 +10,8 @@ import {
   withoutProperties,
 } from './large-properties.ts';
 import type { LogPayload } from './log-payload.ts';
-import { decodePayload, encodePayload } from './payload-codec.ts';
+import { encodePayload } from './encode-payload.ts';
+import { decodePayload } from './decode-payload.ts';
 
 const index = 7 as LogIndex;
 const properties = { list: Array.from({ length: eagerCharactersMax }, () => ({})), text: 'line\n"𝄞", [{' };

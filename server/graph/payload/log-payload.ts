@@ -44,10 +44,10 @@ export interface UnseenTime {
  * `server/cluster/leader/key-memory.ts`.
  */
 export interface KeyTimes {
-  /** Upper bound of the stamps (the times in UUIDv7 keys) that were forgotten: no key with a later stamp ever was. */
+  /** Upper bound of the timestamps (of UUIDv7 keys) that were forgotten: no key with a later timestamp ever was. */
   readonly forgottenUntil: TimeMs;
   /**
-   * Upper bound of the stamps from fast clocks: no entry holds a key with a later stamp that is ahead of the entry by more than clocks may
+   * Upper bound of the timestamps from fast clocks: no entry holds a key with a later timestamp that is ahead of the entry by more than clocks may
    * differ.
    */
   readonly futureUntil: TimeMs;
@@ -58,7 +58,7 @@ interface Dated {
   /** Log time. Never earlier than that of the previous entry. */
   readonly time: TimeMs;
   readonly leader: NodeId;
-  /** For this entry and all before it. Missing in entries of versions that did not have key times. */
+  /** For this entry and all before it. For stored data of 0.1.0: it may be missing. */
   readonly keyTimes?: KeyTimes;
 }
 
@@ -76,16 +76,16 @@ export type ScannedPayload = PayloadOf<ScannedRecord>;
 export interface ScannedRecord {
   readonly key: string;
   /** Offset of the record in the bytes of the entry. */
-  readonly place: number;
+  readonly offset: number;
   readonly effects: readonly ScannedEffect[];
   /** Other parts than the cache need the record: it removes an entity, marks one for a large deletion, or changes the schema. */
-  readonly isHeard: boolean;
+  readonly reachesBeyondCache: boolean;
 }
 
 export interface ScannedEffect {
   readonly head: EffectHead;
   /** Offset of the effect in the bytes of the entry. A record may hold thousands of them. */
-  readonly place: number;
+  readonly offset: number;
 }
 
 /** An entry of the log as the graph sees it. `payload` null: a configuration or the start of a leader, which change no graph. */

@@ -142,13 +142,13 @@ export class PackedReader {
   #unsigned(length: number): number {
     const start = this.#pass(length);
     let value = 0;
-    for (let place = start; place < this.at; place++) value = value * 256 + (this.bytes[place] ?? 0);
+    for (let offset = start; offset < this.at; offset++) value = value * 256 + (this.bytes[offset] ?? 0);
     return value;
   }
 
   #double(): number {
     const start = this.#pass(8);
-    for (let place = 0; place < 8; place++) eightBytes.setUint8(place, this.bytes[start + place] ?? 0);
+    for (let offset = 0; offset < 8; offset++) eightBytes.setUint8(offset, this.bytes[start + offset] ?? 0);
     const value = eightBytes.getFloat64(0);
     if (!Number.isFinite(value)) throw new Error(`a number was expected, and ${value} found`);
     return value;
@@ -176,8 +176,8 @@ export class PackedWriter {
     this.#length = length;
   }
 
-  copyTo(target: Uint8Array, place: number): void {
-    target.set(this.#bytes.subarray(0, this.#length), place);
+  copyTo(target: Uint8Array, offset: number): void {
+    target.set(this.#bytes.subarray(0, this.#length), offset);
   }
 
   /** The head of an array. Its values follow. */
@@ -322,19 +322,19 @@ for (const [value, digit] of Array.from('0123456789abcdef').entries()) digits[di
 
 const uuidLength = 36;
 const dash = '-'.charCodeAt(0);
-const isDashPlace = (place: number): boolean => place === 8 || place === 13 || place === 18 || place === 23;
+const isDashAt = (offset: number): boolean => offset === 8 || offset === 13 || offset === 18 || offset === 23;
 
 /** Writes the 16 bytes of a UUID at `at`. Returns false if the text is not a UUID in lower case. The bytes there are then undefined. */
 export function writeUuid(text: string, bytes: Uint8Array, at: number): boolean {
   if (text.length !== uuidLength) return false;
   let length = at;
-  for (let place = 0; place < uuidLength; place += 2) {
-    if (isDashPlace(place)) {
-      if (text.charCodeAt(place) !== dash) return false;
-      place += 1;
+  for (let offset = 0; offset < uuidLength; offset += 2) {
+    if (isDashAt(offset)) {
+      if (text.charCodeAt(offset) !== dash) return false;
+      offset += 1;
     }
-    const high = digits[text.charCodeAt(place)] ?? -1;
-    const low = digits[text.charCodeAt(place + 1)] ?? -1;
+    const high = digits[text.charCodeAt(offset)] ?? -1;
+    const low = digits[text.charCodeAt(offset + 1)] ?? -1;
     if (high < 0 || low < 0) return false;
     bytes[length] = high * 16 + low;
     length += 1;
@@ -342,11 +342,11 @@ export function writeUuid(text: string, bytes: Uint8Array, at: number): boolean 
   return true;
 }
 
-/** The text of the UUID whose 16 bytes begin at `place`. */
-export function uuidAt(bytes: Uint8Array, place: number): string {
+/** The text of the UUID whose 16 bytes begin at `offset`. */
+export function uuidAt(bytes: Uint8Array, offset: number): string {
   let written = 0;
-  for (let at = place; at < place + 16; at++) {
-    if (isDashPlace(written)) written += 1;
+  for (let at = offset; at < offset + 16; at++) {
+    if (isDashAt(written)) written += 1;
     const byte = bytes[at] ?? 0;
     uuidText[written] = digitCodes[byte >>> 4] ?? 0;
     uuidText[written + 1] = digitCodes[byte & 15] ?? 0;

@@ -1,5 +1,6 @@
 import type { AppliedEntry } from '../payload/log-payload.ts';
-import { LoggedEntry, encodePayload } from '../payload/payload-codec.ts';
+import { encodePayload } from '../payload/encode-payload.ts';
+import { LoggedEntry } from '../payload/decode-payload.ts';
 
 /** The entry as a node reads it from its log. */
 export function logged({ index, term, payload }: AppliedEntry): LoggedEntry {

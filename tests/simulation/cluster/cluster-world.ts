@@ -1,7 +1,7 @@
 import type { Entry, NodeId } from '#consensus/core/types.ts';
 import { SimulatedDisk } from '#consensus/storage/testing/simulated-disk.ts';
 import { readFillAnswer, readFillRequest } from '#server/cluster/protocol/fill-protocol.ts';
-import { LoggedEntry } from '#server/graph/payload/payload-codec.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';

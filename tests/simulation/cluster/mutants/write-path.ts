@@ -13,8 +13,8 @@ export const writePathMutants: readonly Mutant[] = [
     checker: 'exactly once',
     source: thesisClients,
     file: 'server/graph/dependencies.ts',
-    find: 'onTouch(ofMutation(key), recorded, place);',
-    replace: 'void place;',
+    find: 'onTouch(ofMutation(key), recorded, offset);',
+    replace: 'void offset;',
   }),
   mutant({
     name: 'idempotency looked up only before the wait',

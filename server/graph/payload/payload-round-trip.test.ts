@@ -3,19 +3,20 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { v7 } from 'uuid';
-import type { JsonValue, Properties } from '#server/graph/entity.ts';
-import { AssertionFailed, errorCodes } from '#server/graph/errors.ts';
-import type { EntityId, LogIndex, NodeId } from '#server/graph/identifiers.ts';
-import { schemaEntityId } from '#server/graph/stored-schema.ts';
+import type { JsonValue, Properties } from '../entity.ts';
+import { AssertionFailed, errorCodes } from '../errors.ts';
+import type { EntityId, LogIndex, NodeId } from '../identifiers.ts';
+import { schemaEntityId } from '../stored-schema.ts';
 import type { Effect, CommandRecord, LogPayload, Outcome } from './log-payload.ts';
-import { decodeEffect, decodeHead, decodePayload, decodeRecord, encodePayload, scanPayload } from './payload-codec.ts';
+import { encodePayload } from './encode-payload.ts';
+import { decodeEffect, decodeHead, decodePayload, decodeRecord, scanPayload } from './decode-payload.ts';
 
 const index = 88_234 as LogIndex;
 const time = 1_790_000_000_000;
 const leader = 'n1' as NodeId;
 
 const id = fc.oneof(
-  fc.nat(4_095).map((place) => (index * 4_096 + place) as EntityId),
+  fc.nat(4_095).map((offset) => (index * 4_096 + offset) as EntityId),
   fc.nat(2 ** 31 - 1).map((n) => (n * 4_096) as EntityId),
 );
 const type = fc.constantFrom('User', 'Status', 'friend', 'likes');
@@ -134,7 +135,7 @@ function friendships(count: number): LogPayload {
 }
 
 /** Whether the effect removes an entity, marks one for a large deletion, or changes the schema. */
-function isHeard(effect: Effect): boolean {
+function reachesBeyondCache(effect: Effect): boolean {
   if (effect.kind !== 'entity-put') return effect.kind === 'entity-removed';
   return effect.entity.deletingKey !== null || effect.entity.id === schemaEntityId;
 }
@@ -157,12 +158,12 @@ describe('a payload', () => {
         if (written.kind !== 'mutations' || scanned.kind !== 'mutations') return;
         expect({ ...scanned, records: written.records }).toEqual(written);
         const head = decodeHead(bytes);
-        const read = scanned.records.map(({ key, place, effects }) => {
-          const { record } = decodeRecord(bytes, { index, place });
+        const read = scanned.records.map(({ key, offset, effects }) => {
+          const { record } = decodeRecord(bytes, { index, offset });
           expect(record.key).toBe(key);
           return {
             ...record,
-            effects: effects.map((effect) => decodeEffect(bytes, { index, head, place: effect.place })),
+            effects: effects.map((effect) => decodeEffect(bytes, { index, head, offset: effect.offset })),
           };
         });
         expect(read).toEqual(written.records);
@@ -178,7 +179,7 @@ describe('a payload', () => {
         records.forEach(({ effects }, nth) => {
           // A head is a part of its effect.
           expect(effects).toMatchObject(found[nth]?.effects.map(({ head }) => head) ?? [null]);
-          expect(found[nth]?.isHeard).toBe(effects.some(isHeard));
+          expect(found[nth]?.reachesBeyondCache).toBe(effects.some(reachesBeyondCache));
         });
       }),
     );

@@ -1,14 +1,12 @@
 /**
- * Converts a LogPayload to the data of an entry and back. The log, every link and every node's memory hold these bytes, so fields are
- * identified by position, not by name: a version byte, then one msgpack array. Values that an entry repeats are left out: its own time and
- * index, and the ids that it creates. Names of types are stored once, in a table.
- *
- * Properties are stored as JSON text, so they come back exactly as they were, including names such as `__proto__`.
+ * Reads the format of `encode-payload.ts` in place, without the arrays that the bytes describe. Every node scans every entry, and decodes only
+ * those records and effects that it needs. Both check the type of every value that they read.
  */
 import { assert, errorCodes } from '../errors.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type TimeMs, type Term } from '../identifiers.ts';
 import type { Association } from '../entity.ts';
-import { noProperties, propertiesJson, withProperties } from './large-properties.ts';
+import { payloadVersion } from './encode-payload.ts';
+import { noProperties, withProperties } from './large-properties.ts';
 import { schemaEntityId } from '../stored-schema.ts';
 import type {
   Effect,
@@ -24,120 +22,7 @@ import type {
   ScannedRecord,
   AppliedEntry,
 } from './log-payload.ts';
-import { PackedReader, PackedWriter } from './msgpack.ts';
-
-/** To be raised when older nodes could not read what newer ones write. */
-const payloadVersion = 1;
-
-/** Values that all records of an entry share. */
-interface WrittenEntry {
-  readonly index: LogIndex;
-  readonly time: TimeMs;
-  /** Names of entity and association types, in the order they were met. */
-  readonly types: Map<string, number>;
-}
-
-/** Collects the records of an entry, so that its size is known before it is finished. */
-export class PayloadEncoder {
-  readonly #context: WrittenEntry;
-  readonly #leader: string;
-  /** The records that were added, and perhaps one more that was packed. */
-  readonly #records = new PackedWriter();
-  #count = 0;
-  #bytes = 0;
-
-  constructor(entry: { readonly index: LogIndex; readonly time: TimeMs; readonly leader: string }) {
-    this.#context = { index: entry.index, time: entry.time, types: new Map() };
-    this.#leader = entry.leader;
-  }
-
-  /** Bytes so far, without the few bytes of the head. */
-  get bytes(): number {
-    return this.#bytes;
-  }
-
-  /** Encodes a record for this entry and returns its size. `add` puts it into the entry; otherwise the next one takes its place. */
-  pack({ key, hash, outcome, effects }: CommandRecord): number {
-    const writer = this.#records;
-    writer.cut(this.#bytes);
-    writer.enclosed(() => {
-      writer.list(outcome.client === undefined ? 4 : 5);
-      if (!writer.uuid(key)) writer.text(key);
-      // A hash is stored as the bytes that it encodes; any other text is stored as it is.
-      if (hashForm.test(hash)) writer.base64url(hash);
-      else writer.text(hash);
-      writeOutcome(writer, outcome, this.#context);
-      writer.list(effects.length);
-      for (const effect of effects) writeEffect(writer, effect, this.#context);
-      // Earlier versions read the first four fields and ignore this one.
-      if (outcome.client !== undefined) writer.text(outcome.client);
-    });
-    return writer.length - this.#bytes;
-  }
-
-  /** Adds the record that was packed last. */
-  add(): void {
-    this.#bytes = this.#records.length;
-    this.#count += 1;
-  }
-
-  finish(keyTimes?: KeyTimes): Uint8Array {
-    const { time, types } = this.#context;
-    const head = new PackedWriter();
-    head.list(keyTimes === undefined ? 5 : 6);
-    writeHead(head, { kind: 'mutations', time, leader: this.#leader });
-    head.list(types.size);
-    for (const type of types.keys()) head.text(type);
-    head.list(this.#count);
-    this.#records.cut(this.#bytes);
-    if (keyTimes !== undefined) writeKeyTimes(this.#records, keyTimes);
-    return withVersion(head, this.#records);
-  }
-}
-
-export function encodePayload(payload: LogPayload, index: LogIndex): Uint8Array {
-  if (payload.kind === 'expiry') {
-    const { before, keyTimes } = payload;
-    const writer = new PackedWriter();
-    writer.list(keyTimes === undefined ? 4 : 5);
-    writeHead(writer, payload);
-    writer.number(before);
-    if (keyTimes !== undefined) writeKeyTimes(writer, keyTimes);
-    return withVersion(writer);
-  }
-  const encoder = new PayloadEncoder({ index, time: payload.time, leader: payload.leader });
-  for (const record of payload.records) {
-    encoder.pack(record);
-    encoder.add();
-  }
-  return encoder.finish(payload.keyTimes);
-}
-
-function writeHead(
-  writer: PackedWriter,
-  { kind, time, leader }: Pick<LogPayload, 'kind' | 'time'> & { readonly leader: string },
-): void {
-  writer.text(kind);
-  writer.number(time);
-  writer.text(leader);
-}
-
-/** The key times come last, so that versions that do not know them can read everything before. */
-function writeKeyTimes(writer: PackedWriter, { forgottenUntil, futureUntil, unseen }: KeyTimes): void {
-  writer.list(5);
-  for (const time of [forgottenUntil, futureUntil, unseen.since, unseen.ms, unseen.msBefore]) writer.number(time);
-}
-
-function withVersion(...parts: readonly PackedWriter[]): Uint8Array {
-  const bytes = new Uint8Array(parts.reduce((length, part) => length + part.length, 1));
-  bytes[0] = payloadVersion;
-  let place = 1;
-  for (const part of parts) {
-    part.copyTo(bytes, place);
-    place += part.length;
-  }
-  return bytes;
-}
+import { PackedReader } from './msgpack.ts';
 
 /** Throws AssertionFailed on anything that `encodePayload` of this version does not write: a corrupt entry must not be applied. */
 export function decodePayload(bytes: Uint8Array, index: LogIndex): LogPayload {
@@ -188,21 +73,21 @@ function readHead(reader: PackedReader): PayloadHead & { readonly fields: number
   return { fields, kind, time, leader, types: kind === 'mutations' ? reader.each(() => reader.text()) : [] };
 }
 
-/** Decodes one record of an entry that was read and checked before. `place`: the record's offset, as `scanPayload` reports it. */
+/** Decodes one record of an entry that was read and checked before. `offset`: as `scanPayload` reports it. */
 export function decodeRecord(
   bytes: Uint8Array,
-  { index, place }: { readonly index: LogIndex; readonly place: number },
+  { index, offset }: { readonly index: LogIndex; readonly offset: number },
 ): PayloadHead & { readonly record: CommandRecord } {
   const head = decodeHead(bytes);
-  return { ...head, record: readRecord(new PackedReader(bytes, place), { index, ...head }) };
+  return { ...head, record: readRecord(new PackedReader(bytes, offset), { index, ...head }) };
 }
 
-/** Decodes one effect. `head`: of the same entry. `place`: the effect's offset in the bytes, as `scanPayload` reports it. */
+/** Decodes one effect. `head`: of the same entry. `offset`: as `scanPayload` reports it. */
 export function decodeEffect(
   bytes: Uint8Array,
-  { index, head, place }: { readonly index: LogIndex; readonly head: PayloadHead; readonly place: number },
+  { index, head, offset }: { readonly index: LogIndex; readonly head: PayloadHead; readonly offset: number },
 ): Effect {
-  return readEffect(new PackedReader(bytes, place), { index, time: head.time, types: head.types });
+  return readEffect(new PackedReader(bytes, offset), { index, time: head.time, types: head.types });
 }
 
 /** The number of mutations in an entry that is not applied yet; null for an entry of another kind. Never throws. */
@@ -221,119 +106,6 @@ export function countRecords(bytes: Uint8Array): number | null {
 
 /** The body begins after the version byte. */
 const headAt = 1;
-
-const hashForm = /^[A-Za-z0-9_-]{42}[AEIMQUYcgkosw048]$/;
-
-/** An id that the entry itself creates is stored as -1 minus its place in the entry; any other id is stored as it is. */
-function writeId(writer: PackedWriter, id: EntityId, context: WrittenEntry): void {
-  const place = id - context.index * idsPerEntryMax;
-  writer.number(place >= 0 && place < idsPerEntryMax ? -1 - place : id);
-}
-
-function writeType(writer: PackedWriter, type: string, { types }: WrittenEntry): void {
-  let place = types.get(type);
-  if (place === undefined) {
-    place = types.size;
-    types.set(type, place);
-  }
-  writer.number(place);
-}
-
-function writeOutcome(writer: PackedWriter, outcome: Outcome, context: WrittenEntry): void {
-  switch (outcome.kind) {
-    case 'done':
-      writer.tagged(1 + 3 * outcome.results.length, 0);
-      for (const { id, changed, type = null } of outcome.results) {
-        if (id === null) writer.null();
-        else writeId(writer, id, context);
-        writer.flag(changed);
-        if (type === null) writer.null();
-        else writeType(writer, type, context);
-      }
-      return;
-    case 'refused':
-      writer.tagged(3, 1);
-      writer.text(outcome.code);
-      return writer.text(outcome.message);
-    case 'pending':
-      writer.list(1);
-      return writer.number(2);
-  }
-}
-
-/** Null stands for the entry's own time or index. */
-function writeUnlessSame(writer: PackedWriter, value: number, own: number): void {
-  if (value === own) writer.null();
-  else writer.number(value);
-}
-
-function writeEffect(writer: PackedWriter, effect: Effect, context: WrittenEntry): void {
-  switch (effect.kind) {
-    case 'entity-put': {
-      const { entity } = effect;
-      writer.tagged(9, 0);
-      writeId(writer, entity.id, context);
-      writeType(writer, entity.type, context);
-      writer.flag(effect.created);
-      writeUnlessSame(writer, entity.createdAt, context.time);
-      writeUnlessSame(writer, entity.updatedAt, context.time);
-      writeUnlessSame(writer, entity.version, context.index);
-      if (entity.deletingKey === null) writer.null();
-      else writer.text(entity.deletingKey);
-      return writer.text(propertiesJson(entity));
-    }
-    case 'entity-removed':
-      writer.tagged(3, 1);
-      writeId(writer, effect.id, context);
-      return writeType(writer, effect.type, context);
-    case 'key-put':
-      writer.tagged(4, 2);
-      writeType(writer, effect.type, context);
-      writer.text(effect.key);
-      return writeId(writer, effect.id, context);
-    case 'key-removed':
-      writer.tagged(3, 3);
-      writeType(writer, effect.type, context);
-      return writer.text(effect.key);
-    case 'association-put':
-      return writeAssociationPut(writer, effect, context);
-    case 'association-removed':
-      writer.tagged(4, 5);
-      writeId(writer, effect.from, context);
-      writeType(writer, effect.type, context);
-      return writeId(writer, effect.to, context);
-    case 'count-put':
-      writer.tagged(4, 6);
-      writeId(writer, effect.from, context);
-      writeType(writer, effect.type, context);
-      return writer.number(effect.count);
-  }
-}
-
-function writeAssociationPut(
-  writer: PackedWriter,
-  { association, created }: Extract<Effect, { kind: 'association-put' }>,
-  context: WrittenEntry,
-): void {
-  const { from, type, to, time, version } = association;
-  const properties = propertiesJson(association);
-  const isPlain = time === context.time && version === context.index && properties === '{}';
-  writer.tagged(isPlain ? 5 : 8, 4);
-  writeId(writer, from, context);
-  writeType(writer, type, context);
-  writeId(writer, to, context);
-  if (created === undefined) writer.null();
-  else writer.flag(created);
-  if (isPlain) return;
-  writeUnlessSame(writer, time, context.time);
-  writeUnlessSame(writer, version, context.index);
-  writer.text(properties);
-}
-
-/**
- * The reading half of the payload codec. It reads the bytes in place, without the arrays that they describe. Every node scans every entry,
- * and decodes only those records and effects that it needs. Both check the type of every value that they read.
- */
 
 /** Values of an entry that all its records share. */
 type EntryContext = Pick<PayloadHead, 'time' | 'types'> & { readonly index: LogIndex };
@@ -357,7 +129,7 @@ function readPayload<Record>(
   return payload;
 }
 
-/** Reads the last `fields` of an entry: the key times, and what later versions may add. Entries of early versions have none. */
+/** Reads the last `fields` of an entry: the key times, and what later versions may add. For stored data of 0.1.0: there may be none. */
 function readKeyTimes(reader: PackedReader, fields: number): { readonly keyTimes?: KeyTimes } {
   if (fields === 0) return {};
   const [forgottenUntil = 0, futureUntil = 0, since = 0, ms = 0, msBefore = 0] = reader.each(() => reader.number());
@@ -391,33 +163,33 @@ function readKey(reader: PackedReader): string {
  * has cached, and only those are decoded.
  */
 function scanRecord(reader: PackedReader, context: EntryContext): ScannedRecord {
-  const place = reader.at;
+  const offset = reader.at;
   const length = reader.length();
   const end = reader.at + length;
   const fields = reader.list();
   const key = readKey(reader);
   // The hash of the command, and the outcome.
   reader.skipMany(2);
-  let isHeard = false;
+  let reachesBeyondCache = false;
   const effects = reader.each((): ScannedEffect => {
-    const place = reader.at;
+    const offset = reader.at;
     const fields = reader.list();
     const head = readEffectHead(reader, context);
     let read = headFields[head.kind];
-    if (head.kind === 'entity-removed') isHeard = true;
+    if (head.kind === 'entity-removed') reachesBeyondCache = true;
     if (head.kind === 'entity-put') {
       // Two times and the version come before the mark of a large deletion.
       reader.skipMany(3);
-      if (!reader.isNothing() || head.entity.id === schemaEntityId) isHeard = true;
+      if (!reader.isNothing() || head.entity.id === schemaEntityId) reachesBeyondCache = true;
       read += 4;
     }
     reader.skipRest(fields, read);
-    return { place, head };
+    return { offset, head };
   });
   // The client that chose the key, if it is recorded.
   reader.skipRest(fields, 4);
   if (reader.at !== end) throw new Error(`a record ends at ${reader.at} instead of ${end}`);
-  return { key, place, effects, isHeard };
+  return { key, offset, effects, reachesBeyondCache };
 }
 
 /** The first field of an outcome or an effect is its kind. */
@@ -537,7 +309,7 @@ function readEdge(reader: PackedReader, context: EntryContext): Pick<Association
   return { from: readId(reader, context), type: readType(reader, context), to: readId(reader, context) };
 }
 
-/** An id that the entry itself creates is stored as -1 minus its place in the entry. */
+/** An id that the entry itself creates is stored as -1 minus its position in the entry. */
 function readId(reader: PackedReader, context: Pick<EntryContext, 'index'>): EntityId {
   const id = reader.number();
   if (!Number.isSafeInteger(id) || id < -idsPerEntryMax) throw new Error(`id ${id}`);
@@ -545,9 +317,9 @@ function readId(reader: PackedReader, context: Pick<EntryContext, 'index'>): Ent
 }
 
 function readType(reader: PackedReader, { types }: EntryContext): string {
-  const place = reader.number();
-  const type = types[place];
-  if (type === undefined) throw new Error(`type ${place} of ${types.length}`);
+  const position = reader.number();
+  const type = types[position];
+  if (type === undefined) throw new Error(`type ${position} of ${types.length}`);
   return type;
 }
 

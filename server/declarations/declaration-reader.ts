@@ -1,0 +1,302 @@
+import { Kind, print, valueFromASTUntyped } from 'graphql';
+import type {
+  ASTNode,
+  ConstDirectiveNode,
+  DocumentNode,
+  FieldDefinitionNode,
+  ObjectTypeDefinitionNode,
+  TypeNode,
+} from 'graphql';
+import { memberTypes } from './expand-interfaces.ts';
+import { builtInName } from './later-files.ts';
+import { directiveOf, namedType } from './type-nodes.ts';
+import {
+  propertyKinds,
+  joinTypes,
+  spaceCharactersMax,
+  spaceOf,
+  type ReferenceScalar,
+} from '#server/graph/declarations.ts';
+import type {
+  DeclaredProperties,
+  Declarations,
+  EntityDeclaration,
+  PropertyDeclaration,
+  PropertyKind,
+} from '#server/graph/declarations.ts';
+import { checkName } from '#server/graph/json.ts';
+import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
+import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from './association-claims.ts';
+import { withConstraint } from './property-constraint.ts';
+import { SchemaErrors } from './schema-errors.ts';
+
+/** Reads the entity types, their properties and their associations from the directives. It continues after an error, so that all are found. */
+export class DeclarationReader {
+  /** The name nodes of fields that redefine a field of the interface Entity. */
+  readonly builtIn = new Set<ASTNode>();
+  readonly #errors: SchemaErrors;
+  readonly #scalars: ReadonlyMap<string, ReferenceScalar>;
+  readonly #objects = new Map<string, ObjectTypeDefinitionNode>();
+  readonly #typeNames = new Set<string>(propertyKinds);
+  /** The types that each union and interface stands for. */
+  readonly #members: ReadonlyMap<string, readonly string[]>;
+  /** The names that each enum allows, in the order of their declaration. */
+  readonly #enums = new Map<string, string[]>();
+  /** The fields of the interface Entity, which the expansion has added to every @entity type. */
+  #entityFields: ReadonlyMap<string, FieldDefinitionNode> = new Map();
+
+  constructor(typeDefs: DocumentNode, scalars: ReadonlyMap<string, ReferenceScalar>, errors: SchemaErrors) {
+    this.#scalars = scalars;
+    this.#errors = errors;
+    this.#members = memberTypes(typeDefs.definitions);
+    for (const definition of typeDefs.definitions) {
+      if ('name' in definition && definition.name) this.#typeNames.add(definition.name.value);
+      if (definition.kind === Kind.OBJECT_TYPE_DEFINITION) this.#objects.set(definition.name.value, definition);
+      if (definition.kind === Kind.ENUM_TYPE_DEFINITION || definition.kind === Kind.ENUM_TYPE_EXTENSION) {
+        const values = definition.values?.map(({ name }) => name.value) ?? [];
+        this.#enums.set(definition.name.value, [...(this.#enums.get(definition.name.value) ?? []), ...values]);
+      }
+      if (definition.kind === Kind.INTERFACE_TYPE_DEFINITION && definition.name.value === 'Entity')
+        this.#entityFields = new Map(definition.fields?.map((field) => [field.name.value, field]));
+    }
+  }
+
+  /** The declarations, with the names in the schema and not the stored ones. */
+  read(): Pick<Declarations, 'entities' | 'associations'> {
+    const entities = new Map<string, EntityDeclaration>();
+    const claims: AssociationClaim[] = [];
+    for (const object of this.#objects.values()) {
+      const directive = directiveOf(object, 'entity');
+      if (directive === undefined) continue;
+      this.#checkNames(object);
+      entities.set(object.name.value, this.#entityOf(object, directive));
+      for (const field of object.fields ?? []) claims.push(...this.#claimsOf(object, field));
+    }
+    const associations = joinClaims(claims, this.#errors);
+    for (const claim of claims) refuseSameIndexes(claim, { entities, associations }, this.#errors);
+    return { entities, associations };
+  }
+
+  /** Rejects fields that redefine one of the interface. An unchanged repetition is valid GraphQL; the expansion has already removed it. */
+  #checkNames(object: ObjectTypeDefinitionNode): void {
+    for (const field of object.fields ?? []) {
+      const name = field.name.value;
+      const own = this.#entityFields.get(name);
+      if (own === undefined || own === field) continue;
+      this.builtIn.add(field.name);
+      this.#errors.add(
+        field,
+        `${object.name.value}.${name} has the name of a field that every entity has (${print(own.type)}): give it another name`,
+      );
+    }
+  }
+
+  /** Whether the field holds a property: it belongs to this type only, and has neither arguments nor an association. */
+  #isProperty(field: FieldDefinitionNode): boolean {
+    return (
+      !this.#entityFields.has(field.name.value) &&
+      directiveOf(field, 'association') === undefined &&
+      directiveOf(field, 'propertiesOf') === undefined &&
+      (field.arguments ?? []).length === 0
+    );
+  }
+
+  #entityOf(object: ObjectTypeDefinitionNode, directive: ConstDirectiveNode): EntityDeclaration {
+    const properties = new Map<string, PropertyDeclaration>();
+    for (const field of object.fields ?? []) {
+      const own = withConstraint(field, this.#isProperty(field) ? this.#propertyOf(field) : null, this.#errors);
+      const property = withSearch(field, own, this.#errors);
+      if (property !== null) properties.set(field.name.value, property);
+    }
+    const key = this.#textArgument(directive, 'key');
+    if (key !== null) {
+      const property = properties.get(key);
+      if (property?.kind !== 'String' || property.list || !property.required || property.values !== undefined)
+        this.#errors.add(directive, `the key ${key} of ${object.name.value} must be a property of type String!`);
+    }
+    const unique = this.#uniqueOf(object, key, properties);
+    const declaration = { type: object.name.value, key, properties, ...(unique.length === 0 ? {} : { unique }) };
+    for (const field of object.fields ?? []) this.#checkDefault(field, declaration);
+    return declaration;
+  }
+
+  /** The properties with `@unique`, except the key, which is unique anyway. */
+  #uniqueOf(
+    object: ObjectTypeDefinitionNode,
+    key: string | null,
+    properties: ReadonlyMap<string, PropertyDeclaration>,
+  ): readonly string[] {
+    const marked = (object.fields ?? []).filter((field) => directiveOf(field, 'unique') !== undefined);
+    for (const field of marked) {
+      const property = properties.get(field.name.value);
+      if (property?.kind !== 'String' || property.list || property.values !== undefined)
+        this.#errors.add(field, `${field.name.value} is @unique and must be a property of type String`);
+      const space = spaceOf(object.name.value, field.name.value);
+      if (space.length > spaceCharactersMax)
+        this.#errors.add(
+          field,
+          `${space} has ${space.length} characters; for @unique at most ${spaceCharactersMax} fit`,
+        );
+    }
+    return marked.map(({ name }) => name.value).filter((name) => name !== key);
+  }
+
+  #propertyOf(field: FieldDefinitionNode): PropertyDeclaration | null {
+    const name = field.name.value;
+    const type = namedType(field.type).name.value;
+    const values = this.#enums.get(type);
+    const scalar = this.#objects.has(type) ? null : builtInName(type);
+    const kinds = [...propertyKinds, ...this.#scalars.keys()];
+    const kind = values === undefined ? kinds.find((known) => known === scalar) : 'String';
+    if (kind === undefined) {
+      // GraphQL itself already reports types that are not declared.
+      const advice = this.#isEntity(type)
+        ? `declare it with @association(type: "…")`
+        : `a property must be an enum or one of ${kinds.join(', ')}`;
+      if (this.#typeNames.has(type)) this.#errors.add(field, `${name} is of type ${type}; ${advice}`);
+      return null;
+    }
+    const item = itemOf(field.type);
+    if (item !== null && itemOf(item) !== null)
+      this.#errors.add(field, `${name} is a list of lists, which no property can be: declare it as ${name}: JSON`);
+    this.#check(field, () => checkName(name, 'an entity'));
+    const reference = this.#scalars.get(kind);
+    const directive = directiveOf(field, 'default');
+    const value = directive?.arguments?.find((argument) => argument.name.value === 'value')?.value;
+    return {
+      name,
+      kind,
+      ...(reference && { reference }),
+      list: item !== null,
+      ...(values === undefined ? {} : { values }),
+      required: field.type.kind === Kind.NON_NULL_TYPE,
+      defaultValue:
+        value === undefined ? undefined : (valueFromASTUntyped(value) as PropertyDeclaration['defaultValue']),
+      ...(this.#hasIndex(field, kind) ? { isIndexed: true } : {}),
+    };
+  }
+
+  #hasIndex(field: FieldDefinitionNode, kind: PropertyKind): boolean {
+    if (directiveOf(field, 'index') === undefined) return false;
+    if (kind !== 'JSON' && !this.#scalars.has(kind) && itemOf(field.type) === null) return true;
+    const reason = this.#scalars.has(kind) ? kind.toLowerCase() : 'list or JSON';
+    this.#errors.add(field, `${field.name.value} cannot have an index, since it is a ${reason}`);
+    return false;
+  }
+
+  /** Rejects a default value that the property itself would not accept. */
+  #checkDefault(field: FieldDefinitionNode, declaration: EntityDeclaration): void {
+    const value = declaration.properties.get(field.name.value)?.defaultValue;
+    if (value === undefined) return;
+    const properties = { [field.name.value]: value };
+    this.#check(field, () => checkEntityProperties({ properties, declaration, create: false, path: '@default' }));
+  }
+
+  /** Runs a check that is otherwise applied to the mutations of clients. Its error is reported as a schema error. */
+  #check(field: FieldDefinitionNode, check: () => void): void {
+    try {
+      check();
+    } catch (error) {
+      this.#errors.add(field, error instanceof Error ? error.message : String(error));
+    }
+  }
+
+  #claimsOf(object: ObjectTypeDefinitionNode, field: FieldDefinitionNode): readonly AssociationClaim[] {
+    const directive = directiveOf(field, 'association');
+    if (directive === undefined) return [];
+    const name = field.name.value;
+    if (directiveOf(field, 'index') !== undefined)
+      this.#errors.add(field, `${name} cannot have an index, since it is an association`);
+    const named = namedType(field.type).name.value;
+    // The expansion has turned lists into connections. The type of `nodes` is the item type of the original list.
+    const nodes = this.#objects.get(named)?.fields?.find((inner) => inner.name.value === 'nodes');
+    const toType = nodes === undefined ? named : namedType(nodes.type).name.value;
+    const targets = this.#members.get(toType) ?? [toType];
+    const wrong = targets.find((target) => !this.#isEntity(target));
+    if (wrong !== undefined || targets.length === 0) {
+      const reason = wrong === toType || wrong === undefined ? 'which is' : `and ${wrong} among it is`;
+      if (this.#typeNames.has(toType))
+        this.#errors.add(field, `${name} leads to ${toType}, ${reason} not an @entity type`);
+      return [];
+    }
+    const type = this.#textArgument(directive, 'type');
+    if (type === null || type === '') {
+      this.#errors.add(directive, 'an association needs a type');
+      return [];
+    }
+    const inverse = this.#textArgument(directive, 'inverse');
+    const ends = { fromType: object.name.value, toType: joinTypes(targets) };
+    const claim = { node: field, field: name, type, inverse, ...ends, single: nodes === undefined };
+    const properties = this.#associationProperties(field, directive);
+    return [{ ...claim, ...rulesOf(claim, directive, this.#errors), ...(properties && { properties }) }];
+  }
+
+  #isEntity(type: string): boolean {
+    const object = this.#objects.get(type);
+    return object !== undefined && directiveOf(object, 'entity') !== undefined;
+  }
+
+  /** The properties of the field's associations, from the object type that its directive names; null if it names none. */
+  #associationProperties(field: FieldDefinitionNode, directive: ConstDirectiveNode): DeclaredProperties | null {
+    const type = this.#textArgument(directive, 'properties');
+    if (type === null) return null;
+    const object = this.#objects.get(type);
+    if (object === undefined || this.#isEntity(type)) {
+      this.#errors.add(
+        field,
+        `properties of ${field.name.value} must name an object type without @entity, not ${type}`,
+      );
+      return null;
+    }
+    const properties = new Map<string, PropertyDeclaration>();
+    for (const each of object.fields ?? []) {
+      const { value: name } = each.name;
+      if (name === 'id') this.#errors.add(each, `${type}.id has the name under which the other entity is given`);
+      if ((each.arguments ?? []).length > 0)
+        this.#errors.add(each, `${type}.${name} is a property and takes no arguments`);
+      const property = withConstraint(each, this.#propertyOf(each), this.#errors);
+      if (property?.reference !== undefined)
+        this.#errors.add(
+          each,
+          `${type}.${name} cannot be a ${property.kind.toLowerCase()}: only entities can have one`,
+        );
+      withSearch(each, null, this.#errors);
+      if (property !== null) properties.set(name, property);
+    }
+    for (const each of object.fields ?? [])
+      // For clients of 0.1.0: it did not check other defaults, and its schemas must stay valid.
+      if (directiveOf(each, 'constraint') !== undefined) this.#checkDefault(each, { type, key: null, properties });
+    return { type, properties };
+  }
+
+  #textArgument(directive: ConstDirectiveNode, name: string): string | null {
+    const value = directive.arguments?.find((argument) => argument.name.value === name)?.value;
+    if (value === undefined || value.kind === Kind.NULL) return null;
+    if (value.kind === Kind.STRING) return value.value;
+    this.#errors.add(directive, `${name} of @${directive.name.value} must be a string`);
+    return null;
+  }
+}
+
+/** The item type of a list; null if the type is not a list. */
+function itemOf(type: TypeNode): TypeNode | null {
+  const nullable = type.kind === Kind.NON_NULL_TYPE ? type.type : type;
+  return nullable.kind === Kind.LIST_TYPE ? nullable.type : null;
+}
+
+/** Marks the property as searched if its field has `@search`. Reports an error if the field is not a property, or not a text. */
+function withSearch(
+  field: FieldDefinitionNode,
+  property: PropertyDeclaration | null,
+  errors: SchemaErrors,
+): PropertyDeclaration | null {
+  const directive = directiveOf(field, 'search');
+  if (directive === undefined) return property;
+  const isPost = directive.arguments?.some(({ value }) => value.kind === Kind.BOOLEAN && value.value) === true;
+  if (property?.kind === 'String' && property.values === undefined)
+    return { ...property, isSearched: true, ...(isPost ? { isPost } : {}) };
+  const reason =
+    property === null ? 'it is not a property of an entity' : 'it is not of the type String or a list of it';
+  errors.add(field, `${field.name.value} cannot be searched, since ${reason}`);
+  return property;
+}

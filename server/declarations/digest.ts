@@ -1,0 +1,83 @@
+import { createHash } from 'node:crypto';
+import { entityRights } from '#server/graph/access-rules.ts';
+import { constraintBounds } from '#server/graph/declarations.ts';
+import type {
+  AssociationDeclaration,
+  PropertyConstraint,
+  EntityDeclaration,
+  PropertyDeclaration,
+} from '#server/graph/declarations.ts';
+import type { AccessRules, Allowed, TypeRules } from '#server/graph/access-rules.ts';
+
+/**
+ * The SHA-256 of everything that two nodes must agree on. It does not depend on the order of the declarations. Nodes of successive releases
+ * compare it, so the same schema must keep its digest: a new part is left out where a schema does not use it.
+ */
+export function digestOf(
+  entities: ReadonlyMap<string, EntityDeclaration>,
+  associations: ReadonlyMap<string, AssociationDeclaration>,
+  rules: AccessRules | undefined,
+): string {
+  const byName = <Value>(map: ReadonlyMap<string, Value>): readonly Value[] =>
+    [...map].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, value]) => value);
+  const propertiesIn = (properties: ReadonlyMap<string, PropertyDeclaration>): readonly unknown[] =>
+    byName(properties).map(({ name, kind, list, required, defaultValue, values, constraint, computed }) => [
+      name,
+      kind,
+      list,
+      required,
+      defaultValue ?? null,
+      ...(values === undefined ? [] : [[...values].sort()]),
+      ...(constraint === undefined ? [] : [boundsIn(constraint)]),
+      ...(computed === undefined ? [] : [computed.key]),
+    ]);
+  const canonical = [
+    byName(entities).map(({ type, key, properties, unique }) => [
+      type,
+      key,
+      propertiesIn(properties),
+      ...(unique === undefined ? [] : [unique.toSorted()]),
+    ]),
+    byName(associations).map(
+      ({ type, inverse, fromType, toType, single, required = false, onDelete = null, properties = null }) => [
+        type,
+        inverse,
+        fromType,
+        toType,
+        single,
+        ...(required || onDelete !== null ? [required, onDelete] : []),
+        ...(properties === null ? [] : [propertiesIn(properties.properties)]),
+      ],
+    ),
+    ...(rules === undefined ? [] : [canonicalRules(rules)]),
+  ];
+  return createHash('sha256').update(JSON.stringify(canonical)).digest('hex');
+}
+
+function boundsIn({ maxItems, ...bounds }: PropertyConstraint): readonly unknown[] {
+  return [...constraintBounds.map((bound) => bounds[bound] ?? null), ...(maxItems === undefined ? [] : [maxItems])];
+}
+
+/** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */
+function canonicalRules({ subject, types, properties, associations }: AccessRules): unknown {
+  const textsOf = (paths: Allowed): readonly string[] | null =>
+    paths &&
+    paths.map(({ isFromTarget, steps }) => [isFromTarget, ...steps.map(({ type }) => type)].join(' ')).toSorted();
+  const sorted = (entries: readonly (readonly [string, ...unknown[]])[]): readonly unknown[] =>
+    entries.toSorted(([left], [right]) => (left < right ? -1 : 1));
+  const rightsOf = (rights: TypeRules): readonly unknown[] => {
+    const [read, ...others] = entityRights.map((right) => textsOf(rights[right]));
+    // Equal rights to create, update and delete count as one, like `write`.
+    return [read, ...(new Set(others.map((each) => JSON.stringify(each))).size === 1 ? others.slice(0, 1) : others)];
+  };
+  const ofProperties = [...properties].flatMap(([type, byName]) =>
+    [...byName].map(([name, paths]) => [`${type}.${name}`, textsOf(paths)] as const),
+  );
+  return [
+    subject?.space ?? null,
+    subject?.property ?? null,
+    sorted([...types].map(([type, rights]) => [type, ...rightsOf(rights)])),
+    sorted([...associations].map(([type, { add, remove }]) => [type, textsOf(add), textsOf(remove)])),
+    ...(ofProperties.length === 0 ? [] : [sorted(ofProperties)]),
+  ];
+}

@@ -1,0 +1,54 @@
+/** The query that finds entities by words, such as `searchPhotos`. An entity type has one if it has a property with `@search`. */
+import { type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, namedType } from '../type-nodes.ts';
+import type { EntityOperations } from './entity-operations.ts';
+import { capitalized, nameFor } from './entity-operations.ts';
+import type { KnownDefinitions } from './known-definitions.ts';
+
+/** The field of Query; null if no property is searched. The same before and after it is added to the schema. */
+export function searchFieldOf(
+  entity: ObjectTypeDefinitionNode,
+  { type, all, connection }: EntityOperations,
+  known: KnownDefinitions,
+): string | null {
+  if (!(entity.fields ?? []).some(isSearchable)) return null;
+  const nameOf = (stem: string): string => `search${capitalized(stem === type ? all : stem)}`;
+  return nameFor(type, nameOf, (name) => {
+    const field = known.field('Query', name);
+    return field === undefined || namedType(field.type).name.value === connection;
+  });
+}
+
+/** Its definition; empty if there is none. */
+export function searchFieldText(
+  entity: ObjectTypeDefinitionNode,
+  operations: EntityOperations,
+  { known, filter }: { readonly known: KnownDefinitions; readonly filter: string },
+): string {
+  const name = searchFieldOf(entity, operations, known);
+  if (name === null) return '';
+  const searched = (entity.fields ?? []).filter(isSearchable).map((field) => `\`${field.name.value}\``);
+  const names = [searched.slice(0, -1).join(', '), searched.at(-1)].filter(Boolean).join(' and ');
+  return `
+    """
+    Entities of the type ${operations.type} that have all words of a text in ${names}, each at least by its beginning or as a part of a longer word.
+    Accents, case and other ways to type a letter do not matter. Those with the very words come first, those with a typing error in one of
+    them last.
+    \`totalCount\` is null if there are more than 10,000. Read from the database.
+    """
+    ${name}(
+      "One or more words, or the beginnings of words."
+      text: String!
+      "The size of the page: 20 by default, at most 1,000."
+      first: Int
+      "The cursor after which the page starts."
+      after: String
+      "Only entities that meet all of these conditions."
+      where: ${filter}
+    ): ${operations.connection}`;
+}
+
+/** Other uses of the directive are schema errors, which the server reports. */
+function isSearchable(field: FieldDefinitionNode): boolean {
+  return directiveOf(field, 'search') !== undefined && namedType(field.type).name.value === 'String';
+}
