@@ -10,6 +10,8 @@ import { AnswerRun, type CachedParts, type ProgramRun } from './program-run.ts';
 
 /** Data that is sent as JSON, and was written as such. */
 export class JsonText {
+  // It stands in for the data of a result.
+  readonly [field: string]: unknown;
   readonly text: string;
 
   constructor(text: string) {
@@ -19,11 +21,10 @@ export class JsonText {
   toJSON(): Data {
     return JSON.parse(this.text) as Data;
   }
+}
 
-  /** For the type of results. */
-  get asData(): Data {
-    return this as unknown as Data;
-  }
+export function textOf(data: object | null): string {
+  return data instanceof JsonText ? data.text : JSON.stringify(data);
 }
 
 type Data = Readonly<Record<string, unknown>>;

@@ -31,7 +31,7 @@ export interface SentOperation extends AskedDocument {
 }
 
 /** Who has sent an operation, and what else came with it. */
-type RequestOrigin = Omit<OperationRequest, 'operation' | 'variableValues'>;
+export type RequestOrigin = Omit<OperationRequest, 'operation' | 'variableValues'>;
 
 type Takes = 'one' | 'parts' | 'stream';
 

@@ -274,7 +274,7 @@ export class OperationExecutor {
     const report = reportOf({ service, session, latestCommit: 0 as LogIndex, runs: 0, partial: [], totalMs, isBound });
     const text = new JsonText(Buffer.from(answer.data, 'latin1').toString());
     return {
-      data: request.asText === true ? text.asData : text.toJSON(),
+      data: request.asText === true ? text : text.toJSON(),
       extensions: {
         instaface: { ...report, cacheHits: isBound ? 0 : 1 },
         cost: { estimated: plan.cost, max: costMax },
@@ -392,7 +392,7 @@ export class OperationExecutor {
     if (data === null || (parts === null && cacheKey === null)) return { data, extensions };
     const text = parts?.textOf(data) ?? JSON.stringify(data);
     this.#cache(execution, text);
-    return { data: parts === null ? data : new JsonText(text).asData, extensions };
+    return { data: parts === null ? data : new JsonText(text), extensions };
   }
 
   #cache({ request, cacheKey, plan, session, reader, context, parts }: Execution, data: string): void {

@@ -65,7 +65,7 @@ test('a client that has the data already gets 304, until the data has changed', 
   expect([first.status, first.headers['cache-control']]).toEqual([200, 'private, no-cache']);
   const etag = String(first.headers.etag);
   expect(etag).toMatch(/^W\/"[\w-]{22}"$/);
-  // Executed, kept and given again: the tag is the same.
+  // The tag is the same whether the query is executed or its response is cached.
   for (const known of [etag, `"other", ${etag}`, '*']) {
     const again = await ask({ query }, { 'if-none-match': known });
     expect([again.status, again.text, again.headers.etag]).toEqual([304, '', etag]);
@@ -76,4 +76,15 @@ test('a client that has the data already gets 304, until the data has changed', 
   const changed = await ask({ query }, { 'if-none-match': etag });
   expect([changed.status, changed.json().data]).toEqual([200, { user: { name: 'B' } }]);
   expect(changed.headers.etag).not.toBe(etag);
+});
+
+test("a URL that ends like Yoga's health check is a query", async () => {
+  const answer = await gateway.fetch('/graphql?query={__typename}%23/health');
+  expect(answer.json().data).toEqual({ __typename: 'Query' });
+});
+
+test('the response to a URL is cached from the second time on', async () => {
+  const runs = async (): Promise<unknown> =>
+    (await ask({ query: '{ user(handle: "nobody") { id } }' })).json().extensions?.instaface['runs'];
+  expect([await runs(), await runs(), await runs()]).toEqual([1, 1, 0]);
 });

@@ -1,5 +1,11 @@
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { refuseLarge, type Exchange } from './reply.ts';
+import { isUtf8 } from 'node:buffer';
+import type { IncomingMessage } from 'node:http';
+import { roundedNumber } from '#schema/exact-numbers.ts';
+import { jsonTextError } from '../documents/input-limits.ts';
+import { badRequest } from '../execution/client-errors.ts';
+import type { SentOperation } from '../execution/operation-engine.ts';
 
 /** Reads the body of a request. Null: the client has disconnected, or the body has more than `bytesMax`, and the request was refused. */
 export function wholeBody(exchange: Exchange, bytesMax: number): MaybePromise<Buffer | null> {
@@ -34,4 +40,37 @@ function bodyInParts(exchange: Exchange, bytesMax: number): Promise<Buffer | nul
     request.on('error', () => resolve(null));
     request.on('close', () => resolve(null));
   });
+}
+
+/** Reads the operation from the body of a POST request. Throws GraphQLError. */
+export function operationInBody({ headers }: IncomingMessage, body: Buffer): SentOperation {
+  const text = textOf(body);
+  if (/^application\/graphql *(;|$)/i.test(headers['content-type'] ?? '')) return { query: text };
+  const sent = parsed(text);
+  if (Array.isArray(sent))
+    throw badRequest('a request holds one operation, not a list: send each by itself, or all over one WebSocket');
+  if (typeof sent !== 'object' || sent === null) throw badRequest('the body must be a JSON object');
+  return sent;
+}
+
+/**
+ * Text that is not UTF-8 is rejected, because a decoder would insert replacement characters. Whole numbers that are too long are rejected,
+ * because JSON.parse would round them. Otherwise the graph would store values that the client did not send.
+ */
+function textOf(body: Buffer): string {
+  if (!isUtf8(body)) throw badRequest('the body is not UTF-8');
+  const text = body.toString('utf8');
+  const tooLarge = jsonTextError(text);
+  if (tooLarge !== null) throw tooLarge;
+  const rounded = roundedNumber(text, 'variables');
+  if (rounded !== null) throw badRequest(rounded);
+  return text;
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw badRequest('the body must be JSON');
+  }
 }
