@@ -1,5 +1,5 @@
 import type { Config } from '#server/config/config.ts';
-import { moduleLimits } from '#server/config/module-settings.ts';
+import type { moduleLimits } from '#server/config/module-settings.ts';
 
 type Settings =
   | 'listen'

@@ -1,5 +1,5 @@
-import { GraphQLError, Kind, OperationTypeNode, getOperationAST, visit } from 'graphql';
-import type { DocumentNode, GraphQLSchema, OperationDefinitionNode } from 'graphql';
+import { Kind, OperationTypeNode, getOperationAST, visit } from 'graphql';
+import type { DocumentNode, GraphQLSchema, OperationDefinitionNode, GraphQLError } from 'graphql';
 import type { ClientRole } from '#server/config/config.ts';
 import { clientRoles } from '#server/config/config.ts';
 import { badRequest } from '../execution/client-errors.ts';

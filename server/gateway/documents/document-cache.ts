@@ -1,13 +1,14 @@
 import type { GraphQLSchema, DocumentNode } from 'graphql';
-import { GraphQLError, validate, parse, isInputObjectType } from 'graphql';
+import { GraphQLError, validate, parse } from 'graphql';
 import { LRUCache } from 'lru-cache';
 import { hashOfText } from '#server/graph/mix.ts';
-import { located, withReason } from '../execution/client-errors.ts';
+import { located } from '../execution/client-errors.ts';
 import { CompiledDocument } from './compiled-document.ts';
 import { documentLinesMax, limitExceeded, documentLimitErrors, documentTokensMax } from './document-limits.ts';
-import { rulesWithoutConflicts, fieldConflicts } from './field-conflicts.ts';
+import { fieldConflicts } from './field-conflicts.ts';
 import { literalLimitErrors } from './input-limits.ts';
 import { SeenRequests } from './seen-requests.ts';
+import { validationRules } from './validation-rules.ts';
 
 /** Tokens of all cached documents. With its compiled program, a document takes up to 400 bytes for each: 40 MB in total. */
 const cachedTokensMax = 100_000;
@@ -46,9 +47,7 @@ export class DocumentCache {
     if (limits.length > 0) return limits;
     // For each error, graphql-js counts the lines of the document, and searches the schema for similar names.
     const maxErrors = lines > 1_000 || text.length > cachedTextCharactersMax ? 5 : 50;
-    const invalid = validate(this.#schema, node, rulesWithoutConflicts, { maxErrors }).filter(
-      (error) => !isFormerFilter(this.#schema, error),
-    );
+    const invalid = validate(this.#schema, node, validationRules, { maxErrors });
     const errors = invalid.length > 0 ? invalid : fieldConflicts(this.#schema, node, maxErrors);
     if (errors.length > 0) return errors.map(badInput);
     const document = new CompiledDocument(this.#schema, node);
@@ -77,23 +76,5 @@ function parsed(text: string): DocumentNode | GraphQLError {
 }
 
 function badInput(error: GraphQLError): GraphQLError {
-  return located(error, withReason(error.message), { code: 'BAD_INPUT', http: { status: 400, spec: true } });
-}
-
-const wrongPosition = /^Variable "\$\w+" of type "(\w+(?:Filter|Order))!?" used in position expecting type "(\w+)"\.$/;
-
-/**
- * Whether a validation error only reports that a variable has the former type of a list's `where` or `orderBy`. When a property of the
- * list's associations gets an index, these arguments get new types, which have all former fields and more. Existing clients still send the
- * former types, so they are accepted.
- */
-function isFormerFilter(schema: GraphQLSchema, { message }: GraphQLError): boolean {
-  const [, given = '', wanted = ''] = wrongPosition.exec(message) ?? [];
-  const [former, present] = [schema.getType(given), schema.getType(wanted)];
-  if (!isInputObjectType(former) || !isInputObjectType(present)) return false;
-  const fields = present.getFields();
-  // `and`, `or` and `not` take the filter itself.
-  return Object.values(former.getFields()).every(
-    ({ name, type }) => String(fields[name]?.type) === String(type).replace(given, wanted),
-  );
+  return located(error, error.message, { code: 'BAD_INPUT', http: { status: 400, spec: true } });
 }

@@ -1,7 +1,8 @@
 import * as fc from 'fast-check';
 import { buildSchema, OverlappingFieldsCanBeMergedRule, parse, validate } from 'graphql';
 import { expect, it } from 'vitest';
-import { fieldConflicts, rulesWithoutConflicts } from './field-conflicts.ts';
+import { fieldConflicts } from './field-conflicts.ts';
+import { validationRules } from './validation-rules.ts';
 
 const schema = buildSchema(`
   interface Pet { name(a: Int, b: Int): String, friend(a: Int): Pet }
@@ -38,7 +39,7 @@ it('accepts the same documents as the rule of graphql-js', () => {
   const verdicts = { accepted: 0, refused: 0 };
   const agrees = fc.property(selections, selections, (own, shared) => {
     const document = parse(`{ pet ${own} pet { ...f friend { ...f } } } fragment f on Pet ${shared}`);
-    expect(validate(schema, document, rulesWithoutConflicts)).toEqual([]);
+    expect(validate(schema, document, validationRules)).toEqual([]);
     const isValid = validate(schema, document, [OverlappingFieldsCanBeMergedRule]).length === 0;
     verdicts[isValid ? 'accepted' : 'refused'] += 1;
     expect(fieldConflicts(schema, document, 50).length === 0).toBe(isValid);

@@ -2,12 +2,10 @@
  * Finds fields that have one name in the answer but cannot be merged. The rule of graphql-js compares all pairs of such fields, and all pairs of
  * fragments: 200 ms for 500 of them. So equal fields are merged first, and the rule runs on what is left. For most documents it need not run.
  */
-import { Kind, OverlappingFieldsCanBeMergedRule, print, specifiedRules, validate } from 'graphql';
+import { Kind, OverlappingFieldsCanBeMergedRule, print, validate } from 'graphql';
 import type { DocumentNode, FieldNode, GraphQLError, GraphQLSchema, NamedTypeNode } from 'graphql';
 import type { SelectionNode, SelectionSetNode } from 'graphql';
 import { sortValueNode } from 'graphql/utilities/sortValueNode.js';
-
-export const rulesWithoutConflicts = specifiedRules.filter((rule) => rule !== OverlappingFieldsCanBeMergedRule);
 
 /** A field, with the type condition of the innermost fragment around it. */
 interface Selected {
@@ -15,7 +13,7 @@ interface Selected {
   readonly on: NamedTypeNode | undefined;
 }
 
-/** The document must be within the limits and meet `rulesWithoutConflicts`, since its fragments are followed. */
+/** The document must be within the limits and meet `validationRules`, since its fragments are followed. */
 export function fieldConflicts(
   schema: GraphQLSchema,
   document: DocumentNode,

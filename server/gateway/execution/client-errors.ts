@@ -28,7 +28,7 @@ export function clientError(error: unknown, log: Log, requestId?: string): Graph
   if (original instanceof GraphQLError) {
     return isForClients(original) && at === original
       ? original
-      : located(at, withReason(at?.message ?? original.message), codeOf(original));
+      : located(at, at?.message ?? original.message, codeOf(original));
   }
   const errorId = randomUUID();
   log.error({ errorId, requestId, err: original, path: at?.path }, 'an operation failed with an unexpected error');
@@ -59,15 +59,7 @@ function originOf(error: unknown): unknown {
   return error;
 }
 
-/** Adds the reason why a property is missing in the input type of `where` or `orderBy`. GraphQL only says that it is missing. */
-export function withReason(message: string): string {
-  const [missing] = /^.*Field "\w+" is not defined by type "\w+(?:Filter|Order)"\./.exec(message) ?? [];
-  return missing === undefined
-    ? message
-    : `${missing} Lists are filtered and sorted by properties with @index, and by createdAt and updatedAt.`;
-}
-
-function isForClients(error: GraphQLError): boolean {
+export function isForClients(error: GraphQLError): boolean {
   const code = error.extensions['code'];
   return errorCodes.some((known) => known === code);
 }

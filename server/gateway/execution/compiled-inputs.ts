@@ -5,6 +5,7 @@
 import {
   coerceInputValue,
   getArgumentValues,
+  getNamedType,
   getVariableValues,
   GraphQLError,
   isEnumType,
@@ -30,6 +31,7 @@ import {
 } from 'graphql';
 import { oncePer } from '#server/graph/once-per.ts';
 import { checkVariables } from '../documents/input-limits.ts';
+import { isListInput, unknownPropertyMessage } from '../documents/validation-rules.ts';
 
 export type Inputs = Readonly<Record<string, unknown>>;
 type Coerce = (value: unknown) => unknown;
@@ -46,6 +48,9 @@ const declined = new Error('left to graphql');
 
 /** An object or a list stands where a scalar is expected. graphql-js would print all of it. */
 class NotScalar extends Error {}
+
+/** An object in `where` or `orderBy` has a member that its type does not declare. */
+class UnknownProperty extends GraphQLError {}
 
 const decline = (): never => {
   throw declined;
@@ -82,7 +87,9 @@ export function compileVariables(
       // The variables are invalid, or have a rare form. graphql-js handles both.
       if (error instanceof NotScalar && characters > describedCharactersMax) throw new GraphQLError(error.message);
     }
-    if (characters > describedCharactersMax) for (const each of definitions) throwFirstError(schema, each, inputs);
+    const isLarge = characters > describedCharactersMax;
+    const errors = invalidValues(schema, definitions, inputs, isLarge ? 1 : errorsMax);
+    if (errors.some((error) => isLarge || error instanceof UnknownProperty)) return { errors };
     return getVariableValues(schema, definitions, inputs, { maxErrors: errorsMax });
   };
   return (inputs) => {
@@ -95,16 +102,46 @@ export function compileVariables(
   };
 }
 
-function throwFirstError(schema: GraphQLSchema, definition: VariableDefinitionNode, inputs: Inputs): void {
-  const type = typeFromAST(schema, definition.type);
-  const name = definition.variable.name.value;
-  if (!isInputType(type) || !Object.hasOwn(inputs, name)) return;
-  coerceInputValue(inputs[name], type, (path, _value, { message }) => {
-    const steps = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('');
-    throw new GraphQLError(`Variable "$${name}" got an invalid value at "${name}${steps}"; ${message}`, {
-      nodes: definition,
-    });
-  });
+/** The first `max` errors in the values of the variables. They name a value by its path. */
+function invalidValues(
+  schema: GraphQLSchema,
+  definitions: readonly VariableDefinitionNode[],
+  inputs: Inputs,
+  max: number,
+): readonly GraphQLError[] {
+  const errors: GraphQLError[] = [];
+  const reasonsOf = new Map<unknown, string[]>();
+  try {
+    for (const definition of definitions) {
+      const type = typeFromAST(schema, definition.type);
+      const name = definition.variable.name.value;
+      if (!isInputType(type) || !Object.hasOwn(inputs, name)) continue;
+      coerceInputValue(inputs[name], type, (path, value, { message }) => {
+        // graphql-js reports an object once for each unknown member, in their order.
+        if (!reasonsOf.has(value)) reasonsOf.set(value, unknownProperties(value, path.reduce(memberType, type)));
+        const reason = reasonsOf.get(value)?.shift();
+        const steps = path.map((key) => (typeof key === 'number' ? `[${key}]` : `.${key}`)).join('');
+        const text = `Variable "$${name}" got an invalid value at "${name}${steps}"; ${reason ?? message}`;
+        const Class = reason === undefined ? GraphQLError : UnknownProperty;
+        if (errors.push(new Class(text, { nodes: definition })) === max) decline();
+      });
+    }
+  } catch (error) {
+    if (error !== declined) throw error;
+  }
+  return errors;
+}
+
+function memberType(type: GraphQLInputType, key: string | number): GraphQLInputType {
+  const named = getNamedType(type);
+  return (isInputObjectType(named) ? named.getFields()[key]?.type : undefined) ?? type;
+}
+
+/** A message for each member that the type of a `where` or `orderBy` does not declare. */
+function unknownProperties(value: unknown, type: GraphQLInputType): string[] {
+  const named = getNamedType(type);
+  if (!isListInput(named) || typeof value !== 'object' || value === null || Array.isArray(value)) return [];
+  return Object.keys(value).flatMap((name) => (named.getFields()[name] ? [] : unknownPropertyMessage(name, named)));
 }
 
 /** The returned function makes the arguments of a field from the variables. It throws if they are invalid. */

@@ -14,7 +14,8 @@ import { declaredEntity } from './arguments.ts';
 import { entitiesOf } from './connections.ts';
 import { filterableOf } from './filterable.ts';
 import { listOfType } from './filtered-list.ts';
-import { mutationOutcome, type TypedInput } from './mutations.ts';
+import { mutationOutcome } from './mutations.ts';
+import { type TypedInput } from './input-operations.ts';
 import type { FieldInfo, Resolver } from './resolver.ts';
 
 /** The most entities that one mutation changes. */

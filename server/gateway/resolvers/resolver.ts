@@ -43,8 +43,8 @@ export function withTraits(traits: FieldTraits, resolver: Resolver): Resolver {
 
 /** The content of a mutation: the operations of its command, and the fields of its payload except `commit`. */
 export interface GraphMutation extends Pick<Command, 'skipsFunctions' | 'needsUpgrade'> {
-  /** For a client that has sent the operations as a list: the place in it of each of the `operations`. Errors refer to them by it. */
-  readonly placeOf?: (operation: number) => number;
+  /** For a client that has sent the operations as a list: the position in it of each of the `operations`. Errors refer to them by it. */
+  readonly clientPosition?: (operation: number) => number;
   readonly operations: readonly Operation[];
   readonly payload: (results: readonly OperationResult[]) => object;
 }

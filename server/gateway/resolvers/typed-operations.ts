@@ -7,7 +7,7 @@ import { aggregateOf } from '#server/declarations/typed/aggregates.ts';
 import { allOperations, type EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import { inputFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { matchingOf, type Matching } from '#server/declarations/typed/matching.ts';
-import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { searchFieldOf } from '#server/declarations/typed/search-field.ts';
 import { keySpaces } from '#server/graph/declarations.ts';
 import type {
@@ -24,16 +24,10 @@ import { shownProperties, toStoredNames } from '#server/graph/schema-names.ts';
 import { declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
 import { searchQuery } from './search.ts';
 import { matchingMutation } from './matching.ts';
-import {
-  batchMutation,
-  deleteEntity,
-  graphMutation,
-  payloadEntity,
-  presentEnd,
-  propertiesOf,
-  versionOf,
-} from './mutations.ts';
-import type { InputIds, TypedInput, TypedOperations } from './mutations.ts';
+import { batchMutation } from './batch-mutation.ts';
+import { graphMutation, payloadEntity } from './graph-mutation.ts';
+import { deleteEntity, presentEnd, propertiesOf, versionOf } from './input-operations.ts';
+import type { InputIds, TypedInput, TypedOperations } from './input-operations.ts';
 import { entityByKey } from './queries.ts';
 import type { FieldResolvers, Resolver, ResolverMap } from './resolver.ts';
 import { aggregateResolvers } from './aggregates.ts';

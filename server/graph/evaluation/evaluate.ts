@@ -12,6 +12,7 @@ import { createEntity, updateEntity } from './evaluate-entity.ts';
 import { deleteEntity } from './deletion.ts';
 import { GraphDraft } from './graph-draft.ts';
 import { largeDeletion } from './evaluation-context.ts';
+import { inOperation } from './operation-prefix.ts';
 import { Refusal, nameOf } from './refusal.ts';
 import { KeysMissing } from './graph-view.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
@@ -113,7 +114,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     // Some checks depend on the type of an entity. If only the graph knows that type, they refuse here, with a GraphError.
     if (error instanceof FunctionFailed || (!(error instanceof Refusal) && !(error instanceof GraphError))) throw error;
     const isJudged = judge !== null && error instanceof Refusal;
-    const message = inOperation(place, isJudged ? error.messageForSubjects : error.message, command);
+    const message = prefixed(place, isJudged ? error.messageForSubjects : error.message, command);
     return { outcome: { kind: 'refused', code: error.code, message }, effects: [] };
   }
   for (const [at, { reference, type }] of present) {
@@ -124,9 +125,8 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
 }
 
 /** Names the operation in the same way as `validateCommand`, so that the sender of a batch finds it. */
-function inOperation(place: number | null, message: string, { operations }: Command): string {
-  if (place === null || operations.length === 1) return message;
-  return `operations[${place}]${message.startsWith('properties') ? '.' : ': '}${message}`;
+function prefixed(place: number | null, message: string, { operations }: Command): string {
+  return place === null || operations.length === 1 ? message : inOperation(place, message);
 }
 
 function noFunctions({ name }: OperationOf<'call'>): never {
@@ -195,7 +195,7 @@ function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly
       if (missing !== undefined) {
         const needed = `${associationName(missing)} is required: a ${entityName(entity.type)} needs a ${entityName(missing.toType)}`;
         const place = results.findIndex(({ id }) => id === entity.id);
-        throw new Refusal('BAD_INPUT', inOperation(place < 0 ? null : place, needed, command));
+        throw new Refusal('BAD_INPUT', prefixed(place < 0 ? null : place, needed, command));
       }
     }
     if (effect.kind !== 'association-removed') continue;

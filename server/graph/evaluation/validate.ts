@@ -8,6 +8,7 @@ import { checkPlainObject } from '../json.ts';
 import { isCreation, type Command, type EntityReference, type Operation } from './command.ts';
 import { moduleOperation } from './graph-module.ts';
 import { checkEntityProperties, checkProperties, checkAssociationProperties } from './validate-properties.ts';
+import { fieldOfOperation, operationName } from './operation-prefix.ts';
 
 /** The operation that is being checked, with the rest of its command. */
 interface Check {
@@ -263,10 +264,9 @@ function place(reference: EntityReference): string {
 }
 
 function path(check: Check, field: string): string {
-  return check.operations.length === 1 ? field : `operations[${check.place}].${field}`;
+  return check.operations.length === 1 ? field : fieldOfOperation(check.place, field);
 }
 
 function badInput(check: Check, text: string): GraphError {
-  const subject = check.operations.length === 1 ? 'the mutation' : `operation ${check.place}`;
-  return new GraphError('BAD_INPUT', `${subject} ${text}`);
+  return new GraphError('BAD_INPUT', `${operationName(check.operations.length === 1 ? null : check.place)} ${text}`);
 }

@@ -7,7 +7,7 @@ import { storedCommand, type OperationContext } from '#server/gateway/context/op
 import { Accounts, type Caller } from './accounts.ts';
 import type { SignedIn } from './sessions.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
-import { payloadEntity } from '#server/gateway/resolvers/mutations.ts';
+import { payloadEntity } from '#server/gateway/resolvers/graph-mutation.ts';
 import type { FieldResolvers, Resolver, ResolverMap, ReadInput } from '#server/gateway/resolvers/resolver.ts';
 
 interface Password {

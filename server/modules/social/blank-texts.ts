@@ -1,6 +1,7 @@
 import { GraphError } from '#server/graph/errors.ts';
 import type { Operation, OperationOf } from '#server/graph/evaluation/command.ts';
 import { isCreation } from '#server/graph/evaluation/command.ts';
+import { inOperation } from '#server/graph/evaluation/operation-prefix.ts';
 import { isBlank } from '#server/graph/key-text.ts';
 
 /** The property that holds the visible text of each built-in type. */
@@ -20,7 +21,7 @@ export function refuseBlankTexts(operations: readonly Operation[]): void {
     const property = seenBy.get(typeOf(operation, operations) ?? '');
     const value = property === undefined ? null : operation.properties[property];
     if (typeof value === 'string' && isBlank(value))
-      throw new GraphError('BAD_INPUT', `operations[${index}].properties.${property} must not be blank`);
+      throw new GraphError('BAD_INPUT', inOperation(index, `properties.${property} must not be blank`));
   }
 }
 

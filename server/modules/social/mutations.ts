@@ -12,9 +12,9 @@ import {
   idIn,
   payloadEdge,
   payloadEntity,
-  propertiesOf,
   type EdgeIds,
-} from '#server/gateway/resolvers/mutations.ts';
+} from '#server/gateway/resolvers/graph-mutation.ts';
+import { propertiesOf } from '#server/gateway/resolvers/input-operations.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import type { OperationOf } from '#server/graph/evaluation/command.ts';
 import { shownProperties } from '#server/graph/schema-names.ts';
