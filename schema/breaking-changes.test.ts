@@ -23,7 +23,7 @@ test.each([
   expect(breakingChanges({ baseline, schema, accepted })).toEqual({ refused: [], outdated: [] });
 });
 
-test('a listed change that is none is told, so that the list stays true', () => {
+test('a listed change that is none is reported, so that the list stays true', () => {
   const { outdated } = breakingChanges({
     baseline,
     schema: baseline,

@@ -33,23 +33,23 @@ export function isKept(written: string): boolean {
 }
 
 /**
- * Every run of 16 digits contains a character whose place, counted from 1, is a multiple of 16. So this looks at 64 characters of a
+ * Every run of 16 digits contains a character whose position, counted from 1, is a multiple of 16. So this looks at 64 characters of a
  * kilobyte; parsing it would take 50 times as long.
  */
 function hasLongNumber(text: string): boolean {
-  for (let place = digitsMin - 1; place < text.length; place += digitsMin) {
-    if (!isDigit(text, place)) continue;
-    let first = place;
+  for (let position = digitsMin - 1; position < text.length; position += digitsMin) {
+    if (!isDigit(text, position)) continue;
+    let first = position;
     while (isDigit(text, first - 1)) first -= 1;
-    let last = place;
+    let last = position;
     while (isDigit(text, last + 1) && last - first < digitsMin) last += 1;
     if (last - first + 1 >= digitsMin) return true;
   }
   return false;
 }
 
-function isDigit(text: string, place: number): boolean {
-  const code = text.charCodeAt(place);
+function isDigit(text: string, position: number): boolean {
+  const code = text.charCodeAt(position);
   return code >= 48 && code <= 57;
 }
 

@@ -472,7 +472,7 @@ export type ClusterLink = {
 export type ClusterNode = {
   /** The last entry that its cache includes. */
   readonly appliedIndex: Scalars['LogIndex']['output'];
-  /** The use of its cache. Under rules, all figures are 0 except for operators. */
+  /** The use of its cache. Under rules, all numbers are 0 except for operators. */
   readonly cache: CacheStats;
   /** The last entry that it knows to be committed. */
   readonly commitIndex: Scalars['LogIndex']['output'];
@@ -676,7 +676,7 @@ export type Declared = {
   /** The entity types. */
   readonly entityTypes: ReadonlyArray<DeclaredEntityType>;
   /**
-   * What this client may do with an entity, so that a page can offer only that. The leader judges each mutation again. Null if there is no such
+   * What this client may do with an entity, so that a page can offer only that. The leader authorizes each mutation again. Null if there is no such
    * entity.
    */
   readonly rights: Maybe<EntityRights>;

@@ -1,5 +1,5 @@
 import { Kind, type FieldDefinitionNode, type ConstDirectiveNode } from 'graphql';
-import { locationOf, namedType } from './type-nodes.ts';
+import { locationOf, namedType, directiveValue } from './type-nodes.ts';
 import { isOneOf, joinTypes, typesIn } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, DeclaredProperties, Declarations } from '#server/graph/declarations.ts';
 import type { SchemaErrors } from './schema-errors.ts';
@@ -43,11 +43,11 @@ export function joinClaims(
 
 /** Returns an error message, or null. */
 function wrongRepetition(claim: AssociationClaim, before: AssociationClaim): string | null {
-  const place = locationOf(before.node);
-  if (isOneOf(before.fromType, claim.fromType)) return `${claim.type} is already declared at ${place}`;
+  const location = locationOf(before.node);
+  if (isOneOf(before.fromType, claim.fromType)) return `${claim.type} is already declared at ${location}`;
   const said = ({ inverse, toType, single, required, onDelete, properties }: AssociationClaim): string =>
     JSON.stringify([inverse, toType, single, required, onDelete, properties?.type]);
-  return said(claim) === said(before) ? null : `${claim.type} is already declared at ${place}, and differently`;
+  return said(claim) === said(before) ? null : `${claim.type} is already declared at ${location}, and differently`;
 }
 
 /** Gives both ends of an association the same properties. Usually only one end names the type of the properties. */
@@ -111,7 +111,7 @@ export function rulesOf(
   // The type as written in the schema. It may be a union or an interface.
   const toType = claim.single ? namedType(node.type).name.value : typesIn(types).join(' or ');
   const name = node.name.value;
-  const value = directive.arguments?.find((argument) => argument.name.value === 'onDelete')?.value;
+  const value = directiveValue(directive, 'onDelete');
   const stated = value?.kind === Kind.ENUM ? value.value : null;
   if (!claim.single) {
     if (stated !== null)

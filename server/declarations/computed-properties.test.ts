@@ -73,7 +73,7 @@ describe('values', () => {
     const change = (input: string) =>
       gateway.data(`mutation { updateReview(input: { id: "${saw.reviews[0]}", ${input} }) { review { id } } }`);
     const none = { rating: null, reviewCount: 0 };
-    for (let turn = 0; turn < 3; turn++) expect(await both()).toEqual([{ rating: 4.5, reviewCount: 2 }, none]);
+    for (let round = 0; round < 3; round++) expect(await both()).toEqual([{ rating: 4.5, reviewCount: 2 }, none]);
     await change('stars: null');
     expect(await both()).toEqual([{ rating: 4, reviewCount: 2 }, none]);
     await change(`stars: 1, tool: "${axe.id}"`);
@@ -173,7 +173,7 @@ describe('values', () => {
   ])('%s fails while the leader still computes the property', async (query) => {
     await tool('saw', 5);
     const isComputed = vi.spyOn(gateway.node, 'isComputed').mockReturnValue(false);
-    for (let turn = 0; turn < 3; turn++)
+    for (let round = 0; round < 3; round++)
       expect(await refusal(query)).toMatch(/^DATABASE_BEHIND: rating is not computed/);
     isComputed.mockRestore();
     expect(await refusal(query)).toBeUndefined();

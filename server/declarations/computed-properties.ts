@@ -88,9 +88,9 @@ class ComputationReader {
       throw new NotComputable(
         kind === 'count' ? `count takes only a list: "${name}"` : `${kind} takes a list and a number: "${name}.NUMBER"`,
       );
-    const place = { type, association: list.type };
+    const ofList = { type, association: list.type };
     const computation =
-      kind === 'count' ? { kind, ...place } : { kind, ...place, ...this.#sourceOf(list, name, path.join('')) };
+      kind === 'count' ? { kind, ...ofList } : { kind, ...ofList, ...this.#sourceOf(list, name, path.join('')) };
     const source = computation.kind === 'count' ? null : computation;
     refuseOtherType(property, { kind, isWhole: source?.property.kind === 'Int' });
     const isMeant = directive?.arguments?.some(({ value }) => value.kind === Kind.BOOLEAN && value.value) === true;

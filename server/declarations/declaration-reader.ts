@@ -1,15 +1,8 @@
 import { Kind, print, valueFromASTUntyped } from 'graphql';
-import type {
-  ASTNode,
-  ConstDirectiveNode,
-  DocumentNode,
-  FieldDefinitionNode,
-  ObjectTypeDefinitionNode,
-  TypeNode,
-} from 'graphql';
+import type { ASTNode, ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { memberTypes } from './expand-interfaces.ts';
 import { builtInName } from './later-files.ts';
-import { directiveOf, namedType } from './type-nodes.ts';
+import { directiveOf, namedType, itemOf, directiveValue, isEntityType } from './type-nodes.ts';
 import {
   propertyKinds,
   joinTypes,
@@ -28,7 +21,7 @@ import { checkName } from '#server/graph/json.ts';
 import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
 import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from './association-claims.ts';
 import { withConstraint } from './property-constraint.ts';
-import { SchemaErrors } from './schema-errors.ts';
+import type { SchemaErrors } from './schema-errors.ts';
 
 /** Reads the entity types, their properties and their associations from the directives. It continues after an error, so that all are found. */
 export class DeclarationReader {
@@ -161,8 +154,7 @@ export class DeclarationReader {
       this.#errors.add(field, `${name} is a list of lists, which no property can be: declare it as ${name}: JSON`);
     this.#check(field, () => checkName(name, 'an entity'));
     const reference = this.#scalars.get(kind);
-    const directive = directiveOf(field, 'default');
-    const value = directive?.arguments?.find((argument) => argument.name.value === 'value')?.value;
+    const value = directiveValue(directiveOf(field, 'default'), 'value');
     return {
       name,
       kind,
@@ -232,8 +224,7 @@ export class DeclarationReader {
   }
 
   #isEntity(type: string): boolean {
-    const object = this.#objects.get(type);
-    return object !== undefined && directiveOf(object, 'entity') !== undefined;
+    return isEntityType(this.#objects.get(type));
   }
 
   /** The properties of the field's associations, from the object type that its directive names; null if it names none. */
@@ -270,18 +261,12 @@ export class DeclarationReader {
   }
 
   #textArgument(directive: ConstDirectiveNode, name: string): string | null {
-    const value = directive.arguments?.find((argument) => argument.name.value === name)?.value;
+    const value = directiveValue(directive, name);
     if (value === undefined || value.kind === Kind.NULL) return null;
     if (value.kind === Kind.STRING) return value.value;
     this.#errors.add(directive, `${name} of @${directive.name.value} must be a string`);
     return null;
   }
-}
-
-/** The item type of a list; null if the type is not a list. */
-function itemOf(type: TypeNode): TypeNode | null {
-  const nullable = type.kind === Kind.NON_NULL_TYPE ? type.type : type;
-  return nullable.kind === Kind.LIST_TYPE ? nullable.type : null;
 }
 
 /** Marks the property as searched if its field has `@search`. Reports an error if the field is not a property, or not a text. */

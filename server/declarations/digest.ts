@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { entityRights } from '#server/graph/access-rules.ts';
+import { entityRights, type AccessRules, type Allowed, type TypeRules } from '#server/graph/access-rules.ts';
 import { constraintBounds } from '#server/graph/declarations.ts';
 import type {
   AssociationDeclaration,
@@ -7,7 +7,6 @@ import type {
   EntityDeclaration,
   PropertyDeclaration,
 } from '#server/graph/declarations.ts';
-import type { AccessRules, Allowed, TypeRules } from '#server/graph/access-rules.ts';
 
 /**
  * The SHA-256 of everything that two nodes must agree on. It does not depend on the order of the declarations. Nodes of successive releases

@@ -2,7 +2,7 @@
  * Turns the short form of the sources into the schema that clients see: a type with `@entity` gets the fields of `Entity`, and a list
  * with `@association` becomes a connection with its arguments, edge and connection types. Extensions are merged into what they extend.
  */
-import { GraphQLError, Kind, parse } from 'graphql';
+import { GraphQLError, Kind, parse, isTypeExtensionNode } from 'graphql';
 import type {
   DefinitionNode,
   DocumentNode,
@@ -16,15 +16,15 @@ import type {
   TypeExtensionNode,
 } from 'graphql';
 import { inheritFields, expandInterfaces, isRepeated, withEntity } from './expand-interfaces.ts';
-import { directiveOf, namedType, locatedAt } from './type-nodes.ts';
+import { directiveOf, namedType, locatedAt, isEntityType } from './type-nodes.ts';
 import { addOperations } from './typed/add-operations.ts';
 import { aggregateOfList } from './typed/aggregates.ts';
 import { listTypesOf, plainListTypes, propertiesOfSingle, type ListTypes } from './typed/association-properties.ts';
 import { listFilters } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
 
-/** The lists that clients can read, by connection type, each with a place for the errors in the types that are generated for it. */
-type Lists = Map<string, ListTypes & { readonly place: Location | undefined }>;
+/** The lists that clients can read, by connection type, each with a location for the errors in the types that are generated for it. */
+type Lists = Map<string, ListTypes & { readonly location: Location | undefined }>;
 
 /** An error in the definition or the extension of a type. */
 interface TypeError {
@@ -48,17 +48,15 @@ export function expandEntities(
   const lists: Lists = new Map();
   for (const { name } of operated) addList(lists, plainListTypes(name.value, known), name.loc);
   const expanded = known.all.map((definition) =>
-    definition.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined
-      ? expandEntity({ entity: definition, entityInterface, known, lists })
-      : definition,
+    isEntityType(definition) ? expandEntity({ entity: definition, entityInterface, known, lists }) : definition,
   );
   const generated: ObjectTypeDefinitionNode[] = [];
   const filters = new Map<string, InputObjectTypeDefinitionNode>();
-  for (const { place, ...types } of lists.values()) {
-    if (!known.has(types.connection)) generated.push(locatedAt(place, connectionType(types)));
-    if (!known.has(types.edge)) generated.push(locatedAt(place, edgeType(types)));
+  for (const { location, ...types } of lists.values()) {
+    if (!known.has(types.connection)) generated.push(locatedAt(location, connectionType(types)));
+    if (!known.has(types.edge)) generated.push(locatedAt(location, edgeType(types)));
     for (const input of listFilters(types, known).definitions)
-      if (!known.has(input.name.value)) filters.set(input.name.value, locatedAt(place, input));
+      if (!known.has(input.name.value)) filters.set(input.name.value, locatedAt(location, input));
   }
   return {
     kind: Kind.DOCUMENT,
@@ -66,8 +64,8 @@ export function expandEntities(
   };
 }
 
-function addList(lists: Lists, types: ListTypes, place: Location | undefined): void {
-  if (!lists.has(types.connection)) lists.set(types.connection, { ...types, place });
+function addList(lists: Lists, types: ListTypes, location: Location | undefined): void {
+  if (!lists.has(types.connection)) lists.set(types.connection, { ...types, location });
 }
 
 function expandEntity(options: {
@@ -140,29 +138,25 @@ function mergeExtensions(
   definitions: readonly DefinitionNode[],
   onError: (type: string, error: GraphQLError) => void,
 ): readonly DefinitionNode[] {
-  const extensions = definitions.filter(isTypeExtension);
-  const others = definitions.filter((definition) => !isTypeExtension(definition));
+  const extensions = definitions.filter(isTypeExtensionNode);
+  const others = definitions.filter((definition) => !isTypeExtensionNode(definition));
   const merged: DefinitionNode[] = [
     ...others.filter(({ kind }) => kind === Kind.OBJECT_TYPE_DEFINITION),
     ...others.filter(({ kind }) => kind !== Kind.OBJECT_TYPE_DEFINITION),
   ];
   for (const extension of extensions) {
     const type = extension.name.value;
-    const place = merged.findIndex(
+    const position = merged.findIndex(
       (definition) =>
         definition.kind === extendedKinds[extension.kind] && 'name' in definition && definition.name?.value === type,
     );
-    const extended = merged[place];
+    const extended = merged[position];
     if (extended === undefined)
       onError(type, new GraphQLError(`${type} is extended, but no file defines it.`, { nodes: extension }));
     // The extension fits the kind of the definition, so their lists have the same types.
-    else merged[place] = { ...extended, ...joined(extended, extension) } as DefinitionNode;
+    else merged[position] = { ...extended, ...joined(extended, extension) } as DefinitionNode;
   }
   return merged;
-}
-
-function isTypeExtension(definition: DefinitionNode): definition is TypeExtensionNode {
-  return definition.kind in extendedKinds;
 }
 
 function joined(definition: DefinitionLists, extension: DefinitionLists): DefinitionLists {

@@ -11,7 +11,7 @@ import type {
   ObjectTypeDefinitionNode,
   NamedTypeNode,
 } from 'graphql';
-import { directiveOf } from './type-nodes.ts';
+import { directiveOf, isEntityType } from './type-nodes.ts';
 import { builtIn, ownInterfaces } from './typed/own-interfaces.ts';
 
 /** The object types that each interface and union stands for. */
@@ -36,8 +36,7 @@ export function inheritFields(definitions: readonly DefinitionNode[]): readonly 
   const interfaces = ownInterfaces(definitions);
   if (interfaces.size === 0) return definitions;
   return definitions.map((definition) => {
-    if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION || directiveOf(definition, 'entity') === undefined)
-      return definition;
+    if (!isEntityType(definition)) return definition;
     const inherited = (definition.interfaces ?? []).flatMap(({ name }) => interfaces.get(name.value)?.fields ?? []);
     const byName = new Map(inherited.toReversed().map((field) => [field.name.value, field]));
     const own = (definition.fields ?? []).map((field) => {
@@ -69,8 +68,7 @@ export function expandInterfaces(
   return expanded.map((definition) => {
     if (definition.kind !== Kind.INTERFACE_TYPE_DEFINITION || !interfaces.has(definition.name.value)) return definition;
     const members = objects.filter((object) => names(object).includes(definition.name.value));
-    const areEntities = members.every((object) => directiveOf(object, 'entity') !== undefined);
-    if (members.length === 0 || !areEntities) return definition;
+    if (members.length === 0 || !members.every(isEntityType)) return definition;
     const inherited = entityInterface.fields ?? [];
     const own = (definition.fields ?? []).filter((field) => !inherited.some((other) => isRepeated(field, other)));
     return {

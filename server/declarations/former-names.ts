@@ -36,11 +36,7 @@ export interface Rename {
 
 type Declared = Pick<Declarations, 'entities' | 'associations'>;
 
-interface FormerName {
-  readonly name: string;
-  readonly was: string;
-  readonly location: string;
-}
+type FormerName = Omit<Rename, 'path'> & { readonly name: string };
 
 interface Named {
   readonly name: string;
@@ -50,11 +46,12 @@ interface Named {
 /** `declared`: with the names in the schema, not the stored ones. */
 export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): AllFormerNames {
   const renames: Rename[] = [];
-  const read = (named: readonly Named[], within = ''): FormerNames => {
-    const found = checkedNames(named, within, errors);
+  const record = (found: readonly FormerName[], within: string): FormerNames => {
     renames.push(...found.map(({ name, was, location }) => ({ path: `${within}${name}`, was, location })));
-    return namesOf(found);
+    return new Map(found.map(({ name, was }) => [name, was]));
   };
+  const read = (named: readonly Named[], within = ''): FormerNames =>
+    record(checkedNames(named, within, errors), within);
   const objects = typeDefs.definitions.filter((definition) => definition.kind === Kind.OBJECT_TYPE_DEFINITION);
   const enums = new Map(
     [...valuesByEnum(typeDefs)].map(([type, named]) => [type, checkedNames(named, `${type}.`, errors)]),
@@ -69,10 +66,8 @@ export function formerNamesIn(typeDefs: DocumentNode, declared: Declared, errors
     properties.set(type, read(fields.map(namedNode), `${type}.`));
     for (const field of fields) {
       const found = enums.get(namedType(field.type).name.value) ?? [];
-      if (found.length === 0) continue;
       const property = `${type}.${field.name.value}`;
-      values.set(property, namesOf(found));
-      renames.push(...found.map(({ name, was, location }) => ({ path: `${property}.${name}`, was, location })));
+      if (found.length > 0) values.set(property, record(found, `${property}.`));
     }
     for (const field of object.fields ?? []) if (!fields.includes(field)) refuseOthers(type, field, errors);
   }
@@ -102,10 +97,6 @@ function checkedNames(named: readonly Named[], within: string, errors: SchemaErr
     else errors.add(directive, wrong);
   }
   return found;
-}
-
-function namesOf(found: readonly FormerName[]): FormerNames {
-  return new Map(found.map(({ name, was }) => [name, was]));
 }
 
 function entityName(object: ObjectTypeDefinitionNode, { entities }: Declared, errors: SchemaErrors): readonly Named[] {

@@ -1,19 +1,9 @@
-import {
-  isTypeDefinitionNode,
-  isTypeExtensionNode,
-  Kind,
-  visit,
-  type DefinitionNode,
-  type DocumentNode,
-  type FieldDefinitionNode,
-  type NamedTypeNode,
-  type NameNode,
-  type ObjectTypeDefinitionNode,
-} from 'graphql';
-import { directiveOf, directiveText } from './type-nodes.ts';
+import { isTypeDefinitionNode, isTypeExtensionNode, Kind, visit } from 'graphql';
+import type { DefinitionNode, DocumentNode, FieldDefinitionNode, NamedTypeNode, NameNode } from 'graphql';
+import { directiveOf, directiveText, isEntityType } from './type-nodes.ts';
 
 /**
- * Built-in files that were added after the first release. An app may already have declared the same names, and its schema must stay valid.
+ * Built-in files that were added later. For clients of 0.2.1: an app may already have declared the same names, and its schema must stay valid.
  * So the names of the app win. A file is left out if it adds a field or an association type that the app declares too. If only the name of
  * a type is taken, the built-in type gets this prefix: `InstafaceJob` instead of `Job`.
  */
@@ -47,10 +37,6 @@ export function besideOthers(
   );
   const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
   return declaredIn(extensions).isDisjointFrom(declaredIn(others)) ? definitions : [];
-}
-
-function isEntityType(definition: DefinitionNode): definition is ObjectTypeDefinitionNode {
-  return definition.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined;
 }
 
 /** The name that a built-in type has without such a prefix. */

@@ -22,10 +22,10 @@ export function readAndParse(name: string, file: string): ParsedFile {
   } catch (error) {
     if (!(error instanceof TextFileError)) throw error;
     const { line, column = 1 } = error.location ?? { line: 1 };
-    // A text made of line ends and spaces, so that the error gets this place.
+    // A text made of line ends and spaces, so that the error gets this location.
     const source = new Source(`${'\n'.repeat(line - 1)}${' '.repeat(column)}`, name);
-    const place = { source, positions: [source.body.length - 1] };
-    return { definitions: [], errors: [new GraphQLError(error.reason, place)], broken: namesIn(file) };
+    const location = { source, positions: [source.body.length - 1] };
+    return { definitions: [], errors: [new GraphQLError(error.reason, location)], broken: namesIn(file) };
   }
 }
 

@@ -1,7 +1,8 @@
 // Goal: @constraint holds for every way in which a property is written, and a constraint that cannot hold is refused with its line.
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { print } from 'graphql';
 import { schemaWith, TestGateway, textAt } from '#server/gateway/testing/test-gateway.ts';
+import { keyCharactersMax, stringCharactersMax } from '#server/graph/limits.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 
 const types = `
@@ -144,4 +145,43 @@ test('values from before the constraint stay, and do not hinder other changes', 
   const connect = (more: string): string => change(`users: { connect: [{ id: "${ada}", ${more} }] }`);
   expect(await refusal(connect('note: "daily"'))).toBeNull();
   expect(await refusal(connect('times: -1'))).toBe('times must be at least 1, not -1');
+});
+
+describe('the limits of the social graph bind only its own properties', () => {
+  const withNotes = schemaWith(`
+    type Note @entity(key: "handle") { handle: String! name: String }
+    extend type Note { text: String }
+    type Topic @entity(key: "name") { name: String! handle: String }
+    extend type User { text: String }
+    extend type Status { name: String handle: String }
+  `);
+  const createEntity = 'mutation ($input: CreateEntityInput!) { createEntity(input: $input) { entity { id } } }';
+  const required = {
+    Note: { handle: 'note' },
+    Topic: { name: 'topic' },
+    User: { handle: 'ann', name: 'Ann' },
+    Status: { text: 'Hello' },
+  };
+
+  test.each([
+    ['Note', 'handle', keyCharactersMax],
+    ['Note', 'name', stringCharactersMax],
+    ['Note', 'text', stringCharactersMax],
+    ['Topic', 'name', keyCharactersMax],
+    ['Topic', 'handle', stringCharactersMax],
+    ['User', 'text', stringCharactersMax],
+    ['Status', 'name', stringCharactersMax],
+    ['Status', 'handle', stringCharactersMax],
+    ['User', 'handle', 64],
+    ['User', 'name', 200],
+    ['Status', 'text', 5_000],
+  ] as const)('%s.%s takes %i characters, and more are BAD_INPUT', async (type, property, charactersMax) => {
+    const notes = new TestGateway(withNotes);
+    const errorsWith = (characters: number) =>
+      notes.errors(createEntity, {
+        input: { type, properties: { ...required[type], [property]: 'a'.repeat(characters) } },
+      });
+    expect(await errorsWith(charactersMax + 1)).toEqual(['BAD_INPUT createEntity']);
+    expect(await errorsWith(charactersMax)).toEqual([]);
+  });
 });

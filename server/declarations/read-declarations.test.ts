@@ -210,8 +210,8 @@ describe('declarations', () => {
     writeFileSync(join(own, 'a.graphql'), 'type Harbour @entity {\n  url: }\n\ntype Quay @entity {\n  of: Sting\n}');
     writeFileSync(join(own, 'b.graphql'), 'extend type Harbour { width: Int }\nextend type Query { harbours: Int }');
     const options = { path: own, workingFolder: join(own, '..') };
-    const place = basename(own);
-    const wanted = `^${place}/a.graphql:2:8: .*\n${place}/a.graphql:5: Unknown type "Sting".*\n${place}/b.graphql:2: Query.harbours [^\n]*$`;
+    const folder = basename(own);
+    const wanted = `^${folder}/a.graphql:2:8: .*\n${folder}/a.graphql:5: Unknown type "Sting".*\n${folder}/b.graphql:2: Query.harbours [^\n]*$`;
     expect(() => readNodeSchema(options)).toThrow(new RegExp(wanted));
   });
 
@@ -227,7 +227,7 @@ describe('declarations', () => {
     ['directive @entity on OBJECT', /^schema:2: @entity is built in: leave this definition out$/],
     ['type Order @entity { name: String }', /^schema:2: Order is already declared at schema:1$/],
     ['extend type User { name: String }', /^schema:2: Field "User.name" can only be .* See social.graphql:\d+\.$/],
-  ])('of an app that contain %s are refused with one error, at this place', (types, message) => {
+  ])('of an app that contain %s are refused with one error, at this location', (types, message) => {
     const text = `type Order @entity { total: Int }\n${types}`;
     expect(() => readNodeSchema({}, text)).toThrow(
       expect.objectContaining({ message: expect.stringMatching(message) }),

@@ -1,12 +1,11 @@
 /** Derives the model of the graph from the schema files. Every error is reported with file and line, before anything is started. */
-import { GraphQLError } from 'graphql';
-import type { DocumentNode } from 'graphql';
+import type { GraphQLError } from 'graphql';
+import { type DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
 import { sdlErrors, checkTypes } from './graphql-checks.ts';
-import type { SchemaModule } from './schema-module.ts';
-import { scalarsOf } from './schema-module.ts';
+import { scalarsOf, type SchemaModule } from './schema-module.ts';
 import { parseSchema, type SchemaOptions } from './read-schema.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { formerNamesIn, withStoredNames, type Rename } from './former-names.ts';

@@ -1,10 +1,10 @@
 /** Reads the access rules from the directives `@subject` and `@access`. */
 import { Kind } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText } from './type-nodes.ts';
+import { directiveOf, directiveText, directiveValue } from './type-nodes.ts';
 import { isOneOf, typesIn, keySpaces, spaceOf } from '#server/graph/declarations.ts';
-import { entityRights } from '#server/graph/access-rules.ts';
 import type { AssociationDeclaration, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
+import { entityRights } from '#server/graph/access-rules.ts';
 import type {
   AccessPath,
   AccessRules,
@@ -90,8 +90,8 @@ function subjectIn(objects: Objects, { entities }: Declared, errors: SchemaError
       `@subject is already at ${type}.${first.property}: a token stands for one entity, so one property in the schema names it`,
     );
   const declaration = entities.get(type);
-  const held = declaration && keySpaces(declaration).find(({ property }) => property === first.property);
-  if (held !== undefined) return { type, ...held };
+  const keySpace = declaration && keySpaces(declaration).find(({ property }) => property === first.property);
+  if (keySpace !== undefined) return { type, ...keySpace };
   errors.add(first.node, `@subject must be at the key or a @unique property of an @entity type`);
   return null;
 }
@@ -203,7 +203,7 @@ class RuleReader {
   }
 
   #pathsOf(directive: ConstDirectiveNode, argument: string, type: string, other: string | null): Allowed {
-    const value = directive.arguments?.find(({ name }) => name.value === argument)?.value;
+    const value = directiveValue(directive, argument);
     if (value === undefined || value.kind === Kind.NULL) return null;
     // GraphQL accepts a single value for a list.
     const items = value.kind === Kind.LIST ? value.values : [value];
@@ -251,7 +251,7 @@ export function withNullableProperties(typeDefs: DocumentNode): DocumentNode {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) return definition;
     const guarded = new Set(
       statementsOf(definition)
-        .filter(({ directive }) => directive.arguments?.some(({ name }) => name.value === 'read'))
+        .filter(({ directive }) => directiveValue(directive, 'read') !== undefined)
         .map(({ field }) => field),
     );
     const fields = definition.fields?.map((field) =>

@@ -129,7 +129,7 @@ describe('expansion', () => {
     expect(typeText(schema, 'City')).toContain('implements Node & Entity & Named');
   });
 
-  test('a file in another encoding is one error, with its place', () => {
+  test('a file in another encoding is one error, with its location', () => {
     const files = {
       'a.graphql': `${entity} ${directives} type Query { a: Int }\nextend type City { b: Int }`,
       'b.graphql': Buffer.from('type City {\n  "Größe"\n  size: Int }', 'latin1'),

@@ -14,7 +14,7 @@ import { besideOthers } from './later-files.ts';
 import { parseFile, readAndParse, type ParsedFile } from './parse-file.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { SchemaModule } from './schema-module.ts';
-import { directiveOf, locationOf } from './type-nodes.ts';
+import { directiveOf, locationOf, isEntityType } from './type-nodes.ts';
 
 const engineFolder = join(programFolder, 'schema');
 const laterEngineFiles: ReadonlySet<string> = new Set(['declared.graphql', 'undeclared.graphql']);
@@ -185,7 +185,7 @@ function adviceOn(name: string, definition: NamedDefinition, modules: readonly S
     return `${name} is a built-in type: types of your own are read and changed through the queries and mutations that they bring with them`;
   if (definition.kind === Kind.DIRECTIVE_DEFINITION || definition.kind === Kind.SCALAR_TYPE_DEFINITION)
     return `${name} is built in: leave this definition out`;
-  if (definition.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined) {
+  if (isEntityType(definition)) {
     const owner = modules.find(({ files = [] }) =>
       files.some((file) => basename(file) === definition.loc?.source.name),
     );
@@ -200,7 +200,7 @@ function adviceOn(name: string, definition: NamedDefinition, modules: readonly S
  * add queries for them.
  */
 export function unusedTypes(typeDefs: DocumentNode, files: ReadonlySet<string>): readonly ObjectTypeDefinitionNode[] {
-  const used = new Set(['Query', 'Mutation', 'Subscription']);
+  const used = new Set(rootTypes);
   visit(typeDefs, { NamedType: ({ name }) => void used.add(name.value) });
   return typeDefs.definitions
     .filter((type) => type.kind === Kind.OBJECT_TYPE_DEFINITION)

@@ -1,12 +1,5 @@
-import {
-  Kind,
-  visit,
-  type ASTNode,
-  type ConstDirectiveNode,
-  type Location,
-  type NamedTypeNode,
-  type TypeNode,
-} from 'graphql';
+import { Kind, visit, type ASTNode, type ConstDirectiveNode, type ConstValueNode, type DefinitionNode } from 'graphql';
+import type { ListTypeNode, Location, NamedTypeNode, ObjectTypeDefinitionNode, TypeNode } from 'graphql';
 
 /** Where a node of the schema is written: `graph.graphql:29`. */
 export function locationOf({ loc }: ASTNode): string {
@@ -14,8 +7,8 @@ export function locationOf({ loc }: ASTNode): string {
 }
 
 /** Gives a generated node the location of what needs it, so that errors in it point there. */
-export function locatedAt<Node extends ASTNode>(place: Location | undefined, generated: Node): Node {
-  return place === undefined ? generated : visit(generated, { enter: (node) => ({ ...node, loc: place }) });
+export function locatedAt<Node extends ASTNode>(location: Location | undefined, generated: Node): Node {
+  return location === undefined ? generated : visit(generated, { enter: (node) => ({ ...node, loc: location }) });
 }
 
 /** The node's directive of this name, if it has one. */
@@ -26,16 +19,38 @@ export function directiveOf(
   return node.directives?.find((directive) => directive.name.value === name);
 }
 
-/** The text of a directive's argument; null if it is not given. */
+export function isEntityType(definition: DefinitionNode | undefined): definition is ObjectTypeDefinitionNode {
+  return definition?.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined;
+}
+
+/** The value of a directive's argument, if it is given. */
+export function directiveValue(
+  directive: ConstDirectiveNode | undefined,
+  argument: string,
+): ConstValueNode | undefined {
+  return directive?.arguments?.find(({ name }) => name.value === argument)?.value;
+}
+
+/** The same for a text; null if it is not given. */
 export function directiveText(directive: ConstDirectiveNode | undefined, argument: string): string | null {
-  const value = directive?.arguments?.find(({ name }) => name.value === argument)?.value;
+  const value = directiveValue(directive, argument);
   return value?.kind === Kind.STRING ? value.value : null;
+}
+
+/** The type without its `!`. */
+export function nullableType(type: TypeNode): NamedTypeNode | ListTypeNode {
+  return type.kind === Kind.NON_NULL_TYPE ? type.type : type;
+}
+
+/** The item type of a list; null if the type is not a list. */
+export function itemOf(type: TypeNode): TypeNode | null {
+  const nullable = nullableType(type);
+  return nullable.kind === Kind.LIST_TYPE ? nullable.type : null;
 }
 
 /** The named type of the items where the type is a list, else undefined. */
 export function listItemName(type: TypeNode): string | undefined {
-  const nullable = type.kind === Kind.NON_NULL_TYPE ? type.type : type;
-  return nullable.kind === Kind.LIST_TYPE ? namedType(nullable.type).name.value : undefined;
+  return itemOf(type) === null ? undefined : namedType(type).name.value;
 }
 
 /** The named type inside all lists and non-nulls of a type. */

@@ -1,9 +1,9 @@
 /** Shows entities to functions as objects, in their thread. Reading an association or a computed property asks the leader. */
 import { idIn, lengthOf } from './given-values.ts';
-import type { Answers, ListName, Question, SentEntity } from './messages.ts';
+import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
 import type { FieldOutline, Outline } from './outline.ts';
 
-export type Ask = <Asked extends Question>(question: Asked) => Answers[Asked['kind']];
+export type Ask = <Asked extends GraphRequest>(request: Asked) => Answers[Asked['kind']];
 
 /** A value is not in the leader's memory. It loads the value, and calls the function again. */
 export class ValueUnknown extends Error {

@@ -1,6 +1,6 @@
 /**
  * Runs the functions of an app that belong to a commit. The leader waits for them, so this thread waits for nothing but the leader: after it has
- * loaded the file, its event loop never turns again. A function that does not end is ended with the thread.
+ * loaded the file, its event loop never runs again. A function that does not end is ended with the thread.
  */
 import { format, inspect, types } from 'node:util';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -28,18 +28,18 @@ const jobCharactersMax = 4_000_000;
 
 const { mailbox, file: appFile, outline } = workerData as FunctionThreadStart;
 const leader = new Mailbox<FromFunction, ToFunction>(mailbox);
-let questions = 0;
+let requests = 0;
 
-const ask: Ask = (question) => {
-  const number = ++questions;
-  leader.send({ kind: 'question', question, number });
+const ask: Ask = (request) => {
+  const number = ++requests;
+  leader.send({ kind: 'request', request, number });
   for (;;) {
     const answer = leader.receive(Infinity);
     // An earlier answer is left over if the stack of the function overflowed before it was read.
     if (answer === null || !('to' in answer) || answer.to !== number) continue;
     if (answer.kind === 'unknown') throw new ValueUnknown();
     if (answer.kind === 'refused') throw new GraphRefusal(answer.code, answer.message);
-    // The leader answers each kind of question as `Answers` says.
+    // The leader answers each kind of request as `Answers` says.
     return answer.value as never;
   }
 };
@@ -50,7 +50,7 @@ const { app, loaded } = await loadFile(appFile);
 /** The state of the present run. */
 let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0 };
 
-/** What the functions of types may do: read, and ask for jobs. */
+/** What triggers may do: read, and ask for jobs. */
 const look: Record<string, unknown> = { later };
 for (const [name, type] of Object.entries(outline.reads)) look[name] = (by: unknown) => entityBy(name, type, by);
 
@@ -90,8 +90,8 @@ function entityBy(call: string, type: string, by: unknown): unknown {
 function answerTo(call: FunctionCall): FromFunction {
   run = { nowMs: call.nowMs, jobs: [], jobCharacters: 0, lines: 0 };
   try {
-    if (call.kind === 'judge') {
-      forAll(call.changes, (change) => judge(change, call));
+    if (call.kind === 'trigger') {
+      forAll(call.changes, (change) => runTrigger(change, call));
       return { kind: 'done', ids: [], jobs: run.jobs };
     }
     const input = objects.withTimes(call.input, `Mutation.${call.name}`);
@@ -102,7 +102,7 @@ function answerTo(call: FunctionCall): FromFunction {
   }
 }
 
-function judge({ type, now, before, isIncomplete }: SentChange, moment: Moment): void {
+function runTrigger({ type, now, before, isIncomplete }: SentChange, moment: Moment): void {
   const { jobs, jobCharacters } = run;
   const askedBefore = jobs.length;
   try {
@@ -180,5 +180,5 @@ process.exit = () => {
 parentPort?.postMessage(loaded, []);
 for (;;) {
   const message = leader.receive(Infinity);
-  if (message?.kind === 'call' || message?.kind === 'judge') leader.send(answerTo(message));
+  if (message?.kind === 'call' || message?.kind === 'trigger') leader.send(answerTo(message));
 }

@@ -10,11 +10,8 @@ import {
 import { memberTypes } from '#server/declarations/expand-interfaces.ts';
 import { byPresentName, builtInName } from '#server/declarations/later-files.ts';
 import { scalarsOf } from '#server/declarations/schema-module.ts';
-import {
-  allOperations,
-  type EntityOperations,
-  personOperations,
-} from '#server/declarations/typed/entity-operations.ts';
+import { allOperations, personOperations } from '#server/declarations/typed/entity-operations.ts';
+import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import { declaredFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
@@ -71,7 +68,7 @@ class FunctionTypes {
     const reads = this.#operations.map((each) => this.#reads(each)).join('');
     const writes = this.#operations.map((each) => this.#writes(each)).join('');
     const calls = this.#mutations.map((field) => this.#call(field)).join('');
-    const judges = this.#operations
+    const triggers = this.#operations
       .map(({ type }) => `  ${type}: (now: ${type} | null, before: ${type} | null, graph: Look) => void;\n`)
       .join('');
     return `// Written by Instaface from the schema. Do not change it.
@@ -102,7 +99,7 @@ export interface Client {
 /** The functions of the file: \`export const name: Functions['name'] = …\` */
 export interface Functions {
 ${calls}  // Called at each change of such an entity: \`now\` is null if it is deleted, \`before\` if it is new. Throw an Error to refuse the change.
-${judges}}
+${triggers}}
 
 /** An entity, or its id. */
 export type Reference = string | { readonly id: string };

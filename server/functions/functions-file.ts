@@ -45,7 +45,7 @@ function scheduleIn(schedule: unknown): LoadedFile['schedule'] {
   return Object.fromEntries(entries);
 }
 
-/** How Node complains of `import` or `export` in a file that it reads as CommonJS. These errors have no code. */
+/** How Node complains of `import` or `export` in a file that it reads as CommonJS. They are plain SyntaxErrors, so only their text tells them apart. */
 const moduleSyntax =
   /Unexpected token 'export'|Cannot use import statement|Cannot use 'import\.meta'|only valid in async functions/;
 const moduleAdvice =
@@ -53,7 +53,7 @@ const moduleAdvice =
 
 function reasonOf(error: unknown): LoadedFile['error'] {
   const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
-  // The first place outside of Node: `/app/instaface.functions.ts:34`, also after `file://` and with a column.
-  const place = /[\\/]([^\\/\s]+\.[cm]?[jt]s:\d+)/.exec(stack)?.[1] ?? null;
-  return { place, message: moduleSyntax.test(message) ? `${message}. ${moduleAdvice}` : message };
+  // The first location outside of Node: `/app/instaface.functions.ts:34`, also after `file://` and with a column.
+  const location = /[\\/]([^\\/\s]+\.[cm]?[jt]s:\d+)/.exec(stack)?.[1] ?? null;
+  return { location, message: moduleSyntax.test(message) ? `${message}. ${moduleAdvice}` : message };
 }

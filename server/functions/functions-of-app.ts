@@ -98,17 +98,17 @@ export class FunctionsOfApp implements AppFunctions {
 
   call(
     { name, input }: { readonly name: string; readonly input: PropertyChanges },
-    place: FunctionContext,
+    context: FunctionContext,
   ): readonly EntityId[] {
     if (!this.has(name))
       throw new FunctionFailed(`the leader has no function ${name}: finish the restart of all nodes`);
-    const ids = this.#run(name, { kind: 'call', name, input, ...momentOf(place) }, place);
-    return this.#resultOf(name, ids, place);
+    const ids = this.#run(name, { kind: 'call', name, input, ...momentOf(context) }, context);
+    return this.#resultOf(name, ids, context);
   }
 
-  runTriggers(changes: readonly EntityChange[], place: FunctionContext): void {
-    const { declarations } = place.draft;
-    const moment = momentOf(place);
+  runTriggers(changes: readonly EntityChange[], context: FunctionContext): void {
+    const { declarations } = context.draft;
+    const moment = momentOf(context);
     const missing: CacheKey[] = [];
     for (const part of partsOf(changes)) {
       const sent = part.map(({ now, before, isIncomplete }) => ({
@@ -119,7 +119,7 @@ export class FunctionsOfApp implements AppFunctions {
       }));
       const names = [...new Set(sent.map(({ type }) => type))].sort().join(' and ');
       try {
-        this.#run(names, { kind: 'judge', changes: sent, ...moment }, place);
+        this.#run(names, { kind: 'trigger', changes: sent, ...moment }, context);
       } catch (error) {
         // What the other parts lack is loaded together with this.
         if (!(error instanceof KeysMissing) || error.keys.length === 0) throw error;
@@ -131,15 +131,15 @@ export class FunctionsOfApp implements AppFunctions {
   }
 
   /** Returns the ids of the result. */
-  #run(name: string, call: FunctionCall, place: FunctionContext): readonly string[] {
+  #run(name: string, call: FunctionCall, context: FunctionContext): readonly string[] {
     this.#checkReady(name);
-    const limit = this.#limits.get(place) ?? new TimeLimit(name);
-    this.#limits.set(place, limit);
-    const end = this.#untilEnd({ name, call, place, limit });
+    const limit = this.#limits.get(context) ?? new TimeLimit(name);
+    this.#limits.set(context, limit);
+    const end = this.#untilEnd({ name, call, context, limit });
     if (end.kind === 'thrown') throw this.#thrown(name, end);
     for (const jobs of partsOf(end.jobs)) {
       if (limit.untilMs() === null) throw this.#late(limit);
-      place.carryOut(jobs.map((job) => jobOperation(this.jobs.type, job)));
+      context.carryOut(jobs.map((job) => jobOperation(this.jobs.type, job)));
     }
     return end.ids;
   }
@@ -155,14 +155,14 @@ export class FunctionsOfApp implements AppFunctions {
     if (this.loading !== null) throw new KeysMissing([]);
   }
 
-  /** Sends the call, and answers the questions of the function until it ends. */
+  /** Sends the call, and answers the requests of the function until it ends. */
   #untilEnd(run: {
     readonly name: string;
     readonly call: FunctionCall;
-    readonly place: FunctionContext;
+    readonly context: FunctionContext;
     readonly limit: TimeLimit;
   }): RunEnd {
-    const { name, call, place, limit } = run;
+    const { name, call, context, limit } = run;
     const { mailbox } = this.#thread;
     const writes = call.kind === 'call' ? this.#options.writes : null;
     const voided = new VoidedRun();
@@ -172,8 +172,8 @@ export class FunctionsOfApp implements AppFunctions {
       const message = mailbox.receive(untilMs);
       if (message === null) continue;
       if (message.kind === 'log') this.#options.log.info({ function: name }, message.text);
-      else if (message.kind === 'question')
-        mailbox.send({ ...voided.answer(() => answerOf(message.question, place, writes)), to: message.number });
+      else if (message.kind === 'request')
+        mailbox.send({ ...voided.answer(() => answerOf(message.request, context, writes)), to: message.number });
       else {
         voided.throwReason();
         return message;
@@ -294,7 +294,7 @@ async function loadedBy(thread: Thread, file: string): Promise<LoadedFile> {
   await endThread(thread);
   const message =
     loaded?.error.message ?? `it has ended the thread that loads it, or takes more than ${loadMsMax / 1_000} s`;
-  throw new SchemaError(loaded?.error.place ?? basename(file), message);
+  throw new SchemaError(loaded?.error.location ?? basename(file), message);
 }
 
 async function endThread({ mailbox, worker }: Thread): Promise<void> {

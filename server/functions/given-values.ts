@@ -16,7 +16,7 @@ export class GraphRefusal extends Error {
   }
 }
 
-/** For one input: room for the properties of an entity, and for the 1,000 associations that one mutation can add. */
+/** For one input: enough for the properties of an entity, and for the 1,000 associations that one mutation can add. */
 const valuesMax = 20_000;
 const charactersMax = 1_000_000;
 /** Longer than any id, so a text that is cut here is still none. */

@@ -1,4 +1,4 @@
-/** Answers the questions of a function from the draft of its command, in the thread of the leader. */
+/** Answers the requests of a function from the draft of its command, in the thread of the leader. */
 import { storedCommand } from '#server/gateway/context/operation-context.ts';
 import { declaredAssociation, declaredEntity, idOfType } from '#server/gateway/resolvers/arguments.ts';
 import type { ReadInput } from '#server/gateway/resolvers/resolver.ts';
@@ -6,14 +6,14 @@ import { isComputed, notComputedYet } from '#server/graph/computed/progress.ts';
 import { keySpaces, type Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { FunctionContext } from '#server/graph/evaluation/app-functions.ts';
-import { type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
+import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName, shownProperties, toSchemaNames, valueIn } from '#server/graph/schema-names.ts';
 import type { FunctionInputs } from './function-inputs.ts';
-import type { Answers, ListName, Question, SentEntity } from './messages.ts';
+import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
 
 /** How many entities one message holds. The leader checks the time between messages, and an entity may have 16 kB. */
 export const entitiesPerMessageMax = 100;
@@ -27,32 +27,36 @@ export interface Writes {
   readonly readers: ReadonlyMap<string, ReadInput>;
 }
 
-type Asked<Kind extends Question['kind']> = Extract<Question, { readonly kind: Kind }>;
+type Asked<Kind extends GraphRequest['kind']> = Extract<GraphRequest, { readonly kind: Kind }>;
 
 /** `writes`: null if the function may only read. Throws Refusal, GraphError and KeysMissing. */
-export function answerOf(question: Question, place: FunctionContext, writes: Writes | null): Answers[Question['kind']] {
-  switch (question.kind) {
+export function answerOf(
+  request: GraphRequest,
+  context: FunctionContext,
+  writes: Writes | null,
+): Answers[GraphRequest['kind']] {
+  switch (request.kind) {
     case 'entity':
-      return entityById(question, place.draft);
+      return entityById(request, context.draft);
     case 'unique':
-      return entityByKey(question, place.draft);
+      return entityByKey(request, context.draft);
     case 'ends':
-      return endsOf(question, place);
+      return endsOf(request, context);
     case 'count': {
-      const { from, type, graph } = listOf(question, place);
+      const { from, type, graph } = listOf(request, context);
       return graph.count(from, type);
     }
     case 'edge': {
-      const { from, type, graph } = listOf(question, place);
-      const edge = graph.association(from, type, decodeGlobalId(question.to).id);
+      const { from, type, graph } = listOf(request, context);
+      const edge = graph.association(from, type, decodeGlobalId(request.to).id);
       return edge && toSchemaNames(edge.properties, graph.declarations.associations.get(type)?.properties?.properties);
     }
     case 'computed':
-      // The function of a type runs when the command has changed everything, computed properties included.
-      if (writes !== null) place.followComputed();
-      return computedValueOf(question, place);
+      // A trigger runs when the command has changed everything, computed properties included.
+      if (writes !== null) context.followComputed();
+      return computedValueOf(request, context);
     case 'mutate':
-      return mutate(question, place, writes);
+      return mutate(request, context, writes);
   }
 }
 
@@ -96,12 +100,12 @@ function entityByKey({ type: name, property, value }: Asked<'unique'>, draft: Gr
   return entity?.deletingKey === null ? sentEntity(entity, draft.declarations) : null;
 }
 
-function endsOf(question: Asked<'ends'>, place: FunctionContext): Answers['ends'] {
-  const { isBefore, offset } = question;
-  const { from, type, graph } = listOf(question, place);
+function endsOf(request: Asked<'ends'>, context: FunctionContext): Answers['ends'] {
+  const { isBefore, offset } = request;
+  const { from, type, graph } = listOf(request, context);
   // Short lists are read without their count, which may have to be loaded first.
-  const isLong = question.length > entitiesPerMessageMax;
-  const length = isLong ? Math.min(question.length, graph.count(from, type)) : question.length;
+  const isLong = request.length > entitiesPerMessageMax;
+  const length = isLong ? Math.min(request.length, graph.count(from, type)) : request.length;
   if (length > endsMax)
     throw new Refusal('TOO_LARGE', `first: a function can read at most ${endsMax} entities of a list, not ${length}`);
   const edges = length === 0 ? [] : graph.list(from, type, length).edges.slice(0, length);
@@ -117,8 +121,11 @@ function listOf({ association, id, isBefore }: ListName, { before, draft }: Func
   return { from: decodeGlobalId(id).id, type, graph: isBefore ? before : draft };
 }
 
-function computedValueOf({ id: text, name, isBefore }: Asked<'computed'>, place: FunctionContext): Answers['computed'] {
-  const graph = isBefore ? place.before : place.draft;
+function computedValueOf(
+  { id: text, name, isBefore }: Asked<'computed'>,
+  context: FunctionContext,
+): Answers['computed'] {
+  const graph = isBefore ? context.before : context.draft;
   const { declarations } = graph;
   const { id, type } = decodeGlobalId(text);
   const property = shownProperties(declarations.entities.get(type)?.properties ?? new Map()).get(name);
@@ -126,14 +133,14 @@ function computedValueOf({ id: text, name, isBefore }: Asked<'computed'>, place:
   return valueIn(property, graph.entity(id)?.properties ?? {}) ?? property.defaultValue ?? null;
 }
 
-function mutate({ name, input }: Asked<'mutate'>, place: FunctionContext, writes: Writes | null): SentEntity | null {
+function mutate({ name, input }: Asked<'mutate'>, context: FunctionContext, writes: Writes | null): SentEntity | null {
   if (writes === null) throw new Refusal('FORBIDDEN', 'the function of a type may only refuse, or call later()');
   const read = writes.readers.get(name);
   if (read === undefined) throw new Refusal('BAD_INPUT', `there is no mutation ${name}`);
-  const { draft } = place;
+  const { draft } = context;
   const { declarations } = draft;
   const { operations, payload } = read(writes.inputs.read(name, input), declarations);
-  const results = place.carryOut(storedCommand({ operations }, declarations).operations);
+  const results = context.carryOut(storedCommand({ operations }, declarations).operations);
   // The only number in the payload of these mutations is the id of their entity.
   const id = Object.values(payload(results)).find((value) => typeof value === 'number') as EntityId | undefined;
   const entity = id === undefined ? null : draft.entity(id);

@@ -33,16 +33,16 @@ export interface Moment {
 export type FunctionCall = Moment &
   (
     | { readonly kind: 'call'; readonly name: string; readonly input: Properties }
-    | { readonly kind: 'judge'; readonly changes: readonly SentChange[] }
+    | { readonly kind: 'trigger'; readonly changes: readonly SentChange[] }
   );
 
 export type Answer =
-  | { readonly kind: 'answer'; readonly value: Answers[Question['kind']] }
+  | { readonly kind: 'answer'; readonly value: Answers[GraphRequest['kind']] }
   /** The run does not count, usually because a value must be loaded first. */
   | { readonly kind: 'unknown' }
   | { readonly kind: 'refused'; readonly code: ErrorCode; readonly message: string };
 
-/** `to`: the number of the question. */
+/** `to`: the number of the request. */
 export type ToFunction = FunctionCall | (Answer & { readonly to: number });
 
 export interface ListName {
@@ -52,7 +52,7 @@ export interface ListName {
 }
 
 /** What a function asks for, until it ends. */
-export type Question =
+export type GraphRequest =
   | { readonly kind: 'entity'; readonly type: string; readonly id: string }
   | { readonly kind: 'unique'; readonly type: string; readonly property: string; readonly value: string }
   /** One page of the first `length` ends. It begins at `offset`. */
@@ -63,7 +63,7 @@ export type Question =
   /** `input`: as JSON. */
   | { readonly kind: 'mutate'; readonly name: string; readonly input: string };
 
-/** The answer to each kind of question. */
+/** The answer to each kind of request. */
 export interface Answers {
   readonly entity: SentEntity;
   readonly unique: SentEntity | null;
@@ -83,7 +83,7 @@ export interface AskedJob {
 }
 
 export type FromFunction =
-  | { readonly kind: 'question'; readonly question: Question; readonly number: number }
+  | { readonly kind: 'request'; readonly request: GraphRequest; readonly number: number }
   | { readonly kind: 'log'; readonly text: string }
   | { readonly kind: 'done'; readonly ids: readonly string[]; readonly jobs: readonly AskedJob[] }
   /** `code`: the function has refused. Null: it has a bug. */
@@ -98,6 +98,6 @@ export interface LoadedFile {
   readonly unexported: readonly string[];
   /** When jobs are due, as in a crontab, by their names. */
   readonly schedule: Readonly<Record<string, string>>;
-  /** Why it cannot be loaded. `place`: file and line, as far as known. */
-  readonly error: { readonly place: string | null; readonly message: string } | null;
+  /** Why it cannot be loaded. `location`: file and line, as far as known. */
+  readonly error: { readonly location: string | null; readonly message: string } | null;
 }

@@ -1,15 +1,10 @@
 /** What the thread of the functions must know of the schema, to show the graph as objects. */
-import {
-  Kind,
-  valueFromASTUntyped,
-  type DocumentNode,
-  type FieldDefinitionNode,
-  type InputValueDefinitionNode,
-} from 'graphql';
+import { Kind, valueFromASTUntyped } from 'graphql';
+import type { DocumentNode, FieldDefinitionNode, InputValueDefinitionNode } from 'graphql';
 import { allOperations } from '#server/declarations/typed/entity-operations.ts';
 import { declaredFields } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
-import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
+import { directiveOf, directiveText, namedType, directiveValue } from '#server/declarations/type-nodes.ts';
 import { resultOf, type FunctionResult } from '#server/gateway/resolvers/function-calls.ts';
 import type { JsonValue, Properties } from '#server/graph/entity.ts';
 
@@ -75,7 +70,7 @@ function edgeOf(type: string, known: KnownDefinitions): FieldOutline['edge'] {
 }
 
 function fallbackOf(field: FieldDefinitionNode): JsonValue {
-  const value = directiveOf(field, 'default')?.arguments?.find(({ name }) => name.value === 'value')?.value;
+  const value = directiveValue(directiveOf(field, 'default'), 'value');
   return value === undefined ? null : (valueFromASTUntyped(value) as JsonValue);
 }
 
@@ -97,8 +92,8 @@ function timesOf({ definitions }: DocumentNode): Outline['times'] {
   return new Map(
     [...holders]
       .map(([type, fields]) => {
-        const held = fields.map(({ name, type: of }) => [name.value, namedType(of).name.value] as const);
-        return [type, new Map(held.filter(([, name]) => name === 'DateTime' || isInput(name)))] as const;
+        const typed = fields.map(({ name, type: of }) => [name.value, namedType(of).name.value] as const);
+        return [type, new Map(typed.filter(([, name]) => name === 'DateTime' || isInput(name)))] as const;
       })
       .filter(([, fields]) => fields.size > 0),
   );

@@ -82,8 +82,8 @@ class ChangingGraph {
     }
     this.#index += 1;
     const index = this.#index as LogIndex;
-    let place = 0;
-    const nextId = (): EntityId => (index * idsPerEntryMax + place++) as EntityId;
+    let position = 0;
+    const nextId = (): EntityId => (index * idsPerEntryMax + position++) as EntityId;
     const command = { operations };
     const { effects, outcome } = evaluate({
       view: this.graph,

@@ -17,7 +17,7 @@ export const recoverSteps = 'stop all nodes, move the folder `log` of each away,
 
 /** Keeps the identity within the lengths that handshakes and the database accept. */
 const gapsKeptMax = 8;
-/** Ids are index × 4096 + place. They are safe integers up to this index. */
+/** Ids are index × 4096 + position. They are safe integers up to this index. */
 const logIndexMax = 2 ** 41;
 
 /** The indexes after `after` and before `until` belong to a log that is lost. Invariant: until = after + gapEntries. */
@@ -60,7 +60,7 @@ export function historyGaps(identity: string): readonly HistoryGap[] {
  */
 export function checkHistory(gaps: readonly HistoryGap[], index: LogIndex): void {
   const gap = gaps.find(
-    ({ after, until }, place) => index < until && (index > after || (place === 0 && gaps.length === gapsKeptMax)),
+    ({ after, until }, position) => index < until && (index > after || (position === 0 && gaps.length === gapsKeptMax)),
   );
   if (gap === undefined || index === 0) return;
   throw new GraphError(

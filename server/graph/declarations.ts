@@ -67,12 +67,12 @@ export interface Summation extends ComputedList {
 }
 
 /** How far the leader has backfilled a computed property. It goes from the newest entity to the oldest. */
-export interface Progress {
+export type Progress = {
   /** All entities with greater ids are backfilled. */
   readonly entity: EntityId;
-  /** The list of `entity` is backfilled up to and including this position. Null: all of it is. */
+  /** The list of `entity` is backfilled up to and including this position. Null: all of it is. The name is stored. */
   readonly place: ListPosition | null;
-}
+};
 
 /** By the keys of the computations. Those that are not here have not begun. */
 export type Progresses = ReadonlyMap<string, Progress | 'done'>;

@@ -27,11 +27,11 @@ export interface Association {
   readonly version: LogIndex;
 }
 
-/** A place in a list that is ordered newest first: by time, then by `to`, both descending. */
-export interface ListPosition {
+/** A position in a list that is ordered newest first: by time, then by `to`, both descending. */
+export type ListPosition = {
   readonly time: TimeMs;
   readonly to: EntityId;
-}
+};
 
 /**
  * The hidden property with which a person signs in. Only a module reads and writes it. The engine keeps it from clients, also on a node without

@@ -19,7 +19,8 @@ export function checkJson(value: unknown, path: string, depth = 1): asserts valu
     throw new GraphError('BAD_INPUT', `${path} must be JSON, not ${value === undefined ? '' : 'a '}${typeof value}`);
   if (depth > jsonDepthMax) throw new GraphError('BAD_INPUT', `${path} is nested deeper than ${jsonDepthMax}`);
   if (Array.isArray(value)) {
-    for (let place = 0; place < value.length; place++) checkJson(value[place], `${path}[${place}]`, depth + 1);
+    for (let position = 0; position < value.length; position++)
+      checkJson(value[position], `${path}[${position}]`, depth + 1);
     return;
   }
   checkPlainObject(value, path);

@@ -39,7 +39,7 @@ describe('a key', () => {
     ['a soft hyphen', 'a\u00adda'],
   ])('must not hold what nobody sees: %s', (_what, text) => expect(isKeyText(text)).toBe(false));
 
-  test('is stored composed, and looked for in every form that an earlier version may have stored', () => {
+  test('is stored composed, and looked for in every form that 0.1.0 may have stored', () => {
     expect(storedKey('jose\u0301')).toBe('jos\u00e9');
     expect(spellingsOf('ada')).toEqual(['ada']);
     expect(spellingsOf('jose\u0301').map(codes)).toEqual(['6a 6f 73 65 301', '6a 6f 73 e9']);

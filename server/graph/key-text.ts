@@ -60,7 +60,7 @@ export function storedKey(text: string): string {
 }
 
 /**
- * All texts under which a key may be stored, the given one first. Usually there is only one. Earlier versions stored keys as they came:
+ * All texts under which a key may be stored, the given one first. Usually there is only one. For stored data of 0.1.0: keys were stored
  * composed, decomposed (like file names of macOS), or with the tone marks of Vietnamese as separate characters (as Windows keyboards send
  * them).
  */

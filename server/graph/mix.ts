@@ -9,7 +9,8 @@ export function mix(value: number): number {
 /** FNV-1a over UTF-16 code units, then mixed. */
 export function hashOfText(text: string): number {
   let hash = 0x811c_9dc5;
-  for (let place = 0; place < text.length; place++) hash = Math.imul(hash ^ text.charCodeAt(place), 0x0100_0193);
+  for (let position = 0; position < text.length; position++)
+    hash = Math.imul(hash ^ text.charCodeAt(position), 0x0100_0193);
   return mix(hash);
 }
 

@@ -30,8 +30,8 @@ export function decodeText(encoded: string, what: string, name?: string): string
 }
 
 function invalidText(text: string, what: string, name?: string): GraphError {
-  const place = name === undefined ? '' : `${name}: `;
-  return new GraphError('BAD_INPUT', `${place}${JSON.stringify(text.slice(0, 200))} is not a valid ${what}`);
+  const prefix = name === undefined ? '' : `${name}: `;
+  return new GraphError('BAD_INPUT', `${prefix}${JSON.stringify(text.slice(0, 200))} is not a valid ${what}`);
 }
 
 /** Returns how many bytes were written; -1 if a character is not in the alphabet, or the bits after the last byte are not 0. */
@@ -39,8 +39,8 @@ function decodeInto(bytes: Uint8Array, encoded: string): number {
   let length = 0;
   let rest = 0;
   let bits = 0;
-  for (let place = 0; place < encoded.length; place++) {
-    const value = values[encoded.charCodeAt(place)] ?? -1;
+  for (let position = 0; position < encoded.length; position++) {
+    const value = values[encoded.charCodeAt(position)] ?? -1;
     if (value < 0) return -1;
     rest = (rest << 6) | value;
     bits += 6;
@@ -74,7 +74,7 @@ export function decodeGlobalId(text: string, name?: string): { readonly type: En
 
 const cursorPattern = /^(0|-?[1-9][0-9]{0,14}):([1-9][0-9]{0,15})$/;
 
-/** A place in a list, as clients see it: base64url of `time:to`. It stays valid after the edge it was made from is removed. */
+/** A position in a list, as clients see it: base64url of `time:to`. It stays valid after the edge it was made from is removed. */
 export function encodeCursor(position: ListPosition): string {
   return encodeText(`${position.time}:${position.to}`);
 }
@@ -99,7 +99,7 @@ export function comparePositions(left: ListPosition, right: ListPosition): numbe
 /** Enough for a list that is sorted by several texts. */
 const indexCursorCharactersMax = 4_000;
 
-/** A place in a sorted list, as clients see it. It stays valid after its entity has changed or is gone. */
+/** A position in a sorted list, as clients see it. It stays valid after its entity has changed or is gone. */
 export interface IndexCursor {
   /** The value by which the list is sorted, or all of them if there are several; null: it is sorted by id alone. */
   readonly value: string | readonly string[] | null;

@@ -6,10 +6,9 @@
  */
 import { computedValue, accumulatorPrefix } from './computed/accumulator.ts';
 import { typesIn } from './declarations.ts';
-import { credentialsProperty } from './entity.ts';
-import { oncePer } from './once-per.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration, PropertyDeclaration } from './declarations.ts';
-import type { JsonValue, Properties } from './entity.ts';
+import { credentialsProperty, type JsonValue, type Properties } from './entity.ts';
+import { oncePer } from './once-per.ts';
 import { GraphError } from './errors.ts';
 
 interface Typed {

@@ -34,14 +34,14 @@ class ChangingGraph {
   run(own: Declarations, ...operations: Operation[]): readonly (EntityId | null)[] {
     this.#stored = storedSchemaOf({ properties: schemaProperties(recordTypes(this.#stored, own)) });
     this.#index += 1;
-    let place = 0;
+    let position = 0;
     const { effects, outcome } = evaluate({
       view: this.graph,
       command: { operations },
       key: 'key',
       now: this.#index,
       index: this.#index as LogIndex,
-      nextId: () => (this.#index * idsPerEntryMax + place++) as EntityId,
+      nextId: () => (this.#index * idsPerEntryMax + position++) as EntityId,
       declarations: declarationsInForce(own, this.#stored),
     });
     this.graph.apply(effects);
@@ -56,9 +56,9 @@ class ChangingGraph {
   }
 
   edges(): readonly string[] {
-    for (const [place, count] of this.graph.counts) {
-      const found = [...this.graph.associations.keys()].filter((edge) => edge.startsWith(`${place} `));
-      expect(found.length, place).toBe(count);
+    for (const [list, count] of this.graph.counts) {
+      const found = [...this.graph.associations.keys()].filter((edge) => edge.startsWith(`${list} `));
+      expect(found.length, list).toBe(count);
     }
     return [...this.graph.associations.values()].map(({ type }) => type).sort();
   }
@@ -106,7 +106,7 @@ test('an edge from before its type had an inverse, or had another one, is remove
   }
 });
 
-test('an edge of a version that kept no record can be removed after its type got an inverse', () => {
+test('an edge of 0.1.0, which kept no record, can be removed after its type got an inverse', () => {
   const graph = new ChangingGraph();
   const withInverse = schema([{ ...about, inverse: 'described' }, described]);
   const [user, note] = [graph.create(withInverse, 'User'), graph.create(withInverse, 'Note')];

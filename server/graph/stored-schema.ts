@@ -4,7 +4,7 @@
  * property whose values are stored as keys, and which computed properties are kept true.
  *
  * The record is itself an entity, so it is in the log and in the database like all others. Every leader finds it, whichever of them it
- * starts from, and older versions keep it without knowing of it.
+ * starts from.
  */
 import { computationsOf } from './computed/progress.ts';
 import { keySpaces, propertyOfSpace, typeOfSpace, joinTypes, typesIn } from './declarations.ts';
@@ -19,31 +19,31 @@ export const schemaEntityId = 0 as EntityId;
 export const schemaEntityType: EntityType = '__Schema';
 
 /** An association type as it was declared when its newest inverse was recorded. */
-export interface StoredAssociation {
+export type StoredAssociation = {
   /** All types that entities at this end have had (`joinTypes`). */
   readonly fromType: string;
   readonly toType: string;
   readonly single: boolean;
   /** Every inverse that it has had, in the order of their first declaration; null: none. Invariant: not empty, no duplicates. */
   readonly inverses: readonly (AssociationType | null)[];
-}
+};
 
 /** The progress of a change of the key property, for a type that has entities. It goes page by page, newest first. */
-export interface KeyChange {
+export type KeyChange = {
   readonly to: string | null;
   /** First the keys of the old property are removed, then those of the new one are put, because a value may occur in both. */
   readonly step: 'remove' | 'put';
   /** Entities from this id on are done; null: none yet. */
   readonly before: EntityId | null;
-}
+};
 
 /** An entity that has the same key as an older one. The older one holds the key. */
-export interface KeyConflict {
+export type KeyConflict = {
   readonly id: EntityId;
   readonly holder: EntityId;
-}
+};
 
-export interface StoredKey {
+export type StoredKey = {
   /** The property whose values are stored as keys. */
   readonly property: string | null;
   readonly change: KeyChange | null;
@@ -51,15 +51,14 @@ export interface StoredKey {
   readonly checked: boolean;
   /** Entities whose key is held by another; only some of them if there are many. */
   readonly conflicts: readonly KeyConflict[];
-}
+};
 
 export interface StoredSchema {
   readonly associations: ReadonlyMap<AssociationType, StoredAssociation>;
   /** By entity type; for a further unique property by its space, such as `Photo.slug` (`KeySpace`). */
   readonly keys: ReadonlyMap<string, StoredKey>;
-  /** Versions that do not know computed properties drop this part when they write the record, as they must. */
   readonly computed: Progresses;
-  /** The `@default` of each property under the last schema that declared it, by `defaultName`. Versions up to 0.2.1 drop this part. */
+  /** The last declared `@default` of each property, by `defaultName`. For mixed nodes of 0.2.1: such a leader drops this part. */
   readonly defaults: ReadonlyMap<string, JsonValue>;
 }
 
@@ -83,16 +82,16 @@ export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): Store
 }
 
 /** Only leaders write the record, and only with `schemaProperties`, so the form of its parts is known. */
-function membersOf<Member>(value: JsonValue | undefined): Readonly<Record<string, Member>> {
+function membersOf<Member extends JsonValue>(value: JsonValue | undefined): Readonly<Record<string, Member>> {
   assert(typeof value === 'object' && value !== null, 'the record of the schema has lost a part');
-  return value as unknown as Readonly<Record<string, Member>>;
+  return value as Readonly<Record<string, Member>>;
 }
 
 export function schemaProperties({ associations, keys, computed, defaults }: StoredSchema): Entity['properties'] {
   return {
-    associations: Object.fromEntries(associations) as unknown as JsonValue,
-    keys: Object.fromEntries(keys) as unknown as JsonValue,
-    ...(computed.size > 0 && { computed: Object.fromEntries(computed) as unknown as JsonValue }),
+    associations: Object.fromEntries(associations),
+    keys: Object.fromEntries(keys),
+    ...(computed.size > 0 && { computed: Object.fromEntries(computed) }),
     ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),
   };
 }
@@ -116,7 +115,7 @@ export function recordTypes(stored: StoredSchema, own: Declarations): StoredSche
   }
   const keys = new Map(stored.keys);
   for (const { type, key } of own.entities.values()) {
-    // Entities written by an older version may lack keys, so all of them are checked once.
+    // For stored data of 0.1.0: entities may lack keys, so all of them are checked once.
     if (!keys.has(type)) keys.set(type, { property: key, change: null, checked: key === null, conflicts: [] });
   }
   for (const declaration of own.entities.values())

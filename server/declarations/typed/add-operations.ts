@@ -30,7 +30,7 @@ export function addOperations(
       later.push(() => parsed(entity, laterText(entity, operations, known)));
     }
   }
-  // These came with a later release, so they give way to the names of all others.
+  // For clients of 0.1.0: these came later, so they give way to the names of all others.
   for (const definitions of later) for (const definition of definitions()) known.extend(definition);
   return entities;
 }

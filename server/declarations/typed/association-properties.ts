@@ -2,9 +2,8 @@
  * The properties of associations, which an object type declares: `@association(type: "members", properties: "Membership")`. Both ends have
  * them, whichever of them names the type.
  */
-import { Kind, parse, print } from 'graphql';
-import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, listItemName, namedType } from '../type-nodes.ts';
+import { Kind, parse, print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, directiveText, listItemName, namedType, nullableType } from '../type-nodes.ts';
 import { connectionNameOf, edgeNameOf, inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 import { declaringInterface } from './own-interfaces.ts';
@@ -132,7 +131,7 @@ export function propertyText(
   { isStrict, name = node.name.value }: { readonly isStrict: boolean; readonly name?: string },
 ): string {
   const isRequired = isStrict && node.type.kind === Kind.NON_NULL_TYPE && directiveOf(node, 'default') === undefined;
-  const type = print(node.type.kind === Kind.NON_NULL_TYPE ? node.type.type : node.type);
+  const type = print(nullableType(node.type));
   const constraint = directiveOf(node, 'constraint');
   const suffix = constraint === undefined ? '' : ` ${print(constraint)}`;
   return inputText({ node, name }, `${type}${isRequired ? '!' : ''}${suffix}`);

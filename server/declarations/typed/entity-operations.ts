@@ -1,6 +1,6 @@
 /** The queries and mutations that belong to an entity type: how they are called, and which types they use. */
-import { Kind, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, namedType } from '../type-nodes.ts';
+import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, directiveText, namedType, isEntityType } from '../type-nodes.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
 export type EntityOperations = ReturnType<typeof operationsOf>;
@@ -12,10 +12,7 @@ export function allOperations(known: KnownDefinitions): readonly EntityOperation
 
 export function entityTypes(known: KnownDefinitions): readonly ObjectTypeDefinitionNode[] {
   if (known.object('Query') === undefined || known.object('Mutation') === undefined) return [];
-  return known.all.filter(
-    (definition): definition is ObjectTypeDefinitionNode =>
-      definition.kind === Kind.OBJECT_TYPE_DEFINITION && directiveOf(definition, 'entity') !== undefined,
-  );
+  return known.all.filter(isEntityType);
 }
 
 /** The same before and after the operations are added to the schema, because `nameFor` recognises them. */

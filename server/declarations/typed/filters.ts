@@ -2,9 +2,8 @@
  * The arguments `where`, `orderBy` and `thenBy` of lists. Entities are found and sorted by their properties with an index and by their times,
  * and found by their associations. `server/gateway/resolvers/filterable.ts` reads what clients send.
  */
-import { Kind, parse } from 'graphql';
-import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, listItemName, namedType } from '../type-nodes.ts';
+import { Kind, parse, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf, listItemName, namedType, itemOf } from '../type-nodes.ts';
 import { inputText, listTypesOf, type ListTypes } from './association-properties.ts';
 import { inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
 import { operatorName, operators } from '#schema/logical-operators.ts';
@@ -182,7 +181,7 @@ export function indexedFields({ fields = [] }: ObjectTypeDefinitionNode, known: 
 /** Other uses of the directive are errors, which the server reports. */
 function isFilterable(field: FieldDefinitionNode, known: KnownDefinitions): boolean {
   const { type } = field;
-  const isList = (type.kind === Kind.NON_NULL_TYPE ? type.type : type).kind === Kind.LIST_TYPE;
+  const isList = itemOf(type) !== null;
   const name = namedType(type).name.value;
   const hasFilter = known.isEnum(name) || known.input(`${name}Filter`) !== undefined;
   return directiveOf(field, 'index') !== undefined && !isList && hasFilter;

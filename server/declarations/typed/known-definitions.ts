@@ -14,13 +14,13 @@ type Extended = ObjectTypeDefinitionNode | InputObjectTypeDefinitionNode | EnumT
 /** The definitions of a schema by name, while fields and types are added to them. */
 export class KnownDefinitions {
   readonly #definitions: DefinitionNode[];
-  readonly #places = new Map<string, number>();
+  readonly #positions = new Map<string, number>();
 
   constructor(definitions: readonly DefinitionNode[]) {
     this.#definitions = [...definitions];
-    for (const [place, definition] of this.#definitions.entries())
+    for (const [position, definition] of this.#definitions.entries())
       if ('name' in definition && definition.name && definition.kind !== Kind.DIRECTIVE_DEFINITION)
-        this.#places.set(definition.name.value, place);
+        this.#positions.set(definition.name.value, position);
   }
 
   get all(): readonly DefinitionNode[] {
@@ -28,7 +28,7 @@ export class KnownDefinitions {
   }
 
   has(name: string): boolean {
-    return this.#places.has(name);
+    return this.#positions.has(name);
   }
 
   object(name: string): ObjectTypeDefinitionNode | undefined {
@@ -63,10 +63,10 @@ export class KnownDefinitions {
 
   /** Adds the fields of `extension` that the type of the same name does not have, and the arguments that its fields lack. */
   extend(extension: Extended): void {
-    const place = this.#places.get(extension.name.value);
-    const extended = place === undefined ? undefined : this.#definitions[place];
-    if (place === undefined || extended?.kind !== extension.kind) {
-      this.#places.set(extension.name.value, this.#definitions.length);
+    const position = this.#positions.get(extension.name.value);
+    const extended = position === undefined ? undefined : this.#definitions[position];
+    if (position === undefined || extended?.kind !== extension.kind) {
+      this.#positions.set(extension.name.value, this.#definitions.length);
       this.#definitions.push(extension);
       return;
     }
@@ -79,12 +79,12 @@ export class KnownDefinitions {
       const isField = field.kind === Kind.FIELD_DEFINITION && other?.kind === Kind.FIELD_DEFINITION;
       return isField ? withArguments(field, other.arguments ?? []) : field;
     });
-    this.#definitions[place] = { ...extended, fields: [...present, ...added.values()] } as Extended;
+    this.#definitions[position] = { ...extended, fields: [...present, ...added.values()] } as Extended;
   }
 
   #find(name: string): DefinitionNode | undefined {
-    const place = this.#places.get(name);
-    return place === undefined ? undefined : this.#definitions[place];
+    const position = this.#positions.get(name);
+    return position === undefined ? undefined : this.#definitions[position];
   }
 }
 

@@ -1,8 +1,7 @@
 /** The query that finds entities by words, such as `searchPhotos`. An entity type has one if it has a property with `@search`. */
-import { type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, namedType } from '../type-nodes.ts';
-import type { EntityOperations } from './entity-operations.ts';
-import { capitalized, nameFor } from './entity-operations.ts';
+import { capitalized, nameFor, type EntityOperations } from './entity-operations.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
 /** The field of Query; null if no property is searched. The same before and after it is added to the schema. */

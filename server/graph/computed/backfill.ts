@@ -14,7 +14,7 @@ export const backfillEntitiesMax = 200;
 /** The associations that are read for one commit. */
 export const backfillEdgesMax = 1_000;
 
-/** The associations of an entity between two places of its list, as they are now. */
+/** The associations of an entity between two positions of its list, as they are now. */
 export interface ListPart {
   readonly from: EntityId;
   /** Exclusive. Null: the part begins with the list. */

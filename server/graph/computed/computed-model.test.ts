@@ -59,24 +59,24 @@ class Library {
 
   mutate(operations: readonly Operation[], functions: AppFunctions | null = null): void {
     this.#commit(
-      (place) => {
-        let id = place.index * idsPerEntryMax;
+      (context) => {
+        let id = context.index * idsPerEntryMax;
         const nextId = (): EntityId => id++ as EntityId;
-        return evaluate({ ...place, command: { operations }, key: 'key', nextId, functions }).effects;
+        return evaluate({ ...context, command: { operations }, key: 'key', nextId, functions }).effects;
       },
       functions === null ? roundsMax : functionRoundsMax,
     );
   }
 
   /** Commits what a function does. */
-  call(act: (place: FunctionContext) => void): void {
-    const call: AppFunctions['call'] = (_, place) => (act(place), []);
+  call(act: (context: FunctionContext) => void): void {
+    const call: AppFunctions['call'] = (_, context) => (act(context), []);
     const functions = { loading: null, has: () => true, hasTrigger: () => false, runTriggers: () => undefined, call };
     this.mutate([{ kind: 'call', name: 'act', input: {} }], functions);
   }
 
   finishDeletion(id: EntityId): void {
-    while (this.graph.entity(id) !== null) this.#commit((place) => deletionStep({ ...place, id }).effects);
+    while (this.graph.entity(id) !== null) this.#commit((context) => deletionStep({ ...context, id }).effects);
   }
 
   /** One step of the leader, with pages of this length. */
@@ -90,8 +90,8 @@ class Library {
     const ids = this.ids('Tool').filter(isLeft).slice(0, length);
     if (ids.length === 0) return void this.progresses.set(key, 'done');
     const parts = ids.map((from) => this.#part(computation, from, { progress, length }));
-    this.#commit((place) => {
-      const draft = new GraphDraft(place);
+    this.#commit((context) => {
+      const draft = new GraphDraft(context);
       const reached =
         computation.kind === 'count'
           ? backfillCounts(draft, computation, ids)
@@ -126,7 +126,7 @@ class Library {
   }
 
   #commit(
-    effectsOf: (place: {
+    effectsOf: (context: {
       view: GraphView;
       declarations: Declarations;
       index: LogIndex;
@@ -160,7 +160,7 @@ function review(of: EntityId, value: number | null, created: number): readonly O
 
 type Draw = readonly [kind: number, one: number, other: number, value: number];
 
-function operationsOf(library: Library, [kind, one, other, drawn]: Draw, place: number): readonly Operation[] {
+function operationsOf(library: Library, [kind, one, other, drawn]: Draw, position: number): readonly Operation[] {
   const [tools, reviews] = [library.ids('Tool'), library.ids('Review')];
   const [from, to, id] = [tools[one % tools.length], tools[other % tools.length], reviews[other % reviews.length]];
   const value = drawn === 0 ? null : drawn - 3;
@@ -170,7 +170,7 @@ function operationsOf(library: Library, [kind, one, other, drawn]: Draw, place: 
   if (kind === 0) return one < 50 ? [{ kind: 'delete-entity', id: from, ...anyVersion }] : [];
   if (kind <= 2) return [{ ...replaced, from, type: 'parts', to, properties: { weight: value } }];
   if (kind === 3) return [{ kind: 'remove-association', from, type: 'partof', to }];
-  if (id === undefined || kind <= 6) return review(from, value, place);
+  if (id === undefined || kind <= 6) return review(from, value, position);
   if (kind === 7) return [{ kind: 'update-entity', id, properties: { stars: value }, ...anyVersion }];
   if (kind === 8)
     return [{ kind: 'set-association', from: id, type: 'about', to: value ? from : null, properties: {} }];

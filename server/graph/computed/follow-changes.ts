@@ -2,7 +2,7 @@
 import type { Computation, Summation } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import { GraphDraft } from '../evaluation/graph-draft.ts';
-import { type GraphView } from '../evaluation/graph-view.ts';
+import type { GraphView } from '../evaluation/graph-view.ts';
 import type { EntityId } from '../identifiers.ts';
 import { computationsOf, isAccumulated } from './progress.ts';
 import { keysOfSummand, summandOf } from './summands.ts';
@@ -15,7 +15,7 @@ import { emptyAccumulator, exchanged, accumulatorIn, withAccumulator, type Accum
 export function followComputed(draft: GraphDraft, view: GraphView): void {
   const { declarations, index, now } = draft;
   for (const computation of computationsOf(declarations)) {
-    // It begins when every node runs with it. Earlier versions would show the accumulators to clients.
+    // It begins when every node runs with it. Until then, a leader without it would not keep the accumulators true.
     if (declarations.progresses?.has(computation.key) === false) continue;
     if (computation.kind === 'count') followCounts(draft, computation);
     else new SumChanges(computation, { draft, before: new GraphDraft({ view, declarations, index, now }) }).follow();

@@ -3,7 +3,7 @@
  * The record of the schema holds its progress. A change of an association that the leader has passed changes the accumulator (`follow-changes.ts`). Any other
  * change is left out, because the leader will find it.
  */
-import { type Computation, type Declarations } from '../declarations.ts';
+import type { Computation, Declarations } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
 import type { Association } from '../entity.ts';
 import { GraphError } from '../errors.ts';

@@ -3,9 +3,9 @@ import type { AccessPath, AccessStep, SubjectProperty } from '../access-rules.ts
 import type { EntityId } from '../identifiers.ts';
 import { keyBytesMax } from '../limits.ts';
 import { spellingsOf } from '../key-text.ts';
-import { type GraphView } from './graph-view.ts';
+import type { GraphView } from './graph-view.ts';
 
-/** The part of the graph by which rules are judged. `undefined`: not known yet. */
+/** The part of the graph that the paths of rules read. `undefined`: not known yet. */
 export type RuleView = Pick<GraphView, 'entity' | 'unique' | 'association' | 'list'>;
 
 /**
@@ -31,8 +31,8 @@ export const followedMax = 100;
 
 function leadsTo(view: RuleView, { steps }: AccessPath, from: EntityId, subject: EntityId): boolean | undefined {
   let at = from;
-  for (const [place, { type, single }] of steps.entries()) {
-    if (!single) return leadsThrough(view, steps.slice(place), [at], subject);
+  for (const [position, { type, single }] of steps.entries()) {
+    if (!single) return leadsThrough(view, steps.slice(position), [at], subject);
     const prefix = view.list(at, type, 1);
     if (prefix === undefined) return undefined;
     const [edge] = prefix.edges;

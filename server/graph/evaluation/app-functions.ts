@@ -12,7 +12,7 @@ import type { Command, Operation, PropertyChanges } from './command.ts';
 import { GraphDraft } from './graph-draft.ts';
 import { largeDeletion, type EvaluationContext } from './evaluation-context.ts';
 import { Refusal } from './refusal.ts';
-import { type GraphView } from './graph-view.ts';
+import type { GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { validateCommand } from './validate.ts';
 
@@ -21,7 +21,7 @@ export interface AppFunctions {
   readonly loading: Promise<void> | null;
   /** Whether the file has a function for this mutation. */
   has(name: string): boolean;
-  /** Whether the file has a function that judges the changes of these entities. */
+  /** Whether the file has a trigger for these entities: a function with the name of their type. */
   hasTrigger(type: EntityType): boolean;
   /**
    * Runs the function of a mutation, and returns the entities that it returns. Like `runTriggers`, it is synchronous and bounded in time. Both throw
@@ -29,10 +29,10 @@ export interface AppFunctions {
    */
   call(
     mutation: { readonly name: string; readonly input: PropertyChanges },
-    place: FunctionContext,
+    context: FunctionContext,
   ): readonly EntityId[];
-  /** Shows changed entities to the functions of their types, which may refuse the command. */
-  runTriggers(changes: readonly EntityChange[], place: FunctionContext): void;
+  /** Shows changed entities to their triggers, which may refuse the command. */
+  runTriggers(changes: readonly EntityChange[], context: FunctionContext): void;
 }
 
 /** What a function sees and does of a command. */
@@ -52,7 +52,7 @@ export interface EntityChange {
   readonly now: Entity | null;
   /** Null: it is new. */
   readonly before: Entity | null;
-  /** It is being imported, and its associations follow. So its function may fail, and asks for no jobs. */
+  /** It is being imported, and its associations follow. So its trigger may fail, and asks for no jobs. */
   readonly isIncomplete: boolean;
 }
 
@@ -78,7 +78,7 @@ interface CalledFunctionsOptions {
 /** The functions of an app during one command. */
 export class CalledFunctions {
   readonly #options: CalledFunctionsOptions;
-  readonly #place: FunctionContext;
+  readonly #functionContext: FunctionContext;
   #followsComputed = false;
 
   constructor(options: CalledFunctionsOptions) {
@@ -86,7 +86,7 @@ export class CalledFunctions {
     const { draft } = context;
     const { declarations, index, now } = draft;
     this.#options = options;
-    this.#place = {
+    this.#functionContext = {
       draft,
       before: new GraphDraft({ view, declarations, index, now }),
       actor: command.actor,
@@ -99,31 +99,31 @@ export class CalledFunctions {
   }
 
   call(operation: Extract<Operation, { kind: 'call' }>): readonly OperationResult[] {
-    const ids = this.#options.functions.call(operation, this.#place);
+    const ids = this.#options.functions.call(operation, this.#functionContext);
     if (ids.length === 0) return [{ id: null, changed: true, type: null }];
-    return ids.map((id) => ({ id, changed: true, type: this.#place.draft.entity(id)?.type ?? null }));
+    return ids.map((id) => ({ id, changed: true, type: this.#functionContext.draft.entity(id)?.type ?? null }));
   }
 
   /** Call it when all operations are evaluated. `incomplete`: imported entities, whose associations follow. */
   runTriggers(incomplete: ReadonlySet<EntityId>): void {
     const changes = this.#changes(incomplete);
-    if (changes.length > 0) this.#options.functions.runTriggers(changes, this.#place);
+    if (changes.length > 0) this.#options.functions.runTriggers(changes, this.#functionContext);
   }
 
   /** The same for changes that can no longer be refused. */
   runEachTrigger(onFailure: (error: Error) => void): void {
     for (const change of this.#changes(new Set()))
       try {
-        this.#options.functions.runTriggers([change], this.#place);
+        this.#options.functions.runTriggers([change], this.#functionContext);
       } catch (error) {
         if (!(error instanceof Refusal) && !(error instanceof GraphError)) throw error;
         onFailure(error);
       }
   }
 
-  /** The entities with such a function that the command has changed so far: their properties, or their associations. */
+  /** The entities with a trigger that the command has changed so far: their properties, or their associations. */
   #changes(incomplete: ReadonlySet<EntityId>): readonly EntityChange[] {
-    const { before, draft } = this.#place;
+    const { before, draft } = this.#functionContext;
     const { functions } = this.#options;
     const ids = new Set<EntityId>();
     for (const effect of draft.effects) {

@@ -1,6 +1,6 @@
 /**
- * Judges a command by the rules of the schema, on the same state that the command changes. Everything that the command names or changes is
- * judged before the first operation. New and changed entities are judged again at the end, so that a client cannot create an entity in
+ * Authorizes a command by the rules of the schema, on the same state that the command changes. Everything that the command names or changes is
+ * checked before the first operation. New and changed entities are checked again at the end, so that a client cannot create an entity in
  * another's name, or give one away. All consequences of an allowed deletion are allowed.
  */
 import type { CacheKey } from '../cache-key.ts';
@@ -12,9 +12,9 @@ import type { OperationResult } from '../payload/log-payload.ts';
 import { associationName, entityTypeName, propertyName } from '../schema-names.ts';
 import { subjectEntity, isReached } from './access-paths.ts';
 import type { Command, EntityReference, Operation } from './command.ts';
-import { type GraphDraft } from './graph-draft.ts';
+import type { GraphDraft } from './graph-draft.ts';
 import { nameOf, Refusal } from './refusal.ts';
-import { type GraphOverlay } from './graph-overlay.ts';
+import type { GraphOverlay } from './graph-overlay.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 
 /** An association, from the end whose field has the rules. */
@@ -62,15 +62,15 @@ export class CommandAuthorization {
   authorizeBefore(): void {
     this.#findSubject();
     this.#hadSubject = this.#subject !== null;
-    for (const operation of this.#operations) this.#judge(operation);
+    for (const operation of this.#operations) this.#authorize(operation);
     this.#end();
   }
 
   /** Call it when all operations are evaluated. Throws as before. */
   authorizeAfter(results: readonly OperationResult[]): void {
     this.#findSubject();
-    for (const { id, type } of results) if (id !== null && type) this.#judgeCreated(id);
-    for (const [id, before] of this.#changed) this.#judgeChanged(id, before);
+    for (const { id, type } of results) if (id !== null && type) this.#authorizeCreated(id);
+    for (const [id, before] of this.#changed) this.#authorizeChanged(id, before);
     const idOf = (reference: EntityReference): EntityId =>
       typeof reference === 'number' ? reference : (results[reference.created]?.id ?? (0 as EntityId));
     for (const edge of this.#ofCreated) if (this.#isOpen(edge, edge.paths, idOf) === false) this.#refuseEdge(edge);
@@ -89,7 +89,7 @@ export class CommandAuthorization {
     if (this.#refusal !== null) throw this.#refusal;
   }
 
-  #judge(operation: Operation): void {
+  #authorize(operation: Operation): void {
     switch (operation.kind) {
       case 'create-entity':
       case 'put-entity':
@@ -105,7 +105,7 @@ export class CommandAuthorization {
       case 'delete-entity':
         return this.#change(operation.id, 'delete');
       case 'add-association':
-        this.#judgeTime(operation);
+        this.#authorizeTime(operation);
         return this.#changeEdge({ ...operation, act: 'add' });
       case 'remove-association':
         return this.#changeEdge({ ...operation, act: 'remove' });
@@ -113,24 +113,24 @@ export class CommandAuthorization {
         this.#changeEdge({ ...operation, act: 'remove' });
         return this.#changeEdge({ ...operation, type: operation.newType, act: 'add' });
       case 'set-association':
-        return this.#judgeSetting(operation);
+        return this.#authorizeSetting(operation);
     }
   }
 
   /** Associations may have a time in the future, such as the date of an event, unless a module refuses that. */
-  #judgeTime({ time, type }: Extract<Operation, { kind: 'add-association' }>): void {
+  #authorizeTime({ time, type }: Extract<Operation, { kind: 'add-association' }>): void {
     if (time === null || time <= this.#draft.now + clockErrorMsMax) return;
     const declaration = declaredAssociation(this.#draft.declarations, type);
     if (this.#draft.declarations.modules?.some((module) => module.refusesFutureTime?.(declaration)))
       this.#refuse(`give this ${associationName(declaration)} a time in the future`);
   }
 
-  #judgeSetting({ from, type, to }: Extract<Operation, { kind: 'set-association' }>): void {
+  #authorizeSetting({ from, type, to }: Extract<Operation, { kind: 'set-association' }>): void {
     this.#see(from);
     const others = this.#othersThan(to, from, type);
-    for (const other of others) this.#judgeEdge({ from, type, to: other, act: 'remove', isImplied: true });
+    for (const other of others) this.#authorizeEdge({ from, type, to: other, act: 'remove', isImplied: true });
     if (to !== null) this.#changeEdge({ from, type, to, act: 'add' });
-    // There is no association to judge, but the operation still changes the entity.
+    // There is no association to authorize, but the operation still changes the entity.
     else if (others.length === 0 && !this.#hasOwnRules(type)) this.#change(from, 'update');
   }
 
@@ -142,7 +142,7 @@ export class CommandAuthorization {
     return edges.map((edge) => edge.to).filter((other) => other !== to);
   }
 
-  /** The entity, if the subject can read it. New entities are judged at the end of the command. */
+  /** The entity, if the subject can read it. New entities are authorized at the end of the command. */
   #see(reference: EntityReference): Entity | null {
     const entity = typeof reference === 'number' ? this.#view.entity(reference) : null;
     if (!entity) return null;
@@ -181,10 +181,10 @@ export class CommandAuthorization {
   #changeEdge(edge: ChangedEdge): void {
     this.#see(edge.from);
     this.#see(edge.to);
-    this.#judgeEdge(edge);
+    this.#authorizeEdge(edge);
   }
 
-  #judgeEdge(edge: ChangedEdge): void {
+  #authorizeEdge(edge: ChangedEdge): void {
     const { associations } = this.#rules;
     const { act, type, from, to } = edge;
     const declaration = declaredAssociation(this.#draft.declarations, type);
@@ -192,7 +192,7 @@ export class CommandAuthorization {
     const isStatedBack = !associations.has(type) && inverse !== null && associations.has(inverse.type);
     const stated = isStatedBack ? { ...edge, type: inverse.type, from: to, to: from } : edge;
     const paths = associations.get(stated.type)?.[act] ?? null;
-    if (paths !== null) return this.#judgeStated(stated, paths);
+    if (paths !== null) return this.#authorizeStated(stated, paths);
     // Like a foreign key, an association belongs to its single end.
     const isOfBoth = inverse !== null && inverse.single === declaration.single;
     if (isOfBoth || inverse === null || declaration.single) this.#change(from, 'update', type);
@@ -208,7 +208,7 @@ export class CommandAuthorization {
     return associations.has(type) || (inverse !== null && associations.has(inverse));
   }
 
-  #judgeStated(edge: ChangedEdge, paths: readonly AccessPath[]): void {
+  #authorizeStated(edge: ChangedEdge, paths: readonly AccessPath[]): void {
     const isHidden = [edge.from, edge.to].some((end) => typeof end === 'number' && this.hidden.has(end));
     // The evaluation refuses with NOT_FOUND.
     if (isHidden && edge.isImplied !== true) return;
@@ -219,7 +219,7 @@ export class CommandAuthorization {
     this.#ofCreated.push({ ...edge, paths: paths.filter(isOfCreated) });
   }
 
-  #judgeCreated(id: EntityId): void {
+  #authorizeCreated(id: EntityId): void {
     const entity = this.#view.entity(id);
     if (!entity) return;
     const { subject } = this.#rules;
@@ -230,7 +230,7 @@ export class CommandAuthorization {
       this.#refuse(`create such a ${name}`, this.#rules.types.get(entity.type)?.create);
   }
 
-  #judgeChanged(id: EntityId, before: Entity): void {
+  #authorizeChanged(id: EntityId, before: Entity): void {
     const entity = this.#view.entity(id);
     if (!entity) return;
     const { subject } = this.#rules;

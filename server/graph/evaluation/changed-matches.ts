@@ -3,8 +3,7 @@
  * earlier log index. Only entities that a later change concerns can have joined or left them, so the leader checks only these.
  */
 import type { CacheKey } from '../cache-key.ts';
-import { declaredAssociation, isOneOf, typesIn } from '../declarations.ts';
-import type { Declarations } from '../declarations.ts';
+import { declaredAssociation, isOneOf, typesIn, type Declarations } from '../declarations.ts';
 import type { AccessStep, Allowed } from '../access-rules.ts';
 import type { Association, Entity } from '../entity.ts';
 import { GraphError } from '../errors.ts';
@@ -14,7 +13,7 @@ import type { EffectHead } from '../payload/log-payload.ts';
 import { Scan } from '../query/scan.ts';
 import { isReached, subjectEntity, type RuleView } from './access-paths.ts';
 import type { Command, Matches } from './command.ts';
-import { type GraphOverlay } from './graph-overlay.ts';
+import type { GraphOverlay } from './graph-overlay.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 
 /** The most values and edges that one check reads, which takes some 10 ms. With more, the entities are looked for again. */

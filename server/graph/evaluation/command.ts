@@ -29,7 +29,7 @@ export type Operation =
       /** For imports: later commands add the associations that the type requires. */
       readonly isIncomplete?: boolean;
     })
-  /** If an entity has the unique value already, it is changed instead. Earlier versions do not know this operation. */
+  /** If an entity has the unique value already, it is changed instead. */
   | (Creation & { readonly kind: 'put-entity' })
   | (Target & {
       readonly kind: 'update-entity';
@@ -45,10 +45,7 @@ export type Operation =
       /** Null: the time of the commit. */
       readonly time: TimeMs | null;
       readonly properties: PropertyChanges;
-      /**
-       * The client gave no properties, so an existing association keeps its own. `hashCommand` leaves this field out: a retry through a
-       * node that does not know the field must count as the same command.
-       */
+      /** The client gave no properties, so an existing association keeps its own. It is not a part of the command's hash. */
       readonly keepsProperties?: boolean;
       /**
        * If the association exists already: replace its time and properties, leave it as it is (as a second like does), or give it the new time, if
@@ -57,7 +54,7 @@ export type Operation =
       readonly ifPresent: 'replace' | 'keep' | 'merge';
     }
   | {
-      /** For a single association: afterwards it leads to `to`, whatever it led to before. Earlier versions do not know this operation. */
+      /** For a single association: afterwards it leads to `to`, whatever it led to before. */
       readonly kind: 'set-association';
       readonly from: EntityReference;
       readonly type: AssociationType;
@@ -80,7 +77,7 @@ export type Operation =
       readonly newType: AssociationType;
     }
   | {
-      /** Calls a function of the app, as the only operation of its command. Earlier versions do not know this operation. */
+      /** Calls a function of the app, as the only operation of its command. */
       readonly kind: 'call';
       readonly name: string;
       /** The arguments of the mutation. */
@@ -129,15 +126,18 @@ export interface Command {
    * command in their place, so that a retry is recognised. It is not sent to the leader.
    */
   readonly intent?: JsonValue;
-  /** For a bulk mutation: how its entities were found. For mixed nodes: a leader of 0.2.1 ignores it, and compares only their versions. */
+  /** For a bulk mutation: how its entities were found. For mixed nodes of 0.2.1: such a leader ignores it, and compares only their versions. */
   readonly matches?: Matches;
-  /** The subject of the client's token, by which the rules of the schema judge; null: it has none. Absent: no rules bind the client. */
+  /** The subject of the client's token, by which the command is authorized; null: it has none. Absent: no rules bind the client. */
   readonly actor?: string | null;
-  /** That of a person who has signed in. The leader refuses the command if it has ended, and finds the actor by it. A leader of 0.2.1 ignores it. */
+  /**
+   * That of a person who has signed in. The leader refuses the command if it has ended, and finds the actor by it.
+   * For mixed nodes of 0.2.1: such a leader ignores it.
+   */
   readonly session?: Session;
-  /** For mixed nodes: a leader of 0.2.1 would misread the command, so it is sent in a form that such a leader refuses. */
+  /** For mixed nodes of 0.2.1: such a leader would misread the command, so it is sent in a form that it refuses. */
   readonly needsUpgrade?: true;
-  /** For the import of an export: the functions of entity types do not judge it, unless it has an actor. */
+  /** For the import of an export: triggers do not run, unless it has an actor. */
   readonly skipsFunctions?: boolean;
 }
 
@@ -183,8 +183,8 @@ type FieldOf<Kind> = Kind extends unknown ? keyof Kind : never;
 type Field = FieldOf<Operation>;
 
 /**
- * All fields of operations. False: other versions may leave it out, so it is not part of the identity. A retry must count as the same
- * command, whichever node or program sends it.
+ * All fields of operations, and whether they are a part of the hash. For stored data of 0.1.0: fields that were added later are not. The log
+ * and the database hold hashes, and a retry must count as the same command in every release.
  */
 const identifies: Readonly<Record<Field, boolean>> = {
   kind: true,

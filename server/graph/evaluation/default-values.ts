@@ -1,8 +1,8 @@
 /**
  * A `@default` is stored in place of a missing value, so that a later change of the schema does not change what was written before. Readers still
- * fall back on the default, for data from before the property had one, and for stored data of 0.2.1 and earlier.
+ * fall back on the default for data from before the property had one. For stored data of 0.2.1: it lacks all defaults.
  */
-import { type PropertyDeclaration } from '../declarations.ts';
+import type { PropertyDeclaration } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
 import type { PropertyChanges } from './command.ts';
 
@@ -14,15 +14,15 @@ interface Declared {
 
 /** The properties of something new, with the defaults of those that it lacks. The same object if there are none. */
 export function withDefaults(given: PropertyChanges, declared: Declared | undefined): PropertyChanges {
-  return filled(given, declared, (name) => !Object.hasOwn(given, name) || given[name] === null);
+  return withLacking(given, declared, (name) => !Object.hasOwn(given, name) || given[name] === null);
 }
 
 /** Changes in which the default takes the place of each value that is cleared. */
 export function withClearedDefaults(changes: PropertyChanges, declared: Declared | undefined): PropertyChanges {
-  return filled(changes, declared, (name) => changes[name] === null);
+  return withLacking(changes, declared, (name) => changes[name] === null);
 }
 
-function filled(
+function withLacking(
   given: PropertyChanges,
   declared: Declared | undefined,
   isLacking: (name: string) => boolean,

@@ -6,10 +6,10 @@ import type { OperationResult } from '../payload/log-payload.ts';
 import type { OperationOf } from './command.ts';
 import { deletionExtent } from './dependents.ts';
 import { refuseOtherVersion, declarationOf } from './evaluate-entity.ts';
-import { keysBehind, GraphDraft } from './graph-draft.ts';
-import { existingEntity, largeDeletion } from './evaluation-context.ts';
+import type { GraphDraft } from './graph-draft.ts';
+import { keysBehind } from './graph-draft.ts';
+import { existingEntity, largeDeletion, type EvaluationContext } from './evaluation-context.ts';
 import { nameOf, Refusal } from './refusal.ts';
-import type { EvaluationContext } from './evaluation-context.ts';
 import { heldKeys, removeKeysOf } from './unique-keys.ts';
 
 export function deleteEntity(

@@ -145,8 +145,8 @@ function removeByLearning(
   for (let rounds = 0; ; rounds++) {
     try {
       const command = { operations: [remove(id)] };
-      const place = { key: 'key', now: 1, index: graph.index, nextId: () => 0 as EntityId };
-      return { evaluation: evaluate({ view, command, declarations, ...place }), rounds };
+      const position = { key: 'key', now: 1, index: graph.index, nextId: () => 0 as EntityId };
+      return { evaluation: evaluate({ view, command, declarations, ...position }), rounds };
     } catch (error) {
       if (!(error instanceof KeysMissing)) throw error;
       view.learn(error.keys);
@@ -172,7 +172,8 @@ test('a deletion removes exactly what depends on the entity, or nothing, in few 
       /** By comment: the entities with which it is deleted (CASCADE). By frame: the photo that cannot be deleted before it (RESTRICT). */
       const cascades = new Map<EntityId, EntityId[]>();
       const frames = new Map<EntityId, EntityId>();
-      const at = (ids: readonly EntityId[], place: number): EntityId => ids[place % ids.length] ?? (0 as EntityId);
+      const at = (ids: readonly EntityId[], position: number): EntityId =>
+        ids[position % ids.length] ?? (0 as EntityId);
       for (const { kind, pick: first, other } of sketches) {
         const photo = at(photos, first);
         if (kind === 'Photo') photos.push(made(graph, create('Photo')));

@@ -6,7 +6,7 @@ import type { EntityId, EntityType } from '../identifiers.ts';
 import { entityTypeName } from '../schema-names.ts';
 import type { CacheKey } from '../cache-key.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
-import { GraphDraft } from './graph-draft.ts';
+import type { GraphDraft } from './graph-draft.ts';
 import { nameOf, Refusal } from './refusal.ts';
 
 /** Dependents of dependents are looked up at most this far. Each level takes several rounds of loading. */
@@ -75,12 +75,12 @@ function restrictedBelow(declarations: Declarations, type: EntityType): EntityTy
 }
 
 function refusalFor(draft: GraphDraft, entity: Entity): Refusal {
-  const held = dependentsOn(draft.declarations, entity.type).find(
+  const restricting = dependentsOn(draft.declarations, entity.type).find(
     ({ association, rule }) => rule === 'RESTRICT' && draft.count(entity.id, association.type) > 0,
   );
-  const count = held === undefined ? 0 : draft.count(entity.id, held.association.type);
+  const count = restricting === undefined ? 0 : draft.count(entity.id, restricting.association.type);
   const { declarations } = draft;
-  const type = entityTypeName(declarations, held?.association.toType ?? '');
+  const type = entityTypeName(declarations, restricting?.association.toType ?? '');
   const who = `${count} ${type}${count === 1 ? ' needs' : ' entities need'}`;
   const refused = `${nameOf(declarations, entity)} cannot be deleted`;
   return new Refusal('CONFLICT', `${refused}: ${who} it`, `${refused}: others need it`);

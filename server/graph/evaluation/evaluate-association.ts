@@ -1,18 +1,16 @@
-import { declaredAssociation, declaredInverse, isOneOf } from '../declarations.ts';
-import type { AssociationDeclaration } from '../declarations.ts';
+import { declaredAssociation, declaredInverse, isOneOf, type AssociationDeclaration } from '../declarations.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import type { EntityId, TimeMs, AssociationType } from '../identifiers.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
 import type { Association, Properties } from '../entity.ts';
 import { jsonEqual, mergeProperties } from '../json.ts';
 import { associationName, entityTypeName, inStoredNames, replacingNewNames } from '../schema-names.ts';
-import { type EntityReference, type PropertyChanges, type OperationOf } from './command.ts';
+import type { EntityReference, PropertyChanges, OperationOf } from './command.ts';
 import { withClearedDefaults, withDefaults } from './default-values.ts';
-import { GraphDraft } from './graph-draft.ts';
-import { existingEntity } from './evaluation-context.ts';
+import type { GraphDraft } from './graph-draft.ts';
+import { type DeclaredEdge } from './graph-draft.ts';
+import { existingEntity, type EvaluationContext } from './evaluation-context.ts';
 import { Refusal, nameOf } from './refusal.ts';
-import type { DeclaredEdge } from './graph-draft.ts';
-import type { EvaluationContext } from './evaluation-context.ts';
 import { checkAssociationProperties, checkPropertiesSize } from './validate-properties.ts';
 
 const unchanged: OperationResult = { id: null, changed: false, type: null };
@@ -67,7 +65,7 @@ export function setAssociation(operation: OperationOf<'set-association'>, contex
   return changed;
 }
 
-/** Adds properties to an association. Without a new time, it keeps its own and so its place in the list. */
+/** Adds properties to an association. Without a new time, it keeps its own and so its position in the list. */
 function mergeInto(
   draft: GraphDraft,
   edge: DeclaredEdge,
@@ -194,7 +192,7 @@ function refuseSecond(draft: GraphDraft, edge: DeclaredEdge): void {
 function refuseSecondOf(draft: GraphDraft, declaration: AssociationDeclaration, from: EntityId): void {
   if (!declaration.single || draft.count(from, declaration.type) === 0) return;
   const [present] = draft.list(from, declaration.type, 1).edges;
-  // The edge leads to a deleted entity. It had no inverse, so the deletion did not remove it. It makes room now.
+  // The edge leads to a deleted entity. It had no inverse, so the deletion did not remove it. It is removed now.
   if (present !== undefined && draft.entity(present.to) === null) {
     draft.removeEdge({ from, declaration, to: present.to });
     return;

@@ -8,10 +8,9 @@ import type { OperationResult } from '../payload/log-payload.ts';
 import { replacingNewNames } from '../schema-names.ts';
 import type { OperationOf } from './command.ts';
 import { withClearedDefaults, withDefaults } from './default-values.ts';
-import { GraphDraft } from './graph-draft.ts';
-import { existingEntity } from './evaluation-context.ts';
+import type { GraphDraft } from './graph-draft.ts';
+import { existingEntity, type EvaluationContext } from './evaluation-context.ts';
 import { nameOf, Refusal } from './refusal.ts';
-import type { EvaluationContext } from './evaluation-context.ts';
 import { changeKeys, refuseTakenKeys, withStoredKeys } from './unique-keys.ts';
 import { checkEntityProperties, checkPropertiesSize } from './validate-properties.ts';
 

@@ -65,7 +65,7 @@ class World {
       versionOf: (id) => this.#graph.entity(id)?.version ?? (0 as LogIndex),
     });
     const evaluation = this.#evaluate(command);
-    const { index, now } = this.#place();
+    const { index, now } = this.#entry();
     const expected = this.#model.execute(command, { index, now, key: 'key', nextId: this.#nextIds() });
     const { outcome } = evaluation;
     const comparable = outcome.kind === 'refused' ? { kind: 'refused', code: outcome.code } : outcome;
@@ -86,8 +86,8 @@ class World {
     // changes.
     for (let round = 0; round < 6 + command.operations.length; round++) {
       try {
-        const place = { ...this.#place(), nextId: this.#nextIds() };
-        return evaluate({ view, command, key: 'key', declarations, ...place });
+        const entry = { ...this.#entry(), nextId: this.#nextIds() };
+        return evaluate({ view, command, key: 'key', declarations, ...entry });
       } catch (error) {
         if (!(error instanceof KeysMissing)) throw error;
         expect(error.keys.length).toBeGreaterThan(0);
@@ -97,13 +97,13 @@ class World {
     throw new Error(`evaluation does not come to an end: ${JSON.stringify(command)}`);
   }
 
-  #place(): { index: LogIndex; now: number } {
+  #entry(): { index: LogIndex; now: number } {
     return { index: this.#index as LogIndex, now: Math.floor(this.#index / 3) };
   }
 
   #nextIds(): () => EntityId {
-    let place = 0;
-    return () => (this.#index * idsPerEntryMax + place++) as EntityId;
+    let position = 0;
+    return () => (this.#index * idsPerEntryMax + position++) as EntityId;
   }
 
   #compare(): void {

@@ -178,10 +178,10 @@ test('a single association takes one edge, from either end', () => {
 test('a changed type keeps time and properties, and needs the edge that it changes and not the one it makes', () => {
   const graph = new SocialGraph();
   const [ann, post] = [graph.user('ann'), graph.status('hi')];
-  const turn = { kind: 'change-association-type', from: ann, type: 'likes', to: post, newType: 'shares' } as const;
-  expect(graph.codeOf(turn)).toBe('NOT_FOUND');
+  const retype = { kind: 'change-association-type', from: ann, type: 'likes', to: post, newType: 'shares' } as const;
+  expect(graph.codeOf(retype)).toBe('NOT_FOUND');
   graph.run(join(ann, 'likes', post, { time: 5, properties: { a: 1 } }));
-  expect(graph.codeOf(turn)).toBeNull();
+  expect(graph.codeOf(retype)).toBeNull();
   expect(graph.replayed.association(post, 'sharedby', ann)).toMatchObject({
     time: 5,
     properties: { a: 1 },
@@ -189,7 +189,7 @@ test('a changed type keeps time and properties, and needs the edge that it chang
   });
   expect(graph.replayed.association(post, 'likedby', ann)).toBeNull();
   graph.run(join(ann, 'likes', post));
-  expect(graph.codeOf(turn)).toBe('CONFLICT');
+  expect(graph.codeOf(retype)).toBe('CONFLICT');
 });
 
 test('deleting an entity removes its edges both ways, the counts at their other ends and its key, and nothing else', () => {

@@ -1,10 +1,10 @@
 import type { EntityId } from '../identifiers.ts';
 import type { Entity } from '../entity.ts';
-import { type OperationResult } from '../payload/log-payload.ts';
+import type { OperationResult } from '../payload/log-payload.ts';
 import { isOneOf } from '../declarations.ts';
 import { assert } from '../errors.ts';
 import type { EntityReference } from './command.ts';
-import { GraphDraft } from './graph-draft.ts';
+import type { GraphDraft } from './graph-draft.ts';
 import { nameOf, Refusal } from './refusal.ts';
 
 /** The inputs of an operation: the draft, the results of earlier operations, and values that only the leader can give. */

@@ -2,13 +2,11 @@ import type { AssociationType, EntityId, EntityType, LogIndex, TimeMs } from '..
 import type { Association, Entity, Properties } from '../entity.ts';
 import { cacheKeyText, type CacheKey, type ListPrefix } from '../cache-key.ts';
 import { changedKey, type Effect } from '../payload/log-payload.ts';
-import { declaredInverse, inverseTypes } from '../declarations.ts';
-import type { AssociationDeclaration, Declarations } from '../declarations.ts';
+import { declaredInverse, inverseTypes, type AssociationDeclaration, type Declarations } from '../declarations.ts';
 import { assert } from '../errors.ts';
 import { effectsPerCommandMax } from '../limits.ts';
 import { GraphOverlay } from './graph-overlay.ts';
-import type { GraphView } from './graph-view.ts';
-import { KeysMissing, isKnown } from './graph-view.ts';
+import { KeysMissing, isKnown, type GraphView } from './graph-view.ts';
 import { Refusal } from './refusal.ts';
 
 /** One direction of an edge, named by its ends and its declaration. */
@@ -37,8 +35,8 @@ export class GraphDraft {
   readonly view: GraphOverlay;
   /** The last effect on each row, in the order in which the rows were first changed. So an entity that is created stays ahead of its edges. */
   readonly #effects: Effect[] = [];
-  /** The places of the rows. Null until a row is changed again: few commands do that, and rows are named by texts. */
-  #places: Map<string, number> | null = null;
+  /** The positions of the rows. Null until a row is changed again: few commands do that, and rows are named by texts. */
+  #positions: Map<string, number> | null = null;
 
   constructor(options: {
     readonly view: GraphView;
@@ -203,13 +201,13 @@ export class GraphDraft {
 
   #put(effect: Effect): void {
     if (!this.view.hasChanged(effect)) {
-      this.#places?.set(rowOf(effect), this.#effects.length);
+      this.#positions?.set(rowOf(effect), this.#effects.length);
       this.#effects.push(effect);
       return this.view.applyOne(effect);
     }
-    this.#places ??= new Map(this.#effects.map((each, place) => [rowOf(each), place]));
+    this.#positions ??= new Map(this.#effects.map((each, position) => [rowOf(each), position]));
     const last = this.#marked(effect);
-    this.#effects[this.#places.get(rowOf(effect)) ?? this.#effects.length] = last;
+    this.#effects[this.#positions.get(rowOf(effect)) ?? this.#effects.length] = last;
     this.view.applyOne(last);
   }
 
@@ -217,11 +215,11 @@ export class GraphDraft {
   #marked(effect: Effect): Effect {
     if (effect.kind === 'entity-put') return { ...effect, created: this.view.hasCreated(effect.entity.id) };
     if (effect.kind !== 'association-put') return effect;
-    return { ...effect, created: !this.#held(effect.association) };
+    return { ...effect, created: !this.#wasThere(effect.association) };
   }
 
   /** Whether the graph held the edge before the command. */
-  #held({ from, type, to }: EdgeName): boolean {
+  #wasThere({ from, type, to }: EdgeName): boolean {
     if (this.view.hasCreated(from) || this.view.hasCreated(to)) return false;
     return this.#base.association(from, type, to) !== null;
   }
@@ -234,7 +232,7 @@ export class GraphDraft {
       case 'key-removed':
         return this.#base.unique(effect.type, effect.key) === null;
       case 'association-removed':
-        return !this.#held(effect);
+        return !this.#wasThere(effect);
       case 'count-put':
         return effect.count === (this.view.hasCreated(effect.from) ? 0 : this.#base.count(effect.from, effect.type));
       case 'entity-put':

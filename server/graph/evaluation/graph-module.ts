@@ -27,7 +27,7 @@ export interface ModuleOperation {
 
 declare module '../declarations.ts' {
   interface Declarations {
-    /** In the order in which their hooks run. Absent: there are none. Declared here, since the hooks refer to the declarations in turn. */
+    /** In the order in which their hooks run. Absent: there are none. Declared here, since the hooks take declarations: an import would be a cycle. */
     readonly modules?: readonly GraphModule[];
   }
 }

@@ -1,6 +1,6 @@
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import type { Association, Entity } from '../entity.ts';
-import { type CacheKey, type ListPrefix } from '../cache-key.ts';
+import type { CacheKey, ListPrefix } from '../cache-key.ts';
 
 /** The state that a command is evaluated against. `undefined` means not known here, so load it first; it never means absent. */
 export interface GraphView {

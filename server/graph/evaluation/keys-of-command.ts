@@ -92,8 +92,8 @@ class KeyCollector {
     const edges = counts.reduce((sum, count) => sum + count, 0);
     // While a count is unknown, the sum is NaN, which also ends here.
     if (!(edges <= smallDeletionEdgesMax)) return;
-    types.forEach((type, place) => {
-      const length = (counts[place] ?? 0) + 1;
+    types.forEach((type, position) => {
+      const length = (counts[position] ?? 0) + 1;
       if (length === 1) return;
       this.#add({ kind: 'list', from: id, type, length });
       const prefix = this.#view?.list(id, type, length);

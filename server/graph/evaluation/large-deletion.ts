@@ -54,8 +54,8 @@ export function deletionStep(options: {
   // One by one, each unknown value would be a read of the database.
   const declaration = options.declarations.entities.get(entity.type);
   draft.need([...countKeys(draft, entity), ...(declaration === undefined ? [] : heldKeys(declaration, entity))]);
-  const room = { effectsMax: effectsMax - bareEffects(draft.declarations, entity.type), edgesMax };
-  const edgesLeft = removeNewestEdges(draft, entity, room);
+  const size = { effectsMax: effectsMax - bareEffects(draft.declarations, entity.type), edgesMax };
+  const edgesLeft = removeNewestEdges(draft, entity, size);
   if (!edgesLeft) removeBareEntity(draft, entity);
   const { length } = draft.takeEffects();
   assert(length <= effectsMax, `${length} effects in one step of a deletion`);

@@ -17,7 +17,7 @@ export interface PresentEntity {
 /** A command whose `put-entity` operations have become updates where the entity is there. */
 export interface SettledCommand {
   readonly command: Command;
-  /** By the places of these operations. */
+  /** By the positions of these operations. */
   readonly present: ReadonlyMap<number, PresentEntity>;
 }
 
@@ -25,9 +25,9 @@ export interface SettledCommand {
 export function settle(command: Command, view: GraphView, declarations: Declarations): SettledCommand {
   const present = new Map<number, PresentEntity>();
   if (!command.operations.some(({ kind }) => kind === 'put-entity')) return { command, present };
-  /** The places of the operations that give new entities their keys. */
+  /** The positions of the operations that give new entities their keys. */
   const created = new Map<string, number>();
-  const operations = command.operations.map((given, place): Operation => {
+  const operations = command.operations.map((given, position): Operation => {
     const operation = withReferences(given, present);
     if (!isCreation(operation)) return operation;
     const { type, properties } = operation;
@@ -45,11 +45,11 @@ export function settle(command: Command, view: GraphView, declarations: Declarat
       const before = created.get(by.text);
       const reference = before === undefined ? holderOf(view, by) : { created: before };
       if (reference !== null) {
-        present.set(place, { reference, type, refusal: takenKey(declaration, by.property, by.key) });
+        present.set(position, { reference, type, refusal: takenKey(declaration, by.property, by.key) });
         return { kind: 'update-entity', id: reference, expectedType: type, properties, ifVersion: null };
       }
     }
-    for (const { text } of keys) created.set(text, place);
+    for (const { text } of keys) created.set(text, position);
     return operation;
   });
   return { command: { ...command, operations }, present };
@@ -58,7 +58,7 @@ export function settle(command: Command, view: GraphView, declarations: Declarat
 function holderOf(view: GraphView, { space, key }: { readonly space: string; readonly key: string }): EntityId | null {
   const spellings = spellingsOf(key);
   const holders = spellings.map((spelling) => view.unique(space, spelling));
-  const missing = spellings.filter((_, place) => holders[place] === undefined);
+  const missing = spellings.filter((_, position) => holders[position] === undefined);
   if (missing.length > 0) throw new KeysMissing(missing.map((each) => ({ kind: 'unique', type: space, key: each })));
   return holders.find((id) => typeof id === 'number') ?? null;
 }

@@ -1,7 +1,6 @@
 import type { EntityId } from '../identifiers.ts';
-import { typesIn } from '../declarations.ts';
-import type { Declarations } from '../declarations.ts';
-import { type ErrorCode } from '../errors.ts';
+import { typesIn, type Declarations } from '../declarations.ts';
+import type { ErrorCode } from '../errors.ts';
 import { encodeGlobalId } from '../opaque-text.ts';
 import { entityTypeName } from '../schema-names.ts';
 

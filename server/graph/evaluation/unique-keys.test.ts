@@ -6,13 +6,13 @@ import { socialDeclarations } from '../testing/social-declarations.ts';
 import { KeysMissing } from './graph-view.ts';
 import { putKeys, removeKeys, type KeyStep } from './unique-keys.ts';
 
-/** Photos as an earlier version wrote them, which stored no keys for them. Their ids are 1, 2 … */
+/** Photos as 0.1.0 wrote them, which stored no keys for them. Their ids are 1, 2 … */
 function photos(urls: readonly (string | null)[]): { readonly graph: ReplayedGraph; readonly step: KeyStep } {
   const graph = new ReplayedGraph();
-  const ids = urls.map((_url, place) => (place + 1) as EntityId);
+  const ids = urls.map((_url, position) => (position + 1) as EntityId);
   const rest = { createdAt: 1, updatedAt: 1, version: 1 as LogIndex, deletingKey: null };
-  ids.forEach((id, place) => {
-    const url = urls[place] ?? null;
+  ids.forEach((id, position) => {
+    const url = urls[position] ?? null;
     const entity = { id, type: 'Photo', properties: url === null ? {} : { url }, ...rest };
     graph.apply([{ kind: 'entity-put', entity, created: true }]);
   });

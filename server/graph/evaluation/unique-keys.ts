@@ -10,7 +10,7 @@ import type { KeyConflict } from '../stored-schema.ts';
 import type { PropertyChanges } from './command.ts';
 import { GraphDraft } from './graph-draft.ts';
 import { Refusal } from './refusal.ts';
-import { type GraphView } from './graph-view.ts';
+import type { GraphView } from './graph-view.ts';
 
 /** The value of the property as a key. Null if there is none, or if it is too long, from before the property became a key. */
 function keyIn(property: string | null, properties: Properties): string | null {
@@ -19,7 +19,7 @@ function keyIn(property: string | null, properties: Properties): string | null {
   return typeof key === 'string' && Buffer.byteLength(key) <= keyBytesMax ? key : null;
 }
 
-/** Normalizes the keys that a command sets. If the command does not set one, it stays as an earlier version stored it. */
+/** Normalizes the keys that a command sets. If the command does not set one, it stays as it is stored (`spellingsOf`). */
 export function withStoredKeys(declaration: EntityDeclaration, properties: PropertyChanges): PropertyChanges {
   const stored = keySpaces(declaration).flatMap(({ property }) => {
     const value = Object.hasOwn(properties, property) ? properties[property] : null;
@@ -147,7 +147,7 @@ export function putKeys(step: KeyStep): {
     const holder = draft.unique(step.space, key);
     if (holder === id) continue;
     const other = holder === null ? null : draft.entity(holder);
-    // The key may lead to an entity that does not have it, if a version that did not carry out key changes left it behind.
+    // For stored data of 0.1.0: the key may lead to an entity that does not have it, since old keys were left behind.
     const isHeld = other !== null && other.type === type && keyIn(step.property, other.properties) === key;
     if (!isHeld) draft.putKey(step.space, key, id);
     else if (other.id < id) conflicts.push({ id, holder: other.id });

@@ -6,7 +6,7 @@ import type {
   PropertyConstraint,
   PropertyDeclaration,
 } from '../declarations.ts';
-import { credentialsProperty } from '../entity.ts';
+import { credentialsProperty, type JsonValue, type Properties } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import { keyCharactersMax, propertiesBytesMax, propertyNameCharactersMax, propertyNamesMax } from '../limits.ts';
 import { propertyName, shownText } from '../schema-names.ts';
@@ -21,9 +21,8 @@ import {
   jsonBytes,
   mergeProperties,
 } from '../json.ts';
-import type { JsonValue, Properties } from '../entity.ts';
 import { isKeyText } from '../key-text.ts';
-import { type PropertyChanges } from './command.ts';
+import type { PropertyChanges } from './command.ts';
 
 /** Checks properties with any names and any JSON. Edges need no more; for entities it is the first check. Null stands for removal. */
 export function checkProperties(properties: PropertyChanges, path: string): void {

@@ -118,7 +118,7 @@ test.each<[string, unknown[]]>([
 
 test.each<[string, unknown[]]>([
   ['1,001 operations', Array.from({ length: 1001 }, () => remove(ann))],
-  ['101 properties', [user(Object.fromEntries(Array.from({ length: 99 }, (_, place) => [`p${place}`, 1])))]],
+  ['101 properties', [user(Object.fromEntries(Array.from({ length: 99 }, (_, position) => [`p${position}`, 1])))]],
   ['more than 16 KiB of properties', [user({ a: 'é'.repeat(8_000), b: 'x'.repeat(400) })]],
 ])('refuses %s as TOO_LARGE', (_, operations) => {
   expect(codeOf(...operations)).toBe('TOO_LARGE');

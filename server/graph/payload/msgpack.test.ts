@@ -1,4 +1,4 @@
-// Goal: entries keep their format. Method: random values, written one by one and by msgpackr, which wrote the entries of earlier versions.
+// Goal: entries keep their format. Method: random values, written one by one and by msgpackr, which wrote the entries of 0.1.0.
 import * as fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { expect, test } from 'vitest';
@@ -86,11 +86,15 @@ test('the bytes of a UUID give the same text again', () => {
 test('any other text has no bytes, since it would come back changed', () => {
   const uuid = '0190163d-8694-739b-aea5-966c26f8ad91';
   fc.assert(
-    fc.property(fc.nat(uuid.length - 1), fc.string({ unit: 'binary', minLength: 1, maxLength: 1 }), (place, unit) => {
-      const other = uuid.slice(0, place) + unit + uuid.slice(place + 1);
-      const isUuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(other);
-      expect(uuidBytes(other) !== null).toBe(isUuid);
-    }),
+    fc.property(
+      fc.nat(uuid.length - 1),
+      fc.string({ unit: 'binary', minLength: 1, maxLength: 1 }),
+      (position, unit) => {
+        const other = uuid.slice(0, position) + unit + uuid.slice(position + 1);
+        const isUuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(other);
+        expect(uuidBytes(other) !== null).toBe(isUuid);
+      },
+    ),
   );
   for (const other of ['', uuid.toUpperCase(), uuid.slice(1), `${uuid}0`]) expect(uuidBytes(other)).toBeNull();
 });

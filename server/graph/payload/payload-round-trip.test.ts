@@ -149,7 +149,7 @@ describe('a payload', () => {
     );
   });
 
-  test('is scanned for its times, its keys and the places of its records and effects', () => {
+  test('is scanned for its times, its keys and the offsets of its records and effects', () => {
     fc.assert(
       fc.property(payload, (written) => {
         const bytes = encodePayload(written, index);

@@ -5,10 +5,9 @@ import { compareValues } from './scan.ts';
 import { valueIn } from '../schema-names.ts';
 import { atOnce, sortInSteps, type Steps } from './steps.ts';
 import { findStages } from './word-search.ts';
-import { indexParts, indexWords, partBeginning, queryWords } from './search-words.ts';
-import { nearWords } from './near-words.ts';
 import type { FindCountQuery, FindPosition, FindQuery, SearchedType } from './word-search.ts';
-import type { QueryWord, WordOptions } from './search-words.ts';
+import { indexParts, indexWords, partBeginning, queryWords, type QueryWord, type WordOptions } from './search-words.ts';
+import { nearWords } from './near-words.ts';
 
 /** The answer that a database gives to a search, found by checking every entity: for few entities, and to test databases. */
 export function foundAnswer(...asked: Parameters<typeof foundSteps>): StoreResult {
@@ -51,27 +50,28 @@ export function* foundSteps(
   const counts = asked.map(({ count }) => count);
   // The frequencies may have been others for the page before, and the order depends on them.
   const by = after?.stage === 'words' || after?.stage === 'beginnings' ? after.by : counts.indexOf(Math.min(...counts));
-  const compare = (left: FindPosition, right: FindPosition): number => comparePlaces(left, right, query);
-  const places: FindPosition[] = [];
+  const compare = (left: FindPosition, right: FindPosition): number => compareFound(left, right, query);
+  const positions: FindPosition[] = [];
   for (const { id, words, parts } of all) {
-    const place = query.isNear
-      ? nearPlace(words, parts, asked)
-      : (exactPlace(words, asked, { by, ofPosts: query.ofPosts === true }) ?? partPlace(words, parts, asked));
-    if (place !== null && (after === null || compare({ ...place, id }, after) > 0)) places.push({ ...place, id });
+    const position = query.isNear
+      ? nearPosition(words, parts, asked)
+      : (exactPosition(words, asked, { by, ofPosts: query.ofPosts === true }) ?? partPosition(words, parts, asked));
+    if (position !== null && (after === null || compare({ ...position, id }, after) > 0))
+      positions.push({ ...position, id });
     yield;
   }
-  if (!('length' in query)) return { kind: 'number', value: places.length };
-  const sorted = yield* sortInSteps(places, compare);
+  if (!('length' in query)) return { kind: 'number', value: positions.length };
+  const sorted = yield* sortInSteps(positions, compare);
   return { kind: 'found', places: sorted.slice(0, query.length), isPartial: false };
 }
 
-type Place = Omit<FindPosition, 'id'>;
+type Position = Omit<FindPosition, 'id'>;
 
-function exactPlace(
+function exactPosition(
   words: readonly string[],
   asked: readonly QueryWord[],
   { by, ofPosts }: { readonly by: number; readonly ofPosts: boolean },
-): Place | null {
+): Position | null {
   if (asked.length === 0 || !asked.every(({ text }) => words.some(beginsWith(text)))) return null;
   const { text } = asked[by] ?? { text: '' };
   if ((asked.length > 1 || ofPosts) && asked.every((each) => words.includes(each.text)))
@@ -84,25 +84,29 @@ function partOf(parts: readonly string[], each: QueryWord): string | undefined {
   return part === null ? undefined : parts.find(beginsWith(part));
 }
 
-function partPlace(words: readonly string[], parts: readonly string[], asked: readonly QueryWord[]): Place | null {
+function partPosition(
+  words: readonly string[],
+  parts: readonly string[],
+  asked: readonly QueryWord[],
+): Position | null {
   const by = asked.findIndex(({ text }) => !words.some(beginsWith(text)));
   const word = asked[by] && partOf(parts, asked[by]);
   const isMet = asked.every((each) => words.some(beginsWith(each.text)) || partOf(parts, each) !== undefined);
   return word !== undefined && isMet ? { stage: 'parts', by, word } : null;
 }
 
-function nearPlace(
+function nearPosition(
   words: readonly string[],
   parts: readonly string[],
   asked: readonly (QueryWord & { readonly near: ReadonlySet<string> })[],
-): Place | null {
+): Position | null {
   for (const [by, each] of asked.entries()) {
     const word = words.find((one) => each.near.has(one));
-    const isMet = asked.every((other, place) => {
+    const isMet = asked.every((other, position) => {
       const { text, otherSpelling } = other;
       const isExact = words.some(beginsWith(text));
-      if (place === by) return !isExact && partOf(parts, other) === undefined;
-      return isExact || (place > by && otherSpelling !== null && words.some(beginsWith(otherSpelling)));
+      if (position === by) return !isExact && partOf(parts, other) === undefined;
+      return isExact || (position > by && otherSpelling !== null && words.some(beginsWith(otherSpelling)));
     });
     if (word !== undefined && isMet) return { stage: 'near', by, word };
   }
@@ -113,7 +117,7 @@ function beginsWith(text: string): (word: string) => boolean {
   return (word) => word.startsWith(text);
 }
 
-function comparePlaces(left: FindPosition, right: FindPosition, { ofPosts = false }: WordOptions): number {
+function compareFound(left: FindPosition, right: FindPosition, { ofPosts = false }: WordOptions): number {
   return (
     findStages.indexOf(left.stage) - findStages.indexOf(right.stage) ||
     left.by - right.by ||

@@ -46,23 +46,26 @@ export function* indexedSteps(
   const { after, length } = query;
   const orders = ordersOf(query);
   const directions = [...orders, orders.at(-1)].map((order) => (order?.isDescending === false ? 1 : -1));
-  const compare = (left: Place, right: Place): number => {
-    const place = left.values.findIndex((value, nth) => value !== right.values[nth]);
-    const order = place < 0 ? left.id - right.id : compareLists(left.values, right.values);
-    return (directions.at(place) ?? -1) * order;
+  const compare = (left: Position, right: Position): number => {
+    const position = left.values.findIndex((value, nth) => value !== right.values[nth]);
+    const order = position < 0 ? left.id - right.id : compareLists(left.values, right.values);
+    return (directions.at(position) ?? -1) * order;
   };
   const start = after === null ? null : { values: after.value === null ? [] : [after.value].flat(), id: after.id };
-  const rest: Place[] = [];
+  const rest: Position[] = [];
   for (const each of found) {
-    const place = { values: orders.map((order) => indexedValue(declarations, each, order) ?? ''), id: each.entity.id };
-    if (start === null || compare(place, start) > 0) rest.push(place);
+    const position = {
+      values: orders.map((order) => indexedValue(declarations, each, order) ?? ''),
+      id: each.entity.id,
+    };
+    if (start === null || compare(position, start) > 0) rest.push(position);
     yield;
   }
   const sorted = yield* sortInSteps(rest, compare);
   return { kind: 'ids', ids: sorted.slice(0, length).map(({ id }) => id) };
 }
 
-interface Place {
+interface Position {
   readonly values: readonly string[];
   readonly id: EntityId;
 }

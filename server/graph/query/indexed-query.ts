@@ -5,7 +5,7 @@ export const indexOperators = ['=', '<', '<=', '>', '>=', 'contains'] as const;
 
 /** A condition on a property with an index. The values are those of the index. */
 export interface IndexCondition {
-  /** Absent, as in the queries of the first releases. */
+  /** For mixed nodes of 0.2.1: such a condition is sent without a kind. */
   readonly kind?: undefined;
   /** The key of the index (`IndexForm`). */
   readonly property: string;
@@ -46,7 +46,7 @@ export interface IndexOrder {
   readonly isDescending: boolean;
 }
 
-/** A place in a sorted list. Entities with the same values are sorted by id, in the direction of the last order. */
+/** A position in a sorted list. Entities with the same values are sorted by id, in the direction of the last order. */
 export interface IndexPosition {
   /** The value by which the list is sorted, or all of them if there are several. Null: it is sorted by id alone. */
   readonly value: string | readonly string[] | null;
@@ -70,7 +70,7 @@ interface Asked {
 /** The entities of a type that meet all conditions: in the order of properties with an index, or newest first. */
 export interface IndexedQuery extends Asked {
   readonly kind: 'indexed';
-  /** Several: entities with the same value are sorted by the next one. A leader of an earlier version refuses them. */
+  /** Several: entities with the same value are sorted by the next one. */
   readonly order: IndexOrder | readonly IndexOrder[] | null;
   /** Exclusive. */
   readonly after: IndexPosition | null;
@@ -125,7 +125,7 @@ export type Touched =
     }
   | { readonly kind: 'association'; readonly type: AssociationType; readonly toType: string };
 
-/** Everything by which the query chooses, sorts and groups. Access rules and kept answers depend on it, so each query must name all. */
+/** Everything by which the query chooses, sorts and groups. Access rules and cached responses depend on it, so each query must name all. */
 export function touchedBy(query: AnyIndexedQuery): readonly Touched[] {
   const { type, within, where } = query;
   const scope = { type, association: within?.association ?? '', isAway: false };

@@ -19,12 +19,12 @@ export function nearWords({ text, otherSpelling, isUnspaced }: QueryWord): reado
   if (isUnspaced || letters.length < lettersMin || letters.length > lettersMax || /^\p{N}+$/u.test(text))
     return [...near];
   const alphabet = new Set(letters.flatMap(alphabetOf));
-  for (let place = 0; place <= letters.length; place += 1) {
-    const before = letters.slice(0, place).join('');
-    const [letter = '', next = ''] = letters.slice(place, place + 2);
-    const after = letters.slice(place + 1).join('');
+  for (let position = 0; position <= letters.length; position += 1) {
+    const before = letters.slice(0, position).join('');
+    const [letter = '', next = ''] = letters.slice(position, position + 2);
+    const after = letters.slice(position + 1).join('');
     near.add(before + after);
-    near.add(before + next + letter + letters.slice(place + 2).join(''));
+    near.add(before + next + letter + letters.slice(position + 2).join(''));
     for (const other of alphabet) {
       near.add(before + other + after);
       near.add(before + other + letter + after);

@@ -1,8 +1,7 @@
 import { hash } from 'node:crypto';
 import type { EntityType } from '../identifiers.ts';
-import { typesIn } from '../declarations.ts';
+import { typesIn, type PropertyDeclaration, type Declarations } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
-import type { PropertyDeclaration, Declarations } from '../declarations.ts';
 import type { Entity, JsonValue } from '../entity.ts';
 import { valueIn } from '../schema-names.ts';
 import { instantOf } from '../json.ts';
@@ -10,7 +9,7 @@ import { sortedText, sortingVersion, foldedForSorting } from './sorted-text.ts';
 
 /**
  * How an index holds a property. Texts and enums have two indexes: one with their values, by which they are found, and one by which they are
- * sorted. So they can be found while a changed order is built, and nodes of the release before this one use the first for both.
+ * sorted. So they can be found while a changed order is built. For stored data of 0.1.0: it has only the first, which sorts until the second is built.
  */
 export interface IndexForm {
   /** Where the values are stored: the name of the property, or for a separate order a name that no property can have. */
@@ -35,8 +34,8 @@ export interface IndexedProperty {
 export const sortedCharactersMax = 48;
 const hashLength = 32;
 
-/** The place of a value in its enum is written with this many digits. */
-const placeDigits = 6;
+/** The position of a value in its enum is written with this many digits. */
+const positionDigits = 6;
 
 /** Stands for a missing value, and sorts before all values. */
 export const absentValue = '0';
@@ -94,10 +93,10 @@ export const valueForm = oncePer((property: PropertyDeclaration): IndexForm => (
 export const sortForm = oncePer((property: PropertyDeclaration): IndexForm => {
   const { kind, values, name, defaultValue = null } = property;
   if (kind !== 'String' && kind !== 'ID') return valueForm(property);
-  const places = new Map(values?.map((value, place) => [value, String(place).padStart(placeDigits, '0')]));
+  const positions = new Map(values?.map((value, position) => [value, String(position).padStart(positionDigits, '0')]));
   const sorted = (text: string): string =>
     // Values that the enum no longer has come last.
-    values === undefined ? sortedText(text) : (places.get(text) ?? '~');
+    values === undefined ? sortedText(text) : (positions.get(text) ?? '~');
   return {
     key: orderPrefix(name) + digestOf([sortingVersion, values ?? null]).slice(0, 8),
     ...(values === undefined && {

@@ -123,12 +123,12 @@ export class Scan {
   #leadsTo(id: EntityId, { association, where }: AssociatedCondition): boolean | undefined {
     const prefix = this.#graph.list(id, association, associatedMax);
     if (prefix === undefined) return undefined;
-    const verdicts = prefix.edges.map((edge): boolean | undefined => {
+    const results = prefix.edges.map((edge): boolean | undefined => {
       const entity = this.#graph.entity(edge.to);
       if (entity === undefined || entity === null) return entity === null ? false : undefined;
       return this.meets({ entity, edge }, where);
     });
-    const isNone = allOf(verdicts.map(negated));
+    const isNone = allOf(results.map(negated));
     if (isNone !== true) return negated(isNone);
     if (prefix.complete) return false;
     throw tooManyAssociated();
@@ -174,13 +174,13 @@ export function meets(
   return meetsAll(where);
 }
 
-function allOf(verdicts: readonly (boolean | undefined)[]): boolean | undefined {
-  if (verdicts.includes(false)) return false;
-  return verdicts.includes(undefined) ? undefined : true;
+function allOf(results: readonly (boolean | undefined)[]): boolean | undefined {
+  if (results.includes(false)) return false;
+  return results.includes(undefined) ? undefined : true;
 }
 
-function negated(verdict: boolean | undefined): boolean | undefined {
-  return verdict === undefined ? undefined : !verdict;
+function negated(result: boolean | undefined): boolean | undefined {
+  return result === undefined ? undefined : !result;
 }
 
 function isInRange(value: string | undefined, { operator, values }: IndexCondition): boolean {
@@ -239,8 +239,8 @@ export function* groupsOf(
 
 /** Negative if the first list comes first, by its first different value. */
 export function compareLists(left: readonly string[], right: readonly string[]): number {
-  for (const [place, value] of left.entries()) {
-    const order = compareValues(value, right[place] ?? '');
+  for (const [position, value] of left.entries()) {
+    const order = compareValues(value, right[position] ?? '');
     if (order !== 0) return order;
   }
   return 0;

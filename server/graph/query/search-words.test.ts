@@ -107,12 +107,12 @@ describe('one typing error', () => {
     });
     fc.assert(
       fc.property(change, ({ word: right, at, letter: other, kind }) => {
-        const place = at % (right.length - 1);
+        const position = at % (right.length - 1);
         const [before, one, next, after] = [
-          right.slice(0, place),
-          right[place],
-          right[place + 1],
-          right.slice(place + 2),
+          right.slice(0, position),
+          right[position],
+          right[position + 1],
+          right.slice(position + 2),
         ];
         const changed = {
           less: `${next}`,

@@ -27,7 +27,7 @@ const firstUnspaced = '\u0e00';
 const gap = new RegExp(`(?<=${unspaced})[\\s·・‧]+(?=${unspaced})`, 'gv');
 /** A letter with its marks; in Korean a syllable, which is folded to the letters of which it consists. */
 const syllable = /[\u1100-\u115f][\u1160-\u11ff]*|\P{M}\p{M}*/gu;
-/** Where a word may begin anywhere, the index holds so many letters from each place on. */
+/** Where a word may begin anywhere, the index holds so many letters from each position on. */
 const syllablesMax = 8;
 
 export interface QueryWord {
@@ -78,9 +78,9 @@ export function indexParts(words: readonly string[], { ofPosts = false }: WordOp
   const parts = new Set<string>();
   for (const each of words) {
     if (each.length < compoundLettersMin || !/^\p{L}+$/u.test(each) || isUnspaced(each)) continue;
-    for (let place = partLettersMin; place <= each.length - partLettersMin; place += 1) {
+    for (let position = partLettersMin; position <= each.length - partLettersMin; position += 1) {
       if (words.length + parts.size >= wordsPerEntityMax) return [...parts];
-      parts.add(partSign + each.slice(place));
+      parts.add(partSign + each.slice(position));
     }
   }
   return [...parts];
@@ -97,11 +97,11 @@ export function queryWords(text: string, { ofPosts = false }: WordOptions = {}):
   const tags = ofPosts ? tagsIn(whole) : [];
   const asked = tags.length === 0 ? whole : withoutTags(whole);
   const others = wordsIn(foldOtherSpelling(asked) ?? '', { isJoined: false });
-  const words = wordsIn(foldLetters(asked), { isJoined: false }).flatMap((each, place): readonly QueryWord[] => {
+  const words = wordsIn(foldLetters(asked), { isJoined: false }).flatMap((each, position): readonly QueryWord[] => {
     if (isUnspaced(each))
       return piecesOf(each).map((piece) => ({ text: shortened(piece), otherSpelling: null, isUnspaced: true }));
     const text = shortened(joined(each));
-    const other = shortened(joined(others[place] ?? each));
+    const other = shortened(joined(others[position] ?? each));
     return [{ text, otherSpelling: other === text ? null : other, isUnspaced: false }];
   });
   // Like a word of a script without spaces, a tag is found neither by its parts nor with a typing error.
@@ -131,7 +131,7 @@ function isUnspaced(each: string): boolean {
 /** `山田太郎` is found by its beginning, `田太郎`, `太郎` and `郎`. */
 function endings(run: string): readonly string[] {
   const syllables = run.match(syllable) ?? [];
-  return syllables.map((_, place) => syllables.slice(place, place + syllablesMax).join(''));
+  return syllables.map((_, position) => syllables.slice(position, position + syllablesMax).join(''));
 }
 
 /** The index holds no more letters in a row, so a longer text is searched for in pieces. */

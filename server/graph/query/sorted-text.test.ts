@@ -58,7 +58,7 @@ test('texts are sorted as people sort them, whatever their case and accents', ()
   ]);
 });
 
-test('only equal texts have the same place, unless they are long', () => {
+test('only equal texts have the same position, unless they are long', () => {
   fc.assert(
     fc.property(text, text, (one, other) => {
       expect(compare(one, other) === 0).toBe(one === other);
@@ -79,8 +79,8 @@ test('a text is found by each of its beginnings', () => {
 test('texts that differ only in case and accents are between the same bounds, and no others', () => {
   const isSame = (one: string, other: string): boolean => {
     const [from, to] = sameTexts(one);
-    const place = sortedText(other);
-    return place >= from && place < to;
+    const position = sortedText(other);
+    return position >= from && position < to;
   };
   expect(['Spade', 'SPÄDE', 'spade'].every((each) => isSame('spade', each))).toBe(true);
   expect(['spad', 'spades', 'spade ', 'spaden'].some((each) => isSame('spade', each))).toBe(false);

@@ -74,8 +74,8 @@ function withSmallFirst(text: string): string {
   // Some letters have no counterpart of the same length, such as ß.
   if (small.length !== text.length || capital.length !== text.length) return text;
   let exchanged = '';
-  for (let place = 0; place < text.length; place += 1)
-    exchanged += text[place] === small[place] ? capital[place] : small[place];
+  for (let position = 0; position < text.length; position += 1)
+    exchanged += text[position] === small[position] ? capital[position] : small[position];
   return exchanged;
 }
 

@@ -79,7 +79,7 @@ export function listProperties(
   return properties;
 }
 
-/** `sortForm`, or `valueForm` for the order of the release before this one. It also decides how values are compared. */
+/** `sortForm`, or `valueForm` while the index of the order is not built. It also decides how values are compared. */
 export type FormOf = (property: PropertyDeclaration) => IndexForm;
 
 /** Without any, the list has its usual order. */
@@ -98,9 +98,9 @@ export function ordersIn(asked: Filterable, orders: readonly OrderBy[], formOf: 
       return { ...indexOf(property, formOf(property.property)), isDescending: direction === 'DESC' };
     });
   });
-  const isRepeated = ({ property, isOfAssociation }: IndexOrder, place: number): boolean =>
-    found.findIndex((other) => other.property === property && other.isOfAssociation === isOfAssociation) < place;
-  return found.filter((order, place) => !isRepeated(order, place));
+  const isRepeated = ({ property, isOfAssociation }: IndexOrder, position: number): boolean =>
+    found.findIndex((other) => other.property === property && other.isOfAssociation === isOfAssociation) < position;
+  return found.filter((order, position) => !isRepeated(order, position));
 }
 
 /** `isStrict`: a part that states no condition is refused. In a query it asks for nothing, like an empty field of a form. */

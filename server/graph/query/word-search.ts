@@ -38,10 +38,10 @@ export const findStages = ['words', 'beginnings', 'parts', 'near'] as const;
  */
 export type FindStage = (typeof findStages)[number];
 
-/** A place in the results of a search. It stays valid while the results change. */
+/** A position in the results of a search. It stays valid while the results change. */
 export interface FindPosition {
   readonly stage: FindStage;
-  /** The word of the query by which the index was read, as its place among `queryWords`. */
+  /** The word of the query by which the index was read, as its position among `queryWords`. */
   readonly by: number;
   /** The word in the index. */
   readonly word: string;
@@ -53,7 +53,7 @@ interface Find {
   readonly text: string;
   /** False: the stages `words` and `beginnings`. True: the stage `near`. */
   readonly isNear: boolean;
-  /** The stage `parts`, too. Absent: not, as for nodes of earlier versions, which do not know it. */
+  /** The stage `parts`, too. Posts have no parts. */
   readonly hasParts?: boolean;
   /** Whether the type is one of posts: see `SearchedType`. */
   readonly ofPosts?: boolean;
@@ -80,7 +80,7 @@ export const foundCountMax = 10_000;
 /** In cursors. The numbers never change. */
 const stageNumbers: Readonly<Record<FindStage, number>> = { words: 0, beginnings: 1, near: 2, parts: 3 };
 
-/** Clients see it as the place in a list that is sorted by a text. */
+/** Clients see it as the position in a list that is sorted by a text. */
 export function encodeFindCursor({ stage, by, word, id }: FindPosition): string {
   return encodeIndexCursor({ value: `${stageNumbers[stage]}${by}${word}`, id });
 }

@@ -1,11 +1,6 @@
 import * as fc from 'fast-check';
-import {
-  isCreation,
-  type Command,
-  type EntityReference,
-  type Operation,
-  type PropertyChanges,
-} from '../evaluation/command.ts';
+import { isCreation } from '../evaluation/command.ts';
+import type { Command, EntityReference, Operation, PropertyChanges } from '../evaluation/command.ts';
 import type { EntityId, LogIndex } from '../identifiers.ts';
 
 /** The entities and edges to choose from when a sketch becomes a command. Never empty. */
@@ -85,10 +80,10 @@ export const commandSketch: fc.Arbitrary<CommandSketch> = fc.oneof(
 /** A command that passes validation. */
 export function commandOf(sketch: CommandSketch, choice: Choice): Command {
   const created: string[] = [];
-  const movesKeys = (places: number): boolean =>
-    sketch.slice(0, places).some(({ kind }) => kind === 'delete-entity' || kind === 'update-entity');
-  const operations = sketch.map((operation, place) => {
-    const kind = operation.kind === 'put-entity' && movesKeys(place) ? 'create-entity' : operation.kind;
+  const movesKeys = (positions: number): boolean =>
+    sketch.slice(0, positions).some(({ kind }) => kind === 'delete-entity' || kind === 'update-entity');
+  const operations = sketch.map((operation, position) => {
+    const kind = operation.kind === 'put-entity' && movesKeys(position) ? 'create-entity' : operation.kind;
     const made = operationOf({ ...operation, kind }, choice, created);
     created.push(isCreation(made) ? made.type : '');
     return made;
@@ -172,8 +167,8 @@ function endsOf(
 
 /** Usually an id of the type; sometimes one of another type, one that never existed, or an entity that this command creates. */
 function referenceOf(type: string, pick: number, choice: Choice, created: readonly string[]): EntityReference {
-  const places = created.flatMap((made, place) => (made === type ? [place] : []));
-  if (places.length > 0 && pick % 3 === 0) return { created: at(places, pick) };
+  const positions = created.flatMap((made, position) => (made === type ? [position] : []));
+  if (positions.length > 0 && pick % 3 === 0) return { created: at(positions, pick) };
   const all = [...choice.ids.values()].flat();
   if (pick % 37 === 0) return at(all, pick);
   return at(choice.ids.get(type) ?? all, pick);

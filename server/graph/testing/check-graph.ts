@@ -10,9 +10,9 @@ import type { ReplayedGraph } from './replayed-graph.ts';
 export function checkGraph(graph: ReplayedGraph, declarations: Declarations): void {
   const counted = new Map<string, number>();
   for (const edge of graph.associations.values()) {
-    const place = `${edge.from} ${edge.type}`;
-    counted.set(place, (counted.get(place) ?? 0) + 1);
-    const name = `${place} ${edge.to}`;
+    const list = `${edge.from} ${edge.type}`;
+    counted.set(list, (counted.get(list) ?? 0) + 1);
+    const name = `${list} ${edge.to}`;
     assert(graph.entity(edge.from) !== null, `${name} starts nowhere`);
     const inverse = declarations.associations.get(edge.type)?.inverse ?? null;
     if (inverse === null) continue;
@@ -23,13 +23,13 @@ export function checkGraph(graph: ReplayedGraph, declarations: Declarations): vo
       other.time === edge.time && other.version === edge.version && jsonEqual(other.properties, edge.properties);
     assert(same, `${name} and its inverse differ`);
   }
-  for (const [place, count] of graph.counts) {
+  for (const [list, count] of graph.counts) {
     assert(
-      count === (counted.get(place) ?? 0),
-      `${place} is counted ${count} times and there ${counted.get(place) ?? 0} times`,
+      count === (counted.get(list) ?? 0),
+      `${list} is counted ${count} times and there ${counted.get(list) ?? 0} times`,
     );
   }
-  for (const [place, count] of counted) assert(graph.counts.get(place) === count, `${place} is not counted`);
+  for (const [list, count] of counted) assert(graph.counts.get(list) === count, `${list} is not counted`);
   checkKeys(graph, declarations);
 }
 

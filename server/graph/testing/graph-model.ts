@@ -243,7 +243,7 @@ export class GraphModel {
   ): void {
     const { single, inverse } = this.#declared(type);
     if (from === to && inverse === type) throw new Refused('BAD_INPUT');
-    // A single edge to a deleted entity makes room for the new one.
+    // A single edge to a deleted entity gives way to the new one.
     const only = single ? this.edges.find((edge) => edge.from === from && edge.type === type) : undefined;
     if (only !== undefined && !this.#isThere(only.to)) this.#cut(from, type, only.to);
     if (single && this.edges.some((edge) => edge.from === from && edge.type === type)) throw new Refused('CONFLICT');

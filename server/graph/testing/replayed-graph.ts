@@ -19,8 +19,8 @@ export class ReplayedGraph implements GraphView {
     const copy = new ReplayedGraph();
     for (const [id, entity] of this.entities) copy.entities.set(id, entity);
     for (const [key, id] of this.keys) copy.keys.set(key, id);
-    for (const [place, association] of this.associations) copy.associations.set(place, association);
-    for (const [place, count] of this.counts) copy.counts.set(place, count);
+    for (const [edge, association] of this.associations) copy.associations.set(edge, association);
+    for (const [list, count] of this.counts) copy.counts.set(list, count);
     return copy;
   }
 

@@ -26,14 +26,14 @@ export class SocialGraph {
     const command: Command = { operations };
     validateCommand(command, this.#declarations);
     this.#index += 1;
-    let place = 0;
+    let position = 0;
     const evaluation = evaluate({
       view: this.replayed,
       command,
       key: `key-${this.#index}`,
       now: this.#index * 1000,
       index: this.index,
-      nextId: () => (this.#index * idsPerEntryMax + place++) as EntityId,
+      nextId: () => (this.#index * idsPerEntryMax + position++) as EntityId,
       declarations: this.#declarations,
     });
     this.replayed.apply(evaluation.effects);
@@ -48,8 +48,8 @@ export class SocialGraph {
 
   deletionStep(id: EntityId, effectsMax?: number): ReturnType<typeof deletionStep> {
     this.#index += 1;
-    const place = { index: this.index, now: this.#index * 1000 };
-    const options = { view: this.replayed, id, declarations: this.#declarations, ...place };
+    const entry = { index: this.index, now: this.#index * 1000 };
+    const options = { view: this.replayed, id, declarations: this.#declarations, ...entry };
     const step = deletionStep(effectsMax === undefined ? options : { ...options, effectsMax });
     this.replayed.apply(step.effects);
     return step;
