@@ -6,8 +6,8 @@ import type { FrameKind } from './frame.ts';
  * How two nodes prove to each other that they know the cluster secret, before either accepts any other frame:
  *
  *     dialler                                   acceptor
- *     hello { from, to, cluster, schema, nonce }  →
- *                            ←  challenge { from, to, cluster, schema, nonce }
+ *     hello { from, to, cluster, nonce }  →
+ *                            ←  challenge { from, to, cluster, nonce }
  *     proof  HMAC(secret, 'dial'   + transcript)  →
  *                            ←  welcome HMAC(secret, 'accept' + transcript)
  *
@@ -181,8 +181,6 @@ function introduce(settings: HandshakeSettings, to: NodeId): Buffer {
       from: settings.self,
       to,
       cluster: settings.clusterId,
-      // For mixed nodes of 0.1.0: they refuse an introduction without this text. Later versions ignore it.
-      schema: '',
       nonce: settings.nonce.toString('base64'),
     }),
   );

@@ -6,7 +6,9 @@ import type { RaftNodeEvents } from '#consensus/driver/raft-node.ts';
 import type { Channel, Payload } from '#consensus/transport/links.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
+import type { LeaderTask } from './leader/background-work.ts';
 import { readMemberAddress } from './membership/address-book.ts';
+import { isEventsQuestion } from './protocol/event-protocol.ts';
 import { isReadByParts, type OnEntry } from './read-view/applier.ts';
 import type { MemberCalls } from './read-view/remote-member.ts';
 import { ReadViewFeed, SharedEntries, type ReadViewFeedOptions } from './read-view/read-view-feed.ts';
@@ -20,8 +22,8 @@ import type {
   NodeReport,
   NodeService,
 } from './node-service.ts';
-import { functionsWarning, mixtureWarning } from './telemetry/monitor.ts';
-import { isEventsQuestion, isProbeQuestion } from './protocol/monitor-protocol.ts';
+import { functionsWarning, mixtureWarning } from './telemetry/member-warnings.ts';
+import { isProbeQuestion } from './protocol/monitor-protocol.ts';
 import { databaseTrouble, healthOf, type DatabaseTrouble } from './telemetry/health.ts';
 import type { InstafaceNodeOptions, RaftMember } from './node-core.ts';
 import { buildParts, type NodeParts } from './node-parts.ts';
@@ -65,8 +67,7 @@ export class InstafaceNode implements NodeService {
   readonly storedTypes: NodeService['storedTypes'] = () => this.#parts.readView.storedTypes();
   readonly isPaired: NodeService['isPaired'] = (type) => this.#parts.readView.isPaired(type);
   readonly isComputed: NodeService['isComputed'] = (computation) => this.#parts.readView.isComputed(computation);
-  /** Calls the listener at each change of the leader or of its term. */
-  readonly onLeadership = (listener: () => void): void => this.#parts.readView.raftStatus.onChange(listener);
+  readonly repeatAsLeader = (task: LeaderTask): void => this.#parts.background.repeat(task);
   /** This node's report about itself. */
   readonly report = (): NodeReport => this.#parts.report.build();
   readonly cacheStats = () => this.#parts.readView.cacheStats;
@@ -120,9 +121,7 @@ export class InstafaceNode implements NodeService {
     await this.#parts.storeReads
       .reached(cache.appliedIndex, clock.monotonicMs() + lastWriteMsMax)
       .catch(() => undefined);
-    this.#parts.deletions.stop();
     this.#parts.background.stop();
-    this.#parts.schemaChanges.stop();
     this.#parts.readView.stopChanges();
     this.#parts.events.stop();
     this.#parts.ownEvents.stop();
@@ -226,9 +225,9 @@ export class InstafaceNode implements NodeService {
 
   #warnings(): readonly string[] {
     const { config, version, warnings } = this.#options;
-    const heard = this.#parts.monitor.heard();
+    const others = this.#parts.monitor.reachableReports();
     const own = { id: this.nodeId, hasFunctions: config.schema?.functions !== undefined };
-    const ofOthers = [mixtureWarning(version, heard), functionsWarning(own, heard)];
+    const ofOthers = [mixtureWarning(version, others), functionsWarning([own, ...others])];
     return [...(warnings?.() ?? []), ...ofOthers.filter((text) => text !== null)];
   }
 

@@ -3,7 +3,8 @@ import { writeAddress } from '#server/config/address.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { BackgroundWork, type LeaderTools } from './leader/background-work.ts';
 import { DatabaseHandOver } from './leader/database-hand-over.ts';
-import { Expiry, KeyMemory } from './leader/key-memory.ts';
+import { Expiry } from './leader/key-expiry.ts';
+import { KeyMemory } from './leader/key-memory.ts';
 import { FillAnswers } from './leader/fill-answers.ts';
 import { Deduplicator, MutationStatus } from './leader/deduplicator.ts';
 import { LargeDeletions } from './leader/large-deletions.ts';
@@ -12,11 +13,13 @@ import { LogRetention, MaterializedNotices } from './leader/log-retention.ts';
 import { Materializer } from './leader/materializer.ts';
 import { SchemaChanges } from './leader/schema-changes.ts';
 import { StoreReads } from './leader/store-reads.ts';
-import { JoiningAnswers, Membership } from './membership/membership-changes.ts';
+import { JoiningAnswers } from './membership/joining.ts';
+import { Membership } from './membership/membership-changes.ts';
 import { Operator } from './membership/operator.ts';
 import type { InstafaceNodeOptions, NodeCore, RaftMember } from './node-core.ts';
 import type { DatabaseReport } from './node-service.ts';
 import type { OnEntry } from './read-view/applier.ts';
+import { fetchMsMax } from './read-view/fills.ts';
 import { ReadView } from './read-view/read-view.ts';
 import { EventFeed, eventBounds } from './telemetry/event-feed.ts';
 import { EventRelay } from './telemetry/event-relay.ts';
@@ -36,8 +39,6 @@ interface NodeHooks {
   readonly monitor: () => Monitor;
 }
 
-const taskQueryMsMax = 10_000;
-
 type Memory = ReturnType<typeof buildMemory>;
 type Reading = ReturnType<typeof buildReadView>;
 export type NodeParts = ReturnType<typeof buildParts>;
@@ -48,7 +49,7 @@ export type NodeParts = ReturnType<typeof buildParts>;
  */
 export function buildParts(options: InstafaceNodeOptions, hooks: NodeHooks) {
   const memory = buildMemory(options);
-  const reading = buildReadView(options, hooks, { ...memory, queue: () => writing.queue });
+  const reading = buildReadView(options, hooks, { ...memory, writing: () => writing });
   const writing: ReturnType<typeof buildWriting> = buildWriting(options, hooks, { ...memory, ...reading });
   const database = buildDatabase(options, hooks, { ...memory, ...reading, queue: writing.queue });
   const view = buildView(options, hooks, { ...memory, ...reading, ...database });
@@ -68,11 +69,11 @@ function buildMemory({ cache, clock, config, links }: InstafaceNodeOptions) {
   };
 }
 
-/** The read view, and the database as a leader reads it. `queue`: exists when the first command arrives. */
+/** The read view, and the database as a leader reads it. `writing`: exists when the first command arrives. */
 function buildReadView(
   options: InstafaceNodeOptions,
   { raft, onApplied, onNoted, onRestart }: NodeHooks,
-  { retention, keys, queue }: Memory & { readonly queue: () => LeaderQueue },
+  { retention, keys, writing }: Memory & { readonly writing: () => { queue: LeaderQueue; background: BackgroundWork } },
 ) {
   const { cache, clock, config, declarations, ended, links, log, store } = options;
   const { self } = links;
@@ -88,7 +89,8 @@ function buildReadView(
     nodeId: self,
     raft,
     leaderBeside: {
-      submit: (command) => readView.traced.commit((request, waitMs) => queue().submit(request, waitMs), command),
+      submit: (command) =>
+        readView.traced.commit((request, waitMs) => writing().queue.submit(request, waitMs), command),
       status: (key, client, waitMs) => status.answer(key, client, waitMs),
       storeReads,
     },
@@ -96,7 +98,7 @@ function buildReadView(
     onApplied,
     onNoted,
     onRestart,
-    onSchema: () => queue().scheduleOwn(),
+    onSchema: () => writing().background.schedule(),
   });
   const { fills, progress, raftStatus, reads } = readView;
   const members = (): readonly NodeId[] => [...new Set([...membersOf(raft.status().configuration), self])].sort();
@@ -111,29 +113,22 @@ function buildWriting(
   { monitor, raft }: NodeHooks,
   { commits, core, expiry, deduplicator, keys, readView, retention, storeReads }: Memory & Reading,
 ) {
-  const { declarations, members, self } = core;
   const { fills, schema } = readView;
-  const schedule = (): void => queue.scheduleOwn();
-  const common = { ...core, schema, keys, fills, functions, storeReads, schedule };
+  const background = new BackgroundWork({ ...core, onDue: () => queue.schedule() });
+  const common = { ...core, schema, keys, fills, functions, storeReads, background };
   const deletions = new LargeDeletions(common);
-  const isDeclaredByAll = (): boolean | null => {
-    const digests = members().map((id) => (id === self ? declarations.digest : monitor().reportOf(id)?.schemaDigest));
-    if (digests.some((digest) => digest !== undefined && digest !== declarations.digest)) return false;
-    return digests.includes(undefined) ? null : true;
-  };
+  const isDeclaredByAll = () =>
+    monitor().isTrueOfOthers(({ schemaDigest }) => schemaDigest === core.declarations.digest);
   const schemaChanges = new SchemaChanges({ ...common, isDeclaredByAll });
+  background.add(schemaChanges, deletions, expiry);
   const leader = leaderTools(core, readView, storeReads);
-  const background = new BackgroundWork(
-    modules.flatMap((module) => module.leaderTasks?.(leader) ?? []),
-    core,
-  );
+  for (const task of modules.flatMap((module) => module.leaderTasks?.(leader) ?? [])) background.repeat(task);
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
     deduplicator,
     raft,
     retention,
     limits: config.limits,
-    ownEntries: [schemaChanges, deletions, expiry],
     onCommitted: ({ bytes, latenciesMs, ms }) => {
       for (const latencyMs of latenciesMs) commits.add(latencyMs);
       metrics?.log.committed({ mutations: latenciesMs.length, bytes, ms });
@@ -151,7 +146,7 @@ function leaderTools(
     clock,
     declarations,
     query: async (query) => {
-      const options = { min: progress.applied, deadline: clock.monotonicMs() + taskQueryMsMax };
+      const options = { min: progress.applied, deadline: clock.monotonicMs() + fetchMsMax };
       return (await readView.fills.query([query], options)).results[0];
     },
     read: async (keys) =>
@@ -254,7 +249,7 @@ function buildView(
   const membership = new Membership({ ...core, raft, addresses, electionTimeoutMs });
   const changed = (): void => {
     ownEvents.lookAtLinks();
-    monitor.tellNow();
+    monitor.sendNow();
   };
   const operator = new Operator({ ...core, raft, membership, changed });
   return { report, monitor, operator, joining: new JoiningAnswers({ raft, clusterId }), events, ownEvents, relay };

@@ -162,11 +162,11 @@ export interface NodeReport {
   readonly cache: CacheReport;
   readonly uptimeSeconds: number;
   readonly version: string;
-  /** Why it is not ready, and what an operator should know of. Everybody may read it. Absent in 0.1. */
-  readonly problems?: readonly string[];
+  /** Why it is not ready, and what an operator should know of. Everybody may read it. */
+  readonly problems: readonly string[];
   /** The digest of what its schema declares. */
   readonly schemaDigest: string;
-  /** Whether it has a file with the functions of an app. For mixed nodes: absent up to 0.2.1. */
+  /** Whether it has a file with the functions of an app. For mixed nodes of 0.2.1: they leave it out. */
   readonly hasFunctions?: boolean;
   readonly log: readonly LogEntryReport[];
   /** The links from this node, one direction each. matchIndex and nextIndex are null unless it leads. */
@@ -190,8 +190,8 @@ export interface DatabaseReport {
   readonly behind: number;
   /** Why it is not available, or what its tables lack, and what to do; null if no trouble is known. */
   readonly trouble?: string | null;
-  /** What the leader can do with it (`DatabaseState`). Absent in 0.1. */
-  readonly state?: string;
+  /** What the leader can do with it (`DatabaseState`). */
+  readonly state: string;
 }
 
 /** Over the last ten seconds. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { SteadyCalendar } from './clock.ts';
+import { SteadyCalendar } from './steady-calendar.ts';
 
 const second = 1_000;
 const day = 86_400_000;

@@ -4,7 +4,7 @@ import { retry } from '#consensus/collections/retry.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
 import type { Properties } from '#server/graph/entity.ts';
-import type { LogIndex, Term } from '#server/graph/identifiers.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
 import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionsOfApp } from './functions-of-app.ts';
@@ -17,7 +17,7 @@ import type { ExecuteAsOperator } from './operator-calls.ts';
 
 export interface JobsOptions {
   readonly functions: Pick<FunctionsOfApp, 'file' | 'jobs' | 'loaded'>;
-  readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'onLeadership'>;
+  readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'repeatAsLeader'>;
   readonly execute: ExecuteAsOperator;
   readonly timings: { readonly idempotencyKeyHours: number };
   readonly log: Log;
@@ -66,10 +66,12 @@ export class Jobs {
   readonly #receipts = new Map<string, RunReceipts>();
   readonly #pauses = new LogPauses();
   #isClosed = false;
+  /** Aborted when this node's latest term as leader has ended. */
+  #leading = AbortSignal.abort();
   /** Aborted when the leader should look at the jobs again. */
   #woken = new AbortController();
-  /** The term in which this node has compared the schedule with its jobs. */
-  #plannedIn: Term | null = null;
+  /** The `#leading` of the term in which this node has compared the schedule with its jobs. */
+  #plannedIn: AbortSignal | null = null;
 
   constructor(options: JobsOptions) {
     const { functions, log, service } = options;
@@ -80,61 +82,53 @@ export class Jobs {
       execute: (key, operation) => this.#executeFor(key, operation),
       log: (level, name, text) => log[level]({ function: name }, text),
     });
-    service.onLeadership(() => {
-      // The next leader does the jobs now.
-      if (!this.#isLeading) void this.#runner.stop();
-      this.#woken.abort();
-    });
-    void this.#follow();
+    service.repeatAsLeader({ name: 'jobs', firstMs: 0, retryMs, run: (leading) => this.#follow(leading) });
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    await this.#interrupt();
+  }
+
+  /** The next leader does the jobs now. */
+  #interrupt(): Promise<void> {
     this.#woken.abort();
-    await this.#runner.stop();
+    return this.#runner.stop();
   }
 
   get #isLeading(): boolean {
-    return !this.#isClosed && this.#options.service.raftStatus().role === 'LEADER';
+    return !this.#isClosed && !this.#leading.aborted;
   }
 
-  async #follow(): Promise<void> {
-    const { log, service } = this.#options;
-    while (!this.#isClosed) {
-      // Before the jobs are read, so that a job that ends meanwhile is not missed.
-      this.#woken = new AbortController();
-      const { appliedIndex, term } = service.raftStatus();
-      let waitMs = lookMsMax;
-      try {
-        if (this.#isLeading && this.#plannedIn !== term) {
-          await this.#plan();
-          this.#plannedIn = term;
-          continue;
-        }
-        if (this.#isLeading) waitMs = await this.#beginDue(appliedIndex);
-      } catch (error) {
-        waitMs = retryMs;
-        if (this.#isLeading && this.#pauses.isDue('jobs', performance.now()))
-          log.warn({ err: error }, 'jobs cannot be read yet, and wait');
+  async #follow(leading: AbortSignal): Promise<number> {
+    if (this.#leading !== leading) leading.addEventListener('abort', () => void this.#interrupt());
+    this.#leading = leading;
+    try {
+      if (this.#isLeading && this.#plannedIn !== leading) await this.#plan();
+      this.#plannedIn = leading;
+      while (!this.#isClosed && !leading.aborted) {
+        // Before the jobs are read, so that a job that ends meanwhile is not missed.
+        const woken = (this.#woken = new AbortController());
+        const { appliedIndex } = this.#options.service.raftStatus();
+        await this.#untilChanged(appliedIndex, await this.#beginDue(appliedIndex, leading), woken);
       }
-      await this.#untilChanged(appliedIndex, waitMs);
+      return lookMsMax;
+    } catch (error) {
+      if (this.#isLeading && this.#pauses.isDue('jobs', performance.now()))
+        this.#options.log.warn({ err: error }, 'jobs cannot be read yet, and wait');
+      throw error;
     }
   }
 
-  /** Resolves when a later entry has changed a job, when a job ends, when the leader changes, and after `waitMs`. */
-  async #untilChanged(after: LogIndex, waitMs: number): Promise<void> {
+  /** Resolves when a later entry has changed a job, when a job ends, when the term ends, and after `waitMs`. */
+  async #untilChanged(after: LogIndex, waitMs: number, woken: AbortController): Promise<void> {
     const { functions, service } = this.#options;
-    const { type } = functions.jobs;
     const dependencies = dependenciesOfQuery({
-      kind: 'indexed',
-      type,
+      kind: 'count-indexed',
+      type: functions.jobs.type,
       within: null,
       where: [],
-      order: null,
-      after: null,
-      length: 1,
     });
-    const woken = this.#woken;
     if (woken.signal.aborted) return;
     const cancel = processClock.after(waitMs, () => woken.abort());
     await service.untilTouched({ dependencies: new Set(dependencies), after, signal: woken.signal });
@@ -161,7 +155,7 @@ export class Jobs {
   }
 
   /** Begins the jobs that are due after the commit `atLeast`, and returns how long it takes until the next one is. */
-  async #beginDue(atLeast: LogIndex): Promise<number> {
+  async #beginDue(atLeast: LogIndex, leading: AbortSignal): Promise<number> {
     if (this.#running.size >= atOnceMax) return lookMsMax;
     // One of these may end while the list is read, and still be in it as due.
     const running = new Set(this.#running);
@@ -176,7 +170,7 @@ export class Jobs {
     for (const job of jobs.filter(({ id }) => !running.has(id))) {
       const waitMs = Date.parse(job.at) - Date.now();
       if (waitMs > 0) return Math.min(waitMs, lookMsMax);
-      if (this.#running.size >= atOnceMax || !this.#isLeading) break;
+      if (this.#running.size >= atOnceMax || this.#isClosed || leading.aborted) break;
       this.#running.add(job.id);
       void this.#do(job)
         .catch(async (error: unknown) => {
@@ -259,7 +253,7 @@ export class Jobs {
       receipts: hasReceipts ? tooMany : null,
     };
     const whole = hasReceipts && receipts.areAll ? [{ ...lacking, receipts: receipts.answers }] : [];
-    // The input may leave little room in the entity. If not even the count of failures fits, the job waits for an operator.
+    // The input may leave little space in the entity. If not even the count of failures fits, the job waits for an operator.
     for (const input of [...whole, lacking, { ...lacking, error: null }])
       try {
         return await this.#write('update', input);

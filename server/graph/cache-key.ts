@@ -98,7 +98,7 @@ export type StoreQuery =
       readonly before: EntityId | null;
       readonly length: number;
     }
-  /** Like `find` with `isNear` false. This is the only search that version 0.1 sends. */
+  /** The first exact matches of `find`. Unlike `find`, it also answers while the index is incomplete. */
   | { readonly kind: 'search'; readonly type: EntityType; readonly text: string; readonly length: number }
   | {
       readonly kind: 'random';
@@ -117,10 +117,7 @@ export type StoreQuery =
 
 export type StoreResult =
   | { readonly kind: 'page'; readonly edges: readonly Association[]; readonly complete: boolean }
-  /**
-   * `isPartial`: the search may have missed matches, because there were too many candidates or because the index is not complete. Version 0.1
-   * leaves it out for most searches.
-   */
+  /** `isPartial`: the search may have missed matches, because there were too many candidates or because the index is not complete. */
   | { readonly kind: 'ids'; readonly ids: readonly EntityId[]; readonly isPartial?: boolean }
   | { readonly kind: 'found'; readonly places: readonly FindPosition[]; readonly isPartial: boolean }
   | { readonly kind: 'number'; readonly value: number }

@@ -60,9 +60,7 @@ export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | 
     case 'search':
       return [ofType(query.type, seeds.contents)];
     case 'find':
-    case 'find-where':
     case 'count-found':
-    case 'count-found-where':
       return dependenciesOfIndexed({ kind: 'count-indexed', type: query.type, within: null, where: query.where ?? [] });
     case 'indexed':
     case 'count-indexed':

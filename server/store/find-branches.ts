@@ -38,8 +38,7 @@ const amongOf = new WeakMap<Conditions, IndexedCountQuery>();
 /** Null for any other query. */
 export function searchOf(query: StoreQuery): Search | null {
   if (query.kind === 'search') return { type: query.type, text: query.text, isNear: false, among: null };
-  const isSearch = query.kind === 'find' || query.kind === 'count-found';
-  if (!isSearch && query.kind !== 'find-where' && query.kind !== 'count-found-where') return null;
+  if (query.kind !== 'find' && query.kind !== 'count-found') return null;
   const { type, where = [] } = query;
   if (where.length === 0) return { ...query, among: null };
   // The same object each time, since counts belong to it.

@@ -254,9 +254,7 @@ class QueryBranches {
       case 'search':
         return this.#wantSearch(query);
       case 'find':
-      case 'find-where':
       case 'count-found':
-      case 'count-found-where':
         return this.#wantFound(query);
       case 'random': {
         const parameters = [query.type, Math.floor(query.seed * shuffleRange), query.length];

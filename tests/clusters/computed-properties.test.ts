@@ -16,11 +16,11 @@ const library = (fields: string): ServedSchema =>
 const plain = library('');
 const rated = library('rating: Float @computed(avg: "reviews.stars") @index n: Int! @computed(count: "reviews")');
 
-interface RatedTool {
+type RatedTool = {
   readonly rating: number | null;
   readonly n: number;
   readonly reviewsAggregate: { readonly count: number; readonly avg: { readonly stars: number | null } };
-}
+};
 
 class Library {
   readonly #changing: ChangingCluster;
@@ -59,7 +59,7 @@ class Library {
         await this.ask(rated, `query @read(consistency: LINEARIZABLE) { ${tools} }`),
         'tools',
         'nodes',
-      ) as unknown as RatedTool[];
+      ) as readonly RatedTool[];
     } catch (error) {
       if (String(error).includes('DATABASE_BEHIND')) return null;
       throw error;

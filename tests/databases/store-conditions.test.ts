@@ -201,7 +201,7 @@ await describeEveryPrivateStore('a store', (databases) => {
           const scan = new Scan(declarations, graph);
           for (const isNear of [false, true]) {
             const find: FindQuery = {
-              kind: 'find-where',
+              kind: 'find',
               type,
               text,
               isNear,

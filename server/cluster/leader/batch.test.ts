@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '#server/graph/evaluation/command.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId } from '#server/graph/identifiers.ts';
+import { decodePayload } from '#server/graph/payload/decode-payload.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { SocialGraph } from '#server/graph/testing/social-graph.ts';
-import { decodePayload } from '#server/graph/payload/decode-payload.ts';
-import { Batch, LogEnd, type BatchOptions } from './batch.ts';
+import { Batch, type BatchOptions } from './batch.ts';
+import { LogEnd } from './entries-in-flight.ts';
 
 const index = 900 as LogIndex;
 

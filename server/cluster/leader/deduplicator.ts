@@ -40,8 +40,7 @@ export class SentKey {
 
 /**
  * Judges idempotency keys: all commands, and all questions about them. A key belongs to the client that sent it. The mutation of the first
- * client that uses a key is recorded under the key as it is, and that of any other client under a key that also names the client. Nodes of 0.1
- * choose the same keys, so a retry takes effect once, whichever node leads during an upgrade.
+ * client that uses a key is recorded under the key as it is, and that of any other client under a key that also names the client.
  */
 export class Deduplicator {
   readonly #cache: GraphCache;

@@ -9,16 +9,17 @@ import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/gr
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { Fills } from '../read-view/fills.ts';
+import { fetchMsMax } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
 import type { SchemaWatch } from '../read-view/schema-watch.ts';
+import { BackgroundWork } from './background-work.ts';
 import type { StoreReads } from './store-reads.ts';
 
 export interface EntityPagesOptions extends Pick<NodeCore, 'cache' | 'clock'> {
   readonly schema: SchemaWatch;
   readonly fills: Fills;
   readonly storeReads: StoreReads;
-  /** Called when the next step can be taken. */
-  readonly schedule: () => void;
+  readonly background: BackgroundWork;
 }
 
 export interface WantedPage {
@@ -52,19 +53,16 @@ interface Loaded {
 interface Slot {
   readonly name: string;
   readonly pinned: PinnedValues;
-  /** Null: being loaded. */
+  isLoading: boolean;
+  /** Null while it is loaded, and after that has failed. */
   loaded: Loaded | null;
 }
-
-const retryMs = 500;
-const fetchMsMax = 10_000;
 
 /** Holds one page at a time. It bypasses the cache, which should keep what clients ask for. */
 export class EntityPages {
   readonly #options: EntityPagesOptions;
   #slot: Slot | null = null;
   #hasFailed = false;
-  #cancel: () => void = () => undefined;
 
   constructor(options: EntityPagesOptions) {
     this.#options = options;
@@ -77,7 +75,6 @@ export class EntityPages {
 
   forget(): void {
     this.#slot = null;
-    this.#cancel();
   }
 
   /** Calls `step` with the page, and returns its result. Null: the page is being loaded, or values for which `step` has thrown KeysMissing. */
@@ -86,13 +83,13 @@ export class EntityPages {
     const name = JSON.stringify(wanted);
     const slot = this.#slot;
     const isTooOld = slot?.loaded?.lists.some(({ asOfIndex }) => asOfIndex < cache.tail.horizon) === true;
-    if (slot?.name !== name || isTooOld) {
+    if (slot?.name === name && slot.isLoading) return null;
+    if (slot?.name !== name || slot.loaded === null || isTooOld) {
       const pinned = new PinnedValues(cache);
-      this.#slot = { name, pinned, loaded: null };
+      this.#slot = { name, pinned, isLoading: false, loaded: null };
       return this.#fetch(this.#slot, this.#load(wanted, pinned));
     }
     const { pinned, loaded } = slot;
-    if (loaded === null) return null;
     try {
       return step({ view: pinned, ids: loaded.ids, lists: loaded.lists.map((list) => this.#upToDate(list)) });
     } catch (error) {
@@ -115,23 +112,13 @@ export class EntityPages {
   }
 
   #fetch(slot: Slot, loading: Promise<Loaded>): null {
-    const { clock, schedule } = this.#options;
     slot.loaded = null;
-    loading.then(
-      (loaded) => {
-        slot.loaded = loaded;
-        this.#hasFailed = false;
-        schedule();
-      },
-      // Without the database this has to wait. A later leader can continue.
-      () => {
-        this.#hasFailed = true;
-        if (this.#slot !== slot) return;
-        this.#cancel = clock.after(retryMs, () => {
-          if (this.#slot === slot) this.#slot = null;
-          schedule();
-        });
-      },
+    const ended = loading.then((loaded) => {
+      slot.loaded = loaded;
+    });
+    this.#options.background.load(
+      slot,
+      ended.finally(() => (this.#hasFailed = slot.loaded === null)),
     );
     return null;
   }

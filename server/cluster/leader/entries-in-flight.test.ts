@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
-import { EntriesInFlight, type EntryInFlight } from './batch.ts';
+import { EntriesInFlight, type EntryInFlight } from './entries-in-flight.ts';
 import type { PendingCommand } from './pending-command.ts';
 
 const entry = (index: number, commands: number, more: Partial<EntryInFlight> = {}): EntryInFlight => ({

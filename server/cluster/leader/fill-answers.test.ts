@@ -5,8 +5,7 @@ import { GraphCache } from '#server/cache/graph-cache.ts';
 import { fillWeightMax, type CacheKey } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
-import { AppliedProgress } from '../read-view/applier.ts';
-import type { Fills } from '../read-view/fills.ts';
+import { AppliedProgress } from '../read-view/applied-progress.ts';
 import type { PinnedValues } from '../read-view/pinned-values.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
@@ -29,7 +28,7 @@ function bench(bytesMax: number) {
       }
       return Promise.resolve(index);
     },
-  } as unknown as Fills;
+  };
   const raftStatus = new RaftStatusWatch(clock, new RaftDouble().status());
   const answers = new FillAnswers({ cache, clock, fills, raftStatus, progress: new AppliedProgress(clock, index) });
   const ask = (keys: readonly CacheKey[]) => answers.answer({ keys, queries: [], min: index, waitMs: 1_000 });

@@ -7,7 +7,7 @@ import { behind, type FetchCost, type Fills } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
 
 interface FillAnswersOptions extends Pick<NodeCore, 'cache' | 'clock' | 'raftStatus' | 'progress'> {
-  readonly fills: Fills;
+  readonly fills: Pick<Fills, 'load' | 'query'>;
 }
 
 /** Rounds of loading. Loaded values become too old only if the log jumps, so a second round is enough; three is the bound. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { v7 } from 'uuid';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { futureMsMax, clockSkewMsMax, checkUnknownKey, futureStamp, uuidV7TimeMs } from './key-memory.ts';
+import { futureMsMax, clockSkewMsMax, checkUnknownKey, futureStamp, uuidV7TimeMs } from './idempotency-key.ts';
 
 const hour = 3_600_000;
 const now = 1_790_000_000_000;

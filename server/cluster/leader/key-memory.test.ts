@@ -9,7 +9,8 @@ import type { LogPayload, RecordedMutation } from '#server/graph/payload/log-pay
 import { LoggedEntry, decodePayload } from '#server/graph/payload/decode-payload.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
-import { Expiry, KeyMemory } from './key-memory.ts';
+import { Expiry } from './key-expiry.ts';
+import { KeyMemory } from './key-memory.ts';
 import type { StoreReads } from './store-reads.ts';
 import { Batch } from './batch.ts';
 import { Deduplicator, SentKey } from './deduplicator.ts';

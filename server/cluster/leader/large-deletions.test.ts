@@ -2,20 +2,21 @@
 // which this node has never seen, and that gets commits late.
 import { describe, expect, test } from 'vitest';
 import { GraphCache } from '#server/cache/graph-cache.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { emptyStoredSchema } from '#server/graph/stored-schema.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
-import type { LogPayload } from '#server/graph/payload/log-payload.ts';
-import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
+import type { LogPayload, RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { createLogger } from '#server/observability/logger.ts';
-import { AppliedProgress } from '../read-view/applier.ts';
+import { AppliedProgress } from '../read-view/applied-progress.ts';
 import type { Fills } from '../read-view/fills.ts';
 import type { PinnedValues } from '../read-view/pinned-values.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
+import { BackgroundWork } from './background-work.ts';
 import { KeyMemory } from './key-memory.ts';
 import type { Lookups, StoreReads } from './store-reads.ts';
 import { LargeDeletions } from './large-deletions.ts';
@@ -44,24 +45,26 @@ class Bench {
   aheadBy = 0;
   fetching = 0;
   mostFetching = 0;
+  readonly log = createLogger({ level: 'silent', node: self, cluster: 'test' });
+  readonly background: BackgroundWork = new BackgroundWork(this);
   readonly deletions = new LargeDeletions({
     self,
     cache: this.cache,
     schema: { stored: emptyStoredSchema, declarations: socialDeclarations },
-    fills: { load: (...of: Parameters<Fills['load']>) => this.#load(of[0], of[1]) } as unknown as Fills,
-    storeReads: { read: (lookups: Lookups) => this.#read(lookups) } as unknown as StoreReads,
+    fills: { load: (...of: Parameters<Fills['load']>) => this.#load(of[0], of[1]) },
+    storeReads: { read: (lookups: Lookups) => this.#read(lookups) },
     keys: this.keys,
-    raftStatus: this.raftStatus,
     clock: this.clock,
     progress: this.progress,
-    log: createLogger({ level: 'silent', node: self, cluster: 'test' }),
-    schedule: () => undefined,
+    log: this.log,
+    background: this.background,
   });
   #deleted = 0;
   /** Committed, and not yet in the database. */
-  #unheard: EntityId[] = [];
+  #unwritten: EntityId[] = [];
 
   constructor(count: number) {
+    this.background.add(this.deletions);
     for (let nth = 1; nth <= count; nth++) this.marked.add((nth * 4_096) as EntityId);
   }
 
@@ -103,10 +106,10 @@ class Bench {
     const effects = payload?.kind === 'mutations' ? payload.records.flatMap((record) => record.effects) : [];
     const removed = effects.flatMap((effect) => (effect.kind === 'entity-removed' ? effect.id : []));
     this.#deleted += removed.length;
-    this.#unheard.push(...removed);
-    if (this.#unheard.length < 50 && this.#unheard.length < this.marked.size) return;
-    for (const id of this.#unheard) this.marked.delete(id);
-    this.#unheard = [];
+    this.#unwritten.push(...removed);
+    if (this.#unwritten.length < 50 && this.#unwritten.length < this.marked.size) return;
+    for (const id of this.#unwritten) this.marked.delete(id);
+    this.#unwritten = [];
   }
 
   async #load(pinned: PinnedValues, keys: Parameters<Fills['load']>[1]): Promise<LogIndex> {
@@ -132,14 +135,14 @@ class Bench {
     return { id, type: 'User', properties, createdAt: 1, updatedAt: 1, version: horizon, deletingKey: `delete ${id}` };
   }
 
-  async #read({ queries, mutations }: Lookups): Promise<unknown> {
+  async #read({ queries, mutations }: Lookups): ReturnType<StoreReads['read']> {
     await Promise.resolve();
     if (this.isAway) throw new GraphError('DATABASE_UNAVAILABLE', 'away');
     const results = queries.map((query) => {
       if (query.kind !== 'deleting') throw new Error(`only marks are asked for, not ${query.kind}`);
-      return { kind: 'ids', ids: [...this.marked].slice(0, query.length) };
+      return { kind: 'ids', ids: [...this.marked].slice(0, query.length) } as const;
     });
-    const found = mutations.map((key) => ({ key, hash: 'h', outcome: { kind: 'pending' } }));
+    const found = mutations.map((key) => ({ key, hash: 'h', outcome: { kind: 'pending' } }) as RecordedMutation);
     return { asOfIndex: this.cache.appliedIndex, values: [], results, mutations: found, statements: 1 };
   }
 }

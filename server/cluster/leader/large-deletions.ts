@@ -11,21 +11,23 @@ import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { Fills } from '../read-view/fills.ts';
+import { loadAndWait } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
 import type { SchemaWatch } from '../read-view/schema-watch.ts';
-import type { EntryHead, KeyMemory } from './key-memory.ts';
-import type { OwnEntries } from './leader-queue.ts';
+import type { OwnEntries } from './background-work.ts';
+import { BackgroundWork } from './background-work.ts';
+import type { KeyMemory } from './key-memory.ts';
+import type { EntryHead } from './log-clock.ts';
 import type { StoreReads } from './store-reads.ts';
 
-interface LargeDeletionsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'log' | 'raftStatus' | 'progress'> {
+interface LargeDeletionsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'log' | 'progress'> {
   readonly schema: Pick<SchemaWatch, 'stored' | 'declarations'>;
-  readonly fills: Fills;
-  readonly storeReads: StoreReads;
+  readonly fills: Pick<Fills, 'load'>;
+  readonly storeReads: Pick<StoreReads, 'read'>;
   readonly keys: KeyMemory;
   /** Null: the app has none. */
   readonly functions?: AppFunctions | null;
-  /** Called when the next step can be taken. */
-  readonly schedule: () => void;
+  readonly background: BackgroundWork;
 }
 
 interface Deletion {
@@ -35,22 +37,11 @@ interface Deletion {
   /** The client that sent that command. */
   client: string | undefined;
   pinned: PinnedValues;
-  isFetching: boolean;
+  isLoading: boolean;
   /** How many edges of a list the next step removes at most. It adapts to the time that the functions of the app take. */
   edgesMax: number;
 }
 
-/**
- * The data that the next step of a deletion lacks. `key`: the idempotency key whose record has the hash of the command; null until the
- * entity is known.
- */
-interface Wanted {
-  readonly key: string | null;
-  readonly missing: readonly CacheKey[];
-}
-
-const retryMs = 500;
-const fetchMsMax = 10_000;
 /** How many marked entities are remembered. The database knows all of them. */
 const rememberedMax = 1_000;
 /** How many deletions load values for their next step at once. Each holds thousands of edges. */
@@ -78,27 +69,20 @@ export class LargeDeletions implements OwnEntries {
   readonly #options: LargeDeletionsOptions;
   /** Marked entities, in the order in which their deletion continues. */
   readonly #deletions = new Map<EntityId, Deletion>();
-  #isLeading = false;
   /** The database may know of marks that are not remembered here. */
   #mayBeMore = false;
   /** The last entry with a mark that was not remembered, because `rememberedMax` was reached. */
   #skippedAt = 0 as LogIndex;
   /** The database is being asked for more, or was within the last `retryMs`. */
-  #isAsking = false;
-  #cancel: () => void = () => undefined;
+  readonly #asking = { isLoading: false };
 
   constructor(options: LargeDeletionsOptions) {
     this.#options = options;
-    options.raftStatus.onChange(({ role, ownTermCommitted }) => {
-      const isLeading = role === 'leader' && ownTermCommitted;
-      if (isLeading === this.#isLeading) return;
-      this.#isLeading = isLeading;
-      if (!isLeading) return;
-      // If the tail reaches back to the first entry, this node has seen every mark.
-      this.#mayBeMore ||= options.cache.tail.horizon > 0;
-      this.#askForMore();
-      options.schedule();
-    });
+  }
+
+  onLeadership(): void {
+    // If the tail reaches back to the first entry, this node has seen every mark.
+    this.#mayBeMore ||= this.#options.cache.tail.horizon > 0;
   }
 
   onApplied({ index, payload }: AppliedEntry): void {
@@ -107,7 +91,7 @@ export class LargeDeletions implements OwnEntries {
       for (const effect of record.effects) {
         if (effect.kind === 'entity-removed') this.#deletions.delete(effect.id);
         if (effect.kind !== 'entity-put' || effect.entity.deletingKey === null) continue;
-        this.#options.schedule();
+        this.#options.background.schedule();
         if (this.#begin(effect.entity.id)) continue;
         this.#mayBeMore = true;
         this.#skippedAt = index;
@@ -117,27 +101,25 @@ export class LargeDeletions implements OwnEntries {
 
   onRestart(): void {
     this.#deletions.clear();
-  }
-
-  stop(): void {
-    this.#cancel();
+    this.#mayBeMore = true;
   }
 
   next(entry: EntryHead): Uint8Array | null {
     // Without the record of the schema, edges of types that only the record knows would be left behind.
     if (this.#options.schema.stored === null) return null;
-    if (this.#deletions.size < rememberedMax / 2) this.#askForMore();
+    if (this.#mayBeMore && !this.#asking.isLoading && this.#deletions.size < rememberedMax / 2)
+      this.#options.background.load(this.#asking, this.#askForMore());
     let fetching = 0;
     for (const deletion of this.#deletions.values()) {
       if (fetching === fetchingMax) break;
-      if (deletion.isFetching) fetching += 1;
-      if (deletion.isFetching) continue;
+      if (deletion.isLoading) fetching += 1;
+      if (deletion.isLoading) continue;
       const { edgesMax } = deletion;
       const record = this.#step(deletion, entry);
       if (record === null) {
-        // The smaller step is tried in another turn, since this one has taken long.
+        // The smaller step is tried in another tick, since this one has taken long.
         if (deletion.edgesMax < edgesMax) return null;
-        if (deletion.isFetching) fetching += 1;
+        if (deletion.isLoading) fetching += 1;
         continue;
       }
       const { cache, self } = this.#options;
@@ -159,14 +141,14 @@ export class LargeDeletions implements OwnEntries {
       hash: null,
       client: undefined,
       pinned,
-      isFetching: false,
+      isLoading: false,
       edgesMax: deletionStepEffectsMax,
     });
     return true;
   }
 
   #step(deletion: Deletion, entry: EntryHead): CommandRecord | null {
-    const { keys, schema } = this.#options;
+    const { background, keys, schema } = this.#options;
     const { id, pinned } = deletion;
     let key: string | null = null;
     try {
@@ -197,10 +179,10 @@ export class LargeDeletions implements OwnEntries {
         : { kind: 'pending' };
       return { key, hash, outcome: client === undefined ? outcome : { ...outcome, client }, effects };
     } catch (error) {
-      if (error instanceof KeysMissing) this.#fetch(deletion, { key, missing: error.keys });
+      if (error instanceof KeysMissing) background.load(deletion, this.#fetch(deletion, key, error.keys));
       else if (error instanceof StepTooLarge) {
         deletion.edgesMax = Math.max(1, Math.floor(Math.min(deletion.edgesMax, error.seen) / 2));
-        this.#options.schedule();
+        background.schedule();
       } else {
         // A bug. The other deletions go first from now on.
         this.#deletions.delete(id);
@@ -250,31 +232,11 @@ export class LargeDeletions implements OwnEntries {
       );
   }
 
-  #fetch(deletion: Deletion, wanted: Wanted): void {
-    const { clock, schedule } = this.#options;
-    deletion.isFetching = true;
-    this.#fetchOnce(deletion, wanted).then(
-      () => {
-        deletion.isFetching = false;
-        schedule();
-      },
-      // Without the database the deletion has to wait. The mark stays, so a later leader can continue.
-      () => {
-        clock.after(retryMs, () => {
-          deletion.isFetching = false;
-          schedule();
-        });
-      },
-    );
-  }
-
-  async #fetchOnce(deletion: Deletion, { key, missing }: Wanted): Promise<void> {
-    const { cache, clock, fills, functions, progress, storeReads } = this.#options;
+  /** `key`: the idempotency key whose record has the hash of the command; null until the entity is known. */
+  async #fetch(deletion: Deletion, key: string | null, missing: readonly CacheKey[]): Promise<void> {
+    const { functions, storeReads } = this.#options;
     if (functions?.loading) await functions.loading;
-    const options = { min: cache.tail.horizon, deadline: clock.monotonicMs() + fetchMsMax };
-    const asOfIndex = await fills.load(deletion.pinned, missing, options);
-    // The database may be ahead of a node that has just started.
-    await progress.whenApplied(asOfIndex, options.deadline);
+    await loadAndWait(this.#options, deletion.pinned, missing);
     if (deletion.hash !== null || key === null) return;
     const { mutations } = await storeReads.read({ keys: [], queries: [], mutations: [key] });
     // The hash is empty if the key has been forgotten since. It is not needed then, because the command can no longer be retried.
@@ -286,28 +248,17 @@ export class LargeDeletions implements OwnEntries {
    * Asks the database for marked entities, at most once per `retryMs`. Finished deletions stay in its answer until their last commit is
    * written.
    */
-  #askForMore(): void {
-    const { clock, schedule, storeReads } = this.#options;
-    if (!this.#mayBeMore || !this.#isLeading || this.#isAsking) return;
-    this.#isAsking = true;
-    const again = (): void => {
-      this.#cancel = clock.after(retryMs, () => {
-        this.#isAsking = false;
-        schedule();
-      });
-    };
+  async #askForMore(): Promise<void> {
+    const { background, storeReads } = this.#options;
     // More than can be remembered, so that the answer also contains marks that are not remembered yet.
     const length = 2 * rememberedMax;
-    storeReads.read({ keys: [], queries: [{ kind: 'deleting', length }], mutations: [] }).then(
-      ({ asOfIndex, results: [found] }) => {
-        const ids = found?.kind === 'ids' ? found.ids : [];
-        const begun = ids.filter((id) => this.#begin(id));
-        this.#mayBeMore = ids.length === length || begun.length < ids.length || asOfIndex < this.#skippedAt;
-        schedule();
-        again();
-      },
-      () => again(),
-    );
+    const answer = await storeReads.read({ keys: [], queries: [{ kind: 'deleting', length }], mutations: [] });
+    const [found] = answer.results;
+    const ids = found?.kind === 'ids' ? found.ids : [];
+    const begun = ids.filter((id) => this.#begin(id));
+    this.#mayBeMore = ids.length === length || begun.length < ids.length || answer.asOfIndex < this.#skippedAt;
+    background.schedule();
+    await background.pause();
   }
 }
 

@@ -8,23 +8,25 @@ import { FunctionFailed, type AppFunctions } from '#server/graph/evaluation/app-
 import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import type { CommandRequest } from '#server/graph/evaluation/command.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
+import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
-import { encodePayload } from '#server/graph/payload/encode-payload.ts';
-import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
-import { AppliedProgress } from '../read-view/applier.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
+import { AppliedProgress } from '../read-view/applied-progress.ts';
 import type { Fills } from '../read-view/fills.ts';
 import type { PinnedValues } from '../read-view/pinned-values.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
+import type { OwnEntries } from './background-work.ts';
+import { BackgroundWork } from './background-work.ts';
 import { LogRetention } from './log-retention.ts';
 import type { StoreReads } from './store-reads.ts';
 import { Deduplicator } from './deduplicator.ts';
 import { KeyMemory } from './key-memory.ts';
-import { LeaderQueue, type OwnEntries } from './leader-queue.ts';
+import { LeaderQueue } from './leader-queue.ts';
 
 class Bench {
   readonly clock = new ManualClock();
@@ -48,10 +50,15 @@ class Bench {
   database: 'empty' | 'away' = 'empty';
   databaseIndex = 0 as LogIndex;
   readonly progress = new AppliedProgress(this.clock, 0 as LogIndex);
+  readonly background: BackgroundWork;
   readonly queue: LeaderQueue;
 
   constructor(ownEntries: readonly OwnEntries[] = [], functions: AppFunctions | null = null) {
     const ignore = (): void => undefined;
+    const log = { debug: ignore, info: ignore, warn: ignore, error: (fields: object) => this.errors.push(fields) };
+    const { clock, raftStatus } = this;
+    this.background = new BackgroundWork({ clock, log, raftStatus, onDue: () => this.queue.schedule() });
+    this.background.add(...ownEntries);
     this.queue = new LeaderQueue({
       self,
       raft: this.raft,
@@ -66,15 +73,15 @@ class Bench {
       keys: this.keys,
       deduplicator: new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads }),
       retention: this.retention,
-      // Only `load` is used: every key is absent in an empty database.
-      fills: { load: this.#load } as unknown as Fills,
+      // Every key is absent in an empty database.
+      fills: { load: this.#load },
       storeReads: {} as StoreReads,
       clock: this.clock,
       progress: this.progress,
       limits: { batchCommandsMax: 100, batchBytesMax: 1_000_000, queueCommandsMax: 4 },
-      ownEntries,
+      background: this.background,
       functions,
-      log: { debug: ignore, info: ignore, warn: ignore, error: (fields) => this.errors.push(fields) },
+      log,
       onCommitted: () => undefined,
       ended: (reason) => this.ends.push(reason),
     });
@@ -152,7 +159,7 @@ describe('the leader queue', () => {
     let turns = 0;
     const next = (): null => {
       turns += 1;
-      if (turns < 3) bench.queue.scheduleOwn();
+      if (turns < 3) bench.background.schedule();
       return null;
     };
     const bench = new Bench([{ next }]);

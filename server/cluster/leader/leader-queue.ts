@@ -7,7 +7,6 @@
  * client would end the next leader. Only a broken invariant of the log or the cache ends a node.
  */
 import { randomUUID } from 'node:crypto';
-import { LogPauses } from '#consensus/collections/log-pauses.ts';
 import type { RaftNode } from '#consensus/driver/raft-node.ts';
 import type { RaftStatus } from '#consensus/core/types.ts';
 import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
@@ -21,20 +20,14 @@ import type { NodeCore } from '../node-core.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
 import type { Leadership } from '../raft-status.ts';
+import { BackgroundWork } from './background-work.ts';
+import { EntriesInFlight, type EntryInFlight } from './entries-in-flight.ts';
+import type { EntryHead } from './log-clock.ts';
 import type { LogRetention } from './log-retention.ts';
 import type { StoreReads } from './store-reads.ts';
-import { Batch, EntriesInFlight, type EntryInFlight } from './batch.ts';
+import { Batch } from './batch.ts';
 import { PendingCommand, copiesMax, CommandPreparation, type CommandPreparationOptions } from './pending-command.ts';
-import type { EntryHead } from './key-memory.ts';
 import { SentKey } from './deduplicator.ts';
-
-/** Entries that the leader makes without a command: schema changes, steps of large deletions, the expiry of keys. */
-export interface OwnEntries {
-  /** Data of the next entry. Null: there is nothing to do now, and it is asked again after `scheduleOwn`. Must not wait. */
-  next(entry: EntryHead): Uint8Array | null;
-  /** It is asked each time, also after null. */
-  readonly isPolled?: true;
-}
 
 interface LeaderQueueOptions
   extends Pick<NodeCore, 'self' | 'raftStatus' | 'log' | 'ended'>, Omit<CommandPreparationOptions, 'isCurrent'> {
@@ -46,7 +39,7 @@ interface LeaderQueueOptions
     readonly batchBytesMax: number;
     readonly queueCommandsMax: number;
   };
-  readonly ownEntries: readonly OwnEntries[];
+  readonly background: Pick<BackgroundWork, 'nextEntry'>;
   /** Called for each committed entry of commands. `ms`: from its append to its commit. `latenciesMs`: from the arrival of each command. */
   readonly onCommitted: (entry: {
     readonly bytes: number;
@@ -66,8 +59,6 @@ type Evaluated = 'added' | 'full' | 'later' | 'settled';
  * lack values count too, although they do not fill the batch.
  */
 const evaluationMsMax = 10;
-/** The pause before the leader tries again to make an own entry that failed. */
-const ownRetryMs = 1_000;
 
 export class LeaderQueue {
   readonly #options: LeaderQueueOptions;
@@ -85,16 +76,11 @@ export class LeaderQueue {
   readonly #inFlight = new EntriesInFlight();
   #scheduled = false;
   #isDelayed = false;
-  /** The own entries that may have something to append. */
-  readonly #due: Set<OwnEntries>;
-  /** Own entries and batches take turns. */
-  #ownTurn = false;
-  #cancelOwnRetry: () => void = () => undefined;
-  readonly #pauses = new LogPauses();
+  /** Own entries and batches alternate. */
+  #isOwnNext = false;
 
   constructor(options: LeaderQueueOptions) {
     this.#options = options;
-    this.#due = new Set(options.ownEntries);
     this.#preparation = new CommandPreparation({
       ...options,
       isCurrent: (pending) => this.#leaderTerm !== null && this.#commands.get(pending.key.own) === pending,
@@ -127,12 +113,6 @@ export class LeaderQueue {
     } catch (error) {
       return Promise.resolve(this.#rejection(error));
     }
-  }
-
-  /** The leader may have entries of its own to append. */
-  scheduleOwn(): void {
-    for (const entries of this.#options.ownEntries) this.#due.add(entries);
-    this.schedule();
   }
 
   /** Plans the next append. */
@@ -204,7 +184,7 @@ export class LeaderQueue {
 
   /** Everything from here to `propose` is one turn: nothing in it may wait. */
   #appendNext(): void {
-    const { clock, raft, keys, retention, self } = this.#options;
+    const { background, clock, raft, keys, retention, self } = this.#options;
     const inFlight = this.#inFlight;
     const status = raft.status();
     if (!this.#mayAppend(status)) return;
@@ -215,9 +195,9 @@ export class LeaderQueue {
       for (const pending of this.#ready.splice(0)) this.#settle(pending, this.#rejection(databaseBehind(retention)));
       return;
     }
-    const isOwnTurn = inFlight.isEmpty && (this.#ownTurn || this.#ready.length === 0);
-    const own = isOwnTurn ? this.#nextOwn(head) : null;
-    this.#ownTurn = own === null;
+    const mayAppendOwn = inFlight.isEmpty && (this.#isOwnNext || this.#ready.length === 0);
+    const own = mayAppendOwn ? background.nextEntry(head) : null;
+    this.#isOwnNext = own === null;
     if (own !== null) return this.#propose(own, [], null);
     const { batch, commands } = this.#evaluate(head);
     const data = batch.size === 0 ? null : this.#encode(batch, commands);
@@ -237,35 +217,6 @@ export class LeaderQueue {
       // and with the whole log known, including entries of earlier leaders and changes of the members.
       status.lastIndex === (this.#inFlight.lastIndex ?? cache.appliedIndex)
     );
-  }
-
-  #nextOwn(head: EntryHead): Uint8Array | null {
-    for (const entries of this.#options.ownEntries) {
-      if (!this.#due.has(entries)) continue;
-      // Before the call, during which `scheduleOwn` may ask for the next one.
-      if (entries.isPolled !== true) this.#due.delete(entries);
-      const data = this.#dataOf(entries, head);
-      if (data === null) continue;
-      this.#due.add(entries);
-      return data;
-    }
-    return null;
-  }
-
-  #dataOf(entries: OwnEntries, head: EntryHead): Uint8Array | null {
-    const { clock, log } = this.#options;
-    try {
-      return entries.next(head);
-    } catch (error) {
-      if (this.#pauses.isDue(String(error), clock.monotonicMs()))
-        log.error(
-          { errorId: randomUUID(), err: error },
-          'background work of the leader has failed, and is tried again',
-        );
-      this.#cancelOwnRetry();
-      this.#cancelOwnRetry = clock.after(ownRetryMs, () => this.scheduleOwn());
-      return null;
-    }
   }
 
   #evaluate(head: EntryHead): { readonly batch: Batch; readonly commands: readonly PendingCommand[] } {
@@ -373,7 +324,7 @@ export class LeaderQueue {
     const errorId = randomUUID();
     log.error({ errorId, err: error }, 'a mutation failed with an unexpected error');
     const message = `an unexpected error occurred at the leader, and nothing was changed: the log of ${self} has the details under this id`;
-    // For mixed nodes: up to 0.2.1, a node cannot read this answer, and so gives its client the same code.
+    // For mixed nodes of 0.2.1: they cannot read this answer, and so give their client the same code.
     return { kind: 'rejected', code: 'INTERNAL_SERVER_ERROR', message, details: { errorId } };
   }
 
@@ -461,7 +412,7 @@ export class LeaderQueue {
     if (leaderTerm !== this.#leaderTerm) {
       this.#stepDown();
       this.#leaderTerm = leaderTerm;
-      this.scheduleOwn();
+      this.schedule();
     }
     if (ownTermCommitted) this.schedule();
   }
@@ -476,7 +427,6 @@ export class LeaderQueue {
     const commands = [...this.#commands].map(([, pending]) => pending);
     this.#commands.clear();
     this.#timer.stop();
-    this.#cancelOwnRetry();
     for (const pending of commands) {
       const appended = pending.state === 'appended' || pending.state === 'deleting';
       pending.settle({ kind: 'moved', appended });

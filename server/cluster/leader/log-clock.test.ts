@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { LogPayload } from '#server/graph/payload/log-payload.ts';
-import { LogClock } from './key-memory.ts';
+import { LogClock } from './log-clock.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;

@@ -9,6 +9,7 @@ import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { Clock } from '../clock.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
+import { fetchMsMax } from '../read-view/fills.ts';
 import type { PinnedValues } from '../read-view/pinned-values.ts';
 import type { Fills } from '../read-view/fills.ts';
 import type { SchemaInForce } from '../read-view/schema-watch.ts';
@@ -112,7 +113,7 @@ export interface CommandPreparationOptions extends Pick<NodeCore, 'cache' | 'clo
   readonly schema: SchemaInForce;
   readonly keys: Pick<KeyMemory, 'now'>;
   readonly deduplicator: Deduplicator;
-  readonly fills: Fills;
+  readonly fills: Pick<Fills, 'load'>;
   /** Null: the app has none. */
   readonly functions?: AppFunctions | null;
   /** Whether the command is still under way, and this node has led in the same term since it began. */
@@ -126,8 +127,6 @@ export interface CommandPreparationOptions extends Pick<NodeCore, 'cache' | 'clo
 const roundsMax = 20;
 /** The same with functions of the app. They may read one value after the other, and each unknown one takes a round. */
 const functionRoundsMax = 200;
-/** The longest that one round of loading may take. The command's own deadline is usually shorter. */
-const fetchMsMax = 10_000;
 
 /** Loads what evaluating a command will read, and what the table knows of its idempotency key. */
 export class CommandPreparation {

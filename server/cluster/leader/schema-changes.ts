@@ -25,9 +25,9 @@ import {
   type StoredSchema,
 } from '#server/graph/stored-schema.ts';
 import type { NodeCore } from '../node-core.ts';
+import type { OwnEntries } from './background-work.ts';
 import { EntityPages, type EntityPagesOptions } from './entity-pages.ts';
-import type { EntryHead } from './key-memory.ts';
-import type { OwnEntries } from './leader-queue.ts';
+import type { EntryHead } from './log-clock.ts';
 
 interface SchemaChangesOptions
   extends EntityPagesOptions, Pick<NodeCore, 'self' | 'declarations' | 'log' | 'raftStatus'> {
@@ -35,7 +35,6 @@ interface SchemaChangesOptions
   readonly isDeclaredByAll: () => boolean | null;
 }
 
-const retryMs = 500;
 const conflictsMax = 100;
 /** How long a new leader waits at most for the others to report their schema. */
 const reportsMsMax = 2_000;
@@ -63,26 +62,20 @@ export class SchemaChanges implements OwnEntries {
   /** The record for which nothing is left to do. */
   #done: StoredSchema | null = null;
   /** The record for which the log output already says that a key waits for other nodes. */
-  #toldWaiting: StoredSchema | null = null;
+  #loggedWaiting: StoredSchema | null = null;
   #ledSinceMs = 0;
   #lookedMs = Number.NEGATIVE_INFINITY;
-  #cancel: () => void = () => undefined;
 
   constructor(options: SchemaChangesOptions) {
     this.#options = options;
     this.#pages = new EntityPages(options);
-    options.raftStatus.onChange((now, before) => {
-      if (now.role === before.role && now.term === before.term) return;
-      this.#pages.forget();
-      this.#looked = null;
-      this.#done = null;
-      this.#ledSinceMs = options.clock.monotonicMs();
-    });
   }
 
-  stop(): void {
+  onLeadership(): void {
     this.#pages.forget();
-    this.#cancel();
+    this.#looked = null;
+    this.#done = null;
+    this.#ledSinceMs = this.#options.clock.monotonicMs();
   }
 
   /** Whether work is left that clients would notice, and that can be done now. */
@@ -105,7 +98,7 @@ export class SchemaChanges implements OwnEntries {
     if (stored === null || (stored === this.#done && schema.touched.size === 0)) return null;
     const recorded = recordDefaults(recordTypes(stored, declarations), declarations);
     if (recorded !== stored) {
-      this.#tellChangedDefaults(stored, recorded);
+      this.#logChangedDefaults(stored, recorded);
       return this.#encode(entry, recorded, []);
     }
     const begun = withBegunChanges(stored, declarations, (entry.index * idsPerEntryMax) as EntityId);
@@ -119,13 +112,13 @@ export class SchemaChanges implements OwnEntries {
     const isLate = this.#options.clock.monotonicMs() - this.#lookedMs > lookAgainMs;
     if (schema.touched.size > 0 && isLate) return this.#encode(entry, withoutConflicts(stored, schema.touched), []);
     // Check again later: other nodes may still be started with this schema, or more entities with a key conflict may soon be changed.
-    if (begun !== stored || schema.touched.size > 0) this.#wait();
+    if (begun !== stored || schema.touched.size > 0) this.#options.background.scheduleLater();
     else this.#done = stored;
-    if (begun !== stored) this.#tellWaiting(stored);
+    if (begun !== stored) this.#logWaiting(stored);
     return null;
   }
 
-  #tellChangedDefaults(before: StoredSchema, after: StoredSchema): void {
+  #logChangedDefaults(before: StoredSchema, after: StoredSchema): void {
     for (const [property, was] of before.defaults) {
       const now = after.defaults.get(property) ?? null;
       if (!jsonEqual(was, now))
@@ -136,15 +129,10 @@ export class SchemaChanges implements OwnEntries {
     }
   }
 
-  #tellWaiting(stored: StoredSchema): void {
-    if (this.#toldWaiting === stored || this.#options.isDeclaredByAll() === null) return;
-    this.#toldWaiting = stored;
+  #logWaiting(stored: StoredSchema): void {
+    if (this.#loggedWaiting === stored || this.#options.isDeclaredByAll() === null) return;
+    this.#loggedWaiting = stored;
     this.#options.log.info({}, 'a new key or computed property takes effect when every member runs with this schema');
-  }
-
-  #wait(): void {
-    this.#cancel();
-    this.#cancel = this.#options.clock.after(retryMs, () => this.#options.schedule());
   }
 
   #encode(entry: EntryHead, stored: StoredSchema, effects: readonly Effect[]): Uint8Array {
@@ -223,7 +211,7 @@ export class SchemaChanges implements OwnEntries {
       // The entry may be discarded. So the page is checked again, and passed once it needs no change.
       if (effects.length > 0) return this.#encode(entry, stored, effects);
       this.#looked = { type: space, before, conflicts };
-      this.#options.schedule();
+      this.#options.background.schedule();
       return null;
     });
   }
@@ -249,11 +237,11 @@ export class SchemaChanges implements OwnEntries {
       return this.#encode(entry, withKey(stored, type, next), effects);
     }
     const property = change === null ? known.property : change.to;
-    this.#tell(type, property, conflicts);
+    this.#logKeys(type, property, conflicts);
     return this.#encode(entry, withKey(stored, type, { property, change: null, checked: true, conflicts }), effects);
   }
 
-  #tell(type: EntityType, property: string | null, conflicts: readonly KeyConflict[]): void {
+  #logKeys(type: EntityType, property: string | null, conflicts: readonly KeyConflict[]): void {
     const { log } = this.#options;
     if (conflicts.length === 0) {
       log.info({ type, property }, 'the stored keys match the schema');

@@ -51,7 +51,7 @@ interface Waiting {
 }
 
 interface StoreReadsOptions {
-  readonly store: GraphStore;
+  readonly store: Pick<GraphStore, 'read' | 'statements'>;
   readonly clock: Clock;
   readonly log: Pick<Log, 'warn'>;
   /** That of a statement. A read waits as long for the claim of a new leader, and for its turn among long reads. */
@@ -120,7 +120,7 @@ export class StoreReads {
     return this.#options.materialized();
   }
 
-  /** Sets what is called when the database does not answer, or holds less than before because a lagging read view or a backup replaced it. */
+  /** Sets what is called when the database does not answer, or holds less than before because a lagging replica or a backup replaced it. */
   whenInDoubt(handler: () => void): void {
     this.#onDoubt = handler;
   }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Configuration, PeerProgress, RaftStatus, Term } from '#consensus/core/types.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
-import { JoiningAnswers } from './membership-changes.ts';
+import { JoiningAnswers } from './joining.ts';
 
 const asker = 'n4' as NodeId;
 const ids = (...names: string[]): NodeId[] => names as NodeId[];

@@ -6,7 +6,6 @@ import type { Links } from '#consensus/transport/links.ts';
 import { isNodeId, readAddress, readOrigin, writeAddress } from '#server/config/address.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
-import type { Joining } from '#consensus/driver/bootstrap.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { MembershipChange } from '../node-service.ts';
 import type { AddressBook } from './address-book.ts';
@@ -243,53 +242,4 @@ function readNewAddress({ id, peer, publicUrl }: Extract<MembershipChange, { kin
 
 function notMember(id: NodeId): GraphError {
   return new GraphError('NOT_FOUND', `the cluster has no node ${id}`);
-}
-
-interface JoiningOptions {
-  readonly raft: Pick<RaftNode, 'status' | 'readIndex'>;
-  readonly clusterId: string;
-}
-
-const readIndexMsMax = 300;
-
-/**
- * Lets a node that waits with an empty data folder join as a learner.
- *
- * Such a node may be a member that has voted and acknowledged entries, and then lost its disk. So it may join only if
- *
- * - the node that answers leads at this moment: a former leader may not know that the node was removed;
- * - the configuration in force lists the node as a learner: a voter that forgot its votes could vote twice in a term;
- * - this leader has received no acknowledgement from it: a learner that lost its disk must be removed and added again too.
- */
-export class JoiningAnswers {
-  readonly #options: JoiningOptions;
-
-  constructor(options: JoiningOptions) {
-    this.#options = options;
-  }
-
-  /** Null if the node may not join, or not now. */
-  async of(asker: NodeId): Promise<Joining | null> {
-    const { clusterId, raft } = this.#options;
-    if (joiningAt(raft.status(), { asker, clusterId }) === null) return null;
-    try {
-      // Makes sure that no other node leads in a later term and has changed the members.
-      await raft.readIndex({ timeoutMs: readIndexMsMax });
-    } catch {
-      return null;
-    }
-    return joiningAt(raft.status(), { asker, clusterId });
-  }
-}
-
-/** The answer of a node with this status, provided that it really leads. */
-export function joiningAt(
-  { id: leader, role, term, configuration, lastIndex, progress }: RaftStatus,
-  { asker, clusterId }: { readonly asker: NodeId; readonly clusterId: string },
-): Joining | null {
-  const { voters, learners } = configuration;
-  const peer = progress.find(({ id }) => id === asker);
-  const isLearner = learners.includes(asker) && !voters.includes(asker);
-  if (role !== 'leader' || !isLearner || peer?.matchIndex !== 0) return null;
-  return { clusterId, term, leader, configuration, lastIndex };
 }

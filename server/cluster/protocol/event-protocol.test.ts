@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { frameHeaderBytes, decodePayload, encodeFrame } from '#consensus/transport/frame.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { EventDetails } from '../node-service.ts';
-import { eventsPerAnswerMax, readEventsAnswer, isEventsQuestion } from './monitor-protocol.ts';
+import { eventsPerAnswerMax, readEventsAnswer, isEventsQuestion } from './event-protocol.ts';
 
 const n2 = 'n2' as NodeId;
 const every: readonly EventDetails[] = [

@@ -60,6 +60,7 @@ const isFind = {
   isNear: is.flag,
   hasParts: is.optional(is.flag),
   ofPosts: is.optional(is.flag),
+  where: is.optional(isWhere),
 };
 
 const isTableRow = is.fields({ id: isEntity, type: is.string, key: is.string, count: is.count });
@@ -98,9 +99,7 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
     length: is.count,
   },
   find: { ...isFind, after: is.orNull(isFindPosition), length: is.count },
-  'find-where': { ...isFind, where: isWhere, after: is.orNull(isFindPosition), length: is.count },
   'count-found': isFind,
-  'count-found-where': { ...isFind, where: isWhere },
 });
 
 const isStoreResult: is.Check<StoreResult> = is.variants('kind', {
@@ -152,8 +151,23 @@ export const isMaterializedNotice = is.variants('kind', {
 });
 export type MaterializedNotice = is.Checked<typeof isMaterializedNotice>;
 
+/** For mixed nodes of 0.2.1: a search with conditions is sent as a kind of its own, such as `find-where`. They check its conditions only then. */
+export function sentFillRequest(request: FillRequest): unknown {
+  if (request.queries.length === 0) return request;
+  const queries = request.queries.map((query) =>
+    'text' in query && 'where' in query ? { ...query, kind: `${query.kind}-where` } : query,
+  );
+  return { ...request, queries };
+}
+
+const hasQueries = is.fields({ queries: is.listOf(is.fields({ kind: is.string })), waitMs: is.number });
+
 export function readFillRequest(payload: unknown): FillRequest {
-  if (isRequest(payload)) return { ...payload, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
+  if (hasQueries(payload)) {
+    const queries = payload.queries.map((query) => ({ ...query, kind: query.kind.replace(/-where$/, '') }));
+    const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
+    if (isRequest(request)) return request;
+  }
   throw new GraphError('BAD_INPUT', 'this version does not understand the request for values');
 }
 

@@ -1,9 +1,6 @@
-// Goal: a leader that runs a version without rules cannot carry out what rules must judge. Method: a command as it is sent, read by this version,
-// and judged by the check that every earlier version begins with.
+// Goal: nodes of this version and of 0.2.1 understand each other's commands and answers. Method: they are compared with the forms that 0.2.1 has.
 import { expect, test } from 'vitest';
 import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
-import { validateCommand } from '#server/graph/evaluation/validate.ts';
-import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { forOtherNode, readCommandAnswer, readForwardRequest, sentForm } from './forward-protocol.ts';
 import type { ForwardRequest } from './forward-protocol.ts';
 
@@ -23,21 +20,24 @@ test.each([{ operations }, { operations, actor: 'ada' }, { operations, actor: nu
   },
 );
 
-test('an earlier version finds no operations in a command that rules must judge', () => {
-  const { request } = sentForm(asked({ operations, actor: 'ada' })) as { readonly request: CommandRequest };
-  expect(() => validateCommand(request.command, socialDeclarations)).toThrow(/ needs at least one operation$/);
+test.each<[string, Command, object]>([
+  ['a command with an actor', { operations, actor: 'ada' }, { actor: 'ada', judgedOperations: operations }],
+  [
+    'an operation of a module',
+    { operations: [{ kind: 'module', name: 'add-picture', input: { data: 'AAAA' } }] },
+    { operations: [{ kind: 'add-picture', data: 'AAAA' }] },
+  ],
+])('%s is sent and read in the form of 0.2.1', (_name, command, form) => {
+  const sent = asked(form as Command);
+  expect(sentForm(asked(command))).toEqual(sent);
+  expect(readForwardRequest(sent)).toEqual(asked(command));
 });
 
 test('what the leader finds invalid, and the node that was asked does not, is a difference between their schemas', () => {
   const message = 'the mutation names the association type "repliesto"; there are friend, likes';
   const answer = { kind: 'rejected', code: 'BAD_INPUT', message, details: {} } as const;
-  const told = { ...answer, code: 'SCHEMA_DIFFERS', message: expect.stringContaining(message) };
-  // Whether the leader runs this version or the node that was asked.
-  expect([forOtherNode(answer), readCommandAnswer(answer), readCommandAnswer(forOtherNode(answer))]).toEqual([
-    told,
-    told,
-    told,
-  ]);
+  const reported = { ...answer, code: 'SCHEMA_DIFFERS', message: expect.stringContaining(message) };
+  expect(readCommandAnswer(forOtherNode(answer))).toEqual(reported);
   const ofClock = { ...answer, message: 'the key is from the future', details: { logTimeMs: 7 } };
   expect([forOtherNode(ofClock), readCommandAnswer(ofClock)]).toEqual([ofClock, ofClock]);
 });

@@ -1,4 +1,4 @@
-/** Messages on the `forward` channel: commands on their way to the leader, and questions about their outcome. */
+/** Messages on the `forward` channel: commands on their way to the leader, and requests about their outcome. */
 import * as is from '#consensus/collections/checks.ts';
 import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
 import { errorCodes, GraphError, type ErrorCode } from '#server/graph/errors.ts';
@@ -35,8 +35,8 @@ const isRequest = is.variants('kind', {
 export type ForwardRequest = is.Checked<typeof isRequest>;
 
 /**
- * A request as it is sent to another node. For mixed nodes, the operations go under another name if a leader would misread the command, which it then
- * refuses: one of 0.1 knows no actor, and one of 0.2.1 nothing that `needsUpgrade`.
+ * A request as it is sent to another node. For mixed nodes of 0.2.1: they send and expect the operations of a command with an actor under another
+ * name. Operations that they would misread (`needsUpgrade`) go under a name that they do not know, so they refuse the command.
  */
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
@@ -130,7 +130,7 @@ export function readForwardRequest(payload: unknown): ForwardRequest {
 
 export function readCommandAnswer(payload: unknown): CommandAnswer {
   if (!isCommandAnswer(payload)) throw unreadable();
-  return forOtherNode(payload);
+  return payload;
 }
 
 export function readStatusAnswer(payload: unknown): StatusAnswer {
@@ -140,8 +140,7 @@ export function readStatusAnswer(payload: unknown): StatusAnswer {
 
 /**
  * The leader's answer to a command from another node. That node has checked the command by its own schema, so if the leader finds it invalid,
- * the client has made no mistake: the schemas or the versions of the two nodes differ, as during an upgrade. The leader says so, and so does
- * the node that was asked, since leaders of 0.1 do not. Only a key from the future is the mistake of a clock.
+ * the client has made no mistake: the schemas or the versions of the two nodes differ, as during an upgrade. Only a key from the future is the mistake of a clock.
  */
 export function forOtherNode(answer: CommandAnswer): CommandAnswer {
   const isOwn =

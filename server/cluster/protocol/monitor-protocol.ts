@@ -1,74 +1,12 @@
-/** How nodes ask each other for events, on the `monitor` channel. */
+/** Messages on the `monitor` channel, which stays open while a node is unplugged. */
 import * as is from '#consensus/collections/checks.ts';
-import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
+import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { MemberAddress } from '#consensus/core/types.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { EventDetails, MembershipChange, NodeReport } from '../node-service.ts';
-import { nodeRoleOf } from '../raft-status.ts';
+import type { MembershipChange, NodeReport } from '../node-service.ts';
 import { readMemberAddress } from '../membership/address-book.ts';
-
-/** Events per answer, about 200 kB. Further ones take another request. */
-export const eventsPerAnswerMax = 1_024;
-
-const textCharactersMax = 256;
-const isText: is.Check<string> = (value): value is string => is.string(value) && value.length <= textCharactersMax;
-const isNodeName = is.branded<NodeId>(isText);
-const isIndex = is.branded<LogIndex>(is.count);
-
-/** A node's last event; part of its report. */
-const isEventHead = is.fields({ incarnation: isText, sequence: is.count });
-export type EventHead = is.Checked<typeof isEventHead>;
-
-/** A request for the events of this incarnation after this sequence number. */
-export const isEventsQuestion = is.variants('about', { events: { incarnation: isText, sequence: is.count } });
-export type EventsQuestion = is.Checked<typeof isEventsQuestion>;
-
-const isAnswer = is.fields({
-  incarnation: isText,
-  /** The sequence number of the first event. If it is higher than asked for, the events before it are forgotten. */
-  first: is.count,
-  events: is.listOf(
-    is.fields({ atMicros: is.number, term: is.branded<Term>(is.count), details: is.record }),
-    eventsPerAnswerMax,
-  ),
-  /** The answering node's monotonic clock, by which the events are dated. */
-  nowMicros: is.number,
-});
-
-/** Source and incarnation of the events are those of the answer; sequence numbers count up from `first`. */
-export interface EventsAnswer extends Omit<is.Checked<typeof isAnswer>, 'events'> {
-  readonly events: readonly { readonly atMicros: number; readonly term: Term; readonly details: EventDetails }[];
-}
-
-const isEventDetails: is.Check<EventDetails> = is.variants('kind', {
-  ROLE: { role: is.oneOf(Object.values(nodeRoleOf)), leader: is.orNull(isNodeName), reason: isText },
-  VOTE: { candidate: isNodeName, granted: is.flag, preVote: is.flag },
-  MESSAGE: {
-    message: isText,
-    to: isNodeName,
-    messages: is.count,
-    entries: is.count,
-    sentAtMicros: is.number,
-    dropped: is.flag,
-  },
-  COMMIT: { index: isIndex, mutations: is.count },
-  CACHE: { hits: is.count, misses: is.count },
-  LINK: { to: isNodeName, connected: is.flag },
-  DATABASE: { available: is.flag, materializedIndex: isIndex },
-});
-
-/** Null for an invalid answer. An event that this version does not know keeps its number. */
-export function readEventsAnswer(payload: unknown): EventsAnswer | null {
-  if (!isAnswer(payload)) return null;
-  const events = payload.events.map(({ atMicros, term, details }) => ({
-    atMicros,
-    term,
-    details: isEventDetails(details) ? details : ({ kind: 'UNKNOWN' } as const),
-  }));
-  return { ...payload, events };
-}
-
-/** Messages on the `monitor` channel, which stays open while a node is unplugged. */
+import type { EventHead } from './event-protocol.ts';
+import { isEventHead } from './event-protocol.ts';
 
 /** A message: a node's report about itself. */
 export interface ReportMessage {
@@ -85,21 +23,22 @@ export interface ReportMessage {
 }
 
 // A node is a member and trusted, so beyond that only the outer form of its report is checked.
+const hasReportForm = is.fields({
+  id: is.string,
+  role: is.string,
+  term: is.number,
+  firstIndex: is.number,
+  lastIndex: is.number,
+  commitIndex: is.number,
+  appliedIndex: is.number,
+  uptimeSeconds: is.number,
+  log: is.listOf(is.record),
+  links: is.listOf(is.record),
+  cache: is.record,
+});
 const isReport = is.variants('about', {
   report: {
-    report: is.fields({
-      id: is.string,
-      role: is.string,
-      term: is.number,
-      firstIndex: is.number,
-      lastIndex: is.number,
-      commitIndex: is.number,
-      appliedIndex: is.number,
-      uptimeSeconds: is.number,
-      log: is.listOf(is.record),
-      links: is.listOf(is.record),
-      cache: is.record,
-    }),
+    report: (value): value is NodeReport => hasReportForm(value),
     hasQuorum: is.flag,
     watching: is.flag,
     address: is.record,
@@ -107,16 +46,16 @@ const isReport = is.variants('about', {
   },
 });
 
-/** The message as it is sent. While a node without `knowsKeyTimes` takes part, those of 0.1 refuse idempotency keys from the future. */
+/** The message as it is sent. For mixed nodes of 0.2.1: it has the flags of the modules. */
 export function sentReport(message: ReportMessage, flags: readonly string[]): unknown {
-  return { ...message, knowsKeyTimes: true, ...Object.fromEntries(flags.map((flag) => [flag, true])) };
+  return { ...message, ...Object.fromEntries(flags.map((flag) => [flag, true])) };
 }
 
 /** Null for other messages. A node may only report about itself. */
 export function readReportMessage(from: NodeId, payload: unknown): ReportMessage | null {
   if (!isReport(payload) || payload.report.id !== from) return null;
   const address = readMemberAddress(from, payload.address);
-  return address === null ? null : { ...payload, report: payload.report as unknown as NodeReport, address };
+  return address === null ? null : { ...payload, address };
 }
 
 const isNode = is.branded<NodeId>(is.string);
@@ -128,7 +67,7 @@ const isMembershipChange: is.Check<MembershipChange> = is.variants('kind', {
   remove: { id: isNode },
 });
 
-/** Requests of an operator, passed on by another node. Questions of founding nodes use the same channel, but another value of `about`. */
+/** Requests of an operator, passed on by another node. Requests of nodes that bootstrap use the same channel, but another value of `about`. */
 const isOperatorRequest = is.variants('about', {
   plug: { plugged: is.flag },
   link: { to: isNode, connected: is.flag },

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
-import { AppliedProgress } from './applier.ts';
+import { AppliedProgress } from './applied-progress.ts';
 
 test('who waits in vain is told how far the node is, in indexes as clients write them', async () => {
   const clock = new ManualClock();

@@ -8,12 +8,12 @@ import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
 import type { LogPayload } from '#server/graph/payload/log-payload.ts';
 import { logged } from '#server/graph/testing/logged.ts';
-import type { GraphStore, StoreAnswer, StoreRead } from '#server/graph/store-port.ts';
+import type { StoreAnswer, StoreRead } from '#server/graph/store-port.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { StoreReads } from '../leader/store-reads.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
-import { AppliedProgress } from './applier.ts';
+import { AppliedProgress } from './applied-progress.ts';
 import { Fills } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
 
@@ -35,7 +35,7 @@ class Bench {
   constructor(horizon: number) {
     // So small that it keeps nothing: every look-up needs a fill.
     this.cache = new GraphCache({ bytesMax: 0, horizon: horizon as LogIndex });
-    const store = { read: () => new Promise(() => undefined), statements: 0 } as unknown as GraphStore;
+    const store = { read: () => new Promise<never>(() => undefined), statements: 0 };
     const { cache, clock } = this;
     this.storeReads = new StoreReads({
       store,
@@ -165,7 +165,7 @@ test('a prefix is long enough although the database still has edges that the log
     });
     return { asOfIndex: 1 as LogIndex, values, results: [], mutations: [] };
   };
-  const store = { read, statements: 0 } as unknown as GraphStore;
+  const store = { read, statements: 0 };
   const storeReads = new StoreReads({
     store,
     clock,

@@ -17,7 +17,13 @@ import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { NodeCore } from '../node-core.ts';
 import { answeredError } from '../protocol/forward-protocol.ts';
 import { withDeadline } from '../clock.ts';
-import { readFillAnswer, tooLongRead, type FillAnswer, type FillRequest } from '../protocol/fill-protocol.ts';
+import {
+  readFillAnswer,
+  tooLongRead,
+  type FillAnswer,
+  type FillRequest,
+  sentFillRequest,
+} from '../protocol/fill-protocol.ts';
 import type { Leadership } from '../raft-status.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
 import type { PinnedValues } from './pinned-values.ts';
@@ -60,6 +66,10 @@ interface Part {
   readonly answer: FillAnswer;
 }
 
+/** The longest that a node waits for values that it needs for its own work, or for one round of a command. */
+export const fetchMsMax = 10_000;
+/** The pause before a node tries its own work again. */
+export const retryMs = 500;
 /** How often a fetch is tried in all, when its leader is lost and another one is found. */
 const attemptsMax = 3;
 /** The longest that one request for keys waits for the leader. The callers of a fill also have deadlines. */
@@ -270,7 +280,7 @@ export class Fills {
     this.#pay(cost, { leaderFetches: 1, databaseFetches: 0 });
     let payload: unknown;
     try {
-      payload = await links.request(leader, 'fill', request, { timeoutMs: waitMs + 50 });
+      payload = await links.request(leader, 'fill', sentFillRequest(request), { timeoutMs: waitMs + 50 });
     } catch (error) {
       throw fillFailure(error, leader);
     }
@@ -286,6 +296,21 @@ export class Fills {
     cost.leaderFetches += amount.leaderFetches;
     cost.databaseFetches += amount.databaseFetches;
   }
+}
+
+/** Loads values for a node's own work, and waits until they can be used: the database may be ahead of a node that has just started. */
+export async function loadAndWait(
+  {
+    cache,
+    clock,
+    fills,
+    progress,
+  }: Pick<NodeCore, 'cache' | 'clock' | 'progress'> & { readonly fills: Pick<Fills, 'load'> },
+  pinned: PinnedValues,
+  keys: readonly CacheKey[],
+): Promise<void> {
+  const deadline = clock.monotonicMs() + fetchMsMax;
+  await progress.whenApplied(await fills.load(pinned, keys, { min: cache.tail.horizon, deadline }), deadline);
 }
 
 /**

@@ -1,7 +1,7 @@
 // Goal: a follower that lacks values gets them, whatever happens to the leader that it asked first. Method: links whose answers the test
 // controls, and a Raft status that it changes.
 import { expect, test } from 'vitest';
-import { requestFailed, type Links, type LinkState } from '#consensus/transport/links.ts';
+import { requestFailed, type LinkState } from '#consensus/transport/links.ts';
 import type { RaftStatus } from '#consensus/core/types.ts';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
@@ -9,7 +9,7 @@ import type { StoreReads } from '../leader/store-reads.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
-import { AppliedProgress } from './applier.ts';
+import { AppliedProgress } from './applied-progress.ts';
 import { Fills, type FetchOptions } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
 
@@ -35,10 +35,11 @@ class Follower {
     this.#fills = new Fills({
       self,
       links: {
+        self,
         isPlugged: () => true,
         states: () => [n2, n3].map((to) => ({ to, open: this.open.has(to) }) as LinkState),
         request: (to: NodeId, _channel: string, payload: unknown) => this.#request(to, payload),
-      } as unknown as Links,
+      },
       cache: this.#cache,
       raftStatus: this.#watch,
       progress: new AppliedProgress(clock, 0 as LogIndex),
@@ -86,8 +87,7 @@ class Follower {
     const { keys, queries } = payload as { readonly keys: unknown[]; readonly queries: unknown[] };
     const values = keys.map(() => ({ kind: 'unique', id: null }));
     const results = queries.map(() => ({ kind: 'number', value: 7 }));
-    if (this.answering.has(to))
-      return Promise.resolve({ values, asOfIndex: 0, results, resultsAsOfIndex: 0, statements: 0 });
+    if (this.answering.has(to)) return Promise.resolve({ values, label: 0, results, resultsLabel: 0, statements: 0 });
     return new Promise((_resolve, reject) => {
       this.#close.push(() => reject(requestFailed('closed', to, 'the connection closed')));
     });

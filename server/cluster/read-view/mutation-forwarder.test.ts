@@ -1,17 +1,18 @@
 // Goal: a mutation is reported as failed only if no copy of it can take effect. Method: scripted answers of the leader, and a manual clock.
 import { expect, test, vi } from 'vitest';
-import { LinkError, type Links, type RequestFailure } from '#consensus/transport/links.ts';
+import { LinkError, type RequestFailure } from '#consensus/transport/links.ts';
 import type { CommandRequest } from '#server/graph/evaluation/command.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
+import { uuidV7TimeMs } from '../leader/idempotency-key.ts';
 import type { MutationAnswer } from '../node-service.ts';
+import { forOtherNode } from '../protocol/forward-protocol.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
-import { uuidV7TimeMs } from '../leader/key-memory.ts';
-import { AppliedProgress } from './applier.ts';
-import { MutationForwarder, TracedCommands } from './mutation-forwarder.ts';
+import { AppliedProgress } from './applied-progress.ts';
+import { MutationForwarder, TracedCommands, newKey } from './mutation-forwarder.ts';
 
 const leader = 'n2' as NodeId;
 const commit = { index: 7, term: 3, leader, time: 5, replayed: false };
@@ -54,8 +55,7 @@ class Bench {
     this.#forwarder = new MutationForwarder({
       log: { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} },
       self,
-      // Only these two of the links are used.
-      links: { request, isPlugged: () => true } as unknown as Links,
+      links: { self, request, isPlugged: () => true, states: () => [] },
       declarations: socialDeclarations,
       raftStatus: this.raftStatus,
       progress: this.progress,
@@ -173,7 +173,7 @@ test.each([
   ['rejected for good', { kind: 'rejected', code: 'DATABASE_BEHIND', message: 'full' }, 'DATABASE_BEHIND'],
   [
     'that only the leader finds invalid',
-    { kind: 'rejected', code: 'BAD_INPUT', message: 'operation 1 is of no known kind' },
+    forOtherNode({ kind: 'rejected', code: 'BAD_INPUT', message: 'operation 1 is of no known kind' }),
     'SCHEMA_DIFFERS',
   ],
   ['refused by the graph', { kind: 'refused', commit, code: 'CONFLICT', message: 'taken' }, 'CONFLICT'],
@@ -302,4 +302,19 @@ test('a committed mutation is answered at once by a node that stops, and applies
   const answer = bench.mutate();
   await bench.clock.settle();
   expect(await answer).toMatchObject({ commit: { index: 7 } });
+});
+
+test('keys carry the time at which they are made, and none comes twice', () => {
+  const before = Date.now();
+  const keys = Array.from({ length: 1_000 }, () => newKey());
+  const after = Date.now();
+  expect(new Set(keys).size).toBe(keys.length);
+  for (const key of keys) {
+    expect(uuidV7TimeMs(key)).toBeGreaterThanOrEqual(before);
+    expect(uuidV7TimeMs(key)).toBeLessThanOrEqual(after);
+  }
+});
+
+test('a key can be made for another time, such as that of the log', () => {
+  expect(uuidV7TimeMs(newKey(1_790_000_000_000))).toBe(1_790_000_000_000);
 });

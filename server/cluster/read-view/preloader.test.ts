@@ -16,7 +16,7 @@ import { systemClock } from '../clock.ts';
 import { RecentKeys } from '../leader/recent-keys.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
-import { AppliedProgress } from './applier.ts';
+import { AppliedProgress } from './applied-progress.ts';
 import { Preloader } from './preloader.ts';
 
 const quiet = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };

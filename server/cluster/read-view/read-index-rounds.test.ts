@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
-import { ReadIndexRounds } from './read-session.ts';
+import { ReadIndexRounds } from './read-index-rounds.ts';
 
 class World {
   readonly asked: PromiseWithResolvers<LogIndex>[] = [];

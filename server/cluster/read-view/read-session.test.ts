@@ -7,7 +7,7 @@ import type { ReadSession } from '../node-service.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
-import { AppliedProgress } from './applier.ts';
+import { AppliedProgress } from './applied-progress.ts';
 import type { FetchOptions, Fills } from './fills.ts';
 import { NodeReadSession, ReadGate } from './read-session.ts';
 

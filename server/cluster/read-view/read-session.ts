@@ -1,6 +1,6 @@
 import { ReadIndexFailed, type RaftNode } from '#consensus/driver/raft-node.ts';
 import { checkHistory, type HistoryGap } from '#server/graph/cluster-identity.ts';
-import { GraphError, assert } from '#server/graph/errors.ts';
+import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
@@ -9,10 +9,11 @@ import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { NodeCore } from '../node-core.ts';
-import { withDeadline, type Clock } from '../clock.ts';
+import { withDeadline } from '../clock.ts';
 import type { ReadOptions, ReadSession, ReadCost } from '../node-service.ts';
 import type { FetchCost, Fills } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
+import { ReadIndexRounds } from './read-index-rounds.ts';
 import { canRoll, rollResult, type RolledQuery } from './result-roll.ts';
 
 /** Each read view writes only its own place, and reads all: a client may ask another thread of the node next. */
@@ -424,73 +425,4 @@ function effectsBetween({ tail }: GraphCache, query: RolledQuery, after: LogInde
 
 function textOf(query: StoreQuery): string {
   return JSON.stringify(query);
-}
-
-/**
- * How long the next round waits for the answer to the last one. An answer usually takes a millisecond or two; one that is late or missing
- * must not delay other reads.
- */
-const patienceMs = 20;
-
-interface ReadIndexRoundsOptions {
-  readonly raft: Pick<RaftNode, 'readIndex'>;
-  readonly clock: Clock;
-  /** The timeout of one read index. */
-  readonly timeoutMs: number;
-}
-
-/**
- * Read indexes that many reads share. One is requested at a time, and the reads that come in the meantime share the next one. So under load
- * a node asks the leader once per round trip, not once for each turn of the event loop that has reads.
- */
-export class ReadIndexRounds {
-  readonly #options: ReadIndexRoundsOptions;
-  #next: PromiseWithResolvers<LogIndex> | null = null;
-  /** A request is unanswered, and was sent no longer than `patienceMs` ago. */
-  #isUnderWay = false;
-
-  constructor(options: ReadIndexRoundsOptions) {
-    this.#options = options;
-  }
-
-  /** An index that includes everything acknowledged before this call. Rejects with ReadIndexFailed. */
-  next(): Promise<LogIndex> {
-    if (this.#next === null) {
-      this.#next = Promise.withResolvers();
-      if (!this.#isUnderWay) this.#startSoon();
-    }
-    return this.#next.promise;
-  }
-
-  /** Reads of one turn ask together. */
-  #startSoon(): void {
-    this.#isUnderWay = true;
-    this.#options.clock.soon(() => {
-      const round = this.#next;
-      assert(round !== null, 'a round needs a waiting read');
-      this.#next = null;
-      this.#ask(round);
-    });
-  }
-
-  #ask(round: PromiseWithResolvers<LogIndex>): void {
-    const { raft, clock, timeoutMs } = this.#options;
-    let isAwaited = true;
-    const goOn = (): void => {
-      if (!isAwaited) return;
-      isAwaited = false;
-      this.#goOn();
-    };
-    const cancel = clock.after(patienceMs, goOn);
-    const settled = (): void => {
-      cancel();
-      goOn();
-    };
-    raft.readIndex({ timeoutMs }).then(round.resolve, round.reject).then(settled, settled);
-  }
-
-  #goOn(): void {
-    this.#isUnderWay = false;
-    if (this.#next !== null) this.#startSoon();
-  }
 }

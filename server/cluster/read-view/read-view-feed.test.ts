@@ -2,7 +2,6 @@
 // Method: a member with a long log, and a read view that answers only when the test lets it.
 import { expect, test } from 'vitest';
 import type { Entry, RaftStatus } from '#consensus/core/types.ts';
-import type { Links } from '#consensus/transport/links.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { NodeService } from '../node-service.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
@@ -39,7 +38,7 @@ function bench() {
       readIndex: () => Promise.resolve(last as LogIndex),
       entries: (from, count) => Array.from({ length: count }, (_, nth) => entryAt(from + nth)),
     },
-    links: { self, states: () => [], isPlugged: () => true } as unknown as Links,
+    links: { self, states: () => [], isPlugged: () => true, request: () => Promise.resolve(null) },
     // What the views contain does not matter here.
     service: new Proxy({} as NodeService, { get: () => () => () => undefined }),
     horizon: () => 0 as LogIndex,

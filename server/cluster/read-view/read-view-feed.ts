@@ -1,10 +1,11 @@
 import type { Entry, LogIndex, RaftStatus, SnapshotMark } from '#consensus/core/types.ts';
 import type { RaftNode, RaftNodeEvents } from '#consensus/driver/raft-node.ts';
 import { readFailure } from '#consensus/transport/requests.ts';
-import type { Channel, Links, Payload } from '#consensus/transport/links.ts';
+import type { Channel, Payload } from '#consensus/transport/links.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { Clock } from '../clock.ts';
 import type { FeedEvent, NodeService } from '../node-service.ts';
+import type { LinksToLeader } from './fills.ts';
 import { viewMs, type MemberCalls, type MemberView, type ReadViewCalls, type ReadViewStart } from './remote-member.ts';
 
 /** How much of the log is sent in one macrotask to a read view that is behind. */
@@ -22,7 +23,7 @@ export interface ReadViewFeedOptions {
   /** Its name, as the leader sees it. */
   readonly name: NodeId;
   readonly raft: Pick<RaftNode, 'status' | 'readIndex' | 'entries'>;
-  readonly links: Links;
+  readonly links: LinksToLeader;
   readonly service: NodeService;
   /** The index before the first entry that the read view needs. */
   readonly horizon: () => LogIndex;

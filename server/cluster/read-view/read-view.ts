@@ -10,13 +10,15 @@ import type { InstafaceNodeOptions } from '../node-core.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
 import type { NodeService } from '../node-service.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
-import { Applier, isReadByParts, type AppliedProgress, type OnEntry } from './applier.ts';
-import { ChangeFeed, TouchWatch } from './change-feed.ts';
+import { AppliedProgress } from './applied-progress.ts';
+import { Applier, isReadByParts, type OnEntry } from './applier.ts';
+import { ChangeFeed } from './change-feed.ts';
 import { Fills, type LinksToLeader } from './fills.ts';
 import { MutationForwarder, TracedCommands, type MutationForwarderOptions } from './mutation-forwarder.ts';
 import { Preloader, type PreloaderOptions } from './preloader.ts';
 import { ReadGate, type AnsweredCommits } from './read-session.ts';
 import { SchemaWatch } from './schema-watch.ts';
+import { TouchWatch } from './touch-watch.ts';
 
 /** What a read view asks the member beside it while that member leads. Any other leader is asked over the links. */
 export interface LeaderBeside extends Pick<MutationForwarderOptions, 'submit' | 'status'> {
@@ -199,7 +201,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
 
   #onEntry(forMember: OnEntry, entry: Parameters<OnEntry>): void {
     const [applied, scanned] = entry;
-    this.schema.onApplied(applied, { reachesBeyondCache: isReadByParts(scanned) });
+    this.schema.onApplied(applied, { mayHoldRecord: isReadByParts(scanned) });
     forMember(...entry);
     this.#feed.onApplied();
     this.#preloader?.onApplied();

@@ -21,6 +21,7 @@ import type { NodeCore } from '../node-core.ts';
 import type { StoredTypes } from '../node-service.ts';
 import { Signal } from '../signal.ts';
 import type { Fills } from './fills.ts';
+import { retryMs, loadAndWait, fetchMsMax } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
 
 /** The part of `SchemaWatch` that the evaluation of commands needs. */
@@ -43,10 +44,8 @@ interface Undeclared {
   readonly associations: readonly string[];
 }
 
-const retryMs = 500;
 /** How long the database may take until it has the entries that were committed before this node began. */
 const writtenMs = 5_000;
-const fetchMsMax = 10_000;
 
 /**
  * Keeps the cluster's record of its schemas (`stored-schema.ts`) as of the applied index, and the declarations by which a leader evaluates.
@@ -160,9 +159,8 @@ export class SchemaWatch {
     ];
   }
 
-  /** `reachesBeyondCache`: the entry may hold a new schema. */
-  onApplied(entry: AppliedEntry, { reachesBeyondCache }: { readonly reachesBeyondCache: boolean }): void {
-    if (!reachesBeyondCache && this.#conflicting.size === 0) return;
+  onApplied(entry: AppliedEntry, { mayHoldRecord }: { readonly mayHoldRecord: boolean }): void {
+    if (!mayHoldRecord && this.#conflicting.size === 0) return;
     const { payload } = entry;
     if (payload?.kind !== 'mutations') return;
     for (const { effects } of payload.records) for (const effect of effects) this.#onEffect(effect);
@@ -267,12 +265,8 @@ export class SchemaWatch {
   }
 
   async #fetch(): Promise<void> {
-    const { cache, clock, fills, progress } = this.#options;
-    const pinned = new PinnedValues(cache);
-    const deadline = clock.monotonicMs() + fetchMsMax;
-    const options = { min: cache.tail.horizon, deadline };
-    const asOfIndex = await fills.load(pinned, [{ kind: 'entity', id: schemaEntityId }], options);
-    await progress.whenApplied(asOfIndex, deadline);
+    const pinned = new PinnedValues(this.#options.cache);
+    await loadAndWait(this.#options, pinned, [{ kind: 'entity', id: schemaEntityId }]);
     const entity = pinned.entity(schemaEntityId);
     if (entity === undefined) throw new Error('the record of the schema was dropped before it was read');
     // The log may have delivered it in the meantime.

@@ -3,7 +3,7 @@ import { LastTouched } from '#server/cache/last-touched.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
-import { TouchWatch } from './change-feed.ts';
+import { TouchWatch } from './touch-watch.ts';
 
 const at = (index: number): LogIndex => index as LogIndex;
 const dependencies = (...numbers: readonly number[]): ReadonlySet<Dependency> =>

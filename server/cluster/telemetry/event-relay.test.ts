@@ -1,13 +1,13 @@
 // Goal: a node gets the events of the others, each once and in order, even if messages are lost. Method: two nodes, and links that a test
 // breaks.
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, it } from 'vitest';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { systemClock } from '../clock.ts';
-import { eventsPerAnswerMax, isEventsQuestion } from '../protocol/monitor-protocol.ts';
+import { eventsPerAnswerMax, isEventsQuestion } from '../protocol/event-protocol.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
 import { EventFeed } from './event-feed.ts';
-import { EventRelay, firstMeasurements } from './event-relay.ts';
+import { EventRelay, firstMeasurements, ClockOffset } from './event-relay.ts';
 import { OwnEvents } from './own-events.ts';
 
 const n1 = 'n1' as NodeId;
@@ -42,7 +42,13 @@ class TestNode {
       raft: this.raft,
       links: { states: () => [], isPlugged: () => true },
       cache: { stats: () => ({ hits: 0, misses: 0, entries: 0, bytes: 0 }) },
-      database: () => ({ kind: 'sqlite', available: true, materializedIndex: 0 as LogIndex, behind: 0 }),
+      database: () => ({
+        kind: 'sqlite',
+        available: true,
+        materializedIndex: 0 as LogIndex,
+        behind: 0,
+        state: 'ready',
+      }),
       log: { info: () => undefined },
       onNews: () => undefined,
     });
@@ -212,4 +218,27 @@ describe('a node that hears how far the events of another are', () => {
     await hears(asking, asked);
     expect(times()).toEqual([10_000, 10_000, 496_000]);
   });
+});
+
+const second = 1_000_000;
+
+it('keeps the most exact measurement until it may have drifted further than a new one is off', () => {
+  const offset = new ClockOffset();
+  offset.measure(0, 400, 1_000);
+  expect(offset.micros).toBe(-800);
+  offset.measure(second, second + 2_000, second + 2_000);
+  expect(offset.micros).toBe(-800);
+  offset.measure(2 * second, 2 * second + 100, 2 * second + 840);
+  expect(offset.micros).toBe(-790);
+  const later = 100 * second;
+  offset.measure(later, later + 2_000, later + 2_000);
+  expect(offset.micros).toBe(-1_000);
+});
+
+it('measures again if a clock stood still', () => {
+  const offset = new ClockOffset();
+  offset.measure(0, 10, 5);
+  const hour = 3_600 * second;
+  offset.measure(hour, hour + 50_000, 25_000);
+  expect(offset.micros).toBe(hour);
 });

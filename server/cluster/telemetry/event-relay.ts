@@ -1,8 +1,13 @@
 import type { Links } from '#consensus/transport/links.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { EventDetails } from '../node-service.ts';
-import { eventsPerAnswerMax, readEventsAnswer } from '../protocol/monitor-protocol.ts';
-import type { EventHead, EventsAnswer, EventsQuestion } from '../protocol/monitor-protocol.ts';
+import {
+  eventsPerAnswerMax,
+  readEventsAnswer,
+  type EventHead,
+  type EventsAnswer,
+  type EventsQuestion,
+} from '../protocol/event-protocol.ts';
 import type { EventFeed } from './event-feed.ts';
 import type { OwnEvents } from './own-events.ts';
 

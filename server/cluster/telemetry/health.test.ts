@@ -74,7 +74,7 @@ test('the end of a log that no majority had is not waited for', () => {
 
 const applied = { commitIndex: 1, lastIndex: 1, appliedIndex: 1 };
 const leader = 'n2' as NodeId;
-const refusal = { available: false, trouble: 'root@db refuses the password: check DATABASE_URL' };
+const refusal = { available: false, state: 'unavailable', trouble: 'root@db refuses the password: check DATABASE_URL' };
 const foreign = { available: false, state: 'foreign', trouble: 'it belongs to cluster c1: run `instaface recover`' };
 
 test.each([
@@ -86,7 +86,7 @@ test.each([
     [],
   ],
   ['that is opened by a new leader delays nothing later', { report: null, hasBeenReady: true }, [], []],
-  ['that does not answer is no reason', { report: { ...refusal, state: 'unavailable' } }, [], [refusal.trouble]],
+  ['that does not answer is no reason', { report: refusal }, [], [refusal.trouble]],
   ['that refuses the first start is one', { report: { ...refusal, state: 'refused' } }, [refusal.trouble], []],
   [
     'that refuses later is not',
@@ -94,7 +94,6 @@ test.each([
     [],
     [refusal.trouble],
   ],
-  ['that refuses a leader of an older version is not', { report: refusal }, [], [refusal.trouble]],
   [
     'whose tables lack something names the right',
     { report: { available: true, state: 'ready', trouble: 'CREATE denied' }, isOpen: false },

@@ -1,8 +1,8 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Links } from '#consensus/transport/links.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { type EventHead } from '../protocol/monitor-protocol.ts';
 import type { NodeReport } from '../node-service.ts';
+import type { EventHead } from '../protocol/event-protocol.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
@@ -15,7 +15,7 @@ const address = { id: other, peer: 'b:1', publicUrl: '' };
 const events = { incarnation: 'a', sequence: 0 };
 const message = { about: 'report', report, hasQuorum: true, watching: false, address, events };
 
-function monitorWith(clock: ManualClock): Monitor {
+function monitorWith(clock: ManualClock, given: Partial<ConstructorParameters<typeof Monitor>[0]> = {}): Monitor {
   return new Monitor({
     self,
     links: {} as Links,
@@ -27,14 +27,15 @@ function monitorWith(clock: ManualClock): Monitor {
     onAddress: () => undefined,
     events: () => ({}) as EventHead,
     onEvents: () => undefined,
+    ...given,
   });
 }
 
-test('those who watch the cluster are told when a node falls silent', async () => {
+test('those who watch the cluster are notified when a node falls silent', async () => {
   const clock = new ManualClock();
   const monitor = monitorWith(clock);
-  const seen: (boolean | undefined)[] = [];
-  const stop = monitor.watch(() => seen.push(monitor.heard().get(other)?.isReachable));
+  const seen: boolean[] = [];
+  const stop = monitor.watch(() => seen.push(monitor.reachableReports().some(({ id }) => id === other)));
   monitor.start();
   await clock.advance(1_000);
   monitor.onMessage(other, message);
@@ -44,4 +45,22 @@ test('those who watch the cluster are told when a node falls silent', async () =
   expect(seen.at(-1)).toBe(false);
   stop();
   monitor.stop();
+});
+
+test('the report carries the flags of the modules where a leader of 0.2.1 looks for them', () => {
+  const send = vi.fn<Links['send']>();
+  const links: Partial<Links> = { send };
+  const flags = ['takesPictures'];
+  const monitor = monitorWith(new ManualClock(), { links: links as Links, members: () => [self, other], flags });
+  monitor.start();
+  monitor.stop();
+  expect(send.mock.calls).toMatchObject([[other, 'monitor', { about: 'report', takesPictures: true }]]);
+});
+
+test('what is true of the other members is known only when each has reported', () => {
+  const monitor = monitorWith(new ManualClock(), { members: () => [self, other] });
+  const haveTerm = (wanted: number) => monitor.isTrueOfOthers(({ term }) => term === wanted);
+  expect(haveTerm(1)).toBe(null);
+  monitor.onMessage(other, message);
+  expect([haveTerm(1), haveTerm(2)]).toEqual([true, false]);
 });

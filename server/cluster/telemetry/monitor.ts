@@ -1,11 +1,12 @@
 import type { MemberAddress } from '#consensus/core/types.ts';
 import type { NodeId, TimeMs } from '#server/graph/identifiers.ts';
 import type { NodeCore } from '../node-core.ts';
-import { readReportMessage, sentReport, type EventHead, type ReportMessage } from '../protocol/monitor-protocol.ts';
+import type { EventHead } from '../protocol/event-protocol.ts';
+import { readReportMessage, sentReport, type ReportMessage } from '../protocol/monitor-protocol.ts';
 import type { NodeReport, ClusterMember, ClusterState, CommitReport, DatabaseReport } from '../node-service.ts';
 
 interface MonitorOptions extends Pick<NodeCore, 'self' | 'links' | 'clock' | 'raftStatus' | 'members'> {
-  /** Those of the modules (`ClusterModule.reportFlags`). */
+  /** For mixed nodes of 0.2.1: see `ClusterModule.reportFlags`. */
   readonly flags?: readonly string[];
   readonly report: () => NodeReport;
   /** The address of this node. */
@@ -27,7 +28,7 @@ const reachableMs = 2_600;
 /** How long a peer counts as watched after a report with `watching`. */
 const watchingMs = 3_000;
 
-interface HeardReport {
+interface ReceivedReport {
   readonly message: ReportMessage;
   readonly at: TimeMs;
   readonly atMonotonicMs: number;
@@ -40,7 +41,7 @@ interface HeardReport {
  */
 export class Monitor {
   readonly #options: MonitorOptions;
-  readonly #heard = new Map<NodeId, HeardReport>();
+  readonly #received = new Map<NodeId, ReceivedReport>();
   readonly #listeners = new Set<() => void>();
   #cancelTick: () => void = () => undefined;
   #cancelFlush: (() => void) | null = null;
@@ -51,7 +52,7 @@ export class Monitor {
   /** The nodes that were reachable at the last check. */
   #lastReachable = '';
   #wasWatching = false;
-  #isTelling = false;
+  #isSendPlanned = false;
   #stopped = false;
 
   constructor(options: MonitorOptions) {
@@ -72,13 +73,13 @@ export class Monitor {
     this.#listeners.clear();
   }
 
-  /** Reports a change to all nodes, after the current turn. */
+  /** Reports a change to all nodes, after the current tick. */
   changed(): void {
-    if (this.#isTelling || this.#stopped) return;
-    this.#isTelling = true;
+    if (this.#isSendPlanned || this.#stopped) return;
+    this.#isSendPlanned = true;
     this.#options.clock.soon(() => {
-      this.#isTelling = false;
-      this.tellNow();
+      this.#isSendPlanned = false;
+      this.sendNow();
     });
   }
 
@@ -86,7 +87,7 @@ export class Monitor {
    * As `changed`, but the report has been sent when this returns. Messages that are sent to a peer afterwards arrive later than the report,
    * so the peer's view then has the change.
    */
-  tellNow(): void {
+  sendNow(): void {
     if (!this.#stopped) this.#tick();
   }
 
@@ -105,17 +106,17 @@ export class Monitor {
     const { clock, onAddress, onEvents } = this.#options;
     onAddress(message.address);
     onEvents(from, message.events);
-    const before = this.#heard.get(from);
-    this.#heard.set(from, { message, at: clock.nowMs(), atMonotonicMs: clock.monotonicMs() });
+    const before = this.#received.get(from);
+    this.#received.set(from, { message, at: clock.nowMs(), atMonotonicMs: clock.monotonicMs() });
     if (message.watching && before?.message.watching !== true) this.changed();
     if (before === undefined || visible(before.message) !== visible(message) || !this.#isReachable(before))
       this.#notify();
   }
 
   onPeerClosed(peer: NodeId): void {
-    const heard = this.#heard.get(peer);
-    if (heard === undefined) return;
-    this.#heard.set(peer, { ...heard, atMonotonicMs: Number.NEGATIVE_INFINITY });
+    const received = this.#received.get(peer);
+    if (received === undefined) return;
+    this.#received.set(peer, { ...received, atMonotonicMs: Number.NEGATIVE_INFINITY });
     this.#notify();
   }
 
@@ -135,11 +136,11 @@ export class Monitor {
     const own: ClusterMember = { report: report(), reachable: true, lastHeardAt: clock.nowMs() };
     const all = members().map((id): ClusterMember => {
       if (id === self) return own;
-      const known = this.#heard.get(id);
+      const known = this.#received.get(id);
       const voter = configuration.voters.includes(id);
       if (known === undefined)
         return {
-          report: unheard(id, { publicUrl: cluster.publicUrlOf(id), voter }),
+          report: placeholderReport(id, { publicUrl: cluster.publicUrlOf(id), voter }),
           reachable: false,
           lastHeardAt: null,
         };
@@ -153,7 +154,9 @@ export class Monitor {
       term: Math.max(...all.map(({ report: { term } }) => term)) as ClusterState['term'],
       leader: leader?.id ?? null,
       hasQuorum:
-        leader === own.report ? hasQuorum : leader !== null && this.#heard.get(leader.id)?.message.hasQuorum === true,
+        leader === own.report
+          ? hasQuorum
+          : leader !== null && this.#received.get(leader.id)?.message.hasQuorum === true,
       commitIndex: Math.max(...all.map(({ report: { commitIndex } }) => commitIndex)) as ClusterState['commitIndex'],
       members: all,
       database: leader?.database ?? { ...cluster.database, available: false },
@@ -164,17 +167,25 @@ export class Monitor {
 
   /** Undefined until the node has reported. */
   reportOf(id: NodeId): NodeReport | undefined {
-    return this.#heard.get(id)?.message.report;
+    return this.#received.get(id)?.message.report;
   }
 
-  heard(): ReadonlyMap<NodeId, Heard> {
-    const heard = [...this.#heard].map(([id, report]): [NodeId, Heard] => {
-      return [id, { message: report.message, at: report.at, isReachable: this.#isReachable(report) }];
-    });
-    return new Map(heard);
+  /** Whether the reports of all other members pass the test. Null: none fails it, but a member has not reported yet. */
+  isTrueOfOthers(test: (report: NodeReport) => boolean): boolean | null {
+    const { members, self } = this.#options;
+    const reports = members().flatMap((id) => (id === self ? [] : [this.reportOf(id)]));
+    if (reports.some((report) => report !== undefined && !test(report))) return false;
+    return reports.includes(undefined) ? null : true;
   }
 
-  #isReachable({ atMonotonicMs }: HeardReport): boolean {
+  /** The last reports of the other nodes that are reachable. */
+  reachableReports(): readonly NodeReport[] {
+    return [...this.#received.values()].flatMap((received) =>
+      this.#isReachable(received) ? [received.message.report] : [],
+    );
+  }
+
+  #isReachable({ atMonotonicMs }: ReceivedReport): boolean {
     return this.#options.clock.monotonicMs() - atMonotonicMs < reachableMs;
   }
 
@@ -183,19 +194,21 @@ export class Monitor {
     this.#cancelTick();
     const watching = this.#listeners.size > 0;
     if (watching) this.#notifyOfSilence();
-    this.#tell(watching);
+    this.#send(watching);
     this.#wasWatching = watching;
     this.#cancelTick = clock.after(watching || this.#isWatchedElsewhere() ? watchedMs : idleMs, () => this.#tick());
   }
 
   /** A node that falls silent sends nothing, so only time shows it. */
   #notifyOfSilence(): void {
-    const reachable = [...this.#heard].flatMap(([id, report]) => (this.#isReachable(report) ? [id] : [])).join();
+    const reachable = this.reachableReports()
+      .map(({ id }) => id)
+      .join();
     if (reachable !== this.#lastReachable) this.#notify();
     this.#lastReachable = reachable;
   }
 
-  #tell(watching: boolean): void {
+  #send(watching: boolean): void {
     const { address, self, links, clock, members, report, raftStatus } = this.#options;
     const events = this.#options.events();
     const { hasQuorum } = raftStatus.now;
@@ -216,7 +229,7 @@ export class Monitor {
 
   #isWatchedElsewhere(): boolean {
     const now = this.#options.clock.monotonicMs();
-    for (const { message, atMonotonicMs } of this.#heard.values())
+    for (const { message, atMonotonicMs } of this.#received.values())
       if (message.watching && now - atMonotonicMs < watchingMs) return true;
     return false;
   }
@@ -239,18 +252,10 @@ function visible({ report, hasQuorum }: ReportMessage): string {
   return JSON.stringify([{ ...report, uptimeSeconds: 0, links }, hasQuorum]);
 }
 
-/** The last report of another node, and whether that node is reachable. */
-interface Heard {
-  readonly message: ReportMessage;
-  readonly at: TimeMs;
-  /** It has reported recently, and no connection to it has closed since. */
-  readonly isReachable: boolean;
-}
-
 const noCommits: CommitReport = { mutationsPerSecond: 0, p50Ms: null, p99Ms: null };
 
 /** Stands for the report of a member that has not reported since this node started. */
-function unheard(
+function placeholderReport(
   id: NodeId,
   { publicUrl, voter }: { readonly publicUrl: string; readonly voter: boolean },
 ): NodeReport {
@@ -272,45 +277,11 @@ function unheard(
     cache: { entries: 0, bytes: 0, hits: 0, misses: 0, leaderFetches: 0, databaseFetches: 0 },
     uptimeSeconds: 0,
     version: '',
+    problems: [],
     schemaDigest: '',
     log: [],
     links: [],
     database: null,
     commits: null,
   };
-}
-
-/** A warning if nodes take part whose release does not work together with that of this node; else null. Only two successive releases do. */
-export function mixtureWarning(version: string, heard: ReadonlyMap<NodeId, Heard>): string | null {
-  const others = [...heard].flatMap(([id, { isReachable, message }]) =>
-    isReachable && !worksWith(version, message.report.version) ? [`${id} runs ${message.report.version}`] : [],
-  );
-  if (others.length === 0) return null;
-  return `versions that do not work together: this node runs ${version}, ${others.join(', ')}; stop all nodes, then start them with one version`;
-}
-
-/** A warning if only some nodes have the functions of the app; else null. The graph would depend on which node leads. */
-export function functionsWarning(
-  own: { readonly id: NodeId; readonly hasFunctions: boolean },
-  heard: ReadonlyMap<NodeId, Heard>,
-): string | null {
-  const reports = [
-    own,
-    ...[...heard.values()].flatMap(({ isReachable, message }) => (isReachable ? message.report : [])),
-  ];
-  const idsWith = (hasFunctions: boolean): string =>
-    reports
-      .flatMap((each) => (each.hasFunctions === hasFunctions ? each.id : []))
-      .sort()
-      .join(', ');
-  const [having, lacking] = [idsWith(true), idsWith(false)];
-  if (having === '' || lacking === '') return null;
-  return `the file with the functions is at ${having}, but not at ${lacking}: a leader without it lets every change pass and does no jobs; give all nodes the same files`;
-}
-
-function worksWith(version: string, otherVersion: string): boolean {
-  const [own, other] = [version, otherVersion].map((text) => /^(\d+)\.(\d+)\./.exec(text)?.slice(1).map(Number));
-  if (own === undefined || other === undefined) return true;
-  const [[major = 0, minor = 0], [otherMajor, otherMinor = 0]] = [own, other];
-  return major === otherMajor && Math.abs(minor - otherMinor) <= 1;
 }

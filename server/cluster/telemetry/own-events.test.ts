@@ -1,15 +1,16 @@
 // Goal: what happens at a node becomes few, true and ordered events. Method: a scripted consensus and a manual clock.
 import { describe, expect, test } from 'vitest';
-import type { Message, RaftStatus } from '#consensus/core/types.ts';
+import type { Message, RaftStatus, EntryId, Entry } from '#consensus/core/types.ts';
 import type { LinkState } from '#consensus/transport/links.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import { systemClock } from '../clock.ts';
 import type { EventDetails } from '../node-service.ts';
+import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
 import { EventFeed } from './event-feed.ts';
-import { OwnEvents } from './own-events.ts';
+import { OwnEvents, tellOfRepairs, roleReason } from './own-events.ts';
 
 const n2 = 'n2' as NodeId;
 const n3 = 'n3' as NodeId;
@@ -25,7 +26,7 @@ class TestNode {
   links: LinkState[] = [{ to: n2, open: true, cut: false, roundTripMs: null, failure: null }];
   isPlugged = true;
   looks = { hits: 0, misses: 0 };
-  database = { kind: 'sqlite', available: true, materializedIndex: 1 as LogIndex, behind: 0 };
+  database = { kind: 'sqlite', available: true, materializedIndex: 1 as LogIndex, behind: 0, state: 'ready' };
   news = 0;
   readonly logged: string[] = [];
   readonly own: OwnEvents;
@@ -67,13 +68,20 @@ const follower = { role: 'follower', leader: n2, votedFor: n2, term: 3 as Term }
 function message(kind: 'heartbeat-request', to: NodeId, term?: number): Message;
 function message(kind: 'vote-request' | 'vote-response' | 'pre-vote-response', to: NodeId, term?: number): Message;
 function message(kind: Message['kind'], to: NodeId, term = 3): Message {
-  const body = { granted: true, commit: 0, readNumber: 0, lastIndex: 0, lastTerm: 0, transfer: false };
-  return { kind, from: self, to, term, ...body } as unknown as Message;
+  const body = {
+    granted: true,
+    commit: 0 as LogIndex,
+    readNumber: 0,
+    lastIndex: 0 as LogIndex,
+    lastTerm: 0 as Term,
+    transfer: false,
+  };
+  return { kind, from: self, to, term: term as Term, ...body } as Message;
 }
 
 function append(to: NodeId, count: number): Message {
-  const entries = Array.from({ length: count }, () => ({}));
-  return { kind: 'append-request', from: self, to, term: 3, entries } as unknown as Message;
+  const entries = Array.from({ length: count }, () => ({}) as Entry);
+  return { kind: 'append-request', from: self, to, term: 3 as Term, entries: entries as readonly Entry[] } as Message;
 }
 
 function applied(index: number): AppliedEntry {
@@ -234,4 +242,69 @@ describe('links', () => {
       { kind: 'LINK', to: n2, connected: true },
     ]);
   });
+});
+
+test('a loss that shows while the node runs is told once, and so is the end of its repair', () => {
+  const lines: [string, object, string][] = [];
+  const log = {
+    debug: () => expect.fail('nothing is told here'),
+    info: (fields: object, message: string) => void lines.push(['info', fields, message]),
+    warn: () => expect.fail('nothing is told here'),
+    error: (fields: object, message: string) => void lines.push(['error', fields, message]),
+  };
+  const whole: RaftStatus = new RaftDouble().status();
+  const raftStatus = new RaftStatusWatch(new ManualClock(), whole);
+  tellOfRepairs(raftStatus, log);
+  const losing = (lost: EntryId): RaftStatus => ({ ...whole, lost });
+  const place = { index: 9 as LogIndex, term: 2 as Term };
+  raftStatus.update(whole);
+  raftStatus.update(losing(place));
+  raftStatus.update(losing({ ...place }));
+  raftStatus.update(whole);
+  raftStatus.update(whole);
+  expect(lines.map(([level, fields]) => [level, fields])).toEqual([
+    ['error', { code: 'LOG_REPAIR', lostUpTo: 9, lostTerm: 2 }],
+    ['info', { lostUpTo: 9 }],
+  ]);
+});
+
+type Known = Parameters<typeof roleReason>[0];
+
+const following: Known = {
+  role: 'follower',
+  term: 4 as Term,
+  leader: n2,
+  transferringTo: null,
+  configuration: { voters: [n2], learners: [] },
+};
+
+const lost = { index: 7 as LogIndex, term: 2 as Term };
+
+test.each<[string | null, Partial<Known>, Partial<Known>]>([
+  [null, {}, {}],
+  ['no messages from a leader; checks whether it could win an election', {}, { role: 'pre-candidate', leader: null }],
+  ['asks for the votes of term 5', { role: 'pre-candidate' }, { role: 'candidate', term: 5 as Term }],
+  ['won the election of term 4', { role: 'candidate' }, { role: 'leader' }],
+  ['lost the election', { role: 'candidate', leader: null }, { leader: null }],
+  ['n2 leads', { role: 'candidate', leader: null }, {}],
+  ['lost contact with the majority', { role: 'leader' }, { leader: null }],
+  ['term 5 began', { role: 'leader' }, { leader: null, term: 5 as Term }],
+  ['is now a voter', { role: 'learner' }, {}],
+  ['is no longer a voter', {}, { role: 'learner' }],
+  ['n2 leads', { leader: null }, {}],
+  ['n2 is no longer leader', {}, { leader: null }],
+  ['term 5 began', {}, { leader: null, term: 5 as Term }],
+  ['transfers leadership to n2', {}, { transferringTo: n2 }],
+  ['the leadership transfer has ended', { transferringTo: n2 }, {}],
+  ['its log lost entries up to 7 and is repaired', {}, { lost }],
+  ['its log is complete again', { lost }, {}],
+  ['n2 vote, n3 learn', {}, { configuration: { voters: [n2], learners: ['n3' as NodeId] } }],
+  [null, {}, { configuration: { voters: [n2], learners: [] } }],
+])('%s', (reason, before, now) => {
+  expect(roleReason({ ...following, ...now }, { ...following, ...before })).toBe(reason);
+});
+
+test('is a line, however many members there are', () => {
+  const voters = Array.from({ length: 100 }, (_, place) => `node-${place}` as NodeId);
+  expect(roleReason({ ...following, configuration: { voters, learners: [] } }, following)).toHaveLength(200);
 });

@@ -87,7 +87,6 @@ export const clusterResolvers: ResolverMap = {
   },
   ClusterNode: {
     cache: ({ cache }: NodeReport, _args, { isBound }) => (isBound ? hiddenCache : cache),
-    problems: ({ problems }: NodeReport) => problems ?? [],
     uptimeSeconds: ({ uptimeSeconds }: NodeReport) => Math.floor(uptimeSeconds),
     log: ({ log }: NodeReport, { last }: ClusterNodeLogArgs) => {
       if (last < 0 || last > logEntriesMax)

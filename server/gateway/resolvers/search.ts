@@ -148,7 +148,7 @@ function askIndex(
   query: Asked,
 ): MaybePromise<StoreResult> {
   const words = { ...query, type, text, ...(ofPosts ? { ofPosts } : { hasParts: true }) };
-  const whole: StoreQuery = where.length === 0 ? words : withConditions(words, where);
+  const whole: StoreQuery = where.length === 0 ? words : { ...words, where };
   return andThen(reader.query(whole), (result) => {
     if (result.kind !== 'index-missing') return result;
     if (asked !== null && result.property !== '@search') return available(result, asked);
@@ -157,13 +157,4 @@ function askIndex(
       `the database is still building the index in which ${type} is searched: try again`,
     );
   });
-}
-
-function withConditions(
-  query: Asked & { readonly type: string; readonly text: string },
-  where: Conditions,
-): StoreQuery {
-  return query.kind === 'find'
-    ? { ...query, kind: 'find-where', where }
-    : { ...query, kind: 'count-found-where', where };
 }

@@ -83,7 +83,7 @@ export class ReadRights {
 
   /** The rules of the properties by which the query finds or sorts its entities. */
   guardsOf(query: StoreQuery): Guards {
-    if (query.kind !== 'indexed' && query.kind !== 'find-where') return noGuards;
+    if (query.kind !== 'indexed' && (query.kind !== 'find' || query.where === undefined)) return noGuards;
     const { type, where = [] } = query;
     const touched = touchedBy(query.kind === 'indexed' ? query : { kind: 'count-indexed', type, within: null, where });
     const keys = new Set(touched.flatMap((each) => (each.kind === 'property' && !each.isAway ? each.property : [])));

@@ -139,8 +139,7 @@ export class SubjectEnd {
         const older = ids.filter((id) => before === null || id < before);
         return { kind: 'ids', ids: older.sort((left, right) => right - left).slice(0, length) };
       }
-      case 'find':
-      case 'find-where': {
+      case 'find': {
         const where = weakened(query.where ?? [], null);
         const scan = new Scan(declarations, noOthers);
         const isAsked = (entity: Entity): boolean => scan.meets({ entity, edge: null }, where) === true;

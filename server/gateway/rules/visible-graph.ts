@@ -157,7 +157,6 @@ class VisibleGraph implements GraphReader {
       case 'search':
       case 'random':
       case 'find':
-      case 'find-where':
         return this.#visibleOf(query, query.type);
       case 'most-connected':
         return this.#visibleOf(query, this.#rights.endsOf(query.type).fromType);
@@ -178,8 +177,6 @@ class VisibleGraph implements GraphReader {
         );
       case 'count-found':
         return this.#countOf(query, { ...query, kind: 'find', after: null, length: judgedMax + 1 });
-      case 'count-found-where':
-        return this.#countOf(query, { ...query, kind: 'find-where', after: null, length: judgedMax + 1 });
       // Not for clients.
       case 'deleting':
       case 'table-page':
@@ -268,7 +265,7 @@ class VisibleGraph implements GraphReader {
     const asked = this.#askedFor(query, type);
     if (this.#isOpen(asked)) return this.#reader.query(query);
     return andThen(this.#maySeeSome(type, asked.guards), (maySee) => {
-      if (!maySee) return query.kind === 'find' || query.kind === 'find-where' ? noPlaces : noIds;
+      if (!maySee) return query.kind === 'find' ? noPlaces : noIds;
       if (!revealsHidden(asked)) return this.#enough(asked, query.length);
       return andThen(this.#candidates(type, asked.guards), (candidates) =>
         this.#enough({ ...asked, candidates }, query.length),

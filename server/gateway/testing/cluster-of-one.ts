@@ -5,7 +5,7 @@ import type { ClusterState } from '#server/cluster/node-service.ts';
 export function clusterOfOne(id: NodeId): ClusterState {
   const index = 2 as LogIndex;
   const term = 1 as Term;
-  const database = { kind: 'sqlite', available: true, materializedIndex: index, behind: 0 };
+  const database = { kind: 'sqlite', available: true, materializedIndex: index, behind: 0, state: 'ready' };
   const commits = { mutationsPerSecond: 0, p50Ms: null, p99Ms: null };
   return {
     id: 'c1',
@@ -35,6 +35,7 @@ export function clusterOfOne(id: NodeId): ClusterState {
           cache: { entries: 3, bytes: 4096, hits: 3, misses: 1, leaderFetches: 0, databaseFetches: 1 },
           uptimeSeconds: 12.5,
           version: '0.2.0',
+          problems: [],
           schemaDigest: '',
           log: [
             {

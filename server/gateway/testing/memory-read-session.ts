@@ -211,9 +211,7 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
     case 'table-page':
       return { kind: 'ids', ids: [] };
     case 'find':
-    case 'find-where':
-    case 'count-found':
-    case 'count-found-where': {
+    case 'count-found': {
       const scan = new Scan(declarations, graph);
       const isAsked = (entity: Entity): boolean => scan.meets({ entity, edge: null }, query.where ?? []) === true;
       return foundAnswer(graph.entities.values(), query, searchedTypes(declarations), isAsked);

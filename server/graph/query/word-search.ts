@@ -63,8 +63,7 @@ interface Find {
 
 /** The entities of a type that have the words of a text. */
 export interface FindQuery extends Find {
-  /** The second one has conditions. Earlier versions would ignore them, so it is another kind, which they refuse. */
-  readonly kind: 'find' | 'find-where';
+  readonly kind: 'find';
   /** Exclusive. */
   readonly after: FindPosition | null;
   readonly length: number;
@@ -72,7 +71,7 @@ export interface FindQuery extends Find {
 
 /** The number of entities that such a query finds, counted up to `foundCountMax` + 1. */
 export interface FindCountQuery extends Find {
-  readonly kind: 'count-found' | 'count-found-where';
+  readonly kind: 'count-found';
 }
 
 export const foundCountMax = 10_000;

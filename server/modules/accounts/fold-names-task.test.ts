@@ -51,8 +51,8 @@ function bench() {
         commit([{ kind: 'module', name, input }]);
       },
     };
-    const log = { debug: () => undefined };
-    const names = new BackgroundWork([new FoldNamesTask(leader, subject)], { clock, raftStatus, log });
+    const names = new BackgroundWork({ clock, raftStatus, log: { debug: () => undefined, error: () => undefined } });
+    names.repeat(new FoldNamesTask(leader, subject));
     raftStatus.update({ ...raft.status(), role: 'leader' });
     return names;
   };

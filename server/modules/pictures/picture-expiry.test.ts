@@ -35,7 +35,8 @@ function bench(ended: number) {
       state.ended -= expiry.hashes.length;
     },
   });
-  const expiry = new BackgroundWork([task], { clock, raftStatus, log: { debug: () => undefined } });
+  const expiry = new BackgroundWork({ clock, raftStatus, log: { debug: () => undefined, error: () => undefined } });
+  expiry.repeat(task);
   const lead = (isLeading: boolean): void =>
     raftStatus.update({ ...raft.status(), ...(isLeading ? {} : { role: 'follower', leader: 'n2' as NodeId }) });
   return { clock, expired, expiry, lead, state };

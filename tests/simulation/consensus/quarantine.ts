@@ -1,7 +1,7 @@
 import { decideBootstrap } from '#consensus/driver/bootstrap.ts';
 import type { BootstrapResponse, BootstrapDecision, Joining } from '#consensus/driver/bootstrap.ts';
 import type { NodeId } from '#consensus/core/types.ts';
-import { joiningAt } from '#server/cluster/membership/membership-changes.ts';
+import { joiningAt } from '#server/cluster/membership/joining.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 import type { SimulatedNetwork } from './simulated-network.ts';
 

@@ -4,7 +4,7 @@ const thesisReads = 'Ongaro, thesis 6.4';
 const staleSets = 'Nishtala et al., Scaling Memcache at Facebook, NSDI 2013, 3.2.1 (stale sets)';
 const cache = 'server/cache/graph-cache.ts';
 const readGate = 'server/cluster/read-view/read-session.ts';
-const readRounds = 'server/cluster/read-view/read-session.ts';
+const readRounds = 'server/cluster/read-view/read-index-rounds.ts';
 
 /** Bugs that make reads, fills and caches return wrong values. */
 export const readPathMutants: readonly Mutant[] = [

@@ -21,8 +21,8 @@ export const takeoverMutants: readonly Mutant[] = [
     checker: 'deletions end',
     source: `${github}/apache/airflow/issues/13542 (what failed stays marked as under way, and nothing is)`,
     file: deletions,
-    find: '        clock.after(retryMs, () => {\n          deletion.isFetching = false;\n          schedule();\n        });',
-    replace: '        void clock;',
+    find: 'this.#fetch(deletion, key, error.keys)',
+    replace: 'this.#fetch(deletion, key, error.keys).catch(() => new Promise<void>(() => undefined))',
   }),
   mutant({
     name: 'what is not committed is materialized',

@@ -28,7 +28,7 @@ export const writePathMutants: readonly Mutant[] = [
     name: 'keys that memory does not reach back to are new',
     checker: 'exactly once',
     source: thesisClients,
-    file: 'server/cluster/leader/key-memory.ts',
+    file: 'server/cluster/leader/idempotency-key.ts',
     find: "if (stamped === null || memory.futureKeys.mayHold(key, stamped)) return 'ask-table';",
     replace: "if (stamped === null) return 'new';",
   }),
@@ -81,7 +81,7 @@ export const writePathMutants: readonly Mutant[] = [
     name: 'entries dated by the local clock alone',
     checker: 'assertion',
     source: `${thesisClients} (servers must agree on when a session expires)`,
-    file: 'server/cluster/leader/key-memory.ts',
+    file: 'server/cluster/leader/log-clock.ts',
     find: 'if (date > fastest + lagMsMax)',
     replace: 'if (date !== fastest)',
   }),
@@ -89,7 +89,7 @@ export const writePathMutants: readonly Mutant[] = [
     name: 'keys of fast clients decided by their stamp',
     checker: 'exactly once',
     source: 'RFC 9562, 6.1 (clocks that make UUIDs may be altered)',
-    file: 'server/cluster/leader/key-memory.ts',
+    file: 'server/cluster/leader/idempotency-key.ts',
     find: 'stamped === null || memory.futureKeys.mayHold(key, stamped)',
     replace: 'stamped === null',
   }),
@@ -145,8 +145,8 @@ export const writePathMutants: readonly Mutant[] = [
     edits: [
       {
         file: batch,
-        find: "import { assert } from '#server/graph/errors.ts';",
-        replace: "import { assert, GraphError } from '#server/graph/errors.ts';",
+        find: 'const recordBytesMax =',
+        replace: "import { GraphError } from '#server/graph/errors.ts';\nconst recordBytesMax =",
       },
       {
         file: batch,

@@ -1,0 +1,43 @@
+import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { LastTouched } from '#server/cache/last-touched.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
+import type { Clock } from '../clock.ts';
+import type { TouchOptions } from '../node-service.ts';
+import { Signal } from '../signal.ts';
+
+/** Records the dependencies of each entry, and wakes the callers that wait for them. */
+export class TouchWatch {
+  readonly #touched: LastTouched;
+  readonly #signal: Signal<Dependency>;
+  /** The last entry that touched something. */
+  #last = 0 as LogIndex;
+
+  constructor(touched: LastTouched, clock: Clock) {
+    this.#touched = touched;
+    this.#signal = new Signal(clock);
+  }
+
+  touch(dependency: Dependency, index: LogIndex): void {
+    this.#touched.touch(dependency, index);
+    if (index !== this.#last) this.#signal.wake(null);
+    this.#last = index;
+    this.#signal.wake(dependency);
+  }
+
+  /** Everything may have been touched up to this index. */
+  touchAll(index: LogIndex): void {
+    this.#touched.touchAll(index);
+    this.#last = index;
+    this.wakeAll();
+  }
+
+  wakeAll(): void {
+    this.#signal.wakeAll();
+  }
+
+  /** Resolves when one of the dependencies was touched, or may have been, and when the signal aborts. Null: any dependency. */
+  untilTouched({ dependencies, after, signal }: TouchOptions): Promise<void> {
+    const isTouched = dependencies === null ? this.#last > after : this.#touched.isTouched([...dependencies], after);
+    return isTouched ? Promise.resolve() : this.#signal.wait({ topics: dependencies, signal });
+  }
+}

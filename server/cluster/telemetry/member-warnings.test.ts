@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import type { NodeId } from '#server/graph/identifiers.ts';
+import { functionsWarning, mixtureWarning } from './member-warnings.ts';
+
+test.each([
+  ['0.2.0', null],
+  ['0.1.0', null],
+  ['0.3.1', null],
+  ['0.4.0', /this node runs 0\.2\.0, n2 runs 0\.4\.0; stop all nodes/],
+])('0.2.0 beside %s', (version, warning) => {
+  const found = mixtureWarning('0.2.0', [{ id: 'n2' as NodeId, version }]);
+  if (warning === null) expect(found).toBe(null);
+  else expect(found).toMatch(warning);
+});
+
+test.each([
+  [true, false, 'is at n1, but not at n2'],
+  [false, true, 'is at n2, but not at n1'],
+  [true, true, null],
+  [false, false, null],
+  [true, undefined, null],
+])('functions here: %s, at the other node: %s', (own, hasFunctions, warning) => {
+  const other = { id: 'n2' as NodeId, ...(hasFunctions !== undefined && { hasFunctions }) };
+  const found = functionsWarning([{ id: 'n1' as NodeId, hasFunctions: own }, other]);
+  expect(found).toEqual(warning === null ? null : expect.stringContaining(warning));
+});
