@@ -31,18 +31,18 @@ export function memberTypes(definitions: readonly DefinitionNode[]): ReadonlyMap
   return members;
 }
 
-/** Adds to each entity type the fields of its interfaces that it lacks, or only repeats. */
+/** Adds to each type the fields of its interfaces that it lacks. In an entity type, they also replace those that it only repeats. */
 export function inheritFields(definitions: readonly DefinitionNode[]): readonly DefinitionNode[] {
   const interfaces = ownInterfaces(definitions);
   if (interfaces.size === 0) return definitions;
   return definitions.map((definition) => {
-    if (!isEntityType(definition)) return definition;
+    if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) return definition;
     const inherited = (definition.interfaces ?? []).flatMap(({ name }) => interfaces.get(name.value)?.fields ?? []);
     const byName = new Map(inherited.toReversed().map((field) => [field.name.value, field]));
     const own = (definition.fields ?? []).map((field) => {
       const other = byName.get(field.name.value);
       byName.delete(field.name.value);
-      return other !== undefined && isRepeated(field, other) ? other : field;
+      return other !== undefined && isEntityType(definition) && isRepeated(field, other) ? other : field;
     });
     return { ...definition, fields: [...own, ...[...byName.values()].toReversed()] };
   });
