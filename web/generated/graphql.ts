@@ -189,6 +189,10 @@ export type PersonLineFragment = { id: string, handle: string, name: string, pro
 
 export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
 
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+
+export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
+
 export type CommitNoteFragment = { index: string, term: number, leader: string, replayed: boolean };
 
 export type OwnEdgesQueryVariables = Exact<{
@@ -212,6 +216,8 @@ export type FriendshipQueryVariables = Exact<{
 
 export type FriendshipQuery = { association: { properties: Record<string, unknown> } | null };
 
+export type LikeCountsFragment = { status: { id: string, likedBy: { totalCount: number | null } | null } | null, user: { id: string, likes: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } };
+
 export type LikeStatusMutationVariables = Exact<{
   input: LikeInput;
 }>;
@@ -225,6 +231,8 @@ export type UnlikeStatusMutationVariables = Exact<{
 
 
 export type UnlikeStatusMutation = { unlikeStatus: { status: { id: string, likedBy: { totalCount: number | null } | null } | null, user: { id: string, likes: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+
+export type FriendCountsFragment = { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } };
 
 export type BefriendMutationVariables = Exact<{
   input: FriendshipInput;
@@ -359,14 +367,6 @@ export type StatusLikersQueryVariables = Exact<{
 
 export type StatusLikersQuery = { status: { id: string, likedBy: { edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
-export const CommitNoteFragmentDoc = gql`
-    fragment CommitNote on Commit {
-  index
-  term
-  leader
-  replayed
-}
-    ` as unknown as DocumentNode<CommitNoteFragment, unknown>;
 export const PersonLineFragmentDoc = gql`
     fragment PersonLine on User {
   id
@@ -375,6 +375,81 @@ export const PersonLineFragmentDoc = gql`
   properties
 }
     ` as unknown as DocumentNode<PersonLineFragment, unknown>;
+export const StatusCardFragmentDoc = gql`
+    fragment StatusCard on Status {
+  id
+  text
+  properties
+  createdAt
+  author {
+    ...PersonLine
+  }
+  likedBy(first: 1) {
+    totalCount
+  }
+}
+    ` as unknown as DocumentNode<StatusCardFragment, unknown>;
+export const ListedStatusFragmentDoc = gql`
+    fragment ListedStatus on StatusEdge {
+  cursor
+  time
+  node {
+    ...StatusCard
+  }
+}
+    ` as unknown as DocumentNode<ListedStatusFragment, unknown>;
+export const NextPageFragmentDoc = gql`
+    fragment NextPage on PageInfo {
+  hasNextPage
+  endCursor
+}
+    ` as unknown as DocumentNode<NextPageFragment, unknown>;
+export const CommitNoteFragmentDoc = gql`
+    fragment CommitNote on Commit {
+  index
+  term
+  leader
+  replayed
+}
+    ` as unknown as DocumentNode<CommitNoteFragment, unknown>;
+export const LikeCountsFragmentDoc = gql`
+    fragment LikeCounts on LikePayload {
+  status {
+    id
+    likedBy(first: 1) {
+      totalCount
+    }
+  }
+  user {
+    id
+    likes(first: 1) {
+      totalCount
+    }
+  }
+  commit {
+    ...CommitNote
+  }
+}
+    ` as unknown as DocumentNode<LikeCountsFragment, unknown>;
+export const FriendCountsFragmentDoc = gql`
+    fragment FriendCounts on FriendshipPayload {
+  user {
+    id
+    friends(first: 1) {
+      totalCount
+    }
+  }
+  friend {
+    id
+    friends(first: 1) {
+      totalCount
+    }
+  }
+  commit {
+    ...CommitNote
+  }
+}
+    ` as unknown as DocumentNode<FriendCountsFragment, unknown>;
 export const PersonHeadFragmentDoc = gql`
     fragment PersonHead on User {
   ...PersonLine
@@ -402,20 +477,6 @@ export const PersonWithFriendsFragmentDoc = gql`
   }
 }
     ` as unknown as DocumentNode<PersonWithFriendsFragment, unknown>;
-export const StatusCardFragmentDoc = gql`
-    fragment StatusCard on Status {
-  id
-  text
-  properties
-  createdAt
-  author {
-    ...PersonLine
-  }
-  likedBy(first: 1) {
-    totalCount
-  }
-}
-    ` as unknown as DocumentNode<StatusCardFragment, unknown>;
 export const StatusHeadFragmentDoc = gql`
     fragment StatusHead on Status {
   ...StatusCard
@@ -562,87 +623,35 @@ export const FriendshipDocument = gql`
 export const LikeStatusDocument = gql`
     mutation LikeStatus($input: LikeInput!) {
   likeStatus(input: $input) {
-    status {
-      id
-      likedBy(first: 1) {
-        totalCount
-      }
-    }
-    user {
-      id
-      likes(first: 1) {
-        totalCount
-      }
-    }
-    commit {
-      ...CommitNote
-    }
+    ...LikeCounts
   }
 }
-    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<LikeStatusMutation, LikeStatusMutationVariables>;
+    ${LikeCountsFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<LikeStatusMutation, LikeStatusMutationVariables>;
 export const UnlikeStatusDocument = gql`
     mutation UnlikeStatus($input: UnlikeInput!) {
   unlikeStatus(input: $input) {
-    status {
-      id
-      likedBy(first: 1) {
-        totalCount
-      }
-    }
-    user {
-      id
-      likes(first: 1) {
-        totalCount
-      }
-    }
-    commit {
-      ...CommitNote
-    }
+    ...LikeCounts
   }
 }
-    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnlikeStatusMutation, UnlikeStatusMutationVariables>;
+    ${LikeCountsFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnlikeStatusMutation, UnlikeStatusMutationVariables>;
 export const BefriendDocument = gql`
     mutation Befriend($input: FriendshipInput!) {
   befriend(input: $input) {
-    user {
-      id
-      friends(first: 1) {
-        totalCount
-      }
-    }
-    friend {
-      id
-      friends(first: 1) {
-        totalCount
-      }
-    }
-    commit {
-      ...CommitNote
-    }
+    ...FriendCounts
   }
 }
-    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<BefriendMutation, BefriendMutationVariables>;
+    ${FriendCountsFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<BefriendMutation, BefriendMutationVariables>;
 export const UnfriendDocument = gql`
     mutation Unfriend($input: UnfriendInput!) {
   unfriend(input: $input) {
-    user {
-      id
-      friends(first: 1) {
-        totalCount
-      }
-    }
-    friend {
-      id
-      friends(first: 1) {
-        totalCount
-      }
-    }
-    commit {
-      ...CommitNote
-    }
+    ...FriendCounts
   }
 }
-    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnfriendMutation, UnfriendMutationVariables>;
+    ${FriendCountsFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnfriendMutation, UnfriendMutationVariables>;
 export const UpdatePersonDocument = gql`
     mutation UpdatePerson($input: UpdateUserInput!) {
   updateUser(input: $input) {
@@ -714,74 +723,65 @@ export const PersonTimelineDocument = gql`
         }
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
     ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonTimelineQuery, PersonTimelineQueryVariables>;
+${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<PersonTimelineQuery, PersonTimelineQueryVariables>;
 export const PersonLikesDocument = gql`
     query PersonLikes($id: ID!, $first: Int!, $after: String) {
   user(id: $id) {
     id
     likes(first: $first, after: $after) {
       edges {
-        cursor
-        time
-        node {
-          ...StatusCard
-        }
+        ...ListedStatus
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonLikesQuery, PersonLikesQueryVariables>;
+    ${ListedStatusFragmentDoc}
+${StatusCardFragmentDoc}
+${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<PersonLikesQuery, PersonLikesQueryVariables>;
 export const RecentStatusesDocument = gql`
     query RecentStatuses($first: Int!, $after: String) {
   statuses(first: $first, after: $after) {
     edges {
-      cursor
-      time
-      node {
-        ...StatusCard
-      }
+      ...ListedStatus
     }
     pageInfo {
-      hasNextPage
-      endCursor
+      ...NextPage
     }
   }
 }
-    ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<RecentStatusesQuery, RecentStatusesQueryVariables>;
+    ${ListedStatusFragmentDoc}
+${StatusCardFragmentDoc}
+${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<RecentStatusesQuery, RecentStatusesQueryVariables>;
 export const PersonFeedDocument = gql`
     query PersonFeed($id: ID!, $first: Int!, $after: String) {
   user(id: $id) {
     id
     feed(first: $first, after: $after) {
       edges {
-        cursor
-        time
-        node {
-          ...StatusCard
-        }
+        ...ListedStatus
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonFeedQuery, PersonFeedQueryVariables>;
+    ${ListedStatusFragmentDoc}
+${StatusCardFragmentDoc}
+${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<PersonFeedQuery, PersonFeedQueryVariables>;
 export const FeedLiveDocument = gql`
     query FeedLive($id: ID!) @live(throttle: 500) {
   user(id: $id) {
@@ -843,10 +843,10 @@ export const StatusLikersDocument = gql`
         }
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<StatusLikersQuery, StatusLikersQueryVariables>;
+    ${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<StatusLikersQuery, StatusLikersQueryVariables>;

@@ -314,6 +314,12 @@ export type PersonLineFragment = { id: string, handle: string, name: string, pro
 
 export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
 
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+
+export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
+
+export type CommitNoteFragment = { index: string, term: number, leader: string, replayed: boolean };
+
 export type BotConductFragment = { rate: number, seed: number, version: string, mix: Array<{ action: BotAction, weight: number }> };
 
 export type BotQueryVariables = Exact<{ [key: string]: never; }>;
@@ -641,6 +647,29 @@ export const StatusCardFragmentDoc = gql`
   }
 }
     ` as unknown as DocumentNode<StatusCardFragment, unknown>;
+export const ListedStatusFragmentDoc = gql`
+    fragment ListedStatus on StatusEdge {
+  cursor
+  time
+  node {
+    ...StatusCard
+  }
+}
+    ` as unknown as DocumentNode<ListedStatusFragment, unknown>;
+export const NextPageFragmentDoc = gql`
+    fragment NextPage on PageInfo {
+  hasNextPage
+  endCursor
+}
+    ` as unknown as DocumentNode<NextPageFragment, unknown>;
+export const CommitNoteFragmentDoc = gql`
+    fragment CommitNote on Commit {
+  index
+  term
+  leader
+  replayed
+}
+    ` as unknown as DocumentNode<CommitNoteFragment, unknown>;
 export const BotConductFragmentDoc = gql`
     fragment BotConduct on BotSettings {
   rate
@@ -846,12 +875,12 @@ export const FoundPeopleDocument = gql`
       }
     }
     pageInfo {
-      hasNextPage
-      endCursor
+      ...NextPage
     }
   }
 }
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<FoundPeopleQuery, FoundPeopleQueryVariables>;
+    ${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<FoundPeopleQuery, FoundPeopleQueryVariables>;
 export const FoundFriendsDocument = gql`
     query FoundFriends($text: String!, $id: ID!, $first: Int!, $after: String) {
   searchUsers(
@@ -867,12 +896,12 @@ export const FoundFriendsDocument = gql`
       }
     }
     pageInfo {
-      hasNextPage
-      endCursor
+      ...NextPage
     }
   }
 }
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<FoundFriendsQuery, FoundFriendsQueryVariables>;
+    ${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<FoundFriendsQuery, FoundFriendsQueryVariables>;
 export const FoundStatusesDocument = gql`
     query FoundStatuses($text: String!, $first: Int!, $after: String) {
   searchStatuses(text: $text, first: $first, after: $after) {
@@ -883,25 +912,22 @@ export const FoundStatusesDocument = gql`
       }
     }
     pageInfo {
-      hasNextPage
-      endCursor
+      ...NextPage
     }
   }
 }
     ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<FoundStatusesQuery, FoundStatusesQueryVariables>;
+${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<FoundStatusesQuery, FoundStatusesQueryVariables>;
 export const ChangeEdgesDocument = gql`
     mutation ChangeEdges($input: BatchInput!) {
   batch(input: $input) {
     commit {
-      index
-      term
-      leader
-      replayed
+      ...CommitNote
     }
   }
 }
-    ` as unknown as DocumentNode<ChangeEdgesMutation, ChangeEdgesMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<ChangeEdgesMutation, ChangeEdgesMutationVariables>;
 export const FriendRequestsDocument = gql`
     query FriendRequests($id: ID!) @live(throttle: 1000) {
   associations(from: $id, type: "askedby", first: 10) {
@@ -929,13 +955,13 @@ export const PersonFriendsDocument = gql`
         }
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonFriendsQuery, PersonFriendsQueryVariables>;
+    ${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<PersonFriendsQuery, PersonFriendsQueryVariables>;
 export const MutualFriendsDocument = gql`
     query MutualFriends($id: ID!, $with: ID!, $first: Int!) {
   user(id: $id) {
@@ -949,13 +975,13 @@ export const MutualFriendsDocument = gql`
         }
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<MutualFriendsQuery, MutualFriendsQueryVariables>;
+    ${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<MutualFriendsQuery, MutualFriendsQueryVariables>;
 export const EgoMapDocument = gql`
     query EgoMap($id: ID!, $first: Int!, $reach: Int!) {
   user(id: $id) {
@@ -1042,13 +1068,12 @@ export const OwnFriendsDocument = gql`
         handle
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ` as unknown as DocumentNode<OwnFriendsQuery, OwnFriendsQueryVariables>;
+    ${NextPageFragmentDoc}` as unknown as DocumentNode<OwnFriendsQuery, OwnFriendsQueryVariables>;
 export const OwnStatusesDocument = gql`
     query OwnStatuses($id: ID!, $after: String) {
   user(id: $id) {
@@ -1058,13 +1083,12 @@ export const OwnStatusesDocument = gql`
         createdAt
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ` as unknown as DocumentNode<OwnStatusesQuery, OwnStatusesQueryVariables>;
+    ${NextPageFragmentDoc}` as unknown as DocumentNode<OwnStatusesQuery, OwnStatusesQueryVariables>;
 export const OwnLikesDocument = gql`
     query OwnLikes($id: ID!, $after: String) {
   user(id: $id) {
@@ -1076,13 +1100,12 @@ export const OwnLikesDocument = gql`
         }
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ` as unknown as DocumentNode<OwnLikesQuery, OwnLikesQueryVariables>;
+    ${NextPageFragmentDoc}` as unknown as DocumentNode<OwnLikesQuery, OwnLikesQueryVariables>;
 export const FriendPathDocument = gql`
     query FriendPath($from: ID!, $to: ID!, $maxLength: Int!) {
   friendPath(from: $from, to: $to, maxLength: $maxLength) {
@@ -1107,15 +1130,13 @@ export const PostStatusDocument = gql`
       ...StatusCard
     }
     commit {
-      index
-      term
-      leader
-      replayed
+      ...CommitNote
     }
   }
 }
     ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<PostStatusMutation, PostStatusMutationVariables>;
+${PersonLineFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<PostStatusMutation, PostStatusMutationVariables>;
 export const CreatePersonDocument = gql`
     mutation CreatePerson($input: CreateUserInput!) {
   createUser(input: $input) {
@@ -1123,40 +1144,32 @@ export const CreatePersonDocument = gql`
       ...PersonLine
     }
     commit {
-      index
-      term
-      leader
-      replayed
+      ...CommitNote
     }
   }
 }
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<CreatePersonMutation, CreatePersonMutationVariables>;
+    ${PersonLineFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<CreatePersonMutation, CreatePersonMutationVariables>;
 export const DeleteStatusDocument = gql`
     mutation DeleteStatus($input: DeleteInput!) {
   deleteStatus(input: $input) {
     deletedId
     commit {
-      index
-      term
-      leader
-      replayed
+      ...CommitNote
     }
   }
 }
-    ` as unknown as DocumentNode<DeleteStatusMutation, DeleteStatusMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<DeleteStatusMutation, DeleteStatusMutationVariables>;
 export const DeletePersonDocument = gql`
     mutation DeletePerson($input: DeleteInput!) {
   deleteUser(input: $input) {
     deletedId
     commit {
-      index
-      term
-      leader
-      replayed
+      ...CommitNote
     }
   }
 }
-    ` as unknown as DocumentNode<DeletePersonMutation, DeletePersonMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<DeletePersonMutation, DeletePersonMutationVariables>;
 export const SomePeopleDocument = gql`
     query SomePeople($count: Int!) {
   randomUsers(count: $count) {
@@ -1178,21 +1191,18 @@ export const RepliesDocument = gql`
     id
     replies(first: $first, after: $after) {
       edges {
-        cursor
-        time
-        node {
-          ...StatusCard
-        }
+        ...ListedStatus
       }
       pageInfo {
-        hasNextPage
-        endCursor
+        ...NextPage
       }
     }
   }
 }
-    ${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<RepliesQuery, RepliesQueryVariables>;
+    ${ListedStatusFragmentDoc}
+${StatusCardFragmentDoc}
+${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<RepliesQuery, RepliesQueryVariables>;
 export const ReplyNotificationsDocument = gql`
     query ReplyNotifications($id: ID!) @live(throttle: 1000) {
   user(id: $id) {
@@ -1275,11 +1285,8 @@ export const ChangeEntitiesDocument = gql`
   batch(input: $input) {
     ids
     commit {
-      index
-      term
-      leader
-      replayed
+      ...CommitNote
     }
   }
 }
-    ` as unknown as DocumentNode<ChangeEntitiesMutation, ChangeEntitiesMutationVariables>;
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<ChangeEntitiesMutation, ChangeEntitiesMutationVariables>;
