@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { programFolder } from '#server/config/program-folder.ts';
@@ -17,9 +17,9 @@ const waitMsMax = 120_000;
 
 /** Builds the part if its sources changed since the last time. Of several processes, one builds and the others wait for it. */
 export async function buildIfStale(part: Part): Promise<void> {
-  const stamp = join(programFolder, part.output, '.built-from');
+  const hashFile = join(programFolder, part.output, '.built-from');
   const hash = hashOf(part);
-  const isFresh = (): boolean => readIfThere(stamp) === hash;
+  const isFresh = (): boolean => existsSync(hashFile) && readFileSync(hashFile, 'utf8') === hash;
   if (isFresh()) return;
   // Not with `using`: this file runs as it is written, also on Node 22.
   const locked = lock(join(programFolder, '.cache', `build-${part.name}.lock`));
@@ -27,7 +27,7 @@ export async function buildIfStale(part: Part): Promise<void> {
     if (isFresh()) return;
     process.stderr.write(`Building the ${part.name}, since its sources changed.\n`);
     await part.build();
-    writeFileSync(stamp, hash);
+    writeFileSync(hashFile, hash);
   } finally {
     locked.close();
   }
@@ -55,12 +55,4 @@ function hashOf({ sources, output }: Part): string {
       .update(readFileSync(join(programFolder, file)))
       .update('\0');
   return hash.digest('hex');
-}
-
-function readIfThere(file: string): string | null {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return null;
-  }
 }

@@ -84,16 +84,7 @@ const publicFiles = [
   'server/embedded/start.ts',
   ...['client', 'connection', 'graph-client', 'operations', 'react'].map((name) => `server/client/${name}.ts`),
 ];
-const options = [
-  '--declaration',
-  '--emitDeclarationOnly',
-  '--target',
-  'es2024',
-  '--module',
-  'nodenext',
-  '--types',
-  'node',
-];
+const options = '--declaration --emitDeclarationOnly --target es2024 --module nodenext --types node'.split(' ');
 
 /** Writes the type declarations of the package's exports, all into one folder. */
 export async function buildTypes(): Promise<void> {

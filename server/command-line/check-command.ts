@@ -1,16 +1,17 @@
-import { join, relative, resolve } from 'node:path';
+import { relative } from 'node:path';
+import { readSettings } from '#server/config/config-source.ts';
 import { builtInName } from '#server/declarations/later-files.ts';
 import { schemaText, unusedTypes } from '#server/declarations/read-schema.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import { locationOf } from '#server/declarations/type-nodes.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { leftOutOf, ownSchemaOf } from '#server/config/own-schema.ts';
-import { readDatabaseUrl, serviceUrlFor, sqliteUrlOf } from '#server/config/service-url.ts';
+import { readDatabaseUrl, defaultDatabase } from '#server/config/service-url.ts';
 import { compareSchema } from '#server/node/comparison/compare-schema.ts';
 import { describeFinding } from '#server/node/comparison/schema-finding.ts';
-import { describeRules } from '#server/node/describe-rules.ts';
+import { describeRules } from './describe-rules.ts';
 import { openAppFunctions, writeFunctionTypes } from '#server/node/node-functions.ts';
-import { readNodeSchema } from '#server/node/node-schema.ts';
+import { readNodeSchema, type NodeSchema } from '#server/node/node-schema.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { withDatabase, type StoredGraph } from '#server/node/comparison/stored-graph.ts';
 import { writtenSchemaHeader } from './written-schema.ts';
@@ -53,16 +54,13 @@ export async function checkCommand(
   const errors = findings
     .filter(({ code }) => code === 'RENAME_REFUSED')
     .map(({ subject, message, advice }) => {
-      const place = renames.find((rename) => rename.path === subject)?.location ?? 'schema';
-      return `${place}: ${subject}: ${message}\n  → ${advice}`;
+      const location = renames.find((rename) => rename.path === subject)?.location ?? 'schema';
+      return `${location}: ${subject}: ${message}\n  → ${advice}`;
     });
   const usable = errors.length === 0;
   if (json) return { text: JSON.stringify({ usable, errors, findings }), usable };
-  if (!usable)
-    return {
-      text: [...errors, 'The schema contradicts what is stored: do not start nodes with it.'].join('\n'),
-      usable,
-    };
+  const refusal = 'The schema contradicts what is stored: do not start nodes with it.';
+  if (!usable) return { text: [...errors, refusal].join('\n'), usable };
   const name = schema.path === null ? 'The built-in schema' : relative(schema.workingFolder, schema.path);
   const types = [...declarations.entities.values()].map(({ type, renamed = type }) => renamed).join(', ');
   const own = new Set(
@@ -90,21 +88,16 @@ export async function checkCommand(
 
 /** The URL as the nodes of that folder read it. */
 function databaseIn(data: string): string {
-  const database = databaseOf(data) ?? sqliteUrlOf(join(resolve(data), 'graph.db'));
-  return serviceUrlFor({ flags: { database }, env: process.env }, readDatabaseUrl) ?? database;
+  const database = databaseOf(data) ?? defaultDatabase(data);
+  return readSettings({ flags: { database }, env: process.env }, readDatabaseUrl) ?? database;
 }
 
 /** Checks the functions of the app, too. */
-async function readOrErrors(
-  schema: OwnSchema,
-): Promise<ReturnType<typeof readNodeSchema> | { readonly errors: readonly string[] }> {
+async function readOrErrors(schema: OwnSchema): Promise<NodeSchema | { readonly errors: readonly string[] }> {
   try {
     const read = readNodeSchema(schema);
-    const functions = await openAppFunctions(
-      schema,
-      read,
-      createLogger({ level: 'silent', node: 'check', cluster: '' }),
-    );
+    const log = createLogger({ level: 'silent', node: 'check', cluster: '' });
+    const functions = await openAppFunctions(schema, read, log);
     await functions?.close();
     return read;
   } catch (error) {

@@ -10,7 +10,7 @@ const usualUrls = ['http://127.0.0.1:4000', 'http://127.0.0.1:4001', 'http://127
 /** The options that the action of such a command gets. */
 export interface ClusterFlags {
   readonly data: string;
-  readonly url: readonly string[];
+  readonly urls: readonly string[];
   readonly json: boolean;
 }
 
@@ -28,7 +28,7 @@ export function withCluster(command: Command, { isAboutFolder = false } = {}): C
       const { data, url } = command.opts<{ readonly data: string; readonly url?: readonly string[] }>();
       const isNamed = command.getOptionValueSource('data') === 'cli';
       const urls = url ?? (isAboutFolder ? (urlsOf(data) ?? usualUrls) : isNamed ? urlsOfNamed(data) : usualUrls);
-      command.setOptionValue('url', urls);
+      command.setOptionValue('urls', urls);
       await operateAt(data, urls);
     });
 }

@@ -14,6 +14,7 @@ const node = {
   plugged: true,
   repairing: false,
   reachable: true,
+  problems: [],
   lastHeardAt: now.toISOString(),
   uptimeSeconds: 90,
   version: '0.2.0',

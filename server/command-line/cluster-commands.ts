@@ -1,6 +1,7 @@
 import type { CacheStats, Cluster, ClusterNode, Database } from '#schema/generated/server.ts';
 import { styleText } from 'node:util';
-import { connect, GraphError, type AnyVariables } from '#server/client/client.ts';
+import { connect, type AnyVariables } from '#server/client/client.ts';
+import { textTable } from './text-table.ts';
 
 /** Operator commands are not retried: the operator sees the answer and decides. */
 const usualTimeoutMs = 10_000;
@@ -14,10 +15,7 @@ export interface ClusterTarget {
 const membersTimeoutMs = 45_000;
 
 export async function status({ urls, json }: ClusterTarget): Promise<string> {
-  const data = await ask(urls, statusQuery({ problems: true }), {}).catch((error: unknown) => {
-    if (!(error instanceof GraphError && error.code === 'BAD_INPUT')) throw error;
-    return ask(urls, statusQuery({ problems: false }), {});
-  });
+  const data = await ask(urls, statusQuery, {});
   const cluster = data['cluster'] as ClusterStatus;
   return json ? JSON.stringify(cluster) : statusTable(cluster, new Date());
 }
@@ -104,8 +102,7 @@ interface NodeStatus extends Pick<ClusterNode, PlainFields> {
   readonly commitIndex: string;
   readonly appliedIndex: string;
   readonly lastHeardAt: string | null;
-  /** Absent in the answers of older versions. */
-  readonly problems?: readonly string[];
+  readonly problems: readonly string[];
   readonly cache: Pick<CacheStats, 'hitRate' | 'entries'>;
 }
 
@@ -116,42 +113,26 @@ export interface ClusterStatus extends Pick<Cluster, 'id' | 'term' | 'hasQuorum'
   readonly database: Omit<Database, 'materializedIndex'> & { readonly materializedIndex: string };
 }
 
-/** The query of `status`. Nodes of version 0.1 do not know `problems`. */
-function statusQuery({ problems }: { readonly problems: boolean }): string {
-  return `{ cluster { id term leader { id } hasQuorum commitIndex
+const statusQuery = `{ cluster { id term leader { id } hasQuorum commitIndex
   nodes { id publicUrl role voter term commitIndex appliedIndex plugged repairing reachable lastHeardAt uptimeSeconds version
-    ${problems ? 'problems' : ''} cache { hitRate entries } }
+    problems cache { hitRate entries } }
   database { kind available materializedIndex behind } commits { mutationsPerSecond p50Ms p99Ms } } }`;
-}
 
 const titles = ['node', 'does', 'applied', 'cached', 'hits', 'up', 'version', 'address', ''];
 const rightAligned: ReadonlySet<string> = new Set(['applied', 'cached', 'hits', 'up']);
-type Tone = Parameters<typeof styleText>[0];
 
 /** Formats the status for people: problems stand out. `styleText` omits colours if the output is not a terminal. */
 export function statusTable(cluster: ClusterStatus, now: Date): string {
-  const rows = cluster.nodes.map((node) => ({
-    cells: cellsOf(node, cluster),
-    trouble: troubleOf(node, now),
-    leads: node.id === cluster.leader?.id,
-  }));
-  const lines = [titles, ...rows.map(({ cells, trouble }) => [...cells, trouble])];
-  const widths = titles.map((_, column) => Math.max(...lines.map((line) => line[column]?.length ?? 0)));
-  const text = (line: readonly string[]): string =>
-    line
-      .map((cell, column) =>
-        rightAligned.has(titles[column] ?? '') ? cell.padStart(widths[column] ?? 0) : cell.padEnd(widths[column] ?? 0),
-      )
-      .join('  ')
-      .trimEnd();
+  const rows = cluster.nodes.map((node) => [...cellsOf(node, cluster), troubleOf(node, now)]);
+  const [head = '', ...lines] = textTable([titles, ...rows], (column) => rightAligned.has(titles[column] ?? ''));
   return [
     ...headOf(cluster),
     '',
-    styleText('dim', text(titles)),
-    ...rows.map(({ cells, trouble, leads }) => {
-      const tone: Tone | null = trouble !== '' ? 'red' : leads ? 'bold' : null;
-      const line = text([...cells, trouble]);
-      return tone === null ? line : styleText(tone, line);
+    styleText('dim', head),
+    ...cluster.nodes.map((node, row) => {
+      const line = lines[row] ?? '';
+      if (troubleOf(node, now) !== '') return styleText('red', line);
+      return node.id === cluster.leader?.id ? styleText('bold', line) : line;
     }),
     '',
     footOf(cluster),
@@ -161,7 +142,7 @@ export function statusTable(cluster: ClusterStatus, now: Date): string {
 
 function problemsOf({ nodes }: ClusterStatus): readonly string[] {
   const found = new Map<string, string[]>();
-  for (const { id, problems = [], reachable } of nodes)
+  for (const { id, problems, reachable } of nodes)
     for (const text of reachable ? problems : []) found.set(text, [...(found.get(text) ?? []), id]);
   return [...found].map(([text, ids]) => styleText('red', `${ids.join(', ')}: ${text}`));
 }

@@ -1,10 +1,11 @@
-import { readRedisUrl, serviceUrlFor, redisUrlProblem } from '#server/config/service-url.ts';
-import { numberSettings, ConfigError, type SettingName } from '#server/config/config.ts';
+import { readSettings } from '#server/config/config-source.ts';
+import { readRedisUrl } from '#server/config/service-url.ts';
+import { numberSettings, ConfigError } from '#server/config/config.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { SharedConfig } from '../config/config-source.ts';
 import { readConfig } from '../config/read-config.ts';
 import { connectRedis } from '../config/redis-connection.ts';
-import { readShared, SharedKeys } from '../config/member-directory.ts';
+import { readShared, sharedKeys } from '../config/member-directory.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
 export interface ConfigCommand {
@@ -15,7 +16,7 @@ export interface ConfigCommand {
 
 /** Makes the changes, and returns what to print about the shared settings in Redis. Rejects with ConfigError or UsageError. */
 export async function configCommand(changes: readonly string[], options: ConfigCommand): Promise<string> {
-  const redisUrl = serviceUrlFor({ flags: { redis: options.redis }, env: process.env }, readRedisUrl);
+  const redisUrl = readSettings({ flags: { redis: options.redis }, env: process.env }, readRedisUrl);
   if (redisUrl === null)
     throw new UsageError('The nodes share settings in Redis: give its URL with --redis or REDIS_URL.');
   const clusterName = options.cluster ?? (process.env['INSTAFACE_CLUSTER']?.trim() || 'instaface');
@@ -60,12 +61,10 @@ export interface SharedSettingsOptions {
  */
 export async function shareSettings(options: SharedSettingsOptions): Promise<SharedSettings> {
   const { redisUrl, clusterName, log, changes } = options;
-  const wrong = redisUrlProblem(redisUrl);
-  if (wrong !== null) throw new ConfigError('BAD_CONFIG', [`--redis (REDIS_URL) cannot be used: ${wrong}`]);
   const pairs = readChanges(changes);
   const redis = await connectRedis({ url: redisUrl, log, patienceMs: 2_000 });
   try {
-    const keys = new SharedKeys(clusterName);
+    const keys = sharedKeys(clusterName);
     if (pairs.length > 0) {
       checkAsNode(await readShared(redis, keys), pairs);
       const transaction = redis.multi();
@@ -85,28 +84,16 @@ export async function shareSettings(options: SharedSettingsOptions): Promise<Sha
 
 /** Checks the settings as a node does at its next start. An invalid value, or combination, would keep every node from starting. */
 function checkAsNode(shared: SharedConfig, pairs: ReturnType<typeof readChanges>): void {
-  const settings = new Map(shared.settings);
-  for (const [name, value] of pairs) {
-    if (value === '') settings.delete(name);
-    else settings.set(name, value);
-  }
+  const settings = new Map([...shared.settings, ...pairs]);
+  for (const [name] of pairs) if (settings.get(name) === '') settings.delete(name);
   readConfig({ flags: { id: 'n1' }, env: {}, shared: { members: null, addresses: new Map(), settings } });
 }
 
-function readChanges(changes: readonly string[]): readonly (readonly [SettingName, string])[] {
-  const problems: string[] = [];
-  const pairs = changes.flatMap((change): (readonly [SettingName, string])[] => {
-    const [given = '', ...rest] = change.split('=');
-    const name = (Object.keys(numberSettings) as SettingName[]).find((each) => each === given);
-    const value = rest.join('=').trim();
-    if (name === undefined || rest.length === 0) {
-      problems.push(
-        `${change} is not a setting; allowed: name=value, the name one of ${Object.keys(numberSettings).join(', ')}`,
-      );
-      return [];
-    }
-    return [[name, value]];
-  });
+function readChanges(changes: readonly string[]): readonly (readonly [name: string, value: string])[] {
+  const names = Object.keys(numberSettings);
+  const problems = changes
+    .filter((change) => !names.some((name) => change.startsWith(`${name}=`)))
+    .map((change) => `${change} is not a setting; allowed: name=value, the name one of ${names.join(', ')}`);
   if (problems.length > 0) throw new ConfigError('BAD_CONFIG', problems);
-  return pairs;
+  return changes.map((change) => change.split('=')).map(([name = '', ...rest]) => [name, rest.join('=').trim()]);
 }

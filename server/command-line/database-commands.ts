@@ -1,10 +1,11 @@
 import { rmSync, statSync, writeFileSync, readdirSync, readFileSync, existsSync, mkdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { GraphError } from '#server/client/client.ts';
+import { readSettings } from '#server/config/config-source.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
 import { recover, RecoverError, type RecoverPlan } from '#server/node/recover.ts';
-import { readDatabaseUrl, serviceUrlFor, sqliteUrlOf, withoutPassword } from '#server/config/service-url.ts';
+import { readDatabaseUrl, withoutPassword, defaultDatabase } from '#server/config/service-url.ts';
 import { databaseOf, forgetRemoved } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { healthAt } from '#server/client/node-health.ts';
@@ -17,7 +18,7 @@ import { asFile } from '#server/files/transfer/import-source.ts';
 interface DatabaseCommand {
   /** See `databaseUrlFor`. */
   readonly data: string;
-  readonly database: string | null;
+  readonly database?: string | undefined;
   /** Where nodes of the cluster may answer. */
   readonly urls: readonly string[];
 }
@@ -28,7 +29,7 @@ interface BackupCommand extends DatabaseCommand {
   readonly overwrite: boolean;
 }
 
-const patienceMs = 30_000;
+const timeoutMs = 30_000;
 
 /** Backs up a database while nodes write to it. The file gets its name only when it is whole, so an older one stays until then. */
 export async function backupCommand({ file, urls, overwrite, ...of }: BackupCommand) {
@@ -81,9 +82,9 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
 async function untilDatabaseHoldsAll(urls: readonly string[]): Promise<string | null> {
   if (urls.length === 0) return 'no node of the cluster answered (--url)';
   try {
-    const reader = new ExportReader(urls, patienceMs);
+    const reader = new ExportReader(urls, timeoutMs);
     await reader.begin();
-    await untilMaterialized(reader.client, reader.index, patienceMs);
+    await untilMaterialized(reader.client, reader.index, timeoutMs);
     return null;
   } catch (error) {
     // Without a majority, or while the database is behind, a backup is needed most.
@@ -109,13 +110,8 @@ interface RestoreCommand extends ReplacingCommand {
 }
 
 /** Returns null if it was not confirmed, and nothing was changed. */
-export async function restoreCommand({
-  file,
-  urls,
-  yes,
-  ignoreSessions = false,
-  ...of
-}: RestoreCommand): Promise<RestorePlan | null> {
+export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | null> {
+  const { file, urls, yes, ignoreSessions = false } = of;
   const databaseUrl = databaseUrlFor(of);
   const { path, remove } = await asFile(file);
   try {
@@ -132,7 +128,7 @@ export async function restoreCommand({
         if (!process.stdin.isTTY)
           throw new UsageError(`${describeReplaced(plan, databaseUrl)} To confirm that it may be lost, add --yes.`);
         process.stderr.write(`${describeReplaced(plan, databaseUrl)} It will be lost.\n`);
-        return confirmByTyping('restore', { input: process.stdin, output: process.stderr });
+        return confirmByTyping('restore');
       },
     });
     if (restored !== null && of.isDataNamed === true) noteRestored(of);
@@ -147,7 +143,7 @@ const restoredFile = 'restored-database';
 
 function noteRestored({ data, database }: Pick<DatabaseCommand, 'data' | 'database'>): void {
   const file = join(data, restoredFile);
-  if (database === null) return rmSync(file, { force: true });
+  if (database === undefined) return rmSync(file, { force: true });
   mkdirSync(data, { recursive: true, mode: 0o700 });
   writeFileSync(file, `${withoutPassword(database)}\n`);
 }
@@ -160,7 +156,7 @@ function restoredFor(data: string): string | null {
 /** Whoever makes a copy of a cluster often has DATABASE_URL set to the original, which must not be given to the copy. */
 function refuseOtherThanRestored({ data, database }: DatabaseCommand, databaseUrl: string): void {
   const [restored, meant] = [restoredFor(data), withoutPassword(databaseUrl)];
-  if (database !== null || restored === null || restored === meant) return;
+  if (database !== undefined || restored === null || restored === meant) return;
   throw new UsageError(
     `The backup for ${data} was restored into ${restored}, but this would take ${meant}: name the database with --database. Nothing was changed.`,
   );
@@ -173,8 +169,8 @@ function describeReplaced({ backup, replaced }: RestorePlan, databaseUrl: string
 }
 
 interface RecoverCommand extends ReplacingCommand {
-  /** Null: the nodes whose folders are there, otherwise n1, n2 and n3. */
-  readonly members: readonly string[] | null;
+  /** Default: the nodes whose folders are there, otherwise n1, n2 and n3. */
+  readonly members?: readonly string[];
   readonly json: boolean;
 }
 
@@ -196,7 +192,7 @@ export async function recoverCommand(command: RecoverCommand): Promise<string> {
       if (!isCopy) await refuseRunning(urls, found.oldCluster);
       process.stderr.write(describeLoss(found, databaseUrl));
       if (command.yes) return true;
-      return confirmByTyping('recover', { input: process.stdin, output: process.stderr });
+      return confirmByTyping('recover');
     },
   });
   if (plan === null) return 'Nothing was changed.';
@@ -222,10 +218,10 @@ Make sure that no node of the old cluster runs, and that none of their logs is l
 }
 
 function describeNext({ newCluster, startIndex, folders }: RecoverPlan): string {
-  const places = [...folders].map(([id, folder]) => `  ${id}  ${folder}`);
+  const lines = [...folders].map(([id, folder]) => `  ${id}  ${folder}`);
   return [
     `The database belongs to the new cluster ${newCluster}, whose log begins after ${startIndex}. Its nodes have their folders:`,
-    ...places,
+    ...lines,
     'Start them; one of another machine needs its folder there first.',
     'They do the jobs of your functions that the database holds. Start a copy of a cluster with --no-jobs.',
   ].join('\n');
@@ -236,18 +232,18 @@ const healthMsMax = 3_000;
 /** The given database, else that of the cluster of `up` in the data folder, else DATABASE_URL, else the usual file in that folder. */
 function databaseUrlFor({ data, database }: Pick<DatabaseCommand, 'data' | 'database'>): string {
   const flags = { database: database ?? databaseOf(data) ?? '' };
-  return serviceUrlFor({ flags, env: process.env }, readDatabaseUrl) ?? sqliteUrlOf(join(resolve(data), 'graph.db'));
+  return readSettings({ flags, env: process.env }, readDatabaseUrl) ?? defaultDatabase(data);
 }
 
 /** Throws if a node of the cluster still answers. It may run although its log was removed from the disk. */
-export async function refuseRunning(urls: readonly string[], cluster: string): Promise<void> {
+async function refuseRunning(urls: readonly string[], cluster: string): Promise<void> {
   const [url] = await nodesAt(urls, cluster);
   if (url === undefined) return;
   throw new RecoverError('CLUSTER_RUNS', `${url} is a running node of cluster ${cluster}: stop all of its nodes first`);
 }
 
 /** Those of the URLs at which a node of the cluster answers. `cluster` null: of any cluster. */
-export async function nodesAt(urls: readonly string[], cluster: string | null): Promise<readonly string[]> {
+async function nodesAt(urls: readonly string[], cluster: string | null): Promise<readonly string[]> {
   const clusters = await Promise.all(urls.map(async (url) => (await healthAt(url, healthMsMax))?.['cluster']));
   return urls.filter((_, nth) => (cluster === null ? clusters[nth] !== undefined : clusters[nth] === cluster));
 }
@@ -258,7 +254,10 @@ export interface Console {
 }
 
 /** Asks the user to confirm something with a word. Any other answer means no, and so do Ctrl-C and Ctrl-D. */
-export function confirmByTyping(word: string, { input, output }: Console): Promise<boolean> {
+export function confirmByTyping(
+  word: string,
+  { input, output }: Console = { input: process.stdin, output: process.stderr },
+): Promise<boolean> {
   const questions = createInterface({ input, output });
   return new Promise((resolve) => {
     const onEnd = (): void => {

@@ -1,10 +1,9 @@
 /** Checks for common mistakes before a node is started. Takes the flags and the environment of that node, and changes nothing. */
-import { createServer } from 'node:net';
 import { existsSync, accessSync, constants } from 'node:fs';
 import { mkdtemp, open, rm, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { randomBytes } from 'node:crypto';
-import { isWildcard, writeAddress } from '#server/config/address.ts';
+import { isWildcard, writeAddress, listenError } from '#server/config/address.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { ConfigError, type Config, type PeerAddress } from '#server/config/config.ts';
 import { unknownVariables, type ConfigInput } from '#server/config/config-source.ts';
@@ -66,10 +65,10 @@ async function checkPort(
   of: { readonly name: string; readonly flag: string; readonly nodeRuns: boolean },
 ): Promise<Finding> {
   const subject = `${of.name} ${writeAddress(address)}`;
-  const code = await listenBriefly(address);
+  const code = await listenError(address);
   if (code === null) return fine('PORT', subject, 'free');
   if (code === 'EADDRINUSE' && of.nodeRuns) return fine('PORT', subject, 'in use by this node, which is running');
-  const remedies: Readonly<Record<string, Parameters<typeof problem>[2]>> = {
+  const remedies: Readonly<Record<string, Advised>> = {
     EADDRINUSE: {
       message: 'another process listens there',
       advice: `stop it (\`ss -ltnp 'sport = :${address.port}'\` names it), or give another ${of.flag}`,
@@ -90,24 +89,15 @@ async function checkPort(
 async function answersAs(nodeId: string, { host, port }: PeerAddress): Promise<boolean> {
   const loopback = host === '::' ? '::1' : '127.0.0.1';
   const dialled = isWildcard(host) ? loopback : host;
-  try {
-    const url = `http://${writeAddress({ host: dialled, port })}/health/live`;
-    const response = await fetch(url, { signal: AbortSignal.timeout(answerMsMax) });
-    const body: unknown = await response.json();
-    return typeof body === 'object' && body !== null && 'node' in body && body.node === nodeId;
-  } catch {
-    // Nothing answers there, or another program does.
-    return false;
-  }
+  return (await liveAt(`http://${writeAddress({ host: dialled, port })}`))?.node === nodeId;
 }
 
-/** Listens for a moment. Returns the error code of the system; null if it worked. */
-function listenBriefly({ host, port }: PeerAddress): Promise<string | null> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
-    server.listen({ host, port }, () => server.close(() => resolve(null)));
-  });
+/** The time and the name in an answer of `/health/live`. Null: nothing answers there. */
+async function liveAt(url: string): Promise<{ readonly date: string | null; readonly node: unknown } | null> {
+  const response = await fetch(`${url}/health/live`, { signal: AbortSignal.timeout(answerMsMax) }).catch(() => null);
+  // Another program may answer, with any body.
+  const body: unknown = await response?.json().catch(() => null);
+  return response && { date: response.headers.get('date'), node: Reflect.get(Object(body), 'node') };
 }
 
 /**
@@ -117,8 +107,8 @@ function listenBriefly({ host, port }: PeerAddress): Promise<string | null> {
 async function checkClock(id: string, publicUrl: string): Promise<Finding> {
   const subject = `${id} at ${publicUrl}`;
   const sentMs = Date.now();
-  const there = await timeAt(publicUrl);
-  if (there === null)
+  const there = Date.parse((await liveAt(publicUrl))?.date ?? '');
+  if (Number.isNaN(there))
     return warning('CLOCK', subject, {
       message: 'it does not answer, so its clock cannot be checked',
       advice: 'start it, or correct its address (--public-urls)',
@@ -133,17 +123,6 @@ async function checkClock(id: string, publicUrl: string): Promise<Finding> {
     message: `its clock is ${Math.round(offMs / 1_000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock of this machine`,
     advice: 'one of them is wrong: synchronise both by NTP (`timedatectl set-ntp true`, or chrony)',
   });
-}
-
-async function timeAt(publicUrl: string): Promise<number | null> {
-  try {
-    const response = await fetch(`${publicUrl}/health/live`, { signal: AbortSignal.timeout(answerMsMax) });
-    await response.body?.cancel();
-    const time = Date.parse(response.headers.get('date') ?? '');
-    return Number.isNaN(time) ? null : time;
-  } catch {
-    return null;
-  }
 }
 
 const marks = { ok: 'ok      ', warning: 'warning ', problem: 'PROBLEM ' } as const;
@@ -176,7 +155,7 @@ const gibibyte = 1024 ** 3;
 const syncs = 20;
 /** Every mutation waits for one append of the leader and one of a follower. */
 const slowMsP50 = 10;
-/** A voter that hears nothing from the leader for a few heartbeats begins an election. */
+/** A voter that receives nothing from the leader for a few heartbeats begins an election. */
 const slowMsMax = 200;
 
 /** Checks the disk with a small temporary file in the data folder, or in the nearest parent folder that exists. */
@@ -187,7 +166,7 @@ export async function checkDisk(
 ): Promise<readonly Finding[]> {
   const folder = nearestExisting(dataFolder);
   try {
-    return judgeDisk(dataFolder, neededBytes, await measure(folder));
+    return diskFindings(dataFolder, neededBytes, await measure(folder));
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? String(error.code) : String(error);
     return [
@@ -203,11 +182,11 @@ export async function checkDisk(
 }
 
 /** `neededBytes`: the space that the retained log may take. */
-function judgeDisk(folder: string, neededBytes: number, facts: DiskFacts): readonly Finding[] {
+function diskFindings(folder: string, neededBytes: number, facts: DiskFacts): readonly Finding[] {
   const { freeBytes, totalBytes, syncMsP50, syncMsMax } = facts;
-  const room = `${(freeBytes / gibibyte).toFixed(1)} of ${(totalBytes / gibibyte).toFixed(1)} GiB free`;
+  const space = `${(freeBytes / gibibyte).toFixed(1)} of ${(totalBytes / gibibyte).toFixed(1)} GiB free`;
   const needed = `the log may take ${(neededBytes / gibibyte).toFixed(1)} GiB`;
-  const full = { message: `${room}; ${needed}`, advice: 'free space, or put --data on a larger disk' };
+  const full = { message: `${space}; ${needed}`, advice: 'free space, or put --data on a larger disk' };
   const pace = `an append with fdatasync takes ${syncMsP50.toFixed(2)} ms, at most ${syncMsMax.toFixed(1)} ms of ${syncs}`;
   const isSlow = syncMsP50 > slowMsP50 || syncMsMax > slowMsMax;
   return [
@@ -215,7 +194,7 @@ function judgeDisk(folder: string, neededBytes: number, facts: DiskFacts): reado
       ? problem('DISK_SPACE', folder, full)
       : freeBytes < 2 * neededBytes || freeBytes < totalBytes * 0.05
         ? warning('DISK_SPACE', folder, full)
-        : fine('DISK_SPACE', folder, room),
+        : fine('DISK_SPACE', folder, space),
     isSlow
       ? warning('DISK_SPEED', folder, {
           message: pace,
@@ -227,9 +206,9 @@ function judgeDisk(folder: string, neededBytes: number, facts: DiskFacts): reado
 
 async function measureDisk(folder: string): Promise<DiskFacts> {
   const { bavail, blocks, bsize } = await statfs(folder);
-  const place = await mkdtemp(join(folder, '.doctor-'));
+  const path = await mkdtemp(join(folder, '.doctor-'));
   try {
-    const file = await open(join(place, 'appends'), 'w');
+    const file = await open(join(path, 'appends'), 'w');
     const times: number[] = [];
     try {
       for (let nth = 0; nth < syncs; nth += 1) {
@@ -249,15 +228,13 @@ async function measureDisk(folder: string): Promise<DiskFacts> {
       syncMsMax: times.at(-1) ?? 0,
     };
   } finally {
-    await rm(place, { recursive: true, force: true });
+    await rm(path, { recursive: true, force: true });
   }
 }
 
 function nearestExisting(folder: string): string {
   return existsSync(folder) || dirname(folder) === folder ? folder : nearestExisting(dirname(folder));
 }
-
-const tableMissing = 1146;
 
 /** The statements of a leader, without any affected row: the server checks rights before rows. */
 const rightsOnTables = [
@@ -277,9 +254,9 @@ export async function checkDatabase(url: string, timeoutMs: number): Promise<Fin
 function checkFile(subject: string, file: string): Finding {
   const folder = dirname(file);
   // SQLite writes its journal beside the file.
-  const places = [file, folder].filter((place) => existsSync(place));
+  const paths = [file, folder].filter((path) => existsSync(path));
   try {
-    for (const place of places) accessSync(place, constants.R_OK | constants.W_OK);
+    for (const path of paths) accessSync(path, constants.R_OK | constants.W_OK);
     return fine('DATABASE', subject, existsSync(file) ? 'can be written' : 'the first leader will create it');
   } catch (error) {
     return problem('DATABASE', subject, {
@@ -315,7 +292,7 @@ async function tryRights(session: MysqlSession): Promise<string> {
     for (const statement of rightsOnTables) await session.query(statement);
     return 'the tables exist and can be written';
   } catch (error) {
-    if (errorNumberOf(error) !== tableMissing) throw error;
+    if (errorNumberOf(error) !== errorNumbers.noSuchTable) throw error;
   }
   const name = `instaface_doctor_${randomBytes(6).toString('hex')}`;
   // `drop` is tried before `create`: a user who may not remove tables must not leave one behind.
@@ -344,13 +321,11 @@ export async function checkDatabaseHolder(input: ConfigInput, config: Config): P
   ];
 }
 
-const patienceMs = 3_000;
-
 /**
- * Checks whether the node at this address accepts the cluster secret. The doctor uses its own node name, so that it replaces no link
+ * Checks whether the node at this address accepts the cluster secret. The doctor uses its own node name, so that it repaths no link
  * between two nodes. It says that it belongs to no cluster yet, so that it may do nothing but authenticate. Waits three seconds at most.
  */
-export async function checkPeer(id: string, address: PeerAddress, config: Config): Promise<Finding> {
+async function checkPeer(id: string, address: PeerAddress, config: Config): Promise<Finding> {
   const subject = `${id} at ${writeAddress(address)}`;
   const reason = await shakeHands(id as NodeId, address, config);
   if (reason === null) return fine('PEER', subject, 'accepts the cluster secret of this node');
@@ -391,19 +366,15 @@ const adviceOn: Readonly<Record<string, string>> = {
 };
 
 /** Null if both sides have authenticated each other. */
-function shakeHands(
-  to: NodeId,
-  address: PeerAddress,
-  { nodeId, peerTls, clusterSecret }: Pick<Config, 'nodeId' | 'peerTls' | 'clusterSecret'>,
-): Promise<CloseReason | null> {
+function shakeHands(to: NodeId, address: PeerAddress, config: Config): Promise<CloseReason | null> {
+  const { nodeId, peerTls, clusterSecret } = config;
   return new Promise((resolve) => {
-    // Always the same name: a peer of version 0.1 remembers the name of every node that ever authenticated.
     const name = `doctor-${nodeId}`.slice(0, 64) as NodeId;
     const self = { self: name, clusterId: null, secret: clusterSecret };
     const socket = dial(address, peerTls, () => connection.begin());
     const timer = setTimeout(
-      () => connection.close({ code: 'HANDSHAKE_TIMEOUT', message: `no answer within ${patienceMs} ms` }),
-      patienceMs,
+      () => connection.close({ code: 'HANDSHAKE_TIMEOUT', message: `no answer within ${answerMsMax} ms` }),
+      answerMsMax,
     );
     let isOpen = false;
     const connection = new Connection(socket, to, {
@@ -428,33 +399,22 @@ function shakeHands(
 /** The result of one check. `code` is stable. `advice` explains how to fix the problem; null if there is none. */
 export interface Finding {
   readonly level: 'ok' | 'warning' | 'problem';
-  readonly code: (typeof findingCodes)[number];
+  readonly code: 'CONFIG' | 'PORT' | 'DISK_ACCESS' | 'DISK_SPACE' | 'DISK_SPEED' | 'DATABASE' | 'PEER' | 'CLOCK';
   /** The checked address, folder or node. */
   readonly subject: string;
   readonly message: string;
   readonly advice: string | null;
 }
 
-export const findingCodes = [
-  'CONFIG',
-  'PORT',
-  'DISK_ACCESS',
-  'DISK_SPACE',
-  'DISK_SPEED',
-  'DATABASE',
-  'PEER',
-  'CLOCK',
-] as const;
-
-export function fine(code: Finding['code'], subject: string, message: string): Finding {
+function fine(code: Finding['code'], subject: string, message: string): Finding {
   return { level: 'ok', code, subject, message, advice: null };
 }
 
-export function warning(code: Finding['code'], subject: string, text: Advised): Finding {
+function warning(code: Finding['code'], subject: string, text: Advised): Finding {
   return { level: 'warning', code, subject, ...text };
 }
 
-export function problem(code: Finding['code'], subject: string, text: Advised): Finding {
+function problem(code: Finding['code'], subject: string, text: Advised): Finding {
   return { level: 'problem', code, subject, ...text };
 }
 

@@ -7,7 +7,7 @@ import { withSourceLines } from '#server/observability/source-lines.ts';
 import { compiledFolder, ownVersion } from '../config/program-folder.ts';
 import {
   isClusterAt,
-  isPlaceOf,
+  isPlannedAddress,
   nodesMax,
   planNewNode,
   forgetAdded,
@@ -77,12 +77,8 @@ withSchemaOptions(program.command('up'))
     if (options.allowedOrigins !== undefined) process.env['INSTAFACE_ALLOWED_ORIGINS'] = options.allowedOrigins;
     if (options.jobs !== '') process.env['INSTAFACE_JOBS'] = options.jobs;
     const { up } = await import('./start/up.ts');
-    await up({
-      ...options,
-      dataFolder: options.data,
-      databaseUrl: options.database ?? null,
-      redisUrl: options.redis ?? null,
-    });
+    const { data: dataFolder, database: databaseUrl = null, redis: redisUrl = null } = options;
+    await up({ ...options, dataFolder, databaseUrl, redisUrl });
   });
 
 withNodeOptions(
@@ -113,11 +109,11 @@ withNodeOptions(
 ).action(async ({ json, ...flags }: Record<string, string> & { json: boolean }) => {
   const { doctorCommand } = await import('./doctor.ts');
   const { text, healthy } = await doctorCommand(flags, { json });
-  process.stdout.write(`${text}\n`);
+  print(text);
   if (!healthy) process.exitCode = 1;
 });
 
-addSchemaCommands(program);
+addSchemaCommands();
 
 program
   .command('config')
@@ -126,9 +122,9 @@ program
   .option('--redis <url>', 'default: REDIS_URL')
   .option('--cluster <name>', 'the name of the cluster in Redis')
   .option('--json', 'print one line of JSON', false)
-  .action(async (changes: readonly string[], { redis, cluster, json }) => {
+  .action(async (changes: readonly string[], options) => {
     const { configCommand } = await import('./config-command.ts');
-    process.stdout.write(`${await configCommand(changes, { redis, cluster, json })}\n`);
+    print(await configCommand(changes, options));
   });
 
 withCluster(program.command('bot'))
@@ -139,11 +135,11 @@ withCluster(program.command('bot'))
   .option('--quiet', 'do not print progress', false)
   .action(async (options) => {
     const { botCommand } = await import('./bot-command.ts');
-    await botCommand({ ...options, urls: options.url, count: options.count ?? null });
+    await botCommand({ ...options, count: options.count ?? null });
   });
 
 addTransferCommands(program);
-addBackupCommands(program);
+addBackupCommands();
 
 clusterCommand('status', 'show the state of the cluster and its nodes', [], status);
 clusterCommand('unplug', 'disconnect a node from the other nodes', ['id'], (target, id) =>
@@ -164,23 +160,23 @@ withCluster(program.command('account'))
   .description('set the password of an account, which is read from the terminal or from standard input')
   .option('--operator', 'the person operates the cluster')
   .option('--no-operator', 'the person no longer operates the cluster')
-  .action(async (name: string, { json, operator, url }) => {
+  .action(async (name: string, { json, operator, urls }) => {
     const { readPassword } = await import('./read-password.ts');
     const password = operator === undefined ? await readPassword() : null;
     const changes = { name, password, operates: operator ?? null };
     const document = `mutation Account($name: String!, $password: String, $operates: Boolean) {
       setAccount(name: $name, password: $password, operates: $operates) }`;
     const done = `the account of ${name} is changed; all of its sessions have ended`;
-    process.stdout.write(`${await operate({ urls: url, json }, document, changes, done)}\n`);
+    print(await operate({ urls, json }, document, changes, done));
   });
 
 withCluster(program.command('remove'))
   .argument('<id>')
   .description('remove a node from the cluster')
-  .action(async (id: string, { data, url, json }) => {
-    process.stdout.write(`${await removeNode({ urls: url, json }, id)}\n`);
+  .action(async (id: string, { data, urls, json }) => {
+    print(await removeNode({ urls, json }, id));
     // The node may be of another cluster that has the same names.
-    if (isClusterAt(data, url)) noteRemoved(data, id);
+    if (isClusterAt(data, urls)) noteRemoved(data, id);
   });
 
 withCluster(program.command('add'))
@@ -190,21 +186,17 @@ withCluster(program.command('add'))
   .option('--public-url <url>', 'its address for clients (default: as `up` would choose it)')
   .option('--learner', 'keep it a learner, which copies the log and does not vote', false)
   .action(async (id: string, options) => {
-    const { peerUrl, publicUrl, learner, url, json } = options;
+    const { peerUrl, publicUrl, learner, urls, json } = options;
     const given = peerUrl !== undefined && publicUrl !== undefined ? { peerUrl, publicUrl } : null;
     const node = { id, dataFolder: options.data };
-    const plan = given === null || isPlaceOf(node, given.peerUrl) ? planNewNode(node) : null;
+    const plan = given === null || isPlannedAddress(node, given.peerUrl) ? planNewNode(node) : null;
     if (plan !== null) {
       noteAdded(options.data, id);
       process.stderr.write(`\`up\` starts its process. If \`up\` is not running, start it with:\n  ${plan.command}\n`);
     }
-    const member = {
-      id,
-      voter: !learner,
-      ...(given ?? { peerUrl: plan?.peerUrl ?? '', publicUrl: plan?.publicUrl ?? '' }),
-    };
+    const addresses = given ?? { peerUrl: plan?.peerUrl ?? '', publicUrl: plan?.publicUrl ?? '' };
     try {
-      process.stdout.write(`${await addNode({ urls: url, json }, member)}\n`);
+      print(await addNode({ urls, json }, { id, voter: !learner, ...addresses }));
     } catch (error) {
       if (plan !== null && error instanceof GraphError && neverAdded.has(error.code)) forgetAdded(options.data, id);
       throw error;
@@ -218,18 +210,9 @@ withDatabase(program.command('recover'))
   .option('--members <list>', 'the voters, such as n1,n2,n3 (default: the nodes with a folder there)', idList)
   .option('--yes', 'do not ask for confirmation', false)
   .addOption(ignoreSessionsOption())
-  .action(async ({ data, database, members, url, yes, ignoreSessions, json }) => {
+  .action(async (options) => {
     const { recoverCommand } = await import('./database-commands.ts');
-    const command = {
-      data,
-      database: database ?? null,
-      members: members ?? null,
-      urls: url,
-      yes,
-      ignoreSessions,
-      json,
-    };
-    process.stdout.write(`${await recoverCommand(command)}\n`);
+    print(await recoverCommand(options));
   });
 
 function withNodeOptions(command: Command): Command {
@@ -261,18 +244,16 @@ function withNodeOptions(command: Command): Command {
     .option('--log-level <level>', 'debug, info, warn, error or silent');
 }
 
-function clusterCommand<Names extends readonly string[]>(
+function clusterCommand(
   name: string,
   description: string,
-  names: Names,
-  act: (target: ClusterTarget, ...values: { [Place in keyof Names]: string }) => Promise<string>,
+  names: readonly string[],
+  act: (target: ClusterTarget, ...values: string[]) => Promise<string>,
 ): void {
   const command = withCluster(program.command(name)).description(description);
   for (const argument of names) command.argument(`<${argument}>`);
   command.action(async () => {
-    const { url, json } = command.opts<ClusterFlags>();
-    const values = command.args as unknown as { [Place in keyof Names]: string };
-    process.stdout.write(`${await act({ urls: url, json }, ...values)}\n`);
+    print(await act(command.opts<ClusterFlags>(), ...command.args));
   });
 }
 
@@ -288,6 +269,10 @@ try {
   );
   // Setting the exit code is not enough: what is still open, such as a connection to Redis, would keep the process running.
   process.exit(1);
+}
+
+function print(text: string): void {
+  process.stdout.write(`${text}\n`);
 }
 
 function isCoded(error: unknown): error is Error & { readonly code: string } {
@@ -329,7 +314,7 @@ function withSchemaOptions(command: Command): Command {
 
 type SchemaFlags = Readonly<Record<'schema' | SwitchName, string>>;
 
-function addSchemaCommands(program: Command): void {
+function addSchemaCommands(): void {
   withSchemaOptions(program.command('check'))
     .description('say whether nodes can start with a schema, and what it means for the data that is stored')
     .option(
@@ -344,7 +329,7 @@ function addSchemaCommands(program: Command): void {
       if (url !== undefined) await operateAt(data ?? clusterFolder(usualFolder), url);
       const flags: SchemaFlags = { schema: given.schema, ...switchFlagsIn(given) };
       const { text, usable } = await checkCommand({ flags, data: data ?? null, urls: url ?? null, json });
-      process.stdout.write(`${text}\n`);
+      print(text);
       if (!usable) process.exitCode = 1;
     });
   withSchemaOptions(program.command('schema'))
@@ -361,51 +346,41 @@ function addSchemaCommands(program: Command): void {
     });
 }
 
-interface Flags extends ClusterFlags {
-  readonly database?: string;
-}
-
-interface RestoreFlags extends Flags {
-  readonly yes: boolean;
-  readonly ignoreSessions: boolean;
-}
-
-function addBackupCommands(program: Command): void {
-  const place = ({ data, database, url }: Flags) => ({ data, database: database ?? null, urls: url });
+function addBackupCommands(): void {
   withDatabase(program.command('backup'))
     .argument('<file>', 'the file to write; - for standard output')
     .description('back up the database of a cluster into one file, while everything runs')
     .option('--overwrite', 'replace an existing file once the new backup is whole', false)
-    .action(async (file: string, { json, overwrite, ...flags }: Flags & { readonly overwrite: boolean }) => {
+    .action(async (file: string, options) => {
       const { backupCommand } = await import('./database-commands.ts');
       const { isStandardOutput } = await import('#server/files/transfer/export-place.ts');
       const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
       exitAtSignals();
-      const summary = await backupCommand({ ...place({ json, ...flags }), file, overwrite });
+      const summary = await backupCommand({ ...options, file });
       const { bytes, cluster, index, attention } = summary;
       const missing =
         attention === null
           ? ''
           : `Attention: changes that only the logs of the nodes hold may be missing: ${attention}\n`;
-      const text = `${file}: the graph of cluster ${cluster} up to commit ${index}, ${megabytes(bytes)} MB\n${missing}`;
-      output.write(json ? `${JSON.stringify(summary)}\n` : text);
+      const text = `${file}: the graph of cluster ${cluster} up to commit ${index}, ${(bytes / 1_000_000).toFixed(1)} MB\n${missing}`;
+      output.write(options.json ? `${JSON.stringify(summary)}\n` : text);
     });
   withDatabase(program.command('restore'))
     .argument('<file>', 'a file that `backup` wrote; - for standard input')
     .description('replace the database of a stopped cluster, or an empty one, by a backup')
     .option('--yes', 'do not ask for confirmation', false)
     .addOption(ignoreSessionsOption())
-    .action(async (file: string, { json, yes, ignoreSessions, ...flags }: RestoreFlags, command: Command) => {
+    .action(async (file: string, options, command: Command) => {
       const { restoreCommand } = await import('./database-commands.ts');
       exitAtSignals();
       const isDataNamed = command.getOptionValueSource('data') === 'cli';
-      const plan = await restoreCommand({ ...place({ json, ...flags }), file, yes, ignoreSessions, isDataNamed });
+      const plan = await restoreCommand({ ...options, file, isDataNamed });
       const text =
         plan === null
           ? 'Nothing was changed.'
           : `The database holds the graph of cluster ${plan.backup.cluster} up to commit ${plan.backup.index}. Start the nodes of that ` +
             'cluster, which add later changes from their logs, or make a new cluster of it with `recover`.';
-      process.stdout.write(`${json ? JSON.stringify(plan) : text}\n`);
+      print(options.json ? JSON.stringify(plan) : text);
     });
 }
 
@@ -415,8 +390,4 @@ function withDatabase(command: Command): Command {
     '--database <url>',
     'the database (default: that of the cluster in the data folder, else DATABASE_URL)',
   );
-}
-
-function megabytes(bytes: number): string {
-  return (bytes / 1_000_000).toFixed(1);
 }

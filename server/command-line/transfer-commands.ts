@@ -1,3 +1,4 @@
+import { constants } from 'node:os';
 import { SingleBar } from 'cli-progress';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { withCluster, type ClusterFlags } from './cluster-access.ts';
@@ -8,6 +9,7 @@ import type {
   ExportedGraphSummary,
   FileImportOptions,
   ForeignGraphSummary,
+  ImportSummary,
 } from '#server/files/transfer/import-file.ts';
 
 interface ImportFlags extends ClusterFlags, Omit<FileImportOptions, 'file' | 'urls' | 'onProgress' | 'onNotice'> {
@@ -59,18 +61,15 @@ export function addTransferCommands(program: Command): void {
     .action(exportCommand);
 }
 
-async function seedCommand(
-  file: string,
-  { url: urls, json, type }: ClusterFlags & { readonly type?: string },
-): Promise<void> {
+async function seedCommand(file: string, flags: ClusterFlags & { readonly type?: string }): Promise<void> {
   const { seedGraph } = await import('#server/files/transfer/seed-graph.ts');
   exitAtSignals();
-  const summary = await seedGraph({ file, urls, ...(type === undefined ? {} : { type }) });
+  const summary = await seedGraph({ ...flags, file });
   const { created, present, leftOut, doubts, commitIndex } = summary;
   for (const doubt of doubts) process.stderr.write(`${file}, ${doubt}\n`);
   const left = leftOut.length === 0 ? '' : `Left out, because the cluster sets them: ${leftOut.join(', ')}\n`;
   const text = `${file}: ${created} entities created, ${present} were there already; last commit ${commitIndex}\n${left}`;
-  process.stdout.write(json ? `${JSON.stringify(summary)}\n` : text);
+  process.stdout.write(flags.json ? `${JSON.stringify(summary)}\n` : text);
 }
 
 function names(text: string): readonly string[] {
@@ -81,13 +80,13 @@ function names(text: string): readonly string[] {
 }
 
 async function importCommand(file: string, flags: ImportFlags): Promise<void> {
-  const { url: urls, data: _data, json, dryRun, ...options } = flags;
+  const { json, dryRun } = flags;
   const { importFile, tryImport } = await import('#server/files/transfer/import-file.ts');
   const print = (summary: object, text: string): void =>
     void process.stdout.write(json ? `${JSON.stringify(summary)}\n` : text);
   const onNotice = (text: string): void => void process.stderr.write(`${text}\n`);
   await withBar(json, async (onProgress) => {
-    const source = { ...options, file, urls, onProgress, onNotice };
+    const source = { ...flags, file, onProgress, onNotice };
     if (dryRun) {
       const found = await tryImport(source);
       return () => print(found, describeDryRun(file, found));
@@ -97,7 +96,7 @@ async function importCommand(file: string, flags: ImportFlags): Promise<void> {
   });
 }
 
-async function exportCommand(file: string, { url: urls, json, format, type, edge }: ExportFlags): Promise<void> {
+async function exportCommand(file: string, { urls, json, format, type, edge }: ExportFlags): Promise<void> {
   const isTable = (format ?? (/\.csv(\.gz)?$/i.test(file) ? 'csv' : 'jsonl')) === 'csv';
   if (!isTable && (type !== undefined || edge !== undefined))
     throw new UsageError('--type and --edge choose a table: name a .csv file, or add --format csv.');
@@ -105,11 +104,9 @@ async function exportCommand(file: string, { url: urls, json, format, type, edge
     throw new UsageError('A CSV file has one table: give either --type or --edge.');
   const { isStandardOutput } = await import('#server/files/transfer/export-place.ts');
   const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
+  const { exportGraph, exportTable } = await import('#server/files/transfer/export-graph.ts');
   await withBar(json, async (onProgress) => {
-    const options = { file, urls, onProgress, type, edge };
-    const summary = isTable
-      ? await (await import('#server/files/transfer/export-graph.ts')).exportTable(options)
-      : await (await import('#server/files/transfer/export-graph.ts')).exportGraph(options);
+    const summary = await (isTable ? exportTable : exportGraph)({ file, urls, onProgress, type, edge });
     const held = isTable ? (type ?? edge ?? 'friend') : null;
     return () => output.write(json ? `${JSON.stringify(summary)}\n` : describeExport(summary, held));
   });
@@ -150,12 +147,8 @@ async function withBar(
  * arrive several times, since npm passes it on: a second signal must not cut them short.
  */
 export function exitAtSignals(): void {
-  for (const [signal, code] of [
-    ['SIGHUP', 129],
-    ['SIGINT', 130],
-    ['SIGTERM', 143],
-  ] as const)
-    process.on(signal, () => process.exit(code));
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const)
+    process.on(signal, () => process.exit(128 + constants.signals[signal]));
 }
 
 /** `table`: the type of which the file has a table. */
@@ -212,10 +205,7 @@ function describeLines(of: Pick<ForeignGraphSummary, 'repeatedLines' | 'linesToO
   return `${repeated}${of.linesToOneself > 0 ? `, ${of.linesToOneself} lines from somebody to themselves left out` : ''}`;
 }
 
-function describeLeftOut({
-  linesLeftOut,
-  leftOutFile,
-}: Pick<ForeignGraphSummary, 'linesLeftOut' | 'leftOutFile'>): string {
+function describeLeftOut({ linesLeftOut, leftOutFile }: ImportSummary['summary']): string {
   if (linesLeftOut === 0) return '';
   return `${linesLeftOut} ${linesLeftOut === 1 ? 'line was' : 'lines were'} left out, and written to ${leftOutFile} with the cause\n`;
 }

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The first line of what `schema` prints. `up` updates a file only if it begins with this line. */
@@ -19,9 +19,6 @@ export function updateWrittenSchema(folder: string, text: string): boolean {
 }
 
 function textIn(folder: string): string | null {
-  try {
-    return readFileSync(join(folder, name), 'utf8');
-  } catch {
-    return null;
-  }
+  const file = join(folder, name);
+  return statSync(file, { throwIfNoEntry: false })?.isFile() ? readFileSync(file, 'utf8') : null;
 }

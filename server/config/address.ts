@@ -1,4 +1,4 @@
-import { isIP } from 'node:net';
+import { isIP, createServer } from 'node:net';
 import type { PeerAddress } from './config.ts';
 
 /** Reads `host:port` and `[::1]:port`; null when it is neither. */
@@ -42,10 +42,10 @@ export function readPairs(text: string): ReadonlyMap<string, string> | null {
   const pairs = new Map<string, string>();
   for (const item of text.split(',').map((part) => part.trim())) {
     if (item === '') continue;
-    const place = item.indexOf('=');
-    const id = item.slice(0, place).trim();
-    const value = item.slice(place + 1).trim();
-    if (place < 1 || !isNodeId(id) || value === '' || pairs.has(id)) return null;
+    const offset = item.indexOf('=');
+    const id = item.slice(0, offset).trim();
+    const value = item.slice(offset + 1).trim();
+    if (offset < 1 || !isNodeId(id) || value === '' || pairs.has(id)) return null;
     pairs.set(id, value);
   }
   return pairs;
@@ -57,7 +57,7 @@ export function isNodeId(text: string): boolean {
 
 /** Reads an origin: an http or https URL without path, query or user. Null if the text is not an origin. */
 export function readOrigin(text: string): string | null {
-  const url = URL.canParse(text) ? new URL(text) : null;
+  const url = URL.parse(text);
   if (url === null || !/^https?:$/.test(url.protocol)) return null;
   if (url.pathname !== '/' || url.search !== '' || url.hash !== '' || url.username !== '') return null;
   return url.origin;
@@ -67,4 +67,13 @@ export function readOrigin(text: string): string | null {
 export function readPageOrigin(text: string): string | null {
   const isApp = /^(?!https?:|file:)[a-z][a-z\d+.-]*:\/\/[\w.-]+$/i.test(text);
   return isApp ? text.toLowerCase() : readOrigin(text);
+}
+
+/** Listens at the address for a moment. Returns the error code of the system; null if the address is free. */
+export function listenError({ host, port }: PeerAddress): Promise<string | null> {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
+    server.listen({ host, port, exclusive: true }, () => server.close(() => resolve(null)));
+  });
 }

@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import type { TextFileError } from '#server/files/text/text-file-error.ts';
+import { readTextFile, type ReadOptions } from '#server/files/text/read-text-file.ts';
+import { TextFileError } from '#server/files/text/text-file-error.ts';
 import type { Log } from '#server/observability/logger.ts';
-import { numberSettings, variableOf, type SettingName } from './config.ts';
+import { numberSettings, variableOf, type SettingName, ConfigError } from './config.ts';
 import { switchVariables } from './module-settings.ts';
 
 /** What Redis holds about the cluster, read but not checked. */
@@ -80,16 +81,12 @@ export class ConfigSource {
   readonly ignored: string[] = [];
   readonly shared: SharedConfig | null;
   readonly #flags: ConfigInput['flags'];
-  readonly #env: ConfigInput['env'];
+  readonly env: ConfigInput['env'];
 
   constructor(input: ConfigInput) {
     this.#flags = input.flags;
-    this.#env = input.env;
+    this.env = input.env;
     this.shared = input.shared ?? null;
-  }
-
-  get environment(): ConfigInput['env'] {
-    return this.#env;
   }
 
   text(setting: TextSetting): Given | null {
@@ -116,16 +113,16 @@ export class ConfigSource {
 
   /** Removes a carriage return at the end. A shell leaves it there if it reads a file of settings that was saved on Windows. */
   variable(name: string): Given | null {
-    const text = this.#env[name]?.replace(/\r+$/, '');
+    const text = this.env[name]?.replace(/\r+$/, '');
     return text === undefined || text === '' ? null : { text, name };
   }
 
   /**
-   * The value of a setting that locates data, such as a path. The first release kept a carriage return at its end. If there is data under
-   * that name, the name with the carriage return is used.
+   * The value of a setting that locates data, such as a path. For stored data of 0.1.0: that version kept a carriage return at the end, so
+   * the name with it is used if there is data under that name.
    */
-  place(given: Given, pathOf = (text: string): string => text): string {
-    const exact = this.#env[given.name] ?? '';
+  location(given: Given, pathOf = (text: string): string => text): string {
+    const exact = this.env[given.name] ?? '';
     return exact.trimEnd() === given.text && exact !== given.text && existsSync(pathOf(exact)) ? exact : given.text;
   }
 
@@ -154,9 +151,33 @@ export class ConfigSource {
     this.problems.push(`${given.name} cannot be used: ${message}${allowed === null ? '' : `; allowed: ${allowed}`}`);
   }
 
+  /** Returns null, and reports a problem, if the file cannot be read or is not a text. */
+  fileText(file: Given, options: ReadOptions = {}): string | null {
+    return this.orProblem(file, () => readTextFile(file.text, options));
+  }
+
+  /** Returns the result of `read`. If it throws a TextFileError, reports a problem with `allowed` and returns null. */
+  orProblem<Read>(file: Given, read: () => Read, allowed: string | null = null): Read | null {
+    try {
+      return read();
+    } catch (error) {
+      if (!(error instanceof TextFileError)) throw error;
+      this.refuseFile(file, error, allowed);
+      return null;
+    }
+  }
+
   refuseSilently(given: Given, why: string, allowed: string): void {
     this.problems.push(`${given.name} cannot be used: ${why}; allowed: ${allowed}`);
   }
+}
+
+/** What `read` makes of the settings. Throws a ConfigError (BAD_CONFIG) with all problems that it reports. */
+export function readSettings<Read>(input: ConfigInput, read: (source: ConfigSource) => Read): Read {
+  const source = new ConfigSource(input);
+  const result = read(source);
+  if (source.problems.length > 0) throw new ConfigError('BAD_CONFIG', source.problems);
+  return result;
 }
 
 /** Variables with our prefix that are not settings: most likely typing errors. */

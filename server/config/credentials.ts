@@ -2,9 +2,8 @@ import { createHash } from 'node:crypto';
 import { isUtf8 } from 'node:buffer';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import { parseJson } from '#server/files/text/parse-json.ts';
-import { readBytes, readTextFile } from '#server/files/text/read-text-file.ts';
+import { readBytes } from '#server/files/text/read-text-file.ts';
 import type { TextLocation } from '#server/files/text/text-file-error.ts';
-import type { ReadOptions } from '#server/files/text/read-text-file.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { decodeText, UndecodableBytes } from '#server/files/text/text-encoding.ts';
 import { clientRoles, type ClientRole, type Config } from './config.ts';
@@ -38,7 +37,7 @@ export function readTokens(source: ConfigSource): Pick<Config, 'tokenRoles' | 't
  */
 function readTokenFile(source: ConfigSource): Pick<Config, 'tokenRoles' | 'tokenNames'> {
   const file = source.text('tokenFile');
-  const text = file === null ? null : readText(source, file, { isAscii: true });
+  const text = file === null ? null : source.fileText(file, { isAscii: true });
   if (file === null || text === null) return { tokenRoles: null };
   const tokens = new Map<string, ClientRole>();
   const names = new Map<string, string>();
@@ -122,7 +121,7 @@ export function readJsonWebTokens(source: ConfigSource): Config['jsonWebTokens']
 }
 
 function readSecret(source: ConfigSource, file: Given | null): JsonWebTokens['key'] | null {
-  const content = file === null ? null : orProblem(source, file, () => readBytes(file.text));
+  const content = file === null ? null : source.orProblem(file, () => readBytes(file.text));
   if (file === null || content === null) return null;
   const secret = secretIn(content);
   if (secret.length >= secretBytesMin) return { kind: 'secret', secret };
@@ -132,10 +131,10 @@ function readSecret(source: ConfigSource, file: Given | null): JsonWebTokens['ke
 
 /** Accepts public keys only. With a shared secret among them, a public key could be used as a secret; and private keys belong elsewhere. */
 function readKeys(source: ConfigSource, file: Given): JsonWebTokens['key'] | null {
-  const text = readText(source, file);
+  const text = source.fileText(file);
   if (text === null) return null;
   const allowed = `a JSON Web Key Set of 1 to ${keysMax} public keys (RSA, EC or OKP)`;
-  const keys = orProblem(source, file, () => keysOf(file.text, text), allowed);
+  const keys = source.orProblem(file, () => keysOf(file.text, text), allowed);
   return keys === null ? null : { kind: 'keys', keys };
 }
 
@@ -195,7 +194,7 @@ export function readClusterSecret(source: ConfigSource): string {
   }
   const origin = given ?? file;
   if (origin === null) return '';
-  const content = file === null ? Buffer.from(origin.text) : orProblem(source, file, () => readBytes(file.text));
+  const content = file === null ? Buffer.from(origin.text) : source.orProblem(file, () => readBytes(file.text));
   if (content === null) return '';
   const bytes = secretIn(content);
   // If the bytes are not UTF-8, each becomes one character, so that different secrets stay different.
@@ -219,26 +218,5 @@ function decoded(content: Buffer): string | null {
   } catch (error) {
     if (error instanceof UndecodableBytes) return null;
     throw error;
-  }
-}
-
-/** Returns null, and reports a problem, if the file cannot be read or is not a text. */
-export function readText(source: ConfigSource, file: Given, options: ReadOptions = {}): string | null {
-  return orProblem(source, file, () => readTextFile(file.text, options));
-}
-
-/** Returns the result of `read`. If it throws a TextFileError, reports a problem with `allowed` and returns null. */
-export function orProblem<Read>(
-  source: ConfigSource,
-  file: Given,
-  read: () => Read,
-  allowed: string | null = null,
-): Read | null {
-  try {
-    return read();
-  } catch (error) {
-    if (!(error instanceof TextFileError)) throw error;
-    source.refuseFile(file, error, allowed);
-    return null;
   }
 }

@@ -18,7 +18,7 @@ interface DirectoryOptions {
   readonly settings: ReadonlyMap<string, string>;
   readonly log: Pick<Log, 'info' | 'warn'>;
   /** The interval at which this node renews its registration and reads those of the others. */
-  readonly renewMs?: number;
+  readonly renewMs?: number | undefined;
 }
 
 /** A registration expires after this many missed renewals. */
@@ -46,7 +46,7 @@ export class MemberDirectory {
 
   constructor(options: DirectoryOptions) {
     this.#of = options;
-    this.#keys = new SharedKeys(options.config.clusterName);
+    this.#keys = sharedKeys(options.config.clusterName);
     this.#renewMs = options.renewMs ?? 10_000;
     this.#settings = writeSettings(Object.fromEntries(options.settings));
     for (const [id, peer] of options.config.peers) {
@@ -63,7 +63,11 @@ export class MemberDirectory {
   async start(cluster: () => string | null, onAddress: (address: MemberAddress) => void): Promise<void> {
     this.#onAddress = onAddress;
     this.#cluster = cluster;
-    await this.#refuseForeignData(cluster());
+    await refuseForeignData({ ...this.#of, keys: this.#keys }, cluster()).catch((error: unknown) => {
+      // Any other error means that Redis is unreachable, which its connection reports. The handshakes of the other nodes refuse a node with
+      // foreign data anyway.
+      if (error instanceof ConfigError) throw error;
+    });
     this.#timer = setInterval(() => void this.#renewAndLook(), this.#renewMs);
     this.#timer.unref();
     // While the connection was lost, the registration may have expired, and others may have moved.
@@ -77,18 +81,6 @@ export class MemberDirectory {
     if (this.#timer !== null) clearInterval(this.#timer);
     this.#subscriber?.disconnect();
     this.#of.redis.disconnect();
-  }
-
-  async #refuseForeignData(cluster: string | null): Promise<void> {
-    if (cluster === null) return;
-    const parts = { ...this.#of, keys: this.#keys };
-    try {
-      await refuseForeignData(parts, cluster);
-    } catch (error) {
-      // Any other error means that Redis is unreachable, which its connection reports. The handshakes of the other nodes refuse a node with
-      // foreign data anyway.
-      if (error instanceof ConfigError) throw error;
-    }
   }
 
   /** Subscribes to the announcements of registrations, so that a change is seen before the next regular check. */
@@ -232,7 +224,8 @@ export async function refuseRivals({ redis, keys, config, log }: RivalOptions): 
  * the operator mounted the wrong volume, or gave the wrong name. It takes a majority, so that a single wrong node that starts first does
  * not keep the others out.
  */
-async function refuseForeignData(options: RivalOptions, cluster: string): Promise<void> {
+async function refuseForeignData(options: RivalOptions, cluster: string | null): Promise<void> {
+  if (cluster === null) return;
   const { redis, keys, config } = options;
   const foreign = [...(await readRegistrations(redis, keys))].filter(
     ([id, of]) => id !== config.nodeId && config.members.includes(id) && (of.cluster ?? cluster) !== cluster,
@@ -276,35 +269,28 @@ interface Registration {
   /** host:port */
   readonly peer: string;
   readonly publicUrl: string;
-  /** The identity of the cluster to which its data folder belongs; null: none yet. Absent if the node's version does not report it. */
-  readonly cluster?: string | null;
+  /** The identity of the cluster to which its data folder belongs; null: none yet. */
+  readonly cluster: string | null;
 }
 
 /** All of the cluster's keys begin with its name, so one Redis serves many clusters. */
-export class SharedKeys {
-  /** JSON list of node ids: the founding members. Written once, by the first node that knows them. */
-  readonly members: string;
-  /** Hash: name of a timing or limit → value. Written by people. */
-  readonly settings: string;
-  /** Set of the ids of all nodes that ever registered. */
-  readonly nodes: string;
-  /** Channel: an id, when that node registered or its address changed. */
-  readonly changes: string;
-  readonly #prefix: string;
-
-  constructor(clusterName: string) {
-    this.#prefix = `instaface:${clusterName}`;
-    this.members = `${this.#prefix}:members`;
-    this.settings = `${this.#prefix}:settings`;
-    this.nodes = `${this.#prefix}:nodes`;
-    this.changes = `${this.#prefix}:changes`;
-  }
-
-  /** JSON of a Registration; expires when its node no longer renews it. */
-  address(id: string): string {
-    return `${this.#prefix}:address:${id}`;
-  }
+export function sharedKeys(clusterName: string) {
+  const prefix = `instaface:${clusterName}`;
+  return {
+    /** JSON list of node ids: the initial members. Written once, by the first node that knows them. */
+    members: `${prefix}:members`,
+    /** Hash: name of a timing or limit → value. Written by people. */
+    settings: `${prefix}:settings`,
+    /** Set of the ids of all nodes that ever registered. */
+    nodes: `${prefix}:nodes`,
+    /** Channel: an id, when that node registered or its address changed. */
+    changes: `${prefix}:changes`,
+    /** JSON of a Registration; expires when its node no longer renews it. */
+    address: (id: string): string => `${prefix}:address:${id}`,
+  };
 }
+
+export type SharedKeys = ReturnType<typeof sharedKeys>;
 
 /** Reads everything that Redis holds about the cluster, in a few round trips. Rejects if Redis does not answer. */
 export async function readShared(redis: Redis, keys: SharedKeys): Promise<SharedConfig> {
@@ -318,15 +304,11 @@ export async function readShared(redis: Redis, keys: SharedKeys): Promise<Shared
 
 async function readRegistrations(redis: Redis, keys: SharedKeys): Promise<ReadonlyMap<string, Registration>> {
   const ids = (await redis.smembers(keys.nodes)).filter(isNodeId);
-  if (ids.length === 0) return new Map();
   // One command per key: a Redis with several shards refuses an `mget` of keys in different shards.
-  const texts = await Promise.all(ids.map((id) => redis.get(keys.address(id))));
-  const found = new Map<string, Registration>();
-  for (const [place, id] of ids.entries()) {
-    const registration = readRegistration(texts[place] ?? null);
-    if (registration !== null) found.set(id, registration);
-  }
-  return found;
+  const found = await Promise.all(
+    ids.map(async (id) => [id, readRegistration(await redis.get(keys.address(id)))] as const),
+  );
+  return new Map(found.flatMap(([id, registration]) => (registration === null ? [] : [[id, registration]])));
 }
 
 /** Proposes the founding list. The first proposal is kept for ever. */

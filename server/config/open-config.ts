@@ -5,7 +5,14 @@ import type { Redis } from 'ioredis';
 import type { Log } from '#server/observability/logger.ts';
 import { ConfigError, type Config } from './config.ts';
 import { ConfigSource, type ConfigInput, type SharedConfig } from './config-source.ts';
-import { MemberDirectory, refuseRivals, proposeMembers, readShared, SharedKeys } from './member-directory.ts';
+import {
+  MemberDirectory,
+  refuseRivals,
+  proposeMembers,
+  readShared,
+  sharedKeys,
+  type SharedKeys,
+} from './member-directory.ts';
 import { readConfig } from './read-config.ts';
 import { isLoopback, writeAddress } from './address.ts';
 
@@ -24,26 +31,23 @@ export interface OpenedConfig {
   readonly directory: MemberDirectory | null;
 }
 
-const defaultPatienceMs = 10_000;
-
 /**
  * Reads the configuration from flags, environment and, if its URL is given, Redis. Rejects with ConfigError (BAD_CONFIG, REDIS_UNREACHABLE,
  * REDIS_REFUSED, NO_FOUNDING_LIST, ID_TAKEN, ADDRESS_TAKEN).
  */
 export async function openConfig(options: OpenConfigOptions): Promise<OpenedConfig> {
-  const { flags, env, log } = options;
+  const { flags, env, log, renewMs, patienceMs = 10_000 } = options;
   // Checks flags and variables before waiting for Redis.
   const local = readConfig({ flags, env });
   if (local.redisUrl === null) {
     await refuseSplitDatabase(options, local);
     return { config: local, directory: null };
   }
-  const patienceMs = options.patienceMs ?? defaultPatienceMs;
   // A node without Redis does not load its client.
   const { connectRedis } = await import('./redis-connection.ts');
   const redis = await connectRedis({ url: local.redisUrl, log, patienceMs });
   try {
-    const keys = new SharedKeys(local.clusterName);
+    const keys = sharedKeys(local.clusterName);
     if (namesMembers(options)) await proposeMembers(redis, keys, local.members);
     const shared = await untilFoundingList(redis, keys, patienceMs);
     const config = readConfig({ flags, env, shared });
@@ -55,8 +59,7 @@ export async function openConfig(options: OpenConfigOptions): Promise<OpenedConf
     }
     await refuseSplitDatabase(options, config);
     await refuseRivals({ redis, keys, config, log });
-    const renewal = options.renewMs === undefined ? {} : { renewMs: options.renewMs };
-    return { config, directory: new MemberDirectory({ redis, config, settings: shared.settings, log, ...renewal }) };
+    return { config, directory: new MemberDirectory({ redis, config, settings: shared.settings, log, renewMs }) };
   } catch (error) {
     redis.disconnect();
     if (error instanceof ConfigError) throw error;

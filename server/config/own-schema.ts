@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { readSwitches } from './module-settings.ts';
 import { isSchemaFile, schemaFilesBelow, schemaFilesIn } from './schema-files.ts';
-import { ConfigError, type OwnSchema } from './config.ts';
-import { ConfigSource, type ConfigInput } from './config-source.ts';
+import { type OwnSchema } from './config.ts';
+import { ConfigSource, type ConfigInput, readSettings } from './config-source.ts';
 import { workingFolderOf, isProgram } from './program-folder.ts';
 
 /** The places where a schema is looked for if the setting is not given. The first that exists is used. */
@@ -17,26 +17,18 @@ export const functionTypesFile = 'instaface.types.ts';
 
 /** The same setting for a command that starts no node. Throws ConfigError (BAD_CONFIG). */
 export function ownSchemaOf(input: ConfigInput): OwnSchema {
-  const source = new ConfigSource(input);
-  const schema = readOwnSchema(source);
-  if (source.problems.length > 0) throw new ConfigError('BAD_CONFIG', source.problems);
-  return schema;
+  return readSettings(input, readOwnSchema);
 }
 
 /** Finds the user's types: at the path of the setting, otherwise at a usual place in the folder in which the command was typed. */
 export function readOwnSchema(source: ConfigSource): OwnSchema {
-  const workingFolder = workingFolderOf(source.environment);
+  const workingFolder = workingFolderOf(source.env);
   const given = source.text('schema');
   const path = given === null ? usualPlaceIn(workingFolder) : resolve(workingFolder, given.text);
   if (given !== null && path !== null && !holdsSchema(path))
     source.refuse(given, `a .graphql file (also .graphqls, .gql), or a folder with such files; looked for ${path}`);
   const functions = readFunctions(source, path);
-  return Object.freeze({
-    path,
-    ...(functions === null ? {} : { functions }),
-    ...readSwitches(source),
-    workingFolder,
-  });
+  return Object.freeze({ path, ...(functions !== null && { functions }), ...readSwitches(source), workingFolder });
 }
 
 /** The file at the path of the setting, otherwise the one with a usual name beside the schema. */
@@ -46,7 +38,7 @@ function readFunctions(source: ConfigSource, schema: string | null): string | nu
     const beside = schema === null ? [] : functionFiles.map((name) => join(dirname(schema), name));
     return beside.find((file) => existsSync(file)) ?? null;
   }
-  const file = resolve(workingFolderOf(source.environment), given.text);
+  const file = resolve(workingFolderOf(source.env), given.text);
   if (!existsSync(file)) source.refuse(given, `a file with functions (.ts, .mts, .js or .mjs); looked for ${file}`);
   return file;
 }

@@ -4,7 +4,6 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Log } from '#server/observability/logger.ts';
 import type { Config } from './config.ts';
 import { watchFiles, type ConfigInput, type ConfigSource, type Given } from './config-source.ts';
-import { readText } from './credentials.ts';
 
 type PeerTls = NonNullable<Config['peerTls']>;
 
@@ -15,12 +14,9 @@ const reportedMs = 14 * dayMs;
 
 /** Certificates for the links between nodes: all three files, or none. */
 export function readPeerTls(source: ConfigSource): Config['peerTls'] {
-  const files = {
-    cert: source.variable('INSTAFACE_TLS_CERT_FILE'),
-    key: source.variable('INSTAFACE_TLS_KEY_FILE'),
-    ca: source.variable('INSTAFACE_TLS_CA_FILE'),
-  };
-  const { cert, key, ca } = files;
+  const cert = source.variable('INSTAFACE_TLS_CERT_FILE');
+  const key = source.variable('INSTAFACE_TLS_KEY_FILE');
+  const ca = source.variable('INSTAFACE_TLS_CA_FILE');
   if (cert === null && key === null && ca === null) return null;
   if (cert === null || key === null || ca === null) {
     source.problems.push(
@@ -28,7 +24,7 @@ export function readPeerTls(source: ConfigSource): Config['peerTls'] {
     );
     return null;
   }
-  const [certText, keyText, caText] = [cert, key, ca].map((file) => readText(source, file, { isAscii: true }));
+  const [certText, keyText, caText] = [cert, key, ca].map((file) => source.fileText(file, { isAscii: true }));
   if (!certText || !keyText || !caText) return Object.freeze({ cert: '', key: '', ca: '', chain: [] });
   const texts = { cert: certText, key: keyText, ca: caText };
   return Object.freeze({ ...texts, chain: checkPem(source, cert, texts) ? chainOf(texts) : [] });

@@ -19,7 +19,7 @@ import { ConfigSource, type ConfigInput, type TextSetting } from './config-sourc
 import { readJsonWebTokens, readClusterSecret, readTokens } from './credentials.ts';
 import { signInSetting, peopleSignIn, signingSecretProblem, describeSwitches } from './module-settings.ts';
 import { checkDates, readPeerTls } from './peer-certificates.ts';
-import { readDatabaseUrl, readRedisUrl, sqliteUrlOf, withoutPassword } from './service-url.ts';
+import { readDatabaseUrl, readRedisUrl, withoutPassword, defaultDatabase } from './service-url.ts';
 import { cacheBytesFor, gatewayThreadsFor } from './memory.ts';
 import { readOwnSchema } from './own-schema.ts';
 import { readTraces } from './traces.ts';
@@ -38,7 +38,7 @@ export function readConfig(input: ConfigInput): Config {
   const publicUrls = readPublicUrls(source, nodeId, listen);
   const trustedNetwork = source.isOn('trustedNetwork', false);
   const data = source.text('data');
-  const dataFolder = resolve(data === null ? join('.instaface', nodeId) : source.place(data));
+  const dataFolder = resolve(data === null ? join('.instaface', nodeId) : source.location(data));
   const config: Config = {
     nodeId,
     dataFolder,
@@ -69,7 +69,7 @@ export function readConfig(input: ConfigInput): Config {
     schema: readOwnSchema(source),
     doesJobs: source.isOn('jobs', true, '1 or 0 (jobs wait)'),
     // The file belongs to the cluster, not to the node: the leader opens it.
-    databaseUrl: readDatabaseUrl(source) ?? sqliteUrlOf(join(dirname(dataFolder), 'graph.db')),
+    databaseUrl: readDatabaseUrl(source) ?? defaultDatabase(dirname(dataFolder)),
     redisUrl: readRedisUrl(source),
     clusterName: source.read('cluster', '1 to 64 letters, digits, "_" and "-"', only(isClusterName)) ?? 'instaface',
     clusterSecret: readClusterSecret(source),

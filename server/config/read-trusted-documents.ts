@@ -2,7 +2,6 @@ import { parseJson } from '#server/files/text/parse-json.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import type { Config } from './config.ts';
 import type { ConfigSource, Given } from './config-source.ts';
-import { orProblem, readText } from './credentials.ts';
 
 const documentsMax = 10_000;
 const idPattern = /^[\w.:-]{1,200}$/;
@@ -12,7 +11,7 @@ const allowed = `a JSON object of at most ${documentsMax} GraphQL documents, eac
 export function readTrustedDocuments(source: ConfigSource): Config['trustedDocuments'] {
   const only = readOnly(source);
   const file = source.text('trustedDocuments');
-  const text = file === null ? null : readText(source, file);
+  const text = file === null ? null : source.fileText(file);
   if (file === null && only)
     source.problems.push(
       '--documents (INSTAFACE_DOCUMENTS) is trusted; needed with it: --trusted-documents (INSTAFACE_TRUSTED_DOCUMENTS), the file that holds them',
@@ -31,7 +30,7 @@ function readOnly(source: ConfigSource): boolean {
 function readTexts(source: ConfigSource, file: Given, text: string): ReadonlyMap<string, string> {
   const texts = new Map<string, string>();
   const refuse = (reason: string): void => source.refuseFile(file, new TextFileError(file.text, reason), allowed);
-  const documents = orProblem(source, file, () => documentsIn(parseJson(file.text, text)), allowed);
+  const documents = source.orProblem(file, () => documentsIn(parseJson(file.text, text)), allowed);
   for (const [id, document] of documents?.slice(0, documentsMax) ?? []) {
     const shown = JSON.stringify(id.slice(0, 100));
     if (!idPattern.test(id)) refuse(`the id ${shown} is not of that form`);

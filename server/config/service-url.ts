@@ -1,7 +1,6 @@
+import { resolve } from 'node:path';
 import { isIP } from 'node:net';
-import { ConfigError } from './config.ts';
-import { ConfigSource, type ConfigInput, type Given } from './config-source.ts';
-import { readText } from './credentials.ts';
+import { ConfigSource, type Given } from './config-source.ts';
 
 export function readDatabaseUrl(source: ConfigSource): string | null {
   const given = source.text('database');
@@ -12,7 +11,7 @@ export function readDatabaseUrl(source: ConfigSource): string | null {
     return given.text;
   }
   return given.text.startsWith('sqlite:')
-    ? source.place(given, (url) => decodeURIComponent(url.slice('sqlite:'.length)))
+    ? source.location(given, (url) => decodeURIComponent(url.slice('sqlite:'.length)))
     : withPasswordFile(source, { ...given, text: withOwnTlsName(given.text) }, 'DATABASE_PASSWORD_FILE');
 }
 
@@ -25,17 +24,6 @@ export function readRedisUrl(source: ConfigSource): string | null {
   return given.text;
 }
 
-/** Reads one of these URLs for a command other than `node`. Throws ConfigError (BAD_CONFIG). */
-export function serviceUrlFor(
-  input: ConfigInput,
-  read: typeof readDatabaseUrl | typeof readRedisUrl,
-): ReturnType<typeof read> {
-  const source = new ConfigSource(input);
-  const url = read(source);
-  if (source.problems.length > 0) throw new ConfigError('BAD_CONFIG', source.problems);
-  return url;
-}
-
 /** Adds the password from a file: neither the environment of the process nor the description of a container shows it there. */
 function withPasswordFile(source: ConfigSource, given: Given, variable: string): string {
   const file = source.variable(variable);
@@ -45,7 +33,7 @@ function withPasswordFile(source: ConfigSource, given: Given, variable: string):
     source.refuseSilently(given, `it holds a password, and ${variable} is given too`, 'one of them');
     return given.text;
   }
-  const password = readText(source, file)?.trim();
+  const password = source.fileText(file)?.trim();
   if (password === '') source.refuse(file, 'the path of a file that holds the password');
   if (password === undefined || password === '') return given.text;
   // Encoded before it is set, since the setter of `URL` does not encode a percent sign.
@@ -141,7 +129,7 @@ function unencoded(text: string): string | null {
   return `its user or password contains a character that must be encoded: write ${advice}`;
 }
 
-export function redisUrlProblem(text: string): string | null {
+function redisUrlProblem(text: string): string | null {
   const url = URL.parse(text);
   if (url === null) return unencoded(text) ?? 'it is not a valid URL';
   if (url.protocol !== 'redis:' && url.protocol !== 'rediss:') return `it begins with ${url.protocol}`;
@@ -170,11 +158,17 @@ const redisParameters = ['family', 'db', 'username', 'password', 'keyPrefix', 'c
 
 /** The URL without user and password, for logs. */
 export function withoutPassword(text: string): string {
-  if (text.startsWith('sqlite:') || !URL.canParse(text)) return text.startsWith('sqlite:') ? text : '(no URL)';
-  const url = new URL(text);
+  if (text.startsWith('sqlite:')) return text;
+  const url = URL.parse(text);
+  if (url === null) return '(no URL)';
   url.username = '';
   url.password = '';
   // A driver may accept credentials as parameters too.
   url.search = '';
   return url.href;
+}
+
+/** The database of a cluster for which none is named: a file in its data folder. */
+export function defaultDatabase(clusterFolder: string): string {
+  return sqliteUrlOf(resolve(clusterFolder, 'graph.db'));
 }

@@ -22,7 +22,7 @@ const protocols = ['http/json', 'http/protobuf'] as const;
  * reported and counts as not given. Only for addresses it leaves the choice: an invalid one is refused, since all traces would be lost.
  */
 export function readTraces(source: ConfigSource): Config['traces'] {
-  if (isDisabled(source)) return null;
+  if (oneOf(source, source.variable('OTEL_SDK_DISABLED'), { known: ['true', 'false'] }) === 'true') return null;
   const exporter = oneOf(source, source.variable('OTEL_TRACES_EXPORTER'), { known: ['otlp', 'none'] });
   const endpoints = ['OTEL_EXPORTER_OTLP_TRACES_ENDPOINT', 'OTEL_EXPORTER_OTLP_ENDPOINT'].flatMap(
     (name) => source.variable(name) ?? [],
@@ -30,17 +30,13 @@ export function readTraces(source: ConfigSource): Config['traces'] {
   const isOn = exporter === null ? endpoints.length > 0 : exporter === 'otlp';
   if (!isOn) return null;
   for (const endpoint of endpoints)
-    if (!/^https?:$/.test(protocolOf(endpoint.text)))
+    if (!/^https?:$/.test(URL.parse(endpoint.text)?.protocol ?? ''))
       // It may hold a password.
       source.refuseSilently(endpoint, 'it is not an http or https address', 'one such as http://127.0.0.1:4318');
   const attributes = source.variable('OTEL_RESOURCE_ATTRIBUTES');
   if (attributes !== null && !isListOfPairs(attributes.text))
     source.ignore(attributes, 'key=value,key=value, with %2C and %3D for `,` and `=` in a value');
   return Object.freeze({ ...readSampler(source), ...readProtocol(source) });
-}
-
-function isDisabled(source: ConfigSource): boolean {
-  return oneOf(source, source.variable('OTEL_SDK_DISABLED'), { known: ['true', 'false'] }) === 'true';
 }
 
 function readSampler(source: ConfigSource): Pick<Traces, 'ratio' | 'ignoresParent'> {
@@ -79,8 +75,4 @@ function oneOf<Known extends string>(
 
 function isListOfPairs(text: string): boolean {
   return text.split(',').every((part) => part.trim() === '' || /^[^=]+=[^=]*$/.test(part));
-}
-
-function protocolOf(text: string): string {
-  return URL.canParse(text) ? new URL(text).protocol : '';
 }

@@ -1,20 +1,26 @@
-import { resolve } from 'node:path';
+import { resolve, relative } from 'node:path';
+import type { Config } from '#server/config/config.ts';
 import { backUpStore, markAt, markOfBackup, restoreStore } from '#server/store/backup-store.ts';
+import { sqliteFileOf } from '#server/store/open-store.ts';
 import { checkNoSessions } from '#server/store/recovered-store.ts';
 import { StoreError, type GraphMark } from '#server/graph/store-port.ts';
-import { refused, whileStopped } from './recover.ts';
-
-const databaseTimeoutMs = 10_000;
-const options = { timeoutMs: databaseTimeoutMs, log: { info: () => undefined, warn: () => undefined } };
+import { refused, whileStopped, commandOptions } from './recover.ts';
 
 /** What the database holds now; null: nothing. Rejects with RecoverError, as all functions here do. */
 export function graphAt(databaseUrl: string): Promise<GraphMark | null> {
-  return refused(markAt(databaseUrl, options));
+  return refused(markAt(databaseUrl, commandOptions));
+}
+
+/** The cluster whose graph a database outside the data folder holds. Null: there is none, or the database is in that folder. */
+export async function databaseOwner(of: Pick<Config, 'databaseUrl' | 'dataFolder'>): Promise<string | null> {
+  const file = sqliteFileOf(of.databaseUrl);
+  if (file !== null && !relative(of.dataFolder, resolve(file)).startsWith('..')) return null;
+  return (await graphAt(of.databaseUrl))?.cluster ?? null;
 }
 
 /** Writes a backup of the database into an empty file, also while nodes write to the database. */
 export function backUp(databaseUrl: string, file: string): Promise<GraphMark> {
-  return refused(backUpStore(databaseUrl, file, options));
+  return refused(backUpStore(databaseUrl, file, commandOptions));
 }
 
 export interface RestorePlan {
@@ -35,15 +41,16 @@ export function restore(of: {
   return whileStopped(resolve(of.dataFolder), 'restore', async () => {
     const backup = await refused(markOfBackup(of.file));
     const replaced = await refused(
-      markAt(of.databaseUrl, options).catch((error: unknown) => {
+      markAt(of.databaseUrl, commandOptions).catch((error: unknown) => {
         if (error instanceof StoreError && error.kind === 'corrupt') return 'damaged' as const;
         throw error;
       }),
     );
-    if (replaced !== null && of.ignoresSessions !== true) await refused(checkNoSessions(of.databaseUrl, options));
+    if (replaced !== null && of.ignoresSessions !== true)
+      await refused(checkNoSessions(of.databaseUrl, commandOptions));
     const plan = { backup, replaced };
     if (!(await of.confirm(plan))) return null;
-    await refused(restoreStore(of.file, of.databaseUrl, options));
+    await refused(restoreStore(of.file, of.databaseUrl, commandOptions));
     return plan;
   });
 }

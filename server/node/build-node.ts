@@ -3,7 +3,7 @@ import type { NodeId } from '#consensus/core/types.ts';
 import { Raft } from '#consensus/core/raft.ts';
 import { isBootstrapRequest, type BootstrapRequest } from '#consensus/driver/bootstrap.ts';
 import { initialLog } from '#consensus/driver/initial-log.ts';
-import { writeIdentity, type Identity } from '#consensus/driver/identity.ts';
+import { writeIdentity } from '#consensus/driver/identity.ts';
 import { RaftDriver } from '#consensus/driver/raft-driver.ts';
 import { Bootstrapper, type BootstrapWait } from '#consensus/driver/bootstrapper.ts';
 import type { Disk } from '#consensus/storage/disk.ts';
@@ -28,11 +28,11 @@ import type { GraphStore } from '#server/graph/store-port.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
 import { functionsOf } from '#server/modules/module.ts';
 import type { Log } from '#server/observability/logger.ts';
-import type { Metrics } from '#server/observability/metrics.ts';
+import type { Metrics, MetricSources } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import { loadStore, openStore, storeProbe } from '#server/store/open-store.ts';
 import { diskOf, meteredStore } from './node-metrics.ts';
-import { openPlace, refuseIncomplete } from './node-place.ts';
+import { openNodeStorage } from './node-place.ts';
 import { placeOf, withRemovalNotice, seekLeader } from './outside-cluster.ts';
 
 export interface BuildNodeOptions {
@@ -49,9 +49,9 @@ export interface BuildNodeOptions {
   readonly warnings?: () => readonly string[];
   /** Called once, when the node cannot continue (a log that cannot be written, a broken invariant). It must end the process. */
   readonly ended: (reason: Error) => void;
-  /** Ends the wait for the founding of the cluster; `buildNode` then rejects. */
+  /** Ends the wait for the bootstrap of the cluster; `buildNode` then rejects. */
   readonly signal: AbortSignal;
-  /** Called when the links listen, before founding begins: the time to add the addresses of further nodes. */
+  /** Called when the links listen, before the bootstrap begins: the time to add the addresses of further nodes. */
   readonly onAddresses?: (addresses: AddressBook, clusterId: () => string | null) => Promise<void>;
   /** The node does not take part in the cluster yet. `waitsFor` returns the current reason; null: it is about to take part. */
   readonly onWaiting?: (waitsFor: () => BootstrapWait | null) => void;
@@ -88,48 +88,51 @@ const uncommittedBytesMax = 16 * 1024 * 1024;
 export async function buildNode(config: Config, options: BuildNodeOptions): Promise<BuiltNode> {
   const { log, signal, onAddresses, onWaiting } = options;
   await loadStore(config.databaseUrl);
-  const { identity, recovered, storage } = openPlace(config, options);
+  const { identity, recovered, storage } = openNodeStorage(config, options);
   reportLog(recovered, log);
-  let links: Links | null = null;
+  let opened: Links | undefined;
   try {
     if (options.alone !== undefined) refuseIncomplete(recovered);
-    let addresses: AddressBook | null = null;
-    const founding = openFounding(config, {
-      identity,
-      options,
-      ask: (to) => ask(links, to, questionOf(config)),
-      addresses: () => addresses,
-    });
-    links = await openLinksOf(config, options, () => founding.clusterId());
-    const book = new AddressBook({
-      links,
-      clock: systemClock,
+    // The links ask it for the id of the cluster from their start. It uses them, and the addresses, only in `untilBootstrapped`.
+    const bootstrapper: Bootstrapper = new Bootstrapper({
+      self: identity.nodeId,
+      members: identity.members,
+      state: identity.state,
+      ask: (to) => ask(links, to, config),
+      persist: (state, joined) => {
+        if (options.alone?.inMemory) return;
+        writeIdentity(config.dataFolder, { ...identity, state, ...(joined === null ? {} : { joined }) });
+      },
+      others: () => addresses.all().map(({ id }) => id),
+      onAddresses: (received) => received.forEach((address) => addresses.onReceived(address)),
+      newClusterId: randomUUID,
       log,
-      peers: config.peers,
-      publicUrls: config.publicUrls,
+      signal,
     });
-    addresses = book;
-    answerWhileWaiting({ links, book, founding });
-    await onAddresses?.(book, () => founding.clusterId());
-    const waiting = links;
-    onWaiting?.(() => waitFor(founding, waiting));
-    const clusterId = await founding.untilBootstrapped();
+    const links = await openLinksOf(config, options, () => bootstrapper.clusterId());
+    opened = links;
+    const { peers, publicUrls } = config;
+    const addresses = new AddressBook({ links, clock: systemClock, log, peers, publicUrls });
+    answerWhileWaiting({ links, addresses, bootstrapper });
+    await onAddresses?.(addresses, () => bootstrapper.clusterId());
+    onWaiting?.(() => waitFor(bootstrapper, links));
+    const clusterId = await bootstrapper.untilBootstrapped();
     signal.throwIfAborted();
-    const origin = { members: identity.members, joined: founding.joined ?? identity.joined ?? null };
-    return joinParts(config, {
-      options,
-      links,
-      addresses: book,
-      clusterId,
-      founded: initialLog(recovered, origin),
-      storage,
-      founding,
-    });
+    const origin = { members: identity.members, joined: bootstrapper.joined ?? identity.joined ?? null };
+    const initial = initialLog(recovered, origin);
+    return joinParts(config, { options, links, addresses, clusterId, initial, storage, bootstrapper });
   } catch (error) {
-    await links?.close();
+    await opened?.close();
     await new Promise<void>((resolve) => storage.close(resolve));
     throw error;
   }
+}
+
+/** The log of a single node must be whole: there is no other node that could send lost entries again. */
+function refuseIncomplete({ lost }: RecoveredLog): void {
+  if (lost === undefined) return;
+  const error = new Error(`the log has lost entries up to ${lost.index}, which were durable`);
+  throw Object.assign(error, { name: 'LogIncomplete', code: 'LOG_DAMAGED' });
 }
 
 async function openLinksOf(
@@ -144,7 +147,7 @@ async function openLinksOf(
     clusterId,
     secret: config.clusterSecret,
     listen: config.peerListen,
-    peers: peersOf(config),
+    peers: new Map([...config.peers].flatMap(([id, address]) => (id === self ? [] : [[id as NodeId, address]]))),
     tls: peerTls ?? (() => config.peerTls),
     log,
     onDropped: (channel) => metrics?.links.dropped(channel),
@@ -153,23 +156,18 @@ async function openLinksOf(
   return links;
 }
 
-/** Returns what founding waits for, and why other nodes refuse this one. */
+/** Returns what the bootstrap waits for, and why other nodes refuse this one. */
 function waitFor({ waitsFor }: Bootstrapper, links: Links): BootstrapWait | null {
   return waitsFor && { ...waitsFor, reason: [waitsFor.reason, ...refusals(links.states())].join('; ') };
 }
 
-/** The asking node may be unknown here. Its question contains its address, and the answer is sent on a link to that address. */
-function answerWhileWaiting(parts: {
-  readonly links: Links;
-  readonly book: AddressBook;
-  readonly founding: Bootstrapper;
-}): void {
-  const { links, book, founding } = parts;
+/** The asking node may be unknown here. Its request contains its address, and the answer is sent on a link to that address. */
+function answerWhileWaiting({ links, addresses, bootstrapper }: Pick<Parts, 'links' | 'addresses' | 'bootstrapper'>) {
   links.onRequest('monitor', async (from, payload) => {
     if (!isBootstrapRequest(payload)) return null;
-    const told = readMemberAddress(from, payload.address);
-    if (told !== null) book.onReceived(told);
-    return founding.answer();
+    const received = readMemberAddress(from, payload.address);
+    if (received !== null) addresses.onReceived(received);
+    return bootstrapper.answer();
   });
 }
 
@@ -178,15 +176,14 @@ interface Parts {
   readonly links: Links;
   readonly addresses: AddressBook;
   readonly clusterId: string;
-  readonly founded: RecoveredLog;
+  readonly initial: RecoveredLog;
   readonly storage: LogStorage;
-  readonly founding: Bootstrapper;
+  readonly bootstrapper: Bootstrapper;
 }
 
 function joinParts(config: Config, parts: Parts): BuiltNode {
-  const { options, links, addresses, clusterId, founded, founding } = parts;
-  const { declarations, log, metrics, tracing, version, ended, wrapStore } = options;
-  const { peerTls = () => config.peerTls } = options;
+  const { options, links, addresses, clusterId, initial, bootstrapper } = parts;
+  const { declarations, log, metrics, tracing, version, ended, wrapStore, peerTls } = options;
   const modules = modulesOf(config.schema);
   const opened = openStore(config.databaseUrl, {
     timeoutMs: config.timings.databaseTimeoutMs,
@@ -198,7 +195,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   const store = metrics === null ? wrapped : meteredStore(wrapped, metrics.database);
   const cache = new GraphCache({
     bytesMax: cacheParts(config.limits.cacheBytesMax).values,
-    horizon: founded.mark.index,
+    horizon: initial.mark.index,
   });
   const service = new InstafaceNode({
     config,
@@ -218,18 +215,21 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     incarnation: randomUUID(),
     metrics,
     tracing,
-    bootstrapResponse: () => founding.answer(),
-    warnings: () => [certificateWarning(peerTls()), ...(options.warnings?.() ?? [])].filter((text) => text !== null),
+    bootstrapResponse: () => bootstrapper.answer(),
+    warnings: () =>
+      [certificateWarning(peerTls?.() ?? config.peerTls), ...(options.warnings?.() ?? [])].filter(
+        (text) => text !== null,
+      ),
     ended,
   });
-  metrics?.expose(statsOf(service, { config, links, peerTls }));
+  metrics?.expose(statsOf(service, config, parts));
   service.start();
   const stopSeeking = seekLeader({
     place: placeOf(config),
     health: () => service.health(),
     links: () => links.states(),
-    ask: (to) => ask(links, to, questionOf(config)),
-    onAddresses: (told) => told.forEach((address) => addresses.onReceived(address)),
+    ask: (to) => ask(links, to, config),
+    onAddresses: (received) => received.forEach((address) => addresses.onReceived(address)),
     log,
   });
   let closing: Promise<void> | null = null;
@@ -242,14 +242,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   return { service, clusterId, links, close: () => (closing ??= close()) };
 }
 
-function statsOf(
-  service: InstafaceNode,
-  {
-    config,
-    links,
-    peerTls,
-  }: { readonly config: Config; readonly links: Links; readonly peerTls: () => Config['peerTls'] },
-): Parameters<Metrics['expose']>[0] {
+function statsOf(service: InstafaceNode, config: Config, { links, options }: Parts): MetricSources {
   return {
     cache: service.cacheStats,
     log: () => {
@@ -261,23 +254,23 @@ function statsOf(
       const members = new Set(service.clusterState().members.map(({ report }) => report.id));
       return links.states().filter(({ to }) => members.has(to));
     },
-    certificate: () => ({ endMs: certificateEndMs(peerTls()) }),
+    certificate: () => ({ endMs: certificateEndMs(options.peerTls?.() ?? config.peerTls) }),
     disk: () => diskOf(config.dataFolder),
     database: () => ({ ...service.databaseReport(), available: service.report().database?.available ?? null }),
   };
 }
 
 function memberOf(config: Config, parts: Parts & Parameters<InstafaceNodeOptions['raft']>[0]): RaftMember {
-  const { founded, options, storage, send } = parts;
-  const notice = { place: placeOf(config), log: options.log, configuration: founded.mark.configuration };
+  const { initial, options, storage, send } = parts;
+  const notice = { place: placeOf(config), log: options.log, configuration: initial.mark.configuration };
   const events = withRemovalNotice(parts.events, notice);
   const { electionTimeoutTicks, heartbeatTicks, tickMs } = config.timings;
   const core = new Raft({
     id: config.nodeId as NodeId,
-    hardState: founded.hardState,
-    mark: founded.mark,
-    entries: founded.entries,
-    lost: founded.lost ?? null,
+    hardState: initial.hardState,
+    mark: initial.mark,
+    entries: initial.entries,
+    lost: initial.lost ?? null,
     electionTimeoutTicks,
     heartbeatTicks,
     random: Math.random,
@@ -301,47 +294,9 @@ function reportLog({ tornBytes, damages, lost }: RecoveredLog, log: Log): void {
   log.error(fields, 'the log has lost entries: this node does not vote until a leader has sent them again');
 }
 
-function openFounding(
-  config: Config,
-  parts: {
-    readonly identity: Identity;
-    readonly options: BuildNodeOptions;
-    readonly ask: (member: NodeId) => Promise<unknown>;
-    readonly addresses: () => AddressBook | null;
-  },
-): Bootstrapper {
-  const { identity, options, ask: askMember, addresses } = parts;
-  return new Bootstrapper({
-    self: identity.nodeId,
-    members: identity.members,
-    state: identity.state,
-    ask: askMember,
-    persist: (state, joined) => {
-      if (options.alone?.inMemory) return;
-      writeIdentity(config.dataFolder, { ...identity, state, ...(joined === null ? {} : { joined }) });
-    },
-    others: () =>
-      addresses()
-        ?.all()
-        .map(({ id }) => id) ?? [],
-    onAddresses: (told) => told.forEach((address) => addresses()?.onReceived(address)),
-    newClusterId: randomUUID,
-    log: options.log,
-    signal: options.signal,
-  });
-}
-
-function ask(links: Links | null, member: NodeId, question: BootstrapRequest): Promise<unknown> {
-  if (links === null) return Promise.reject(new Error('the links are not open yet'));
-  return links.request(member, 'monitor', question, { timeoutMs: 500 });
-}
-
-function questionOf({ nodeId, peerAddress, publicUrl }: Config): BootstrapRequest {
+/** Sends a node the bootstrap request, with the address of this one. */
+function ask(links: Links, member: NodeId, { nodeId, peerAddress, publicUrl }: Config): Promise<unknown> {
   const address = { id: nodeId as NodeId, peer: writeAddress(peerAddress), publicUrl };
-  return { about: 'founding', address };
-}
-
-function peersOf({ peers, nodeId }: Config): ReadonlyMap<NodeId, { readonly host: string; readonly port: number }> {
-  const others = [...peers].filter(([id]) => id !== nodeId);
-  return new Map(others.map(([id, address]) => [id as NodeId, address]));
+  const request: BootstrapRequest = { about: 'founding', address };
+  return links.request(member, 'monitor', request, { timeoutMs: 500 });
 }

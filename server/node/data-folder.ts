@@ -19,7 +19,7 @@ import {
   readdirSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
-import { join, resolve, dirname } from 'node:path';
+import { join, resolve, dirname, basename } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as pause } from 'node:timers/promises';
 import { syncFolderNow } from '#consensus/storage/disk.ts';
@@ -82,7 +82,7 @@ export class FolderLock {
   renew(): void {
     if (fileIdentity(join(this.folder, lockFile)) === this.#file) return;
     this.release();
-    const file = tryLock(this.folder);
+    const file = inFolder(this.folder, () => tryLock(this.folder));
     if (file === null) throw inUse(this.folder, readHolder(this.folder));
     this.#file = file;
     this.#note(false);
@@ -114,7 +114,7 @@ export async function lockFolder(folder: string, user: FolderUser): Promise<Fold
   const path = resolve(folder);
   const startMs = performance.now();
   for (;;) {
-    const file = tryLock(path);
+    const file = inFolder(path, () => tryLock(path));
     if (file !== null) return new FolderLock(path, user, file);
     const holder = readHolder(path);
     const waitedMs = performance.now() - startMs;
@@ -125,14 +125,6 @@ export async function lockFolder(folder: string, user: FolderUser): Promise<Fold
 
 /** Returns the identity of the locked file; null if another process, or this one, already holds the lock. */
 function tryLock(folder: string): string | null {
-  try {
-    return tryLockFile(folder);
-  } catch (error) {
-    throw folderRefusal(error, folder);
-  }
-}
-
-function tryLockFile(folder: string): string | null {
   const path = join(folder, lockFile);
   const before = fileIdentity(path);
   if (before !== null && held.has(before)) return null;
@@ -167,6 +159,15 @@ function makeFile(folder: string, path: string): string {
     return `${dev}:${ino}`;
   } finally {
     closeSync(descriptor);
+  }
+}
+
+/** Runs `act`. Errors of the file system get a message that names the remedy. */
+export function inFolder<Result>(folder: string, act: () => Result): Result {
+  try {
+    return act();
+  } catch (error) {
+    throw folderRefusal(error, folder);
   }
 }
 
@@ -244,7 +245,7 @@ export async function lockNodeFolder(folder: string): Promise<FolderLock> {
  * Locks all of these folders, or rejects with FolderRefused. A node may use its folder although `up` does not run: it was started
  * separately, or outlived its supervisor.
  */
-export async function lockNodeFolders(dataFolder: string, user: FolderUser): Promise<readonly FolderLock[]> {
+export async function lockNodeFolders(dataFolder: string, user: FolderUser): Promise<FolderLock[]> {
   const taken: FolderLock[] = [];
   try {
     for (const folder of nodeFoldersIn(dataFolder)) taken.push(await lockFolder(folder, user));
@@ -291,12 +292,7 @@ export function removeData(dataFolder: string, nodeFolders: readonly string[]): 
     rmSync(join(folder, 'identity.json'), { force: true });
     empty(folder, locks);
   }
-  const kept = new Set([...locks, markFile]);
-  for (const name of readdirSync(dataFolder)) {
-    const path = join(dataFolder, name);
-    if (!kept.has(name) && !nodeFolders.includes(path)) rmSync(path, { recursive: true, force: true });
-  }
-  syncFolderNow(dataFolder);
+  empty(dataFolder, new Set([...locks, markFile, ...nodeFolders.map((folder) => basename(folder))]));
   rmSync(join(dataFolder, markFile));
 }
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, onTestFinished, test } from 'vitest';
-import { databaseOwner } from './database-owner.ts';
+import { databaseOwner } from './backup.ts';
 
 test('a SQLite file outside the data folder says whose graph it holds', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'database-owner-'));
@@ -13,7 +13,9 @@ test('a SQLite file outside the data folder says whose graph it holds', async ()
   expect(await databaseOwner(place), 'no file').toBeNull();
   const database = new DatabaseSync(file);
   expect(await databaseOwner(place), 'no tables').toBeNull();
-  database.exec("create table materialized (id int, cluster text); insert into materialized values (1, '')");
+  database.exec(
+    "create table materialized (id int, cluster text, log_index int); insert into materialized values (1, '', 0)",
+  );
   expect(await databaseOwner(place), 'tables of nobody').toBeNull();
   database.exec("update materialized set cluster = 'abc'");
   database.close();

@@ -42,7 +42,7 @@ const own: Partial<ThreadCalls> = {
 const host = callsBetween<HostCalls, Partial<ThreadCalls>>(parentPort, own);
 const schema = readNodeSchema(config.schema);
 const webFiles = readWebClient(join(programFolder, 'web', 'dist'));
-const tracing = await tracingOf({ config, log, version });
+const tracing = await tracingOf(config, log, version);
 
 const { readView, service } = await openRemoteReadView({
   config,

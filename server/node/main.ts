@@ -20,7 +20,7 @@ import { startNode } from './start-node.ts';
 const failureCode = 1;
 const diskFailures: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EIO', 'EROFS']);
 /** A node that has not shut down in order after this time exits anyway. */
-const stopPatienceMs = 6_000;
+const stopTimeoutMs = 6_000;
 const diskFaultsVariable = 'INSTAFACE_TEST_DISK';
 
 type Flags = Readonly<Record<string, string | undefined>>;
@@ -59,7 +59,7 @@ async function startAndServe(flags: Flags): Promise<void> {
   const ended = endProcess(log, dataFolder);
   const diskOfTest = await faultyDisk(log);
   const stop = new AbortController();
-  const ending = endOnSignal({ log, stop, lock });
+  const ending = endOnSignal(log, stop, lock);
   const { signal } = stop;
   const parts = { config, input, schema, log, metrics, lock, directory, version, signal, ended, ...diskOfTest };
   const node = await startNode({ ...parts, isServed: true }).catch((error: unknown) => {
@@ -110,19 +110,14 @@ function endProcess(log: Log, dataFolder: string): BuildNodeOptions['ended'] {
 }
 
 /** Resolves at the first stop signal, or when the supervisor that started this node is gone. A second signal ends the node at once. */
-function endOnSignal(parts: {
-  readonly log: Log;
-  readonly stop: AbortController;
-  readonly lock: FolderLock;
-}): Promise<void> {
-  const { log, stop, lock } = parts;
+function endOnSignal(log: Log, stop: AbortController, lock: FolderLock): Promise<void> {
   return new Promise((resolve) => {
     const onStop = (signal: StopSignal | null): void => {
       const reason = signal ?? 'its supervisor has ended';
       log.info({ reason }, 'stopping');
       lock.noteEnding();
       stop.abort(new Error(`stopped by ${reason}`));
-      setTimeout(() => process.exit(failureCode), stopPatienceMs).unref();
+      setTimeout(() => process.exit(failureCode), stopTimeoutMs).unref();
       resolve();
     };
     handleStopSignals({ onStop, onInsist: () => process.exit(failureCode) });

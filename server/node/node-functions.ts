@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync, existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionTypesFile } from '#server/config/own-schema.ts';
@@ -21,15 +21,6 @@ export async function writeFunctionTypes(own: OwnSchema, { modules, typeDefs }: 
   const { functionTypes } = await import('#server/functions/function-types.ts');
   const file = join(dirname(beside), functionTypesFile);
   const text = functionTypes(typeDefs, modules);
-  if (textOf(file) !== text) writeFileSync(file, text);
+  if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileSync(file, text);
   return file;
-}
-
-function textOf(file: string): string | null {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // It is written for the first time.
-    return null;
-  }
 }

@@ -8,39 +8,28 @@ import type { Config } from '#server/config/config.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 
 /** A file of the log that has reached this size is followed by a new one. */
-const segmentBytesMax = 16 * 1024 * 1024;
+export const segmentBytesMax = 16 * 1024 * 1024;
 
 /** The identity and the log that a node finds in its data folder or in memory. */
-export interface NodePlace {
+export interface NodeStorage {
   readonly identity: Identity;
   readonly recovered: RecoveredLog;
   readonly storage: LogStorage;
 }
 
 /** As in `BuildNodeOptions`. */
-interface PlaceOptions {
+interface StorageOptions {
   readonly alone?: { readonly inMemory: boolean };
   readonly ended: (reason: Error) => void;
   readonly metrics: Metrics | null;
   readonly wrapDisk?: (disk: Disk) => Disk;
 }
 
-/** The log of a single-node cluster has lost entries, and there is no other node that could send them again. */
-class LogIncomplete extends Error {
-  override readonly name = 'LogIncomplete';
-  readonly code = 'LOG_DAMAGED';
-}
-
-/** Throws LogIncomplete if the log lacks entries that only other nodes could have. */
-export function refuseIncomplete({ lost }: RecoveredLog): void {
-  if (lost !== undefined) throw new LogIncomplete(`the log has lost entries up to ${lost.index}, which were durable`);
-}
-
 /** Opens the data folder, or creates an empty log in memory. Throws IdentityError or LogDamaged. */
-export function openPlace(
+export function openNodeStorage(
   config: Pick<Config, 'nodeId' | 'members' | 'dataFolder'>,
-  { alone, ended, metrics, wrapDisk }: PlaceOptions,
-): NodePlace {
+  { alone, ended, metrics, wrapDisk }: StorageOptions,
+): NodeStorage {
   const nodeId = config.nodeId as NodeId;
   const members = config.members as readonly NodeId[];
   if (alone?.inMemory) {

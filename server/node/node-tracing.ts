@@ -3,15 +3,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { OpenTracing } from '#server/observability/tracing.ts';
 
 /** Null if no traces are configured. */
-export async function tracingOf({
-  config,
-  log,
-  version,
-}: {
-  readonly config: Config;
-  readonly log: Log;
-  readonly version: string;
-}): Promise<OpenTracing | null> {
+export async function tracingOf(config: Config, log: Log, version: string): Promise<OpenTracing | null> {
   const { nodeId: node, clusterName: cluster, traces } = config;
   if (traces === null) return null;
   const onLost = (): void => log.warn({ code: 'TRACES_LOST' }, 'traces could not be delivered');

@@ -15,23 +15,21 @@ import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
 import { checkNoSessions, openRecoveredStore } from '#server/store/recovered-store.ts';
 import { FolderRefused, lockFolder, lockNodeFolders, refuseHalfRemoved } from './data-folder.ts';
 import type { FolderLock, FolderUser } from './data-folder.ts';
+import { segmentBytesMax } from './node-place.ts';
 
-const databaseTimeoutMs = 10_000;
-const segmentBytesMax = 16 * 1024 * 1024;
-
-export const recoverErrorCodes = [
-  'LOG_FOUND',
-  'CLUSTER_RUNS',
-  'NOTHING_TO_RECOVER',
-  'IDS_EXHAUSTED',
-  'DATABASE_REFUSED',
-  'FOLDER_REFUSED',
-] as const;
+/** How a command opens the database. */
+export const commandOptions = { timeoutMs: 10_000, log: { info: () => undefined, warn: () => undefined } };
 
 /** Nothing was changed, unless the message states otherwise. */
 export class RecoverError extends Error {
   override readonly name = 'RecoverError';
-  readonly code: (typeof recoverErrorCodes)[number];
+  readonly code:
+    | 'LOG_FOUND'
+    | 'CLUSTER_RUNS'
+    | 'NOTHING_TO_RECOVER'
+    | 'IDS_EXHAUSTED'
+    | 'DATABASE_REFUSED'
+    | 'FOLDER_REFUSED';
 
   constructor(code: RecoverError['code'], message: string, options?: ErrorOptions) {
     super(message, options);
@@ -77,7 +75,7 @@ export async function whileStopped<Result>(
   user: FolderUser,
   act: (locks: FolderLock[]) => Promise<Result>,
 ): Promise<Result> {
-  const locks = [...(await lockNodeFolders(dataFolder, user))];
+  const locks = await lockNodeFolders(dataFolder, user);
   try {
     if (existsSync(dataFolder)) await lockMissing(locks, [dataFolder], user);
     return await act(locks);
@@ -88,12 +86,10 @@ export async function whileStopped<Result>(
 
 async function recoverLocked(options: RecoverOptions, locks: FolderLock[]): Promise<RecoverPlan | null> {
   const { databaseUrl, dataFolder, confirm } = options;
-  const log = { info: () => undefined, warn: () => undefined };
-  if (options.ignoresSessions !== true)
-    await refused(checkNoSessions(databaseUrl, { timeoutMs: databaseTimeoutMs, log }));
-  const store = await refused(openRecoveredStore(databaseUrl, { timeoutMs: databaseTimeoutMs, log }));
+  if (options.ignoresSessions !== true) await refused(checkNoSessions(databaseUrl, commandOptions));
+  const store = await refused(openRecoveredStore(databaseUrl, commandOptions));
   try {
-    const plan = planOf(store.mark, { dataFolder, members: options.members });
+    const plan = planOf(store.mark, options);
     if (!(await confirm(plan))) return null;
     await lockMissing(locks, [dataFolder, ...plan.folders.values()], 'recover');
     // An operator may have restored a log while the confirmation was pending.
@@ -124,10 +120,7 @@ async function lockMissing(locks: FolderLock[], folders: readonly string[], user
   }
 }
 
-function planOf(
-  mark: MaterializedMark,
-  { dataFolder, members }: { readonly dataFolder: string; readonly members: readonly string[] },
-): RecoverPlan {
+function planOf(mark: MaterializedMark, { dataFolder, members }: RecoverOptions): RecoverPlan {
   if (mark.cluster === '')
     throw new RecoverError(
       'NOTHING_TO_RECOVER',
@@ -173,11 +166,8 @@ async function writeMember(plan: RecoverPlan, member: { readonly id: string; rea
   const { newCluster: clusterId, startIndex: index, term } = plan;
   try {
     writeIdentity(member.folder, { nodeId: member.id as NodeId, state: { kind: 'founded', clusterId }, members });
-    await writeEmptyLog(join(member.folder, 'log'), {
-      index,
-      term,
-      configuration: { voters: members.toSorted(), learners: [] },
-    });
+    const configuration = { voters: members.toSorted(), learners: [] };
+    await writeEmptyLog(join(member.folder, 'log'), { index, term, configuration });
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     throw new RecoverError(
@@ -193,10 +183,8 @@ function writeEmptyLog(folder: string, mark: SnapshotMark): Promise<void> {
   return new Promise((done, failed) => {
     const { storage } = openFileLog({ disk: new NodeDisk(folder), onFailure: failed, segmentBytesMax });
     const hardState = { term: mark.term, votedFor: null };
-    storage.persist(
-      { sequence: 1, hardState, reset: mark, truncateFrom: null, entries: [], compactTo: null },
-      () => undefined,
-    );
+    const write = { sequence: 1, hardState, reset: mark, truncateFrom: null, entries: [], compactTo: null };
+    storage.persist(write, () => undefined);
     storage.close(done);
   });
 }

@@ -4,7 +4,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { NodeId } from '#consensus/core/types.ts';
 import { IdentityError } from '#consensus/driver/identity.ts';
 import type { BootstrapWait } from '#consensus/driver/bootstrapper.ts';
-import type { AddressBook } from '#server/cluster/membership/address-book.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import { writeAddress } from '#server/config/address.ts';
 import type { Config } from '#server/config/config.ts';
@@ -17,7 +16,6 @@ import type { JobsOptions } from '#server/functions/jobs.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
-import type { OpenTracing } from '#server/observability/tracing.ts';
 import type { DatabaseReport, NodeHealth } from '#server/cluster/node-service.ts';
 import { openAppFunctions } from './node-functions.ts';
 import type { NodeSchema } from './node-schema.ts';
@@ -89,13 +87,13 @@ class OpenedParts {
 }
 
 async function startParts(options: StartNodeOptions, opened: OpenedParts): Promise<StartedNode> {
-  const { directory, input, isServed, log, metrics, schema, signal } = options;
+  const { directory, input, isServed, log, metrics, schema, signal, version } = options;
   for (const text of options.config.ignored) log.warn({ code: 'SETTING_IGNORED' }, text);
-  const tracing = await tracingOf(options);
+  const tracing = await tracingOf(options.config, log, version);
   opened.add(() => tracing?.close());
   opened.add(() => directory?.close());
-  const waits = new Waits();
-  const waiting = () => waits.now();
+  const waits: Waits = { quarantine: null, waitsFor: () => null };
+  const waiting = () => waits.quarantine ?? waits.waitsFor() ?? { reason: 'this node is starting' };
   // A graph that is only used by its own process does not load the HTTP server.
   const http = isServed ? await import('#server/gateway/http-server.ts') : null;
   const { nodeId } = options.config;
@@ -111,10 +109,8 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   const warnings = (): readonly string[] => threads?.warnings() ?? [];
   const functions = await openAppFunctions(config.schema, schema, log);
   opened.add(() => functions?.close());
-  const node = await buildInPlace(
-    { ...options, config, functions, warnings },
-    { tracing, waits, peerTls: certificates.now },
-  );
+  const built = { ...options, config, functions, warnings, tracing, peerTls: certificates.now };
+  const node = await buildInFolder(built, waits);
   opened.add(() => node.close());
   if (options.alone !== undefined) refuseOthers(node.service, config);
   waits.waitsFor = () => node.service.health().reasons.map((reason) => ({ reason }))[0] ?? null;
@@ -122,24 +118,23 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   // In a cluster, mutations are forwarded to a leader that can use its database. A single node gets them itself.
   if (options.alone !== undefined) await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
   const counters = metrics.gateway;
-  const parts = { ...schema, service: node.service, config, log, tracing, counters };
+  const { clusterId, service } = node;
+  const parts = { ...schema, service, config, log, tracing, counters };
   const stop = () => opened.close();
   const doJobs = async (execute: JobsOptions['execute']): Promise<void> => {
     if (functions === null || !config.doesJobs) return;
     const { Jobs } = await import('#server/functions/jobs.ts');
-    const jobs = new Jobs({ functions, service: node.service, execute, timings: config.timings, log });
+    const jobs = new Jobs({ functions, service, execute, timings: config.timings, log });
     opened.add(() => jobs.close());
   };
   if (http === null || port === null || webFiles === null) {
     const engine = new OperationEngine(parts);
     opened.add(() => engine.close());
     await doJobs(operatorAt(engine, nodeId));
-    return { service: node.service, engine, url: null, stop };
+    return { service, engine, url: null, stop };
   }
   if (config.limits.gatewayThreads > 0) {
     const { GatewayThreads } = await import('./gateway-threads.ts');
-    const { clusterId, service } = node;
-    const { version } = options;
     // Only Linux divides the connections to a port between threads.
     const count = process.platform === 'linux' ? config.limits.gatewayThreads : 1;
     const started = new GatewayThreads({ config, clusterId, version, count, service, metrics, log, port });
@@ -155,26 +150,21 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   opened.add(() => gateway.close());
   opened.add(watchCredentials({ input, config, log, onChange: gateway.renewCredentials }));
   await doJobs(operatorAt(gateway.engine, nodeId));
-  log.info({ url: config.publicUrl, port: gateway.port, clusterId: node.clusterId }, 'listening');
-  return { service: node.service, engine: gateway.engine, url: config.publicUrl, stop };
+  log.info({ url: config.publicUrl, port: gateway.port, clusterId }, 'listening');
+  return { service, engine: gateway.engine, url: config.publicUrl, stop };
 }
 
-/** The reason why the node does not serve yet, as clients at its port get it. */
-class Waits {
-  quarantine: Quarantine | null = null;
-  waitsFor: () => BootstrapWait | null = () => null;
-
-  now(): BootstrapWait | Quarantine {
-    return this.quarantine ?? this.waitsFor() ?? { reason: 'this node is starting' };
-  }
+/** Why the node does not serve yet, as clients at its port get it. */
+interface Waits {
+  quarantine: Quarantine | null;
+  waitsFor: () => BootstrapWait | null;
 }
 
-async function buildInPlace(
-  options: StartNodeOptions & Pick<BuildNodeOptions, 'functions'>,
-  parts: { readonly tracing: OpenTracing | null; readonly waits: Waits; readonly peerTls: () => Config['peerTls'] },
+async function buildInFolder(
+  options: StartNodeOptions & Pick<BuildNodeOptions, 'functions' | 'tracing' | 'peerTls'>,
+  waits: Waits,
 ): Promise<BuiltNode> {
   const { config, directory, lock, log, schema, signal } = options;
-  const { peerTls, tracing, waits } = parts;
   const build = async (): Promise<BuiltNode> => {
     // An operator may have emptied the folder of a quarantined node, including its lock file.
     lock?.renew();
@@ -182,9 +172,10 @@ async function buildInPlace(
     return buildNode(config, {
       ...options,
       declarations: schema.declarations,
-      peerTls,
-      tracing,
-      onAddresses: (addresses, clusterId) => followDirectory(directory, { addresses, clusterId }),
+      onAddresses: async (addresses, clusterId) =>
+        directory?.start(clusterId, ({ id, peer, publicUrl }) =>
+          addresses.onDirectory({ id: id as NodeId, peer: writeAddress(peer), publicUrl }),
+        ),
       onWaiting: (why) => {
         waits.waitsFor = why;
       },
@@ -232,20 +223,11 @@ function withActualPort(config: Config, port: number): Config {
   };
 }
 
-async function followDirectory(
-  directory: OpenedConfig['directory'],
-  { addresses, clusterId }: { readonly addresses: AddressBook; readonly clusterId: () => string | null },
-): Promise<void> {
-  await directory?.start(clusterId, ({ id, peer, publicUrl }) =>
-    addresses.onDirectory({ id: id as NodeId, peer: writeAddress(peer), publicUrl }),
-  );
-}
-
 /** What a starting node waits for before it accepts requests. Each wait has a bound: after it, the node serves what it has. */
 
-const lookEveryMs = 10;
+const pollMs = 10;
 /** The longest that a starting node waits while it catches up with a leader, and while it knows no leader. */
-const patience = { catchUpMs: 30_000, leaderMs: 2_000 };
+const timeouts = { catchUpMs: 30_000, leaderMs: 2_000 };
 const databaseMsMax = 10_000;
 
 /**
@@ -256,7 +238,7 @@ const databaseMsMax = 10_000;
 export function untilCaughtUp(
   health: () => Pick<NodeHealth, 'ready' | 'leader' | 'code'>,
   signal: AbortSignal,
-  { catchUpMs, leaderMs } = patience,
+  { catchUpMs, leaderMs } = timeouts,
 ): Promise<void> {
   return until(signal, (waitedMs) => {
     const { code, ready, leader } = health();
@@ -271,15 +253,15 @@ export function untilCaughtUp(
 export function untilDatabaseAnswers(
   report: () => Pick<DatabaseReport, 'available' | 'trouble'>,
   signal: AbortSignal,
-  patienceMs = databaseMsMax,
+  timeoutMs = databaseMsMax,
 ): Promise<void> {
   return until(signal, (waitedMs) => {
     const { available, trouble = null } = report();
-    return available || trouble !== null || waitedMs > patienceMs;
+    return available || trouble !== null || waitedMs > timeoutMs;
   });
 }
 
 async function until(signal: AbortSignal, isOver: (waitedMs: number) => boolean): Promise<void> {
   const beganMs = performance.now();
-  while (!signal.aborted && !isOver(performance.now() - beganMs)) await pause(lookEveryMs);
+  while (!signal.aborted && !isOver(performance.now() - beganMs)) await pause(pollMs);
 }

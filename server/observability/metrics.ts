@@ -29,12 +29,9 @@ export function createMetrics(options: MetricsOptions) {
   const registry = new Registry();
   registry.setDefaultLabels({ node: options.node, cluster: options.cluster });
   if (options.ofProcess !== false) measureProcess(registry);
-  new Gauge({
-    name: 'instaface_build_info',
-    help: 'Always 1; the labels name the node and its version',
-    labelNames: ['version', 'runtime'],
-    registers: [registry],
-  }).set({ version: options.version, runtime: process.version }, 1);
+  const help = 'Always 1; the labels name the node and its version';
+  const build = gauge(registry, 'instaface_build_info', help, 'version', 'runtime');
+  build.set({ version: options.version, runtime: process.version }, 1);
   return {
     /** For the gateway's `/metrics`. */
     registry,
@@ -52,15 +49,8 @@ export function createMetrics(options: MetricsOptions) {
 export function createThreadMetrics({ node, cluster }: Pick<MetricsOptions, 'node' | 'cluster'>) {
   const registry = new Registry();
   registry.setDefaultLabels({ node, cluster });
-  const busy = new Counter({
-    name: 'instaface_gateway_active_seconds_total',
-    help: 'Time that the event loops of the gateway threads were not waiting for anything to do',
-    registers: [registry],
-    collect: () => {
-      busy.reset();
-      busy.inc(performance.eventLoopUtilization().active / 1_000);
-    },
-  });
+  const help = 'Time that the event loops of the gateway threads were not waiting for anything to do';
+  exposeValue(registry, 'instaface_gateway_active_seconds_total', help, activeSeconds);
   return {
     registry,
     gateway: gatewayMetrics(registry),
@@ -99,24 +89,20 @@ function measureProcess(registry: Registry): void {
 function exposeEventLoop(registry: Registry): void {
   for (const figure of ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'])
     registry.removeSingleMetric(`nodejs_eventloop_lag_${figure}_seconds`);
-  const busy = new Counter({
-    name: 'nodejs_eventloop_active_seconds_total',
-    help: 'Time that the event loop was not waiting for anything to do',
-    registers: [registry],
-    collect: () => {
-      busy.reset();
-      busy.inc(performance.eventLoopUtilization().active / 1_000);
-    },
-  });
+  const help = 'Time that the event loop was not waiting for anything to do';
+  exposeValue(registry, 'nodejs_eventloop_active_seconds_total', help, activeSeconds);
+}
+
+function activeSeconds(): number {
+  return performance.eventLoopUtilization().active / 1_000;
 }
 
 /** Neither changes while the process runs. At the first limit the system ends it, at the second one V8 does. */
 function exposeMemoryLimits(registry: Registry): void {
   const help = 'Memory that the container, or else the machine, has for this process';
-  new Gauge({ name: 'instaface_memory_limit_bytes', help, registers: [registry] }).set(machineShare().memoryBytes);
+  gauge(registry, 'instaface_memory_limit_bytes', help).set(machineShare().memoryBytes);
   const heapHelp = 'The largest heap of JavaScript objects that this process may have';
-  const heap = new Gauge({ name: 'instaface_heap_limit_bytes', help: heapHelp, registers: [registry] });
-  heap.set(getHeapStatistics().heap_size_limit);
+  gauge(registry, 'instaface_heap_limit_bytes', heapHelp).set(getHeapStatistics().heap_size_limit);
 }
 
 /** prom-client also exposes sums of three gauges, named like counters. They stay for old dashboards, and their help names what to use. */
@@ -136,11 +122,7 @@ function gatewayMetrics(registry: Registry) {
     buckets: [1, 2, 3, 4, 6, 8],
     registers: [registry],
   });
-  const subscriptions = new Gauge({
-    name: 'instaface_subscriptions',
-    help: 'Subscriptions that are open',
-    registers: [registry],
-  });
+  const subscriptions = gauge(registry, 'instaface_subscriptions', 'Subscriptions that are open');
   const known = new Set<string>(errorCodes);
   // Of the errors, only this one may be worth an alert at its first occurrence.
   beginAtZero(errors, 'code', ['INTERNAL_SERVER_ERROR']);
@@ -181,12 +163,8 @@ function logMetrics(registry: Registry) {
 }
 
 function electionMetrics(registry: Registry) {
-  const ended = counter(
-    registry,
-    'instaface_elections_total',
-    'Ended candidacies and leaderships of this node',
-    'outcome',
-  );
+  const help = 'Ended candidacies and leaderships of this node';
+  const ended = counter(registry, 'instaface_elections_total', help, 'outcome');
   beginAtZero(ended, 'outcome', electionOutcomes);
   const changes = counter(registry, 'instaface_leader_changes_total', 'Changes of leader that this node has seen');
   return {
@@ -220,6 +198,10 @@ function databaseMetrics(registry: Registry) {
 
 function histogram<Label extends string>(registry: Registry, name: string, help: string, ...labelNames: Label[]) {
   return new Histogram({ name, help, labelNames, buckets: secondsBuckets, registers: [registry] });
+}
+
+function gauge<Label extends string>(registry: Registry, name: string, help: string, ...labelNames: Label[]) {
+  return new Gauge({ name, help, labelNames, registers: [registry] });
 }
 
 function counter<Label extends string>(registry: Registry, name: string, help: string, ...labelNames: Label[]) {
@@ -348,48 +330,38 @@ function exposeFigures<Of extends MetricTable>(
   read: () => FiguresOf<Of, number | boolean | null> | null,
 ): void {
   for (const [figure, [name, help, unit = 1]] of Object.entries(metrics)) {
-    const valueNow = (): number | null => {
+    exposeValue(registry, name, help, () => {
       const value = read()?.[figure] ?? null;
       return value === null ? null : Number(value) / unit;
-    };
-    if (!name.endsWith('_total')) {
-      const collect = (): void => {
-        const value = valueNow();
-        if (value === null) gauge.remove();
-        else gauge.set(value);
-      };
-      const gauge: Gauge = new Gauge({ name, help, registers: [registry], collect });
-      continue;
-    }
-    // The part of the node keeps the total itself, so the counter is set to that total.
-    const collect = (): void => {
-      total.reset();
-      total.inc(valueNow() ?? 0);
-    };
-    const total: Counter = new Counter({ name, help, registers: [registry], collect });
+    });
   }
 }
 
+/** Registers a metric that is read at each scrape: a counter if its name ends in `_total`, else a gauge. Null: it has no value now. */
+function exposeValue(registry: Registry, name: string, help: string, read: () => number | null): void {
+  const collect = (): void => {
+    const value = read();
+    metric.reset();
+    if (value !== null) metric.inc(value);
+    else if (metric instanceof Gauge) metric.remove();
+  };
+  const options = { name, help, registers: [registry], collect };
+  const metric: Counter | Gauge = name.endsWith('_total') ? new Counter(options) : new Gauge(options);
+}
+
 function exposeLinks(registry: Registry, read: MetricSources['links']): void {
-  const open: Gauge<'to'> = new Gauge({
-    name: 'instaface_link_open',
-    help: '1 while the link from this node to the other is open',
-    labelNames: ['to'],
-    registers: [registry],
-    collect: () => {
-      open.reset();
-      for (const link of read()) open.set({ to: link.to }, Number(link.open));
-    },
-  });
-  const roundTrip: Gauge<'to'> = new Gauge({
-    name: 'instaface_link_round_trip_seconds',
-    help: 'The last ping to the other node and back',
-    labelNames: ['to'],
-    registers: [registry],
-    collect: () => {
+  const byLink = (name: string, help: string, valueOf: (link: ReturnType<typeof read>[number]) => number | null) => {
+    const collect = (): void => {
       // Removes the value of an unreachable node. Otherwise the old one would look current.
-      roundTrip.reset();
-      for (const { to, roundTripMs } of read()) if (roundTripMs !== null) roundTrip.set({ to }, roundTripMs / 1_000);
-    },
-  });
+      metric.reset();
+      for (const link of read()) {
+        const value = valueOf(link);
+        if (value !== null) metric.set({ to: link.to }, value);
+      }
+    };
+    const metric: Gauge<'to'> = new Gauge({ name, help, labelNames: ['to'], registers: [registry], collect });
+  };
+  byLink('instaface_link_open', '1 while the link from this node to the other is open', ({ open }) => Number(open));
+  const help = 'The last ping to the other node and back';
+  byLink('instaface_link_round_trip_seconds', help, ({ roundTripMs }) => roundTripMs && roundTripMs / 1_000);
 }

@@ -142,7 +142,7 @@ await describeEveryStore('a recovered database', (databases) => {
       });
     });
     const { dataFolder } = recovery(url);
-    const command = { data: dataFolder, database: url, members: null, urls: [`http://127.0.0.1:${port}`], json: true };
+    const command = { data: dataFolder, database: url, urls: [`http://127.0.0.1:${port}`], json: true };
     await expect(recoverCommand({ ...command, yes: true })).rejects.toMatchObject({ code: 'CLUSTER_RUNS' });
     await expect(recoverCommand({ ...command, yes: false })).rejects.toThrow(/add --yes/);
     await new Promise((closed) => node.close(closed));
@@ -163,8 +163,7 @@ await describeEveryStore('a recovered database', (databases) => {
     const command = { data: recovery(url).dataFolder, database: url, urls: [], yes: true };
     const isInUse = /is in use, by session|has .* open/;
     await expect(restoreCommand({ ...command, file })).rejects.toThrow(isInUse);
-    const recoverIt = (ignoreSessions = false) =>
-      recoverCommand({ ...command, members: null, json: true, ignoreSessions });
+    const recoverIt = (ignoreSessions = false) => recoverCommand({ ...command, json: true, ignoreSessions });
     await expect(recoverIt()).rejects.toThrow(isInUse);
     expect(await markAt(url, options)).toMatchObject({ cluster: 'test-cluster' });
     if (url.startsWith('sqlite:')) {
@@ -183,8 +182,8 @@ await describeEveryStore('a recovered database', (databases) => {
     vi.stubEnv('DATABASE_URL', url);
     onTestFinished(() => void vi.unstubAllEnvs());
     await restoreCommand({ file, data, database, isDataNamed: true, urls: [], yes: true });
-    const command = { data, members: null, urls: [], yes: true, json: true };
-    await expect(recoverCommand({ ...command, database: null })).rejects.toThrow(`was restored into ${database}`);
+    const command = { data, urls: [], yes: true, json: true };
+    await expect(recoverCommand({ ...command })).rejects.toThrow(`was restored into ${database}`);
     await recoverCommand({ ...command, database });
     expect(await markAt(url, options)).toMatchObject({ cluster: 'test-cluster' });
   });

@@ -8,7 +8,7 @@ import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { ConfigError } from '#server/config/config.ts';
-import { SharedKeys, type MemberAddress } from '#server/config/member-directory.ts';
+import { sharedKeys, type MemberAddress } from '#server/config/member-directory.ts';
 import { openConfig, type OpenConfigOptions, type OpenedConfig } from '#server/config/open-config.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { describeWithService, isMissing, privateRedis } from '#tests/support/services/services.ts';
@@ -109,7 +109,7 @@ describeWithService('configuration in Redis', service, () => {
       } finally {
         await redis.replicaof('NO', 'ONE');
       }
-      const address = new SharedKeys(cluster).address('n1');
+      const address = sharedKeys(cluster).address('n1');
       await waitFor('the registration', async () => (await redis.get(address)) !== null);
     },
   );
@@ -175,7 +175,7 @@ describeWithService('configuration in Redis', service, () => {
     const starting = start(n1, 'recovered');
     await waitFor('n1 to look at them', () => n1.logged.some((line) => line.includes('is renewed')));
     const redis = client();
-    const keys = new SharedKeys(cluster);
+    const keys = sharedKeys(cluster);
     for (const id of ['n2', 'n3']) {
       const registration = JSON.parse((await redis.get(keys.address(id))) ?? '') as object;
       await redis.set(keys.address(id), JSON.stringify({ ...registration, cluster: 'recovered' }), 'PX', 10_000);

@@ -22,7 +22,7 @@ afterAll(async () => {
 });
 
 const backUp = (file: string, overwrite = false) =>
-  backupCommand({ file, data: cluster.folder, database: null, urls: cluster.urls, overwrite });
+  backupCommand({ file, data: cluster.folder, urls: cluster.urls, overwrite });
 
 async function handles(of: TestCluster): Promise<readonly string[]> {
   const list = '{ users(first: 100) { nodes { handle } } cluster { id } }';
@@ -43,7 +43,7 @@ test('a backup becomes a new cluster, with all that was acknowledged before', { 
   expect(readdirSync(folder)).toEqual(['backup.db']);
 
   const data = join(folder, 'copy');
-  const place = { data, database: null, urls: [], yes: true };
+  const place = { data, urls: [], yes: true };
   expect(await restoreCommand({ ...place, file })).toMatchObject({ replaced: null });
   await recoverCommand({ ...place, members: ['n1', 'n2', 'n3'], json: true });
   const copy = await startCluster({ data });
@@ -60,7 +60,7 @@ test('an existing file is replaced only on request, and only by a whole backup',
   await backUp(file);
   const first = readFileSync(file);
   await expect(backUp(file)).rejects.toThrow(`${file} exists`);
-  const missing = backupCommand({ file, data: folder, database: null, urls: [], overwrite: true });
+  const missing = backupCommand({ file, data: folder, urls: [], overwrite: true });
   await expect(missing).rejects.toThrow('holds no graph');
   expect(readFileSync(file).equals(first)).toBe(true);
   await createUser(cluster.urls, { handle: 'last', name: 'Last' });
@@ -72,7 +72,7 @@ test('an existing file is replaced only on request, and only by a whole backup',
 test('a running cluster is not replaced', { timeout: stepBoundMs }, async () => {
   const file = join(folder, 'running.db');
   await backUp(file);
-  const restored = restoreCommand({ file, data: cluster.folder, database: null, urls: cluster.urls, yes: true });
+  const restored = restoreCommand({ file, data: cluster.folder, urls: cluster.urls, yes: true });
   await expect(restored).rejects.toMatchObject({ code: 'FOLDER_IN_USE' });
   const elsewhere = { data: join(folder, 'none'), database: `sqlite:${join(cluster.folder, 'graph.db')}` };
   await expect(restoreCommand({ file, ...elsewhere, urls: cluster.urls, yes: true })).rejects.toMatchObject({

@@ -40,7 +40,7 @@ async function statusNow(): Promise<ClusterStatus> {
 
 function recoverNow(data = cluster.folder): Promise<string> {
   const database = `sqlite:${join(cluster.folder, 'graph.db')}`;
-  return recoverCommand({ data, database, members: null, urls: cluster.urls, yes: true, json: true });
+  return recoverCommand({ data, database, urls: cluster.urls, yes: true, json: true });
 }
 
 async function errorOf(url: string, query: string): Promise<unknown> {

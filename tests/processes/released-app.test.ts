@@ -15,7 +15,7 @@ const env = { ...fixture.env, INSTAFACE_ACCOUNTS: '1' };
 async function fromBackup(): Promise<TestCluster> {
   const data = mkdtempSync(join(tmpdir(), 'instaface-restored-'));
   try {
-    const place = { data, database: null, urls: [], yes: true };
+    const place = { data, urls: [], yes: true };
     await restoreCommand({ ...place, file: fixture.backup });
     await recoverCommand({ ...place, members: ['n1'], json: true });
     return await startCluster({ nodes: 1, data, env });

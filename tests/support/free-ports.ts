@@ -1,4 +1,4 @@
-import { isFree } from '#server/command-line/start/cluster-plan.ts';
+import { listenError } from '#server/config/address.ts';
 
 /**
  * Below the range from which the system assigns ports. Otherwise an outgoing connection could take the port of a
@@ -25,4 +25,8 @@ export async function freePorts(count: number): Promise<readonly number[]> {
     if ((await Promise.all(ports.map(isFree))).every(Boolean)) return ports;
   }
   throw new Error(`no ${count} ports in a row are free`);
+}
+
+async function isFree(port: number): Promise<boolean> {
+  return (await listenError({ host: '127.0.0.1', port })) === null;
 }

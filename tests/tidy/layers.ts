@@ -110,7 +110,15 @@ export const layers: Readonly<Record<string, Layer>> = {
     packages: ['node:', '@faker-js/faker', 'graphql', 'graphql-ws', 'ws', 'uuid'],
   },
   'server/files/transfer': {
-    imports: ['schema', 'server/client', ...files, 'server/config', 'server/declarations', 'server/modules'],
+    imports: [
+      'consensus/storage',
+      'schema',
+      'server/client',
+      ...files,
+      'server/config',
+      'server/declarations',
+      'server/modules',
+    ],
     packages: ['node:', 'cli-progress', 'papaparse', 'sax'],
   },
   'server/node': {

@@ -11,7 +11,7 @@ import {
   planStart,
   isClusterAt,
   signingSecretOf,
-  isPlaceOf,
+  isPlannedAddress,
   planCluster,
   planNewNode,
   refuseTakenPorts,
@@ -84,10 +84,10 @@ test('the command that starts a new node has no password among its arguments', (
 
 test('addresses that are given may be those that `up` would give', () => {
   planCluster({ ...options, port: 4900, peerPort: 4950 });
-  expect(isPlaceOf({ id: 'n4', dataFolder: folder }, '127.0.0.1:4953')).toBe(true);
-  expect(isPlaceOf({ id: 'n4', dataFolder: folder }, '10.0.0.9:4953')).toBe(false);
-  expect(isPlaceOf({ id: 'n4', dataFolder: join(folder, 'elsewhere') }, '127.0.0.1:4953')).toBe(false);
-  expect(isPlaceOf({ id: 'reader', dataFolder: folder }, '127.0.0.1:4953')).toBe(false);
+  expect(isPlannedAddress({ id: 'n4', dataFolder: folder }, '127.0.0.1:4953')).toBe(true);
+  expect(isPlannedAddress({ id: 'n4', dataFolder: folder }, '10.0.0.9:4953')).toBe(false);
+  expect(isPlannedAddress({ id: 'n4', dataFolder: join(folder, 'elsewhere') }, '127.0.0.1:4953')).toBe(false);
+  expect(isPlannedAddress({ id: 'reader', dataFolder: folder }, '127.0.0.1:4953')).toBe(false);
 });
 
 test('nodes that were added are planned from then on, where they were added, until they are removed', () => {

@@ -1,12 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
+import { listenError } from '#server/config/address.ts';
 import type { ModuleSwitches } from '#server/config/module-settings.ts';
 import { variablesOfSwitches, peopleSignInWith } from '#server/config/module-settings.ts';
+import { defaultDatabase } from '#server/config/service-url.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { OwnSchema } from '#server/config/config.ts';
-import { sqliteUrlOf } from '#server/config/service-url.ts';
 import { parseJson } from '#server/files/text/parse-json.ts';
 import { readTextFile } from '#server/files/text/read-text-file.ts';
 import { commandName } from '#server/config/program-folder.ts';
@@ -25,7 +25,7 @@ export interface UpOptions {
 
 export const nodesMax = 9;
 /** Names go up to n99. */
-const placesMax = 99;
+const namesMax = 99;
 
 /** Plans the nodes of a cluster on this machine: n1 uses the given ports, n2 the next ones. Creates the data folder and the secret. */
 export function planCluster(
@@ -34,11 +34,13 @@ export function planCluster(
 ): readonly NodeProcessOptions[] {
   const dataFolder = resolve(options.dataFolder);
   mkdirSync(dataFolder, { recursive: true, mode: 0o700 });
-  const secret = readOrMakeSecret(join(dataFolder, 'secret'));
-  const plan = outlineCluster(options, { secret, env });
+  const secretFile = join(dataFolder, 'secret');
+  if (!existsSync(secretFile)) writeWhole(secretFile, randomBytes(32).toString('base64url'));
+  const plan = outlineCluster(options, { secret: readFileSync(secretFile, 'utf8').trim(), env });
   const databaseUrl = options.databaseUrl ?? defaultDatabase(dataFolder);
   const { port, peerPort, ownSchema } = options;
-  writePlace(dataFolder, { port, peerPort, databaseUrl, schemaVariables: schemaVariables(ownSchema) });
+  const saved: SavedCluster = { port, peerPort, databaseUrl, schemaVariables: schemaVariables(ownSchema) };
+  writeWhole(join(dataFolder, clusterFile), `${JSON.stringify(saved)}\n`);
   return plan;
 }
 
@@ -47,16 +49,16 @@ export function outlineCluster(
   options: UpOptions,
   { secret, env }: { readonly secret: string; readonly env: Readonly<Record<string, string>> },
 ): readonly NodeProcessOptions[] {
-  const places = Array.from({ length: options.nodes }, (_, place) => ({
-    id: `n${place + 1}`,
-    port: options.port + place,
-    peerPort: options.peerPort + place,
+  const nodes = Array.from({ length: options.nodes }, (_, offset) => ({
+    id: `n${offset + 1}`,
+    port: options.port + offset,
+    peerPort: options.peerPort + offset,
   }));
   const dataFolder = resolve(options.dataFolder);
-  return places.map((place) => ({
-    ...place,
-    peers: places.map(({ id, peerPort }) => `${id}=127.0.0.1:${peerPort}`).join(','),
-    publicUrls: places.map(({ id, port }) => `${id}=http://127.0.0.1:${port}`).join(','),
+  return nodes.map((node) => ({
+    ...node,
+    peers: nodes.map(({ id, peerPort }) => `${id}=127.0.0.1:${peerPort}`).join(','),
+    publicUrls: nodes.map(({ id, port }) => `${id}=http://127.0.0.1:${port}`).join(','),
     dataFolder,
     databaseUrl: options.databaseUrl ?? defaultDatabase(dataFolder),
     redisUrl: options.redisUrl,
@@ -67,10 +69,7 @@ export function outlineCluster(
 
 /** Variables that give a node or a command the same types in whichever folder it is started. */
 export function schemaVariables(schema: UpOptions['ownSchema']): Readonly<Record<string, string>> {
-  return {
-    ...(schema?.path ? { INSTAFACE_SCHEMA: schema.path } : {}),
-    ...variablesOfSwitches(schema ?? {}),
-  };
+  return { ...(schema?.path && { INSTAFACE_SCHEMA: schema.path }), ...variablesOfSwitches(schema ?? {}) };
 }
 
 /**
@@ -80,9 +79,9 @@ export function schemaVariables(schema: UpOptions['ownSchema']): Readonly<Record
 export function signingSecretOf(dataFolder: string, urls: readonly string[]): string | null {
   const folder = resolve(dataFolder);
   if (!urls.every(isOnThisMachine) || !existsSync(join(folder, 'secret'))) return null;
-  const place = readPlace(folder);
-  if (!place?.schemaVariables || !peopleSignInWith(place.schemaVariables)) return null;
-  const isOfNode = (url: string): boolean => existsSync(join(folder, `n${Number(new URL(url).port) - place.port + 1}`));
+  const saved = readSavedCluster(folder);
+  if (saved === null || !peopleSignInWith(saved.schemaVariables)) return null;
+  const isOfNode = (url: string): boolean => existsSync(join(folder, `n${Number(new URL(url).port) - saved.port + 1}`));
   return urls.some(isOfNode) ? readFileSync(join(folder, 'secret'), 'utf8').trim() : null;
 }
 
@@ -90,44 +89,35 @@ function isOnThisMachine(url: string): boolean {
   return ['127.0.0.1', 'localhost'].includes(new URL(url).hostname);
 }
 
-function defaultDatabase(dataFolder: string): string {
-  return sqliteUrlOf(join(dataFolder, 'graph.db'));
-}
-
 /** The ports and the database of a cluster of `up`, saved in its data folder for later commands. */
-interface ClusterPlace {
+interface SavedCluster {
   /** The port of n1; the other nodes use the following ports. */
   readonly port: number;
   readonly peerPort: number;
   /** May hold a password. */
   readonly databaseUrl: string;
-  /** Absent in folders of earlier versions. */
-  readonly schemaVariables?: Readonly<Record<string, string>>;
+  readonly schemaVariables: Readonly<Record<string, string>>;
 }
 
 /** Plans a further node of a cluster on this machine. Its addresses follow from the number in its name, as in `up`. */
-export function planNewNode(options: Pick<NodeProcessOptions, 'id' | 'dataFolder'>): {
-  readonly peerUrl: string;
-  readonly publicUrl: string;
-  readonly command: string;
-} {
+export function planNewNode(options: Pick<NodeProcessOptions, 'id' | 'dataFolder'>) {
   const { id } = options;
-  const place = placeOf(id);
+  const offset = portOffsetOf(id);
   const dataFolder = resolve(options.dataFolder);
-  const cluster = readPlace(dataFolder);
+  const cluster = readSavedCluster(dataFolder);
   if (cluster === null)
     throw new UsageError(
       `${dataFolder} is not the data folder of a cluster: name it with --data, or give --peer-url and --public-url.`,
     );
-  const { port, peerPort, databaseUrl, schemaVariables: ownTypes = {} } = cluster;
-  const peerUrl = `127.0.0.1:${peerPort + place}`;
-  const publicUrl = `http://127.0.0.1:${port + place}`;
+  const { port, peerPort, databaseUrl, schemaVariables: ownTypes } = cluster;
+  const peerUrl = `127.0.0.1:${peerPort + offset}`;
+  const publicUrl = `http://127.0.0.1:${port + offset}`;
   const flags = {
     id,
-    port: port + place,
-    'peer-port': peerPort + place,
+    port: port + offset,
+    'peer-port': peerPort + offset,
     // One peer is enough: it knows the addresses of the others. With no peer but itself, a node would found another cluster.
-    peers: place === 0 ? `n2=127.0.0.1:${peerPort + 1}` : `n1=127.0.0.1:${peerPort}`,
+    peers: offset === 0 ? `n2=127.0.0.1:${peerPort + 1}` : `n1=127.0.0.1:${peerPort}`,
     data: join(dataFolder, id),
     'public-url': publicUrl,
   };
@@ -143,13 +133,16 @@ export function planNewNode(options: Pick<NodeProcessOptions, 'id' | 'dataFolder
 }
 
 /** Whether this is the address that `up` gives the node. If so, `up` also runs it. */
-export function isPlaceOf({ id, dataFolder }: Pick<NodeProcessOptions, 'id' | 'dataFolder'>, peerUrl: string): boolean {
-  const cluster = readPlace(resolve(dataFolder));
-  return cluster !== null && /^n[1-9]\d?$/.test(id) && peerUrl === `127.0.0.1:${cluster.peerPort + placeOf(id)}`;
+export function isPlannedAddress(
+  { id, dataFolder }: Pick<NodeProcessOptions, 'id' | 'dataFolder'>,
+  peerUrl: string,
+): boolean {
+  const cluster = readSavedCluster(dataFolder);
+  return cluster !== null && /^n[1-9]\d?$/.test(id) && peerUrl === `127.0.0.1:${cluster.peerPort + portOffsetOf(id)}`;
 }
 
 /** The distance of the node's ports from those of n1. */
-function placeOf(id: string): number {
+function portOffsetOf(id: string): number {
   const number = /^n([1-9]\d?)$/.exec(id)?.[1];
   if (number === undefined)
     throw new UsageError(
@@ -162,18 +155,15 @@ function quoted(text: string): string {
   return /^[\w./:=,@+-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-const placeFile = 'cluster.json';
-
-function writePlace(dataFolder: string, place: ClusterPlace): void {
-  writeWhole(join(dataFolder, placeFile), `${JSON.stringify(place)}\n`);
-}
+const clusterFile = 'cluster.json';
 
 /** Null if this is not the data folder of a cluster of `up`. */
-function readPlace(dataFolder: string): ClusterPlace | null {
-  const file = join(dataFolder, placeFile);
+function readSavedCluster(dataFolder: string): SavedCluster | null {
+  const file = resolve(dataFolder, clusterFile);
   if (!existsSync(file)) return null;
-  const place = (parseJson(file, readTextFile(file)) ?? {}) as Partial<ClusterPlace>;
-  const { port, peerPort, databaseUrl, schemaVariables: ownTypes = {} } = place;
+  const saved = (parseJson(file, readTextFile(file)) ?? {}) as Partial<SavedCluster>;
+  // For stored data of 0.1.0: its file may lack the variables.
+  const { port, peerPort, databaseUrl, schemaVariables: ownTypes = {} } = saved;
   if (typeof port !== 'number' || typeof peerPort !== 'number' || typeof databaseUrl !== 'string')
     throw new UsageError(`${file} lacks the addresses of the cluster: start the cluster again, or give the addresses.`);
   return { port, peerPort, databaseUrl, schemaVariables: ownTypes };
@@ -181,27 +171,22 @@ function readPlace(dataFolder: string): ClusterPlace | null {
 
 /** The database URL of the cluster of `up` in this folder; null if there is no such cluster. */
 export function databaseOf(dataFolder: string): string | null {
-  return readPlace(resolve(dataFolder))?.databaseUrl ?? null;
+  return readSavedCluster(dataFolder)?.databaseUrl ?? null;
 }
 
 /** The addresses of the first nodes of the cluster of `up` in this folder; null if there is no such cluster. */
 export function urlsOf(dataFolder: string): readonly string[] | null {
-  const port = readPlace(resolve(dataFolder))?.port;
-  return port === undefined ? null : [0, 1, 2].map((place) => `http://127.0.0.1:${port + place}`);
+  const port = readSavedCluster(dataFolder)?.port;
+  return port === undefined ? null : [0, 1, 2].map((offset) => `http://127.0.0.1:${port + offset}`);
 }
 
 /** Whether one of these URLs belongs to the cluster of `up` in this folder. */
 export function isClusterAt(dataFolder: string, urls: readonly string[]): boolean {
-  const first = readPlace(resolve(dataFolder))?.port;
+  const first = readSavedCluster(dataFolder)?.port;
   return urls.some((url) => {
-    const place = Number(new URL(url).port) - (first ?? Infinity);
-    return isOnThisMachine(url) && place >= 0 && place < placesMax;
+    const offset = Number(new URL(url).port) - (first ?? Infinity);
+    return isOnThisMachine(url) && offset >= 0 && offset < namesMax;
   });
-}
-
-function readOrMakeSecret(file: string): string {
-  if (!existsSync(file)) writeWhole(file, randomBytes(32).toString('base64url'));
-  return readFileSync(file, 'utf8').trim();
 }
 
 /** Rejects with a UsageError if a port is taken or needed twice. The message names the first such port and the remedy. */
@@ -214,7 +199,7 @@ export async function refuseTakenPorts(plan: readonly NodeProcessOptions[]): Pro
     ] as const) {
       const isTwice = wanted.has(number);
       wanted.add(number);
-      if (isTwice || !(await isFree(number))) {
+      if (isTwice || (await listenError({ host: '127.0.0.1', port: number })) !== null) {
         const taken = isTwice
           ? 'is needed twice. Give --port and --peer-port further apart'
           : `is taken on 127.0.0.1. Stop what uses it, or give another with ${flag}; a second cluster needs a folder of its own as well (--data)`;
@@ -224,16 +209,7 @@ export async function refuseTakenPorts(plan: readonly NodeProcessOptions[]): Pro
   }
 }
 
-/** Whether the port is free on loopback: no process listens on it or uses it for an outgoing connection. */
-export async function isFree(port: number): Promise<boolean> {
-  const server = createServer();
-  return new Promise((answer) => {
-    server.once('error', () => answer(false));
-    server.listen({ host: '127.0.0.1', port, exclusive: true }, () => server.close(() => answer(true)));
-  });
-}
-
-/** Writes a file and then renames it into its place, so that nobody finds half of it, not even after a full disk or a kill. */
+/** Writes a file and then renames it to its name, so that nobody finds half of it, not even after a full disk or a kill. */
 function writeWhole(file: string, content: string): void {
   const unfinished = `${file}.new`;
   try {
@@ -283,14 +259,14 @@ export function withoutRemoved(plan: readonly NodeProcessOptions[]): readonly No
 export function describeNotPlanned(plan: readonly NodeProcessOptions[]): string | null {
   const dataFolder = plan[0]?.dataFolder ?? '';
   const known = new Set([...[...plan, ...planAdded(plan)].map(({ id }) => id), ...readIds(dataFolder, removedFile)]);
-  const others = Array.from({ length: nodesMax }, (_, place) => `n${place + 1}`).filter(
+  const others = Array.from({ length: nodesMax }, (_, offset) => `n${offset + 1}`).filter(
     (id) => !known.has(id) && existsSync(join(dataFolder, id, 'identity.json')),
   );
   const last = others.at(-1);
   if (last === undefined) return null;
   return (
     `Not started: ${others.join(', ')}, which an earlier start has left in this folder. A cluster serves only while a majority of its ` +
-    `members runs: --nodes ${placeOf(last) + 1} starts all of them.`
+    `members runs: --nodes ${portOffsetOf(last) + 1} starts all of them.`
   );
 }
 
@@ -317,9 +293,9 @@ export function planAdded(plan: readonly NodeProcessOptions[]): readonly NodePro
   const kept = withoutRemoved(plan);
   const ids = readIds(first.dataFolder, addedFile).filter((id) => kept.every((node) => node.id !== id));
   return ids.map((id) => {
-    const place = placeOf(id);
-    const port = first.port + place;
-    const peerPort = first.peerPort + place;
+    const offset = portOffsetOf(id);
+    const port = first.port + offset;
+    const peerPort = first.peerPort + offset;
     return {
       ...first,
       id,

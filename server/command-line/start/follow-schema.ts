@@ -20,7 +20,7 @@ const outputBytesMax = 2 ** 26;
 export interface FollowSchemaOptions {
   /** With which the nodes are started. */
   readonly ownSchema: OwnSchema;
-  readonly supervisor: Pick<Supervisor, 'nodes' | 'restartInTurn'>;
+  readonly supervisor: Pick<Supervisor, 'nodes' | 'restartOneByOne'>;
   /** With the role `operate`; null: the nodes need none. */
   readonly token: string | null;
   readonly say: (line: string) => void;
@@ -102,7 +102,7 @@ export class SchemaFollower {
     say([`${names} changed. The nodes restart one after the other.`, ...findings.map(describeFinding)].join('\n'));
     await this.#updateSchema(signal);
     this.#used = null;
-    if (!(await supervisor.restartInTurn(signal))) return;
+    if (!(await supervisor.restartOneByOne(signal))) return;
     this.#used = files;
     say(`All nodes use ${names} as it is now.`);
   }
@@ -128,9 +128,7 @@ export class SchemaFollower {
     return changed.map((file) => relative(this.#options.ownSchema.workingFolder, file)).join(', ');
   }
 
-  async #check(
-    signal: AbortSignal,
-  ): Promise<{ readonly errors: readonly string[]; readonly findings: readonly SchemaFinding[] }> {
+  async #check(signal: AbortSignal) {
     const urls = this.#options.supervisor.nodes.map(({ url }) => url).join(',');
     const { text, failed } = await this.#run(['check', '--json', '--url', urls], signal);
     if (failed && !text.startsWith('{')) throw new Error(text);
@@ -141,11 +139,7 @@ export class SchemaFollower {
   #run(command: readonly string[], signal: AbortSignal): Promise<{ readonly text: string; readonly failed: boolean }> {
     const { ownSchema, token } = this.#options;
     const words = ['--disable-warning=ExperimentalWarning', ownProgram, ...command];
-    const env = {
-      ...process.env,
-      ...schemaVariables(ownSchema),
-      ...(token === null ? {} : { INSTAFACE_TOKEN: token }),
-    };
+    const env = { ...process.env, ...schemaVariables(ownSchema), ...(token !== null && { INSTAFACE_TOKEN: token }) };
     return new Promise((resolve, reject) => {
       execFile(process.execPath, words, { env, signal, maxBuffer: outputBytesMax }, (error, stdout, stderr) => {
         if (signal.aborted) reject(new Error('the types changed again'));

@@ -11,7 +11,7 @@ import { kebab } from '#server/config/config-source.ts';
 
 /**
  * Engine options of a node. Its memory is mostly its caches and its log; a bounded old generation and few malloc arenas keep the total near
- * that. The young generation has room for everything that a thousand concurrent requests hold. If it were smaller, short-lived objects
+ * that. The young generation has space for everything that a thousand concurrent requests hold. If it were smaller, short-lived objects
  * would be moved to the old generation first, and garbage collection would take a quarter of the time of an import. Only one background
  * thread compiles and collects garbage: the usual four per node would take processor time from the other nodes on the machine. NODE_OPTIONS
  * come last and override these options.
@@ -129,10 +129,11 @@ export class NodeProcess {
     });
     child.on('exit', (code, signal) => {
       if (this.#child === child) this.#child = null;
-      const tell = (): void => this.options.onExit?.({ code, signal, ...(exitReport === null ? {} : { exitReport }) });
+      const report = (): void =>
+        this.options.onExit?.({ code, signal, ...(exitReport === null ? {} : { exitReport }) });
       // Its last message may not have arrived yet.
-      if (child.connected) child.once('disconnect', tell);
-      else tell();
+      if (child.connected) child.once('disconnect', report);
+      else report();
     });
   }
 
@@ -140,17 +141,15 @@ export class NodeProcess {
     this.#child?.kill(signal);
   }
 
-  /** Asks the node to stop, and kills it if it is not gone after `patienceMs`. Resolves when it is gone. */
-  async stop(patienceMs: number): Promise<void> {
+  /** Asks the node to stop, and kills it if it is not gone after `timeoutMs`. Resolves when it is gone. */
+  async stop(timeoutMs: number): Promise<void> {
     const child = this.#child;
     if (!child) return;
-    const gone = new Promise<void>((resolve) => {
-      child.once('exit', () => resolve());
-    });
+    const gone = new Promise((resolve) => child.once('exit', resolve));
     // SIGTERM does not exist on Windows: `kill` would end the node at once. Closing the channel to its supervisor stops it in order.
     if (process.platform === 'win32' && child.connected) child.disconnect();
     else child.kill('SIGTERM');
-    const timer = setTimeout(() => child.kill('SIGKILL'), patienceMs);
+    const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     await gone;
     clearTimeout(timer);
   }

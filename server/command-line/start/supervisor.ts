@@ -6,7 +6,7 @@ const restartPauseMsMin = 250;
 const restartPauseMsMax = 10_000;
 /** A node that ran this long counts as healthy: its next restart is quick again. */
 const healthyAfterMs = 30_000;
-const stopPatienceMs = 8_000;
+const stopTimeoutMs = 8_000;
 const healthTimeoutMs = 1_000;
 const healthPollMs = 100;
 /** How long a restarted node may take to serve again. */
@@ -21,9 +21,11 @@ export interface SupervisorOptions {
 
 interface Supervised {
   readonly node: NodeProcess;
+  /** False: the node was added later, and the start does not wait for it. */
+  readonly isPlanned: boolean;
   pauseMs: number;
   startedAt: number;
-  timer: NodeJS.Timeout | null;
+  timer?: NodeJS.Timeout;
   /** The node is being ended and must not be restarted. */
   isDropped: boolean;
   /** Called once when its process has ended, which then is no failure. */
@@ -33,10 +35,7 @@ interface Supervised {
 /** Keeps the nodes of a cluster on this machine running. One that keeps dying is restarted after longer and longer pauses. */
 export class Supervisor {
   readonly #options: SupervisorOptions;
-  /** The nodes of the plan. */
-  #supervised: readonly Supervised[];
-  /** Nodes that were added later. The start does not wait for them. */
-  #added: readonly Supervised[] = [];
+  #all: readonly Supervised[];
   #stopping = false;
   /** Whether the start is complete. Until then, a node that refuses to start ends all. Afterwards the others go on serving. */
   #wasReady = false;
@@ -45,15 +44,15 @@ export class Supervisor {
 
   constructor(plan: readonly NodeProcessOptions[], options: SupervisorOptions) {
     this.#options = options;
-    this.#supervised = plan.map((nodeOptions) => this.#supervise(nodeOptions));
+    this.#all = plan.map((node) => this.#supervise(node, { isPlanned: true }));
   }
 
   get nodes(): readonly NodeProcess[] {
-    return this.#supervised.map(({ node }) => node);
+    return this.#all.filter(({ isPlanned }) => isPlanned).map(({ node }) => node);
   }
 
   start(): void {
-    for (const supervised of this.#supervised) startNode(supervised);
+    for (const supervised of this.#all) startNode(supervised);
   }
 
   /** Runs exactly these nodes from now on: starts the new ones, and ends those that are no longer listed. */
@@ -63,8 +62,8 @@ export class Supervisor {
       if (wanted.every(({ id }) => id !== supervised.node.options.id)) this.#drop(supervised);
     for (const options of wanted) {
       if (this.#all.some(({ node }) => node.options.id === options.id)) continue;
-      const supervised = this.#supervise(options);
-      this.#added = [...this.#added, supervised];
+      const supervised = this.#supervise(options, { isPlanned: false });
+      this.#all = [...this.#all, supervised];
       startNode(supervised);
       this.#options.say(`${options.id} was added: ${supervised.node.url}  (log ${supervised.node.folder}/node.log)`);
     }
@@ -77,7 +76,7 @@ export class Supervisor {
   async waitUntilReady(boundMs: number): Promise<void> {
     const end = performance.now() + boundMs;
     let ready = 0;
-    for (const supervised of this.#supervised) {
+    for (const supervised of this.#all.filter(({ isPlanned }) => isPlanned)) {
       const { node } = supervised;
       while (!supervised.isDropped) {
         const health = await node.health(healthTimeoutMs);
@@ -125,11 +124,11 @@ export class Supervisor {
    * Restarts each node when the one before serves again, and the leader last, so that the cluster serves all the time and elects only once.
    * Returns false if this ended early: by the signal, or because a node does not become ready.
    */
-  async restartInTurn(signal: AbortSignal): Promise<boolean> {
+  async restartOneByOne(signal: AbortSignal): Promise<boolean> {
     const healths = await Promise.all(this.#all.map(({ node }) => node.health(healthTimeoutMs)));
-    const isLeader = new Map(this.#all.map((each, place) => [each, healths[place]?.['role'] === 'LEADER']));
-    const inTurn = this.#all.toSorted((left, right) => Number(isLeader.get(left)) - Number(isLeader.get(right)));
-    for (const supervised of inTurn) {
+    const isLeader = new Map(this.#all.map((each, nth) => [each, healths[nth]?.['role'] === 'LEADER']));
+    const leaderLast = this.#all.toSorted((left, right) => Number(isLeader.get(left)) - Number(isLeader.get(right)));
+    for (const supervised of leaderLast) {
       if (signal.aborted) return false;
       await this.#stopOne(supervised);
       if (this.#stopping) return false;
@@ -141,12 +140,12 @@ export class Supervisor {
   }
 
   async #stopOne(supervised: Supervised): Promise<void> {
-    if (supervised.timer) clearTimeout(supervised.timer);
+    clearTimeout(supervised.timer);
     if (!supervised.node.running) return;
     const stopped = new Promise<void>((resolve) => {
       supervised.onStopped = resolve;
     });
-    void supervised.node.stop(stopPatienceMs);
+    void supervised.node.stop(stopTimeoutMs);
     await stopped;
   }
 
@@ -172,8 +171,8 @@ export class Supervisor {
   /** Stops all nodes at the same time. Stopping one after the other would only cause elections. */
   async stop(): Promise<void> {
     this.#stopping = true;
-    for (const { timer } of this.#all) if (timer) clearTimeout(timer);
-    await Promise.all(this.#all.map(({ node }) => node.stop(stopPatienceMs)));
+    for (const { timer } of this.#all) clearTimeout(timer);
+    await Promise.all(this.#all.map(({ node }) => node.stop(stopTimeoutMs)));
   }
 
   killNow(): void {
@@ -181,16 +180,12 @@ export class Supervisor {
     for (const { node } of this.#all) node.signal('SIGKILL');
   }
 
-  get #all(): readonly Supervised[] {
-    return [...this.#supervised, ...this.#added];
-  }
-
-  #supervise(options: NodeProcessOptions): Supervised {
+  #supervise(options: NodeProcessOptions, { isPlanned }: Pick<Supervised, 'isPlanned'>): Supervised {
     const supervised: Supervised = {
       node: new NodeProcess({ ...options, onExit: (exit) => this.#onExit(supervised, exit) }),
+      isPlanned,
       pauseMs: restartPauseMsMin,
       startedAt: 0,
-      timer: null,
       isDropped: false,
       onStopped: null,
     };
@@ -201,11 +196,10 @@ export class Supervisor {
   #drop(supervised: Supervised): void {
     if (supervised.isDropped) return;
     supervised.isDropped = true;
-    if (supervised.timer) clearTimeout(supervised.timer);
+    clearTimeout(supervised.timer);
     this.#options.say(`${supervised.node.options.id} was removed; ending its process`);
-    void supervised.node.stop(stopPatienceMs).then(() => {
-      this.#supervised = this.#supervised.filter((each) => each !== supervised);
-      this.#added = this.#added.filter((each) => each !== supervised);
+    void supervised.node.stop(stopTimeoutMs).then(() => {
+      this.#all = this.#all.filter((each) => each !== supervised);
     });
   }
 
@@ -214,7 +208,7 @@ export class Supervisor {
     supervised.onStopped = null;
     if (onStopped !== null) return onStopped();
     if (this.#stopping || supervised.isDropped) return;
-    if (exitReport?.isLasting && !this.#wasReady && this.#supervised.includes(supervised)) {
+    if (exitReport?.isLasting && !this.#wasReady && supervised.isPlanned) {
       this.#refusal ??= `${exitReport.error}\nAll nodes were stopped.`;
       return;
     }
@@ -233,7 +227,6 @@ export class Supervisor {
 }
 
 function startNode(supervised: Supervised): void {
-  supervised.timer = null;
   // It was restarted for another reason in the meantime.
   if (supervised.node.running) return;
   supervised.startedAt = performance.now();

@@ -1,18 +1,18 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
 import { existsSync } from 'node:fs';
-import { createHash, randomBytes, randomUUID } from 'node:crypto';
+import { hash, randomBytes, randomUUID } from 'node:crypto';
 import type { SwitchName } from '#server/config/module-settings.ts';
 import { hasBuiltInUsers, peopleSignIn, switchFlagsIn, noPeopleMessage } from '#server/config/module-settings.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
 import {
-  folderRefusal,
   lockFolder,
   lockNodeFolders,
   hasUnfinishedRemoval,
   isUnused,
   removeData,
+  inFolder,
 } from '#server/node/data-folder.ts';
 import type { FolderLock } from '#server/node/data-folder.ts';
 import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/process-end.ts';
@@ -39,7 +39,7 @@ import { nodeFlags, type NodeProcess, type NodeProcessOptions } from './node-pro
 import { degradedIn } from '#server/client/node-health.ts';
 
 const readyBoundMs = 60_000;
-const demoPatienceMs = 30_000;
+const demoTimeoutMs = 30_000;
 
 /** The schema and the switches are as the command line has them; empty: not given. */
 export interface UpCommand extends Omit<UpOptions, 'ownSchema'>, Readonly<Record<'schema' | SwitchName, string>> {
@@ -62,7 +62,7 @@ export async function up(command: UpCommand): Promise<void> {
   const say: Say = (line) => void (command.json ? process.stderr : process.stdout).write(`${line}\n`);
   // Writing to a closed terminal fails. That must not end this process before the nodes are stopped.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
-  const { plan, lock, token, ownSchema } = await prepareFolder({ ...command, before: updateClient, say });
+  const { plan, lock, token, ownSchema } = await prepareFolder(command, say);
   const { path, workingFolder } = ownSchema;
   const hasUsers = hasBuiltInUsers(ownSchema);
   if (path !== null)
@@ -80,23 +80,22 @@ export async function up(command: UpCommand): Promise<void> {
   const notPlanned = describeNotPlanned(plan);
   if (notPlanned !== null) say(notPlanned);
   const helpers: ChildProcess[] = [];
-  const stopped = stopOnSignal({ supervisor, helpers, lock, say });
+  const stopped = stopOnSignal(supervisor, helpers, lock, say);
   const follower = new SchemaFollower({ ownSchema, supervisor, token, say });
   supervisor.start();
   const stopFollowing = followAdded(supervisor, plan, say);
-  const stopTelling = followDegraded(() => supervisor.nodes, say);
+  const stopWarning = followDegraded(() => supervisor.nodes, say);
   try {
     await supervisor.waitUntilReady(readyBoundMs);
     const urls = supervisor.nodes.map((node) => node.url);
-    if (command.json) process.stdout.write(`${JSON.stringify(placesOf(supervisor))}\n`);
+    if (command.json) process.stdout.write(`${JSON.stringify(addressesOf(supervisor))}\n`);
     else sayReady(supervisor, command.dataFolder, say);
     if (command.watch ?? isWatchUsual(command)) follower.start();
-    // A stop does not wait for the demo graph: without nodes its client would try again until its patience ends.
+    // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
     const isStopped = stopped.done.then(() => false);
     if (command.demo && hasUsers && (await Promise.race([seed(urls, token), isStopped])))
       say('The demo graph was created.');
-    if (command.bot && hasUsers && !stopped.asked())
-      helpers.push(startBot(urls, { rate: command.botRate, token, say }));
+    if (command.bot && hasUsers && !stopped.asked()) helpers.push(startBot(urls, command.botRate, token, say));
   } catch (error) {
     if (!stopped.asked()) {
       stopFollowing();
@@ -106,7 +105,7 @@ export async function up(command: UpCommand): Promise<void> {
   }
   const signal = await stopped.done;
   follower.stop();
-  stopTelling();
+  stopWarning();
   stopFollowing();
   if (signal === null) process.exit(0);
   endBySignal(signal);
@@ -134,10 +133,10 @@ function shareOfEach(nodes: number): Readonly<Record<string, string>> {
 async function seed(urls: readonly string[], token: string | null): Promise<boolean> {
   // The names of its people are a large file, which would hold up the start of the nodes.
   const { seedDemo } = await import('#bot/demo.ts');
-  return seedDemo(urls, demoPatienceMs, token === null ? {} : { token });
+  return seedDemo(urls, demoTimeoutMs, token === null ? {} : { token });
 }
 
-function placesOf({ nodes }: Supervisor) {
+function addressesOf({ nodes }: Supervisor) {
   return {
     ready: true,
     nodes: nodes.map(({ options, url, pid, folder }) => ({ id: options.id, url, pid, log: join(folder, 'node.log') })),
@@ -154,33 +153,18 @@ function sayReady(supervisor: Supervisor, dataFolder: string, say: Say): void {
   );
 }
 
-function startBot(
-  urls: readonly string[],
-  { rate, token, say }: { readonly rate: number; readonly token: string | null; readonly say: Say },
-): ChildProcess {
+function startBot(urls: readonly string[], rate: number, token: string | null, say: Say): ChildProcess {
   // Another seed at each start: the people of the last run still exist, and their handles are taken.
   const seed = String(Date.now() % 1_000_000_007);
-  const bot = spawn(
-    process.execPath,
-    [ownProgram, 'bot', '--url', urls.join(','), '--rate', String(rate), '--seed', seed, '--quiet'],
-    {
-      env: { ...process.env, ...(token === null ? {} : { INSTAFACE_TOKEN: token }) },
-      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-      detached: true,
-    },
-  );
+  const words = [ownProgram, 'bot', '--url', urls.join(','), '--rate', String(rate), '--seed', seed, '--quiet'];
+  const env = { ...process.env, ...(token !== null && { INSTAFACE_TOKEN: token }) };
+  const bot = spawn(process.execPath, words, { env, stdio: ['ignore', 'ignore', 'inherit', 'ipc'], detached: true });
   say(`The bot sends ${rate} mutations per second (--no-bot turns it off).`);
   return bot;
 }
 
 /** The first signal stops everything in order; a second one at once. */
-function stopOnSignal(parts: {
-  readonly supervisor: Supervisor;
-  readonly helpers: readonly ChildProcess[];
-  readonly lock: FolderLock;
-  readonly say: Say;
-}): { readonly done: Promise<StopSignal | null>; readonly asked: () => boolean } {
-  const { supervisor, helpers, lock, say } = parts;
+function stopOnSignal(supervisor: Supervisor, helpers: readonly ChildProcess[], lock: FolderLock, say: Say) {
   let asked = false;
   const done = new Promise<StopSignal | null>((resolveDone) => {
     handleStopSignals({
@@ -202,7 +186,7 @@ function stopOnSignal(parts: {
 }
 
 const everyMs = 2_000;
-const patienceMs = 1_000;
+const healthTimeoutMs = 1_000;
 
 /** Prints each problem that serving nodes report, once when it begins and once when it is over. Returns a function that stops this. */
 export function followDegraded(
@@ -210,16 +194,20 @@ export function followDegraded(
   say: (line: string) => void,
 ): () => void {
   /** What was printed, by the text without its numbers: a problem whose numbers change is still the same. */
-  let told: ReadonlyMap<string, string> = new Map();
+  const printed = new Map<string, string>();
   const look = async (): Promise<void> => {
-    const healths = await Promise.all(nodes().map((node) => node.health(patienceMs)));
-    const found = saidBy(healths);
-    for (const [problem, { text, ids }] of found) if (!told.has(problem)) say(`Warning (${ids.join(', ')}): ${text}`);
+    const healths = await Promise.all(nodes().map((node) => node.health(healthTimeoutMs)));
+    const reports = healths.flatMap((health) => degradedIn(health).map((text) => ({ text, id: health?.['node'] })));
+    const found = Map.groupBy(reports, ({ text }) => text.replaceAll(/\d+/g, '0'));
+    for (const [problem, same] of found) {
+      if (printed.has(problem)) continue;
+      const text = same[0]?.text ?? '';
+      printed.set(problem, text);
+      say(`Warning (${same.map(({ id }) => String(id)).join(', ')}): ${text}`);
+    }
     // A node that does not answer has not reported that its problem is over.
-    const isSure = !healths.includes(null);
-    for (const [problem, text] of told) if (isSure && !found.has(problem)) say(`Solved: ${text}`);
-    const now = [...found].map(([problem, { text }]): [string, string] => [problem, told.get(problem) ?? text]);
-    told = new Map([...(isSure ? [] : told), ...now]);
+    if (healths.includes(null)) return;
+    for (const [problem, text] of printed) if (!found.has(problem) && printed.delete(problem)) say(`Solved: ${text}`);
   };
   let isLooking = false;
   const timer = setInterval(() => {
@@ -230,21 +218,6 @@ export function followDegraded(
     });
   }, everyMs).unref();
   return () => clearInterval(timer);
-}
-
-/** Each problem, and the nodes that report it. */
-function saidBy(
-  healths: readonly Awaited<ReturnType<NodeProcess['health']>>[],
-): ReadonlyMap<string, { readonly text: string; readonly ids: readonly string[] }> {
-  const found = new Map<string, { readonly text: string; readonly ids: readonly string[] }>();
-  for (const health of healths) {
-    for (const text of degradedIn(health)) {
-      const problem = text.replaceAll(/\d+/g, '0');
-      const known = found.get(problem);
-      found.set(problem, { text: known?.text ?? text, ids: [...(known?.ids ?? []), String(health?.['node'])] });
-    }
-  }
-  return found;
 }
 
 const build = join(programFolder, 'server', 'build', 'build.ts');
@@ -259,16 +232,10 @@ export function updateClient(): void {
   if (status !== 0) throw new UsageError('The web client could not be built. Nothing was started.');
 }
 
-interface PrepareOptions extends UpCommand {
-  /** Further preparation that may fail. It runs before anything is removed. */
-  readonly before: () => void;
-  readonly say: Say;
-}
-
 /** Locks the data folder, and removes old data if wanted. Whatever can refuse a start is checked before anything is changed. */
-async function prepareFolder(options: PrepareOptions) {
+async function prepareFolder(options: UpCommand, say: Say) {
   const dataFolder = resolve(options.dataFolder);
-  const { fresh, say } = options;
+  const { fresh } = options;
   const outline = outlineCluster(options, { secret: randomUUID(), env: {} });
   const { databaseUrl, tokenRoles, jsonWebTokens, schema: ownSchema } = await checkNodes(outline, options);
   // For clients that `up` runs itself, and never written anywhere. Null: the nodes need no tokens.
@@ -282,34 +249,24 @@ async function prepareFolder(options: PrepareOptions) {
   const isRemoved = fresh || isInterrupted;
   await refuseTakenPorts(isRemoved ? outline : [...withoutRemoved(outline), ...planAdded(outline)]);
   if (fresh) await refuseOwnedDatabase({ databaseUrl, dataFolder });
-  options.before();
+  updateClient();
   if (isInterrupted && !fresh)
     say('An earlier start with --fresh was interrupted. The rest of its data is removed now.');
   const plan = inFolder(dataFolder, () => {
     const nodeFolders = nodeLocks.map(({ folder }) => folder);
     if (isRemoved) removeData(dataFolder, nodeFolders);
-    return planCluster({ ...options, ownSchema }, token === null ? {} : { INSTAFACE_UP_TOKEN_SHA256: digestOf(token) });
+    return planCluster(
+      { ...options, ownSchema },
+      token === null ? {} : { INSTAFACE_UP_TOKEN_SHA256: hash('sha256', token) },
+    );
   });
   // Each node locks its own folder.
   for (const nodeLock of nodeLocks) nodeLock.release();
   return { plan, lock, token, ownSchema };
 }
 
-function digestOf(token: string): string {
-  return createHash('sha256').update(token).digest('hex');
-}
-
-/** Runs `act`. Errors of the file system get a message that names the remedy. */
-function inFolder<Result>(folder: string, act: () => Result): Result {
-  try {
-    return act();
-  } catch (error) {
-    throw folderRefusal(error, folder);
-  }
-}
-
 /** Checks the configuration of the first node. The others differ only in names and ports. */
-async function checkNodes([first]: readonly NodeProcessOptions[], options: PrepareOptions): Promise<Config> {
+async function checkNodes([first]: readonly NodeProcessOptions[], options: UpCommand): Promise<Config> {
   if (first === undefined) throw new UsageError('A cluster has at least one node.');
   const given = {
     database: options.databaseUrl ?? '',
@@ -348,9 +305,9 @@ function refuseOtherFolder(folder: string): void {
  * Refuses `--fresh` while an external database holds the graph of a cluster. That database is not removed. It would reject the new cluster,
  * and the removal would lose what had not been written to it yet.
  */
-async function refuseOwnedDatabase(place: Pick<Config, 'databaseUrl' | 'dataFolder'>): Promise<void> {
-  const { databaseOwner } = await import('#server/node/database-owner.ts');
-  const owner = await databaseOwner(place);
+async function refuseOwnedDatabase(config: Pick<Config, 'databaseUrl' | 'dataFolder'>): Promise<void> {
+  const { databaseOwner } = await import('#server/node/backup.ts');
+  const owner = await databaseOwner(config);
   if (owner === null) return;
   throw new UsageError(
     `The database of --database holds the graph of cluster ${owner}, and --fresh removes the data folder alone: start without --fresh, ` +

@@ -4,6 +4,7 @@ import { matchEqual, type Neighbours } from './equal-entities.ts';
 import { isObject, SeedError } from './seed-forms.ts';
 import type { SeedEntity } from './seed-entities.ts';
 import type { SeedProperty, SeedType } from './seed-types.ts';
+import { chunks, lookUp, type Found, type UniqueValue } from './look-up.ts';
 
 /** An entity of the graph. */
 export interface PresentEntity {
@@ -11,8 +12,6 @@ export interface PresentEntity {
   /** The ids at the other ends of its single associations, by field. */
   readonly ends: ReadonlyMap<string, string | null>;
 }
-
-type Answered = Readonly<Record<string, unknown>> & { readonly id: string };
 
 const lookUpsPerRequest = 200;
 /** An entity may have 16 KiB. */
@@ -33,8 +32,8 @@ export async function findPresent(
 ): Promise<ReadonlyMap<SeedEntity, PresentEntity>> {
   const present = new Map<SeedEntity, PresentEntity>();
   const keyed = entities.filter((entity) => uniqueOf(entity) !== null);
-  for (let first = 0; first < keyed.length; first += lookUpsPerRequest)
-    await lookUp(client, keyed.slice(first, first + lookUpsPerRequest), present);
+  const found = await lookUp(client, keyed.map(uniqueValueOf), { perRequest: lookUpsPerRequest });
+  for (const [nth, entity] of keyed.entries()) if (found[nth]) present.set(entity, presentOf(found[nth], entity.type));
   const others = entities.filter((entity) => uniqueOf(entity) === null);
   const finder = new KeylessFinder(client, entities, present);
   await finder.readCandidates(others);
@@ -47,25 +46,10 @@ export function uniqueOf({ type, properties }: SeedEntity): string | null {
   return type.unique.find((name) => (properties.get(name) ?? null) !== null) ?? null;
 }
 
-async function lookUp(
-  client: Client,
-  entities: readonly SeedEntity[],
-  present: Map<SeedEntity, PresentEntity>,
-): Promise<void> {
-  const fields = entities.map((entity, nth) => {
-    const singles = entity.links.flatMap(({ association }) => (association.isList ? [] : association.field));
-    return `e${nth}: ${entity.type.singular}(${uniqueOf(entity)}: $v${nth}) { id ${endsOf(singles)} }`;
-  });
-  const parameters = entities.map((_, nth) => `$v${nth}: String!`);
-  const values = entities.map((entity, nth) => [`v${nth}`, entity.properties.get(uniqueOf(entity) ?? '')]);
-  const answer = await client.query<Readonly<Record<string, Answered | null>>>(
-    `query Present(${parameters.join(', ')}) { ${fields.join(' ')} }`,
-    Object.fromEntries(values),
-  );
-  for (const [nth, entity] of entities.entries()) {
-    const found = answer[`e${nth}`] ?? null;
-    if (found !== null) present.set(entity, presentOf(found, entity.type));
-  }
+function uniqueValueOf(entity: SeedEntity): UniqueValue {
+  const property = uniqueOf(entity) ?? '';
+  const fields = endsOf(entity.links.flatMap(({ association }) => (association.isList ? [] : association.field)));
+  return { singular: entity.type.singular, property, value: String(entity.properties.get(property)), fields };
 }
 
 /** Each entity is in a later level than those to which its single associations lead, unless they lead in a circle. */
@@ -82,7 +66,7 @@ function levelsOf(entities: readonly SeedEntity[]): readonly (readonly SeedEntit
 }
 
 interface Page {
-  readonly nodes: readonly (Answered | null)[];
+  readonly nodes: readonly (Found | null)[];
   readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
 }
 
@@ -134,7 +118,7 @@ class KeylessFinder {
     for (const candidates of this.#candidates.values()) candidates.reverse();
   }
 
-  #addCandidate(node: Answered, type: SeedType): void {
+  #addCandidate(node: Found, type: SeedType): void {
     const { properties } = node;
     const values = looks(type, Object.entries(isObject(properties) ? properties : {}));
     const candidates = this.#candidates.get(values);
@@ -211,8 +195,7 @@ class KeylessFinder {
       return candidates.flatMap(({ id }) => [...types].map((type) => ({ id, type })));
     });
     const lists = new Map<string, readonly string[]>();
-    for (let first = 0; first < wanted.length; first += listsPerRequest) {
-      const some = wanted.slice(first, first + listsPerRequest);
+    for (const some of chunks(wanted, listsPerRequest)) {
       const parameters = some.map((_, nth) => `$f${nth}: ID!`);
       const fields = some.map(
         ({ type }, nth) =>
@@ -250,7 +233,7 @@ function endsOf(fields: readonly string[]): string {
   return [...new Set(fields)].map((field) => `${field} { ... on Node { id } }`).join(' ');
 }
 
-function presentOf(node: Answered, { associations }: SeedType): PresentEntity {
+function presentOf(node: Found, { associations }: SeedType): PresentEntity {
   const ends = [...associations.keys()].map((field) => {
     const end = node[field];
     return [field, isObject(end) ? String(end['id']) : null] as const;

@@ -80,7 +80,7 @@ export async function kindsOf(
     const owner = types.find(
       (each) => each.type === user.type && each.associations.some((own) => own.type === 'friend'),
     );
-    if (owner !== undefined) return withEdges(entitiesOf(owner, types), { types, owner, edge: 'friend' });
+    if (owner !== undefined) return withEdges(entitiesOf(owner, types), owner, 'friend', types);
   }
   const name = type ?? (edge === undefined ? user.type : undefined);
   const wanted = name === undefined ? null : types.find((each) => each.type === name);
@@ -89,18 +89,15 @@ export async function kindsOf(
       `There is no entity type ${name}. The nodes declare ${types.map((each) => each.type).join(', ')}.`,
     );
   const owner = wanted ?? types.find(({ associations }) => associations.some((each) => each.type === edge));
-  if (owner === undefined) throw noAssociation(edge, { type, types });
+  if (owner === undefined) throw noAssociation(edge, type, types);
   const own = entitiesOf(owner, types);
   const entities = { ...own, properties: new Map([...ofEveryEntity, ...own.properties]) };
   if (edge === undefined) return entities;
-  if (owner.associations.every((each) => each.type !== edge)) throw noAssociation(edge, { type, types: [owner] });
-  return withEdges(entities, { types, owner, edge });
+  if (owner.associations.every((each) => each.type !== edge)) throw noAssociation(edge, type, [owner]);
+  return withEdges(entities, owner, edge, types);
 }
 
-function noAssociation(
-  edge: string | undefined,
-  { type, types }: { readonly type: string | undefined; readonly types: readonly DeclaredType[] },
-): UsageError {
+function noAssociation(edge: string | undefined, type: string | undefined, types: readonly DeclaredType[]): UsageError {
   const all = types.flatMap(({ associations }) => associations.map((each) => each.type));
   return new UsageError(
     `There is no association type ${edge}${type === undefined ? '' : ` from ${type}`}. The nodes declare ${[...new Set(all)].join(', ') || 'none'}.`,
@@ -132,11 +129,9 @@ function entitiesOf(owner: DeclaredType, types: readonly DeclaredType[]): Import
 
 function withEdges(
   entities: ImportKinds,
-  {
-    types,
-    owner,
-    edge,
-  }: { readonly types: readonly DeclaredType[]; readonly owner: DeclaredType; readonly edge: string },
+  owner: DeclaredType,
+  edge: string,
+  types: readonly DeclaredType[],
 ): ImportKinds {
   const { inverse = null, to = [], properties = [] } = owner.associations.find(({ type }) => type === edge) ?? {};
   const targets = types.filter(({ type }) => to.includes(type));

@@ -10,7 +10,7 @@ import type { BatchAnswer, LineOperation, Sending } from '#server/files/seed/sen
 import type { FindEnds, ImportTarget } from './import-batches.ts';
 import type { DiskMap } from './disk-map.ts';
 import { adviceOnConflict } from './export-fit.ts';
-import { chunks, lookUpIds, lookUpsPerRequest } from './look-up.ts';
+import { chunks, lookUp, lookUpsPerRequest } from '#server/files/seed/look-up.ts';
 
 /** An entity that a file names, with its properties there. */
 interface NamedEntity extends Pick<SentRecord, 'line' | 'text' | 'properties'> {
@@ -112,9 +112,9 @@ export class NamedEntities extends EntityWriter {
         value: keyOf(name),
       }));
       client.connection.see(this.commitIndex);
-      const found = await lookUpIds(client, values, { isLatest: latest !== undefined });
+      const found = await lookUp(client, values, { isLatest: latest !== undefined });
       for (const [nth, { key }] of chunk.entries()) {
-        const id = found[nth];
+        const id = found[nth]?.id;
         if (id) ids.set(key, id);
       }
     });
@@ -150,7 +150,7 @@ export class NamedEntities extends EntityWriter {
     lines: readonly (LineOperation & NamedEntity)[],
     { ids, throwsConflicts }: { readonly ids: Map<string, string>; readonly throwsConflicts: boolean },
   ): Promise<void> {
-    // An import that runs at the same time may send the same lines. It is told of a conflict, and does not count them as created by itself.
+    // An import that runs at the same time may send the same lines. It gets a conflict, and does not count them as created by itself.
     const made = await this.#send(client, lines, { throwsConflicts, again: `:${this.#run}` });
     for (const [nth, { key }] of lines.entries()) {
       const id = made.ids[nth];
@@ -277,10 +277,8 @@ export class CopiedEntities extends EntityWriter {
   /** Sent again, they take no effect. */
   async #sendAttachments(client: Client, line: number, files: Readonly<Record<string, string>>): Promise<void> {
     for (const [address, data] of Object.entries(files)) {
-      const sent = await attachments.send(
-        client,
-        new Blob([Buffer.from(data, 'base64')], { type: 'application/octet-stream' }),
-      );
+      const file = new Blob([Buffer.from(data, 'base64')], { type: 'application/octet-stream' });
+      const sent = await attachments.send(client, file);
       if (sent !== address)
         throw new UsageError(
           `${this.#sending.file}, line ${line}: the file of ${address} was changed; it is ${sent} now`,

@@ -6,7 +6,7 @@ import { GraphError, type Client } from '#server/client/client.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/declared-entities.ts';
 import { DiskMap } from './disk-map.ts';
 import type { CheckedGraph, EntityRecord, ExportContent } from './import-source.ts';
-import { inRequests, lookUpIds, type UniqueValue } from './look-up.ts';
+import { inRequests, lookUp, type UniqueValue } from '#server/files/seed/look-up.ts';
 
 /** Not --skip-errors: entities whose keys are taken would lose their associations in the file, such as the authors of statuses. */
 export const adviceOnConflict = 'import the file into an empty cluster, such as one that `up --no-demo` starts';
@@ -141,7 +141,7 @@ async function misfitsAmong(
     keyed.push(...values.map((value) => ({ ...entity, ...value })));
     if (values.length === 0 && isOwn) keyless.push(entity);
   }
-  const holders = await lookUpIds(client, keyed);
+  const holders = await lookUp(client, keyed);
   for (const { line, name, type, property, value } of keyed.filter((_, nth) => holders[nth] !== null))
     misfits.push({
       line,

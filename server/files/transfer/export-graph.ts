@@ -34,7 +34,7 @@ export function exportGraph(options: ImportOptions): Promise<ExportSummary> {
 }
 
 /** `choose` is called once the types of the graph are known. It selects those to export, and the form. */
-export async function exportWith(
+async function exportWith(
   { file, urls, onProgress }: ImportOptions,
   choose: (reader: Pick<ExportReader, 'outline' | 'types'>) => {
     readonly outline: readonly EntityOutline[];
@@ -105,10 +105,8 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
     if (stage.form.holdsAttachments)
       for (const address of attachments.addressesIn(JSON.stringify(items)))
         if (!stage.hasAttachment(address)) stage.addAttachment(address, await reader.attachment(address));
-    await exportLists(
-      items.flatMap(({ id }) => entity.associations.map((association) => ({ ...association, from: id, after: null }))),
-      { reader, stage },
-    );
+    const lists = items.flatMap(({ id }) => entity.associations.map((each) => ({ ...each, from: id, after: null })));
+    await exportLists(lists, reader, stage);
     done += items.length;
     onProgress({ stage: items[0]?.type ?? entity.type, done, total: Math.max(totalCount ?? 0, done) });
     after = next;
@@ -121,23 +119,12 @@ function isScheduledJob({ type, properties }: Pick<EntityLine, 'type' | 'propert
   return builtInName(type) === 'Job' && typeof times === 'string' && schedule !== undefined && schedule === name;
 }
 
-async function exportLists(
-  places: readonly ListPlace[],
-  { reader, stage }: Pick<Export, 'reader' | 'stage'>,
-): Promise<void> {
+async function exportLists(places: readonly ListPlace[], reader: ExportReader, stage: GraphStage): Promise<void> {
   for await (const { of, associations } of allAssociations(reader, places)) {
     const { from } = of;
-    const name = reader.associationName(of.type);
-    await stage.addAssociations(
-      associations.map(({ node, time, properties }) => ({
-        kind: 'association',
-        from,
-        type: name,
-        to: node.id,
-        time,
-        properties,
-      })),
-    );
+    const type = reader.associationName(of.type);
+    const lines = associations.map(({ node, time, properties }) => ({ from, type, to: node.id, time, properties }));
+    await stage.addAssociations(lines.map((line) => ({ kind: 'association', ...line })));
   }
 }
 
@@ -286,10 +273,7 @@ export class GraphStage {
   }
 
   /** Writes the result, oldest entities first. */
-  async finish(of: {
-    readonly cluster: string;
-    readonly index: string;
-  }): Promise<{ readonly associations: number; readonly leftOut: number }> {
+  async finish(of: { readonly cluster: string; readonly index: string }) {
     await this.#append(this.form.begin(of));
     for (let page = this.#pageCount - 1; page >= 0; page -= 1)
       await this.#appendEntities(this.#parts.entities.get(`page ${page}`) ?? '');

@@ -3,6 +3,7 @@ import { access, open, readlink, realpath, rename, rm, stat, type FileHandle } f
 import { dirname, join, resolve } from 'node:path';
 import { tmpdir } from 'node:os';
 import { UsageError } from '#server/config/usage-error.ts';
+import { syncFolderNow } from '#consensus/storage/disk.ts';
 
 /** The target of an export: a file that is replaced as a whole, or something that takes bytes as they come, such as a pipe. */
 export interface ExportPlace {
@@ -72,11 +73,7 @@ async function openFile(target: string, before: Stats | null): Promise<ExportPla
   const parts = `${target}.new`;
   let handle: FileHandle | null = null;
   // Opened at the first write only: before that the stage may not have its lock yet, and another export may be writing this file.
-  const opened = async (): Promise<FileHandle> => {
-    if (handle !== null) return handle;
-    handle = await open(parts, 'w', 0o600);
-    return handle;
-  };
+  const opened = async (): Promise<FileHandle> => (handle ??= await open(parts, 'w', 0o600));
   return {
     parts,
     write: async (content) => (await opened()).appendFile(content),
@@ -86,7 +83,7 @@ async function openFile(target: string, before: Stats | null): Promise<ExportPla
       if (before !== null) await whole.chmod(before.mode & 0o777);
       await whole.sync();
       await rename(written, target);
-      await syncFolder(dirname(target));
+      syncFolderNow(dirname(target));
       await whole.close();
       handle = null;
     },
@@ -117,17 +114,6 @@ function toStandardOutput(content: string | Buffer): Promise<void> {
   return new Promise((done, fail) => {
     process.stdout.write(content, (error) => (error ? fail(error) : done()));
   });
-}
-
-async function syncFolder(folder: string): Promise<void> {
-  // Windows refuses this, and does not need it (consensus/storage/disk.ts).
-  if (process.platform === 'win32') return;
-  const handle = await open(folder, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
 }
 
 /** A new folder, which may hold the whole graph. It is also removed when a signal ends the process, without the clean-up of the command. */

@@ -4,7 +4,7 @@ import { outlineOf, type EntityOutline } from '#server/declarations/graph-outlin
 import type { GraphPages, ListPlace, Page, StoredEdge } from './graph-pages.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/declared-entities.ts';
 import { anyRead } from './declared-types.ts';
-import { noteWaiting, patientClient } from './wait-for-cluster.ts';
+import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
 
 export interface ReadEntity {
   readonly type: string;
@@ -31,9 +31,9 @@ interface StoredTypes {
     readonly fromType: string;
     readonly inverse: string | null;
     readonly isList: boolean;
-    /** Null or absent: only `undeclared` shows all of these associations. */
-    readonly declaredAs?: string | null;
-    /** Absent: not known. */
+    /** Null: only `undeclared` shows all of these associations. */
+    readonly declaredAs: string | null;
+    /** Absent: it was not asked for. */
     readonly isUsed?: boolean;
   }[];
 }
@@ -56,11 +56,11 @@ export class ExportReader implements GraphPages<ReadEdge> {
     associations: new Set(),
   };
 
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
 
-  constructor(urls: readonly string[], patienceMs = 120_000) {
-    this.#patienceMs = patienceMs;
-    this.client = patientClient(urls, patienceMs);
+  constructor(urls: readonly string[], timeoutMs = 120_000) {
+    this.#timeoutMs = timeoutMs;
+    this.client = retryingClient(urls, timeoutMs);
   }
 
   /**
@@ -77,7 +77,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
     this.#stored = (await this.client.query<{ undeclared: StoredTypes }>(document)).undeclared;
     const { entityTypes, associationTypes } = this.#stored;
     const declared = new Set(this.types.map(storedTypeOf));
-    const raw = associationTypes.filter(({ declaredAs = null }) => asStored || declaredAs === null);
+    const raw = associationTypes.filter(({ declaredAs }) => asStored || declaredAs === null);
     this.#raw = {
       entities: new Set(entityTypes.filter((type) => asStored || !declared.has(type))),
       associations: new Set(raw.map(({ type }) => type)),
@@ -95,7 +95,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
     } catch (error) {
       if (!(error instanceof GraphError && error.code === 'BAD_INPUT')) throw error;
     }
-    // For nodes of 0.2.1 and earlier, which lack the field. They refuse a mutation of operators to all others, even if it is skipped.
+    // For mixed nodes of 0.2.1: they lack the field. They refuse a mutation of operators to all others, even if it is skipped.
     try {
       await this.client.query('mutation IsOperator { __typename promoteNode(id: "") @skip(if: true) { term } }');
       return [];
@@ -187,7 +187,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
         reason = String(error);
       }
       const waitedMs = performance.now() - beganMs;
-      if (waitedMs > this.#patienceMs) throw new Error(`${origin}/${address} cannot be read: ${reason}`);
+      if (waitedMs > this.#timeoutMs) throw new Error(`${origin}/${address} cannot be read: ${reason}`);
       noteWaiting(`${origin}: ${reason}`, waitedMs);
       await pause(attachmentPauseMs);
     }

@@ -1,5 +1,4 @@
 import { DatabaseSync } from 'node:sqlite';
-import { TextFileError } from '#server/files/text/text-file-error.ts';
 import type {
   Fields,
   GraphRecord,
@@ -14,8 +13,7 @@ import { FormatError } from '#server/files/formats/format-error.ts';
 import { plain } from '#server/files/formats/columns.ts';
 import { SumRows } from '#server/files/formats/sum-rows.ts';
 import { recogniseGraph, type RecognisedGraph } from '#server/files/formats/recognise-graph.ts';
-import { UsageError } from '#server/config/usage-error.ts';
-import { UnreadLines, linesOfSource } from './import-source.ts';
+import { UnreadLines, linesOfSource, inFile } from './import-source.ts';
 import type {
   CheckedGraph,
   DryRun,
@@ -202,14 +200,6 @@ async function* recordsToSend(
   }
 }
 
-export function inFile(file: string, error: unknown): unknown {
-  if (error instanceof TextFileError) return new UsageError(`${error.message}. Nothing was imported.`);
-  if (!(error instanceof FormatError)) return error;
-  return new UsageError(
-    `${file}${error.line === null ? '' : `, line ${error.line}`}: ${error.message}. Nothing was imported.`,
-  );
-}
-
 function describeRecord(record: GraphRecord): string {
   if (record.kind === 'unread') return `line ${record.line}: ${record.cause}`;
   const names = record.kind === 'edge' ? `${record.from} — ${record.to}` : record.name;
@@ -284,8 +274,8 @@ class GraphSurvey {
   #countForeignKeys({ columns, values }: Fields): void {
     const { foreignKeys } = this.#options;
     if (foreignKeys.size === 0) return;
-    for (const [place, column] of columns.entries())
-      if (column !== null && foreignKeys.has(column.form.name) && column.valueOf(values[place], noHabits) !== undefined)
+    for (const [nth, column] of columns.entries())
+      if (column !== null && foreignKeys.has(column.form.name) && column.valueOf(values[nth], noHabits) !== undefined)
         this.foreignKeys += 1;
   }
 

@@ -5,7 +5,7 @@ import type { ImportKinds } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
 import { keyOf } from './entity-writers.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-source.ts';
-import { inRequests, lookUpIds } from './look-up.ts';
+import { inRequests, lookUp } from '#server/files/seed/look-up.ts';
 
 /** The entity without its foreign keys, and the associations that they stand for. */
 export function splitForeignKeys(
@@ -45,7 +45,7 @@ export async function checkForeignKeys(graph: CheckedGraph, client: Client, file
       const values = some.flatMap(({ foreignKey, to }) =>
         foreignKey ? [{ singular: foreignKey.to.singular, property: foreignKey.to.key, value: keyOf(to) }] : [],
       );
-      const missing = some[(await lookUpIds(client, values)).indexOf(null)];
+      const missing = some[(await lookUp(client, values)).indexOf(null)];
       if (missing === undefined) continue;
       throw new UsageError(
         `${file}, line ${missing.line}: ${missingEnd(missing)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`,

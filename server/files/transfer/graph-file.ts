@@ -8,7 +8,7 @@ import { parseJson } from '#server/files/text/parse-json.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { attachments } from '#server/modules/all-modules.ts';
-import { UnreadLines, linesOfSource } from './import-source.ts';
+import { UnreadLines, linesOfSource, inFile } from './import-source.ts';
 import type {
   CheckedGraph,
   DryRun,
@@ -60,9 +60,9 @@ const fieldsOf: Readonly<Record<string, Readonly<Record<string, 'text' | 'number
   end: { entities: 'number', associations: 'number' },
 };
 
-/** Checks the form of a line; the cluster checks its values. Throws UsageError, or TextFileError with the column. `place`: for that error. */
-export function readLine(text: string, place = { file: 'graph', line: 1 }): GraphLine {
-  const line = parse(text, place);
+/** Checks the form of a line; the cluster checks its values. Throws UsageError, or TextFileError with the column. `location`: for that error. */
+export function readLine(text: string, location = { file: 'graph', line: 1 }): GraphLine {
+  const line = parse(text, location.file, location.line);
   const { kind, version } = line;
   const fields = typeof kind === 'string' && Object.hasOwn(fieldsOf, kind) ? fieldsOf[kind] : undefined;
   if (fields === undefined)
@@ -81,7 +81,7 @@ export function readLine(text: string, place = { file: 'graph', line: 1 }): Grap
     throw new UsageError(`${attachments.member} must be an object, not ${shown(files)}`);
   if (kind === 'graph' && version !== graphFileVersion)
     throw new UsageError(`the file has version ${String(version)}, this program reads ${graphFileVersion}`);
-  return line as unknown as GraphLine;
+  return line as Readonly<Record<string, unknown>> & GraphLine;
 }
 
 function kindOf(value: unknown): string {
@@ -89,10 +89,7 @@ function kindOf(value: unknown): string {
   return Array.isArray(value) || value === null ? 'list' : typeof value;
 }
 
-function parse(
-  text: string,
-  { file, line }: { readonly file: string; readonly line: number },
-): Readonly<Record<string, unknown>> {
+function parse(text: string, file: string, line: number): Readonly<Record<string, unknown>> {
   const rounded = roundedNumber(text);
   if (rounded !== null) throw new UsageError(rounded);
   const value = parseJson(file, text, line);
@@ -134,7 +131,7 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
     }
   } catch (error) {
     lineOf.close();
-    throw error instanceof TextFileError ? new UsageError(`${error.message}. Nothing was imported.`) : error;
+    throw inFile(file, error);
   }
   isRight = unread.count === 0;
   const found: DryRun = {
@@ -195,7 +192,7 @@ class ExportLines {
     const origin = { line: this.#line, text };
     try {
       const line = readLine(text, { file: this.#of.file, line: this.#line });
-      const wrong = this.#wrongPlace(line);
+      const wrong = this.#wrongPosition(line);
       if (wrong !== null) return [{ ...origin, kind: 'unread', cause: wrong }];
       this.#note(line);
       if (line.kind === 'graph') return [null];
@@ -228,7 +225,7 @@ class ExportLines {
   }
 
   /** Why a line must not stand where it does; null: it may. */
-  #wrongPlace(line: GraphLine): string | null {
+  #wrongPosition(line: GraphLine): string | null {
     if (this.#of.isRight) return null;
     if (this.#isEnded) return 'there are lines after the end';
     if ((this.#line === 1) !== (line.kind === 'graph')) return 'the first line must be the only one of kind graph';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
-import { patientClient } from './wait-for-cluster.ts';
+import { retryingClient } from './wait-for-cluster.ts';
 import type { AssociationRecord, SentRecord } from './import-source.ts';
 import { askForDeclaredTypes } from '#server/files/seed/declared-entities.ts';
 import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/files/seed/send-lines.ts';
@@ -21,7 +21,7 @@ interface Begun {
  * executing it. The leader executes all batches, so it parses none if there are other nodes.
  */
 export async function openTarget(urls: readonly string[]) {
-  const first = patientClient(urls);
+  const first = retryingClient(urls);
   const read = anyRead(await askForDeclaredTypes(first));
   const { cluster } = await first.query<Begun>(
     `query Begin @read(consistency: LINEARIZABLE) { cluster { id leader { publicUrl } } ${read} }`,
@@ -29,9 +29,9 @@ export async function openTarget(urls: readonly string[]) {
   const followers = urls.filter((url) => url !== cluster.leader?.publicUrl);
   const readers = followers.length > 0 ? followers : urls;
   const readersFirst = [...new Set([...readers, ...urls])];
-  const clientOf = (place: number): Client => {
-    const begin = place % readers.length;
-    const client = patientClient([...readersFirst.slice(begin), ...readersFirst.slice(0, begin)]);
+  const clientOf = (nth: number): Client => {
+    const begin = nth % readers.length;
+    const client = retryingClient([...readersFirst.slice(begin), ...readersFirst.slice(0, begin)]);
     client.connection.see(first.connection.seen);
     return client;
   };
@@ -40,7 +40,7 @@ export async function openTarget(urls: readonly string[]) {
     /** Everything that was acknowledged before the import began is in a commit up to this one. */
     startIndex: first.connection.seen,
     ...(await askForBatchOptions(first)),
-    clients: [clientOf(0), ...Array.from({ length: batchesInFlight - 1 }, (_, place) => clientOf(place + 1))] as const,
+    clients: [clientOf(0), ...Array.from({ length: batchesInFlight - 1 }, (_, nth) => clientOf(nth + 1))] as const,
   };
 }
 

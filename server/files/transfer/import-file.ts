@@ -2,11 +2,11 @@ import { connect, GraphError } from '#server/client/client.ts';
 import { FormatError } from '#server/files/formats/format-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { untilMaterialized } from './wait-for-cluster.ts';
-import { openNotes, openSource } from './import-source.ts';
+import { openNotes, openSource, inFile } from './import-source.ts';
 import type { CheckedGraph, DryRun, EdgeImportOptions, ImportSource } from './import-source.ts';
 import { friends, kindsOf, type ImportKinds } from './declared-types.ts';
 import { checkExport } from './graph-file.ts';
-import { checkForeignGraph, ExportFound, inFile, recogniseForeign } from './foreign-graph.ts';
+import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
 import { checkForeignKeys } from './foreign-keys.ts';
 import { openTarget } from './import-batches.ts';
 import { GraphSender, type GraphImport } from './send-graph.ts';
@@ -25,7 +25,7 @@ export type ForeignGraphSummary = Extract<ImportSummary, { readonly format: 'edg
 
 const unfinished =
   'A part of the file is imported, and its entities may lack associations. Import the same file again to go on; a changed file needs an empty cluster.';
-const tryPatience = { timeoutMs: 3_000, patienceMs: 1_000 };
+const dryRunTimeouts = { timeoutMs: 3_000, patienceMs: 1_000 };
 
 /** Recognises the format of a file, and imports it. The file is read twice, first to check all of it: memory does not grow with it. */
 export async function importFile(options: FileImportOptions): Promise<ImportSummary> {
@@ -136,7 +136,7 @@ export async function tryImport(options: FileImportOptions): Promise<DryRun> {
 async function kindsToTry(options: EdgeImportOptions): Promise<ImportKinds> {
   if (options.urls.length === 0) return friends;
   try {
-    return await kindsOf(connect(options.urls, tryPatience), options);
+    return await kindsOf(connect(options.urls, dryRunTimeouts), options);
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
     if (isOfOwnType(options))

@@ -4,6 +4,8 @@ import { access, mkdtemp, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { FormatError } from '#server/files/formats/format-error.ts';
+import { TextFileError } from '#server/files/text/text-file-error.ts';
 import { textLines } from '#server/files/text/text-lines.ts';
 import type { EdgeRecord, NodeRecord, UnreadRecord } from '#server/files/formats/graph-record.ts';
 import type { FormatOptions } from '#server/files/formats/format-options.ts';
@@ -62,9 +64,7 @@ export async function openSource(file: string) {
 }
 
 /** The file itself, or a temporary copy of what comes from a pipe (`-`: the standard input). */
-export async function asFile(
-  file: string,
-): Promise<{ readonly path: string; readonly isCopy: boolean; readonly remove: () => void }> {
+export async function asFile(file: string) {
   const name = file === '-' ? '/dev/stdin' : file;
   let remove = (): void => {};
   try {
@@ -108,7 +108,7 @@ async function digestOf(path: string): Promise<{ readonly digest: string; readon
   return { digest: hash.digest('base64url'), bytes };
 }
 
-async function isWritable(folder: string): Promise<boolean> {
+function isWritable(folder: string): Promise<boolean> {
   return access(folder, constants.W_OK).then(
     () => true,
     () => false,
@@ -130,7 +130,7 @@ async function ownFolder(): Promise<string> {
   }
 }
 
-/** All lines of a piece are in memory at once, with their cells and records. The larger it is, the more room V8 gives to young objects. */
+/** All lines of a piece are in memory at once, with their cells and records. The larger it is, the more space V8 gives to young objects. */
 const bytesPerPiece = 2 ** 12;
 
 /** The lines of the file. `file` is its name for the user. */
@@ -244,4 +244,13 @@ export class UnreadLines {
     this.count += 1;
     if (this.shown.length < unreadShown) this.shown.push(`line ${line}: ${cause}`);
   }
+}
+
+/** An error in the content of a file as one for the user. */
+export function inFile(file: string, error: unknown): unknown {
+  if (error instanceof TextFileError) return new UsageError(`${error.message}. Nothing was imported.`);
+  if (!(error instanceof FormatError)) return error;
+  return new UsageError(
+    `${file}${error.line === null ? '' : `, line ${error.line}`}: ${error.message}. Nothing was imported.`,
+  );
 }

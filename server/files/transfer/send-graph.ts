@@ -66,7 +66,7 @@ export class GraphSender {
     this.#commitIndex = this.#begun.commitIndex;
     this.leftOut = new LeftOutLines(source.leftOut, { header: graph.header, notes });
     const onRefused = (line: LineOperation, cause: string): void => this.leftOut.add(line, cause);
-    // Functions would judge half of a graph, such as a review whose loan comes later in the file.
+    // Triggers would see half of a graph, such as a review whose loan comes later in the file.
     const isSkipping = kinds === null && target.functions !== undefined;
     this.#sending = {
       file: options.file,
@@ -74,12 +74,8 @@ export class GraphSender {
       onRefused: options.skipErrors === true ? onRefused : null,
     };
     const { ofExport } = graph;
-    const fit = {
-      file: options.file,
-      client: target.clients[0],
-      cluster: target.cluster,
-      skipsErrors: options.skipErrors === true,
-    };
+    const { clients, cluster } = target;
+    const fit = { file: options.file, client: clients[0], cluster, skipsErrors: options.skipErrors === true };
     const checkFit = async (): Promise<void> => (ofExport === null ? undefined : checkExportFits(graph, ofExport, fit));
     this.entities =
       kinds === null
@@ -202,6 +198,7 @@ function beginOrGoOn({ source, options, target, notes }: GraphImport): Progress 
   };
   const noted = JSON.parse(notes.get('progress') ?? 'null') as Partial<Progress> | null;
   const isSame = noted?.digest === begun.digest && noted.cluster === begun.cluster;
+  // For stored data of 0.1.0: its notes count the progress in another way.
   if (isSame && noted.records === undefined)
     throw new UsageError(
       `${source.notes} is from an import with an earlier version. Go on with that version, or remove the file and import into an empty cluster.`,

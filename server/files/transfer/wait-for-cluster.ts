@@ -5,23 +5,23 @@ import { UsageError } from '#server/config/usage-error.ts';
 const waitedMsMin = 2_000;
 const pauseMsMin = 30_000;
 
-let toldAtMs = -Infinity;
+let notedAtMs = -Infinity;
 
 /**
  * For clients that try a request again for minutes: says why nothing happens, on the standard error. Several requests may wait at once for
  * the same reason, so there is at most one notice in half a minute.
  */
 export function noteWaiting(reason: string, waitedMs: number): void {
-  if (waitedMs < waitedMsMin || performance.now() - toldAtMs < pauseMsMin) return;
-  toldAtMs = performance.now();
+  if (waitedMs < waitedMsMin || performance.now() - notedAtMs < pauseMsMin) return;
+  notedAtMs = performance.now();
   // A progress bar may be on this line.
   const clearLine = process.stderr.isTTY ? '\r\u001B[K' : '';
   process.stderr.write(`${clearLine}No node answers yet, trying again (${reason}). --url gives other addresses.\n`);
 }
 
 /** A client for commands that go on when nodes answer again. */
-export function patientClient(urls: readonly string[], patienceMs = 120_000): Client {
-  return connect(urls, { timeoutMs: 30_000, patienceMs, onRetry: noteWaiting });
+export function retryingClient(urls: readonly string[], deadlineMs = 120_000): Client {
+  return connect(urls, { timeoutMs: 30_000, patienceMs: deadlineMs, onRetry: noteWaiting });
 }
 
 const pollMs = 25;

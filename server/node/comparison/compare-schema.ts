@@ -1,9 +1,9 @@
 import { associationsFrom } from '#server/graph/declarations.ts';
-import type { AssociationDeclaration, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
+import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { associationName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
-import { RenameComparison, refusedAssociations, refusedType, TypeComparison } from './type-comparison.ts';
+import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import { type StoredGraph } from './stored-graph.ts';
 import { allAssociations, allEntities, type ListPlace, type StoredEntity } from '#server/files/transfer/graph-pages.ts';
@@ -26,7 +26,7 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
     const declaration = declarations.entities.get(type);
     const renamed = declaration === undefined ? typeNamed(declarations.entities, type) : undefined;
     if (renamed !== undefined) {
-      findings.push(refusedType({ name: type, was: renamed.type, count }));
+      findings.push(refusedRename(type, `${count} are stored as ${type} already`, renamed.type));
       continue;
     }
     if (declaration === undefined) {
@@ -42,14 +42,16 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
       graph.defaultOf({ kind: 'entity', type }, property),
     );
     const renames = new RenameComparison(declaration);
-    const missing = new MissingAssociations(declarations, declaration, graph);
+    const required = associationsFrom(declarations, type).filter((association) => association.required === true);
+    const missing = required.map((association): Missing => ({ association, ids: [], count: 0 }));
     for await (const page of allEntities(graph, type)) {
       for (const entity of page) comparison.add(entity);
       renames.add(page);
-      await missing.add(page);
+      for (const each of missing) await addMissing(each, graph, page);
       await edges.add(type, page);
     }
-    findings.push(...renames.findings(), ...comparison.findings(), ...missing.findings());
+    findings.push(...renames.findings(), ...comparison.findings());
+    for (const each of missing) if (each.count > 0) findings.push(missingFinding(declarations, type, each));
   }
   findings.push(...edges.findings(), ...refusedAssociations(declarations, graph.associationTypes));
   const lost = [...new Set(graph.associationTypes)].filter(
@@ -70,55 +72,32 @@ function among(names: readonly string[]): string {
   return names.length === 0 || names.length > namedMax ? '' : ` (${names.join(', ')}?)`;
 }
 
+/** The entities of one type that lack an association which the schema requires. */
 interface Missing {
   readonly association: AssociationDeclaration;
   readonly ids: string[];
   count: number;
 }
 
-/** Finds the entities of one type that lack an association which the schema requires. */
-class MissingAssociations {
-  readonly #declarations: Declarations;
-  readonly #type: string;
-  readonly #graph: StoredGraph;
-  readonly #missing: readonly Missing[];
+async function addMissing(missing: Missing, graph: StoredGraph, entities: readonly StoredEntity[]): Promise<void> {
+  const having = new Set<string>();
+  const outline = { type: missing.association.type, isSymmetric: false };
+  for await (const { of, associations } of allAssociations(graph, placesOf(outline, entities)))
+    if (associations.length > 0) having.add(of.from);
+  const found = entities.filter(({ id }) => !having.has(id));
+  missing.count += found.length;
+  missing.ids.push(...found.slice(0, idsMax - missing.ids.length).map(({ id }) => id));
+}
 
-  constructor(declarations: Declarations, { type }: EntityDeclaration, graph: StoredGraph) {
-    this.#type = type;
-    this.#declarations = declarations;
-    this.#graph = graph;
-    const required = associationsFrom(declarations, type).filter((association) => association.required === true);
-    this.#missing = required.map((association) => ({ association, ids: [], count: 0 }));
-  }
-
-  async add(entities: readonly StoredEntity[]): Promise<void> {
-    for (const missing of this.#missing) {
-      const having = new Set<string>();
-      const outline = { type: missing.association.type, isSymmetric: false };
-      for await (const { of, associations } of allAssociations(this.#graph, placesOf(outline, entities)))
-        if (associations.length > 0) having.add(of.from);
-      const found = entities.filter(({ id }) => !having.has(id));
-      missing.count += found.length;
-      missing.ids.push(...found.slice(0, idsMax - missing.ids.length).map(({ id }) => id));
-    }
-  }
-
-  findings(): readonly SchemaFinding[] {
-    const nameOf = (type: string): string => entityTypeName(this.#declarations, type);
-    return this.#missing
-      .filter(({ count }) => count > 0)
-      .map(({ association, ids, count }) => {
-        const { toType } = association;
-        const more = count > shownMax ? `, and ${count - shownMax} more (--json lists them)` : '';
-        return {
-          code: 'ASSOCIATION_MISSING',
-          subject: nameOf(this.#type),
-          message: `${associationName(association)} (a ${nameOf(toType)}) is required, and ${count} stored have none: ${ids.slice(0, shownMax).join(', ')}${more}`,
-          advice: `give each of them one, also after the restart: until then, reading the field fails for them (SCHEMA_DIFFERS)`,
-          entities: ids,
-        };
-      });
-  }
+function missingFinding(declarations: Declarations, type: string, { association, ids, count }: Missing): SchemaFinding {
+  const more = count > shownMax ? `, and ${count - shownMax} more (--json lists them)` : '';
+  return {
+    code: 'ASSOCIATION_MISSING',
+    subject: entityTypeName(declarations, type),
+    message: `${associationName(association)} (a ${entityTypeName(declarations, association.toType)}) is required, and ${count} stored have none: ${ids.slice(0, shownMax).join(', ')}${more}`,
+    advice: `give each of them one, also after the restart: until then, reading the field fails for them (SCHEMA_DIFFERS)`,
+    entities: ids,
+  };
 }
 
 /** Compares the properties of stored associations with the object types that declare them. */

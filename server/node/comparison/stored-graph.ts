@@ -4,9 +4,10 @@ import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { defaultName, schemaEntityId, storedSchemaOf, type PropertyOwner } from '#server/graph/stored-schema.ts';
-import { StoreError, type GraphStore } from '#server/graph/store-port.ts';
+import { type GraphStore } from '#server/graph/store-port.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { checkPresent } from '#server/store/recovered-store.ts';
+import { commandOptions, refused } from '../recover.ts';
 
 /** The content of a graph, as needed to compare it with a schema. Types have the names under which they are stored. */
 export interface StoredGraph extends GraphPages {
@@ -18,29 +19,17 @@ export interface StoredGraph extends GraphPages {
   defaultOf(owner: PropertyOwner, property: Pick<PropertyDeclaration, 'name' | 'renamed'>): JsonValue | undefined;
 }
 
-const timeoutMs = 10_000;
 const pageLength = 1_000;
 const edgesPerPage = 100;
-const log = { info: () => undefined, warn: () => undefined };
-
-/** The database cannot be read. The message says why. */
-class DatabaseRefused extends Error {
-  override readonly name = 'DatabaseRefused';
-  readonly code = 'DATABASE_REFUSED';
-}
 
 /** Reads the graph from its database, whose file no node may have open. Rejects with the code DATABASE_REFUSED if that is not possible. */
 export async function withDatabase<Result>(url: string, act: (graph: StoredGraph) => Promise<Result>): Promise<Result> {
-  let store: GraphStore | null = null;
+  await refused(checkPresent(url, commandOptions));
+  const store = openStore(url, commandOptions);
   try {
-    await checkPresent(url, { timeoutMs, log });
-    store = openStore(url, { timeoutMs, log });
-    await store.open();
-    return await act(await graphIn(store));
-  } catch (error) {
-    throw error instanceof StoreError ? new DatabaseRefused(error.message, { cause: error }) : error;
+    return await refused(store.open().then(async () => act(await graphIn(store))));
   } finally {
-    await store?.close();
+    await store.close();
   }
 }
 

@@ -232,17 +232,13 @@ class LeftoverProperties {
 }
 
 /** There is already data under the new name of a type or a key. It would be hidden, because only the former name is looked up. */
-function refused(subject: string, what: string, was: string): SchemaFinding {
+export function refusedRename(subject: string, what: string, was: string): SchemaFinding {
   return {
     code: 'RENAME_REFUSED',
     subject,
     message: `${what}: with @was(name: "${was}") only what is stored as ${was} is found, and the rest is hidden`,
     advice: 'use a name that nothing is stored under; if nothing is stored under the former one, leave @was out',
   };
-}
-
-export function refusedType(type: { readonly name: string; readonly was: string; readonly count: number }) {
-  return refused(type.name, `${type.count} are stored as ${type.name} already`, type.was);
 }
 
 /** `stored`: the association types that have stored associations. */
@@ -253,7 +249,7 @@ export function refusedAssociations(
   return stored.flatMap((name) => {
     const was = associations.has(name) ? undefined : typeNamed(associations, name)?.type;
     const isBoth = was !== undefined && stored.includes(was);
-    return isBoth ? [refused(name, `there are associations that are stored as ${name} already`, was)] : [];
+    return isBoth ? [refusedRename(name, `there are associations that are stored as ${name} already`, was)] : [];
   });
 }
 
@@ -308,7 +304,8 @@ export class RenameComparison {
       const { property, value, was } = part;
       const subject = [renamed, property, value].filter((name) => name !== null).join('.');
       const isKey = value === null && (was === key || unique.includes(was));
-      if (present > 0 && isKey) return refused(subject, `${present} ${renamed} have it under this name already`, was);
+      if (present > 0 && isKey)
+        return refusedRename(subject, `${present} ${renamed} have it under this name already`, was);
       const newer = both === 0 ? '' : `; ${both} have both, of which the value under the new name is shown`;
       const others = present === 0 ? '' : `. ${present} have it under the new name, where it is found too${newer}`;
       return {

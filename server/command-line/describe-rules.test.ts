@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readNodeSchema } from './node-schema.ts';
+import { readNodeSchema } from '#server/node/node-schema.ts';
 import { describeRules } from './describe-rules.ts';
 
 const own = { path: null, workingFolder: '.', social: true };

@@ -6,27 +6,32 @@ export interface UniqueValue {
   readonly singular: string;
   readonly property: string;
   readonly value: string;
+  /** What to select of the entity besides its id. */
+  readonly fields?: string;
 }
 
 export const lookUpsPerRequest = 500;
 
-/** For each value, the id of the entity that has it, or null. `isLatest`: the read sees what others have just created. */
-export async function lookUpIds(
+/** An entity in an answer, with the fields that were selected. */
+export type Found = Readonly<Record<string, unknown>> & { readonly id: string };
+
+/** For each value, the entity that has it, or null. `isLatest`: the read sees what others have just created. */
+export async function lookUp(
   client: Client,
   values: readonly UniqueValue[],
-  { isLatest = false } = {},
-): Promise<readonly (string | null)[]> {
-  const ids: (string | null)[] = [];
-  for (const some of chunks(values, lookUpsPerRequest)) {
-    const fields = some.map(({ singular, property }, nth) => `h${nth}: ${singular}(${property}: $h${nth}) { id }`);
+  { isLatest = false, perRequest = lookUpsPerRequest } = {},
+): Promise<readonly (Found | null)[]> {
+  const found: (Found | null)[] = [];
+  for (const some of chunks(values, perRequest)) {
+    const fields = some.map((of, nth) => `h${nth}: ${of.singular}(${of.property}: $h${nth}) { id ${of.fields ?? ''} }`);
     const parameters = some.map((_, nth) => `$h${nth}: String!`).join(', ');
-    const answers = await client.query<Readonly<Record<string, { readonly id: string } | null>>>(
+    const answers = await client.query<Readonly<Record<string, Found | null>>>(
       `query Named(${parameters}) ${isLatest ? '@read(consistency: LINEARIZABLE) ' : ''}{ ${fields.join(' ')} }`,
       Object.fromEntries(some.map(({ value }, nth) => [`h${nth}`, value])),
     );
-    ids.push(...some.map((_, nth) => answers[`h${nth}`]?.id ?? null));
+    found.push(...some.map((_, nth) => answers[`h${nth}`] ?? null));
   }
-  return ids;
+  return found;
 }
 
 export function chunks<Item>(items: readonly Item[], size: number): readonly (readonly Item[])[] {

@@ -3,6 +3,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { AccessPath, AccessRules } from '#server/graph/access-rules.ts';
 import { followedMax } from '#server/graph/evaluation/access-paths.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
+import { textTable } from './text-table.ts';
 
 type Row = readonly string[];
 
@@ -43,9 +44,9 @@ export function describeRules(declarations: Declarations): readonly string[] {
     '',
     `Clients act as the ${person} whose ${property ? propertyName(property) : subject.property} is the subject of their token. Operators may do everything.`,
     '',
-    ...tableOf([['type', ...entityRights], ...ofTypes]),
-    ...(ofProperties.length === 0 ? [] : ['', ...tableOf([['property', 'read'], ...ofProperties])]),
-    ...(ofAssociations.length === 0 ? [] : ['', ...tableOf([['association', 'add', 'remove'], ...ofAssociations])]),
+    ...textTable([['type', ...entityRights], ...ofTypes]),
+    ...(ofProperties.length === 0 ? [] : ['', ...textTable([['property', 'read'], ...ofProperties])]),
+    ...(ofAssociations.length === 0 ? [] : ['', ...textTable([['association', 'add', 'remove'], ...ofAssociations])]),
     ...(pathsIn(rules).some(goesOnAfterList)
       ? ['', `Where a path goes on after a list, it follows the newest ${followedMax} entries.`]
       : []),
@@ -68,14 +69,4 @@ function goesOnAfterList({ steps }: AccessPath): boolean {
 
 function textOf(paths: readonly AccessPath[]): string {
   return paths.length === 0 ? 'nobody' : paths.map(({ text }) => text).join(', ');
-}
-
-function tableOf(rows: readonly Row[]): readonly string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  return rows.map((row) =>
-    row
-      .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-      .join('  ')
-      .trimEnd(),
-  );
 }
