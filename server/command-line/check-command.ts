@@ -139,10 +139,10 @@ async function graphAt(urls: readonly string[]): Promise<StoredGraph> {
     associationTypes,
     defaultOf: (owner, property) => defaultAt(reader, owner, property),
     entities: (type, after) => reader.entities(type, after),
-    associations: async (places) => {
+    associations: async (positions) => {
       // The nodes may not know the other types yet, and there are none.
-      const used = places.filter(({ type }) => associationTypes.includes(type));
-      return used.length === 0 ? places.map((of) => ({ of, items: [], next: null })) : reader.associations(used);
+      const used = positions.filter(({ type }) => associationTypes.includes(type));
+      return used.length === 0 ? positions.map((of) => ({ of, items: [], next: null })) : reader.associations(used);
     },
   };
 }

@@ -1,11 +1,12 @@
 import { readSettings } from '#server/config/config-source.ts';
+import { numberSettings } from '#server/config/number-settings.ts';
 import { readRedisUrl } from '#server/config/service-url.ts';
-import { numberSettings, ConfigError } from '#server/config/config.ts';
+import { ConfigError } from '#server/config/config.ts';
+import { readShared, sharedKeys } from '#server/config/shared-config.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { SharedConfig } from '../config/config-source.ts';
 import { readConfig } from '../config/read-config.ts';
 import { connectRedis } from '../config/redis-connection.ts';
-import { readShared, sharedKeys } from '../config/member-directory.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 
 export interface ConfigCommand {

@@ -6,11 +6,12 @@ import { readSettings } from '#server/config/config-source.ts';
 import { backUp, graphAt, restore, type RestorePlan } from '#server/node/backup.ts';
 import { recover, RecoverError, type RecoverPlan } from '#server/node/recover.ts';
 import { readDatabaseUrl, withoutPassword, defaultDatabase } from '#server/config/service-url.ts';
-import { databaseOf, forgetRemoved } from './start/cluster-plan.ts';
+import { forgetRemoved } from './start/added-nodes.ts';
+import { databaseOf } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { healthAt } from '#server/client/node-health.ts';
 import { DiskMap } from '#server/files/transfer/disk-map.ts';
-import { cannotWrite, isStandardOutput, openPlace } from '#server/files/transfer/export-place.ts';
+import { cannotWrite, isStandardOutput, openExportTarget } from '#server/files/transfer/export-target.ts';
 import { ExportReader } from '#server/files/transfer/export-reader.ts';
 import { untilMaterialized } from '#server/files/transfer/wait-for-cluster.ts';
 import { asFile } from '#server/files/transfer/import-source.ts';
@@ -45,15 +46,15 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
     throw new UsageError(
       'The database holds no graph: name it with --database, or the folder of the cluster with --data.',
     );
-  const place = await openPlace(file).catch((error: unknown) => {
+  const target = await openExportTarget(file).catch((error: unknown) => {
     throw cannotWrite(file, error);
   });
   try {
     const lock = new DiskMap(
-      `${place.parts}-ids`,
+      `${target.parts}-ids`,
       `Another backup or export to ${file} is running: wait until it has ended.`,
     );
-    const part = `${place.parts}-database`;
+    const part = `${target.parts}-database`;
     // A signal ends the process without the clean-up below, and the part may hold the whole graph.
     const removeNow = (): void => {
       removePart(part);
@@ -67,14 +68,14 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
       // The backup holds every commit up to `index`, and none after it.
       const { cluster, index } = await backUp(databaseUrl, part);
       const { size: bytes } = statSync(part);
-      await place.finish(part);
+      await target.finish(part);
       return { file, bytes, cluster, index, attention };
     } finally {
       process.off('exit', removeNow);
       removeNow();
     }
   } finally {
-    await place.close();
+    await target.close();
   }
 }
 

@@ -5,15 +5,8 @@ import { GraphError } from '#server/client/client.ts';
 import { switchFlags, type SwitchName, switchFlagsIn } from '#server/config/module-settings.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import { compiledFolder, ownVersion } from '../config/program-folder.ts';
-import {
-  isClusterAt,
-  isPlannedAddress,
-  nodesMax,
-  planNewNode,
-  forgetAdded,
-  noteAdded,
-  noteRemoved,
-} from './start/cluster-plan.ts';
+import { forgetAdded, noteAdded, noteRemoved } from './start/added-nodes.ts';
+import { isClusterAt, isPlannedAddress, nodesMax, planNewNode } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { dataOption, idList, urlList, usualFolder, wholeNumber, clusterFolder } from './option-values.ts';
 import {
@@ -95,7 +88,7 @@ withNodeOptions(
   process.env['NODE_COMPILE_CACHE'] = compiledFolder;
   const [{ runNode }, { collectLessOften }] = await Promise.all([
     import('#server/node/main.ts'),
-    import('#server/node/heap-growth.ts'),
+    import('#server/node/v8-tuning.ts'),
   ]);
   collectLessOften();
   await runNode(flags);
@@ -353,7 +346,7 @@ function addBackupCommands(): void {
     .option('--overwrite', 'replace an existing file once the new backup is whole', false)
     .action(async (file: string, options) => {
       const { backupCommand } = await import('./database-commands.ts');
-      const { isStandardOutput } = await import('#server/files/transfer/export-place.ts');
+      const { isStandardOutput } = await import('#server/files/transfer/export-target.ts');
       const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
       exitAtSignals();
       const summary = await backupCommand({ ...options, file });

@@ -1,10 +1,11 @@
 import { constants } from 'node:os';
 import { SingleBar } from 'cli-progress';
 import { InvalidArgumentError, Option, type Command } from 'commander';
+import type { DryRun } from '#server/files/transfer/import-records.ts';
 import { withCluster, type ClusterFlags } from './cluster-access.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { ExportSummary } from '#server/files/transfer/export-graph.ts';
-import type { ImportOptions, DryRun } from '#server/files/transfer/import-source.ts';
+import type { ImportOptions } from '#server/files/transfer/import-source.ts';
 import type {
   ExportedGraphSummary,
   FileImportOptions,
@@ -102,9 +103,10 @@ async function exportCommand(file: string, { urls, json, format, type, edge }: E
     throw new UsageError('--type and --edge choose a table: name a .csv file, or add --format csv.');
   if (type !== undefined && edge !== undefined)
     throw new UsageError('A CSV file has one table: give either --type or --edge.');
-  const { isStandardOutput } = await import('#server/files/transfer/export-place.ts');
+  const { isStandardOutput } = await import('#server/files/transfer/export-target.ts');
   const output = (await isStandardOutput(file)) ? process.stderr : process.stdout;
-  const { exportGraph, exportTable } = await import('#server/files/transfer/export-graph.ts');
+  const { exportGraph } = await import('#server/files/transfer/export-graph.ts');
+  const { exportTable } = await import('#server/files/transfer/export-table.ts');
   await withBar(json, async (onProgress) => {
     const summary = await (isTable ? exportTable : exportGraph)({ file, urls, onProgress, type, edge });
     const held = isTable ? (type ?? edge ?? 'friend') : null;

@@ -3,8 +3,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { readTextFile, type ReadOptions } from '#server/files/text/read-text-file.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import type { Log } from '#server/observability/logger.ts';
-import { numberSettings, variableOf, type SettingName, ConfigError } from './config.ts';
+import { ConfigError } from './config.ts';
 import { switchVariables } from './module-settings.ts';
+import { numberSettings, variableOf, type SettingName } from './number-settings.ts';
 
 /** What Redis holds about the cluster, read but not checked. */
 export interface SharedConfig {
@@ -225,13 +226,13 @@ export function watchFiles<Values>(options: {
 }): () => void {
   const { input, log, onChange, read, refusal } = options;
   let current = options.values;
-  let told = '';
+  let logged = '';
   const look = (): void => {
     const source = new ConfigSource(input);
     const values = read(source, current);
     const problems = source.problems.join('; ');
-    if (problems !== told && problems !== '') log.warn({ code: 'BAD_CONFIG', problems: source.problems }, refusal);
-    told = problems;
+    if (problems !== logged && problems !== '') log.warn({ code: 'BAD_CONFIG', problems: source.problems }, refusal);
+    logged = problems;
     if (problems !== '' || isDeepStrictEqual(values, current)) return;
     current = values;
     onChange(values);

@@ -1,7 +1,8 @@
 /** How a node divides its memory. `docs/scaling.md` has the same in a table. */
 import { getHeapStatistics } from 'node:v8';
 import type { MachineShare } from '#server/observability/machine.ts';
-import { limitSettings, type Config } from './config.ts';
+import { type Config } from './config.ts';
+import { limitSettings } from './number-settings.ts';
 
 const mebibyte = 2 ** 20;
 /** The share of its memory that a node gives to all its caches together by default. Their heaps may take twice as much. */

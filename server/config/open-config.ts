@@ -5,16 +5,11 @@ import type { Redis } from 'ioredis';
 import type { Log } from '#server/observability/logger.ts';
 import { ConfigError, type Config } from './config.ts';
 import { ConfigSource, type ConfigInput, type SharedConfig } from './config-source.ts';
-import {
-  MemberDirectory,
-  refuseRivals,
-  proposeMembers,
-  readShared,
-  sharedKeys,
-  type SharedKeys,
-} from './member-directory.ts';
+import { MemberDirectory } from './member-directory.ts';
 import { readConfig } from './read-config.ts';
 import { isLoopback, writeAddress } from './address.ts';
+import { refuseRivals } from './rival-nodes.ts';
+import { proposeMembers, readShared, sharedKeys, type SharedKeys } from './shared-config.ts';
 
 export interface OpenConfigOptions extends ConfigInput {
   readonly log: Pick<Log, 'info' | 'warn'>;

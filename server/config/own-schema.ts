@@ -6,7 +6,7 @@ import { type OwnSchema } from './config.ts';
 import { ConfigSource, type ConfigInput, readSettings } from './config-source.ts';
 import { workingFolderOf, isProgram } from './program-folder.ts';
 
-/** The places where a schema is looked for if the setting is not given. The first that exists is used. */
+/** The paths where a schema is looked for if the setting is not given. The first that exists is used. */
 const usualNames = ['instaface.graphql', 'schema', 'instaface.graphqls', 'instaface.gql'];
 
 /** The names of the file with the functions of an app. */
@@ -20,11 +20,11 @@ export function ownSchemaOf(input: ConfigInput): OwnSchema {
   return readSettings(input, readOwnSchema);
 }
 
-/** Finds the user's types: at the path of the setting, otherwise at a usual place in the folder in which the command was typed. */
+/** Finds the user's types: at the path of the setting, otherwise at a usual path in the folder in which the command was typed. */
 export function readOwnSchema(source: ConfigSource): OwnSchema {
   const workingFolder = workingFolderOf(source.env);
   const given = source.text('schema');
-  const path = given === null ? usualPlaceIn(workingFolder) : resolve(workingFolder, given.text);
+  const path = given === null ? usualPathIn(workingFolder) : resolve(workingFolder, given.text);
   if (given !== null && path !== null && !holdsSchema(path))
     source.refuse(given, `a .graphql file (also .graphqls, .gql), or a folder with such files; looked for ${path}`);
   const functions = readFunctions(source, path);
@@ -61,7 +61,7 @@ function filesBelow(folder: string): readonly string[] {
   }
 }
 
-function usualPlaceIn(folder: string): string | null {
+function usualPathIn(folder: string): string | null {
   if (isProgram(folder)) return null;
   return usualNames.map((name) => join(folder, name)).find(holdsSchema) ?? null;
 }

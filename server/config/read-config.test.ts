@@ -2,8 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { ConfigError, numberSettings, variableOf } from './config.ts';
+import { ConfigError } from './config.ts';
 import { textSettings, unknownVariables, type ConfigInput } from './config-source.ts';
+import { numberSettings, variableOf } from './number-settings.ts';
 import { describeConfig, readConfig } from './read-config.ts';
 
 const secret = 'a secret of many characters';

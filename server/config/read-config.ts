@@ -13,15 +13,18 @@ import {
   writeAddress,
 } from './address.ts';
 import { machineShare } from '#server/observability/machine.ts';
-import { logLevels, ConfigError, limitSettings, numberSettings, readNumber, timingSettings } from './config.ts';
-import type { Config, PeerAddress, SettingName } from './config.ts';
+import { logLevels, ConfigError } from './config.ts';
+import type { Config, PeerAddress } from './config.ts';
 import { ConfigSource, type ConfigInput, type TextSetting } from './config-source.ts';
-import { readJsonWebTokens, readClusterSecret, readTokens } from './credentials.ts';
+import { limitSettings, numberSettings, readNumber, timingSettings, type SettingName } from './number-settings.ts';
+import { readJsonWebTokens } from './read-json-web-tokens.ts';
+import { readClusterSecret } from './secret-files.ts';
 import { signInSetting, peopleSignIn, signingSecretProblem, describeSwitches } from './module-settings.ts';
 import { checkDates, readPeerTls } from './peer-certificates.ts';
 import { readDatabaseUrl, readRedisUrl, withoutPassword, defaultDatabase } from './service-url.ts';
 import { cacheBytesFor, gatewayThreadsFor } from './memory.ts';
 import { readOwnSchema } from './own-schema.ts';
+import { readTokens } from './token-file.ts';
 import { readTraces } from './traces.ts';
 import { readTrustedDocuments } from './read-trusted-documents.ts';
 

@@ -101,7 +101,7 @@ function parametersProblem({ searchParams }: URL, known: readonly string[], advi
   const names = [...searchParams.keys()];
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) return `it has the unknown parameter ${unknown}: leave it out, or ${advice}`;
-  const twice = names.find((name, place) => names.indexOf(name) < place);
+  const twice = names.find((name, nth) => names.indexOf(name) < nth);
   return twice === undefined ? null : `it has the parameter ${twice} twice`;
 }
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { readConfig } from './read-config.ts';
-import { watchCredentials } from './credentials.ts';
+import { watchCredentials } from './watch-credentials.ts';
 
 const token = 'a-token-of-some-length';
 const keys = (x: string): string => JSON.stringify({ keys: [{ kty: 'OKP', crv: 'Ed25519', x }] });

@@ -1,29 +1,17 @@
 import { dirname, join, resolve } from 'node:path';
-import { hash } from 'node:crypto';
-import { GraphQLError, Kind, OperationTypeNode, print, type DocumentNode, type ExecutionResult } from 'graphql';
 import { isPort } from '#server/config/address.ts';
 import { ConfigError, type Config } from '#server/config/config.ts';
 import type { ConfigInput } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { ownVersion } from '#server/config/program-folder.ts';
-import { lockNodeFolder } from '#server/node/data-folder.ts';
+import { lockNodeFolder } from '#server/node/folder-lock.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
-import { startNode, type StartedNode } from '#server/node/start-node.ts';
-import { createLogger, type Log } from '#server/observability/logger.ts';
+import { startNode } from '#server/node/start-node.ts';
+import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { memoryDatabaseUrl } from '#server/store/open-store.ts';
-import { dataOf, type Answer, type Follow, type Operations } from '#server/client/operations.ts';
-import { GraphError } from '#server/graph/errors.ts';
-import type { LogIndex } from '#server/graph/identifiers.ts';
-import { oncePer } from '#server/graph/once-per.ts';
-import { impossible } from '#consensus/core/assert.ts';
-import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
-import type { RequestErrorResult } from '#server/gateway/execution/operation-executor.ts';
-import type { OperationRequest } from '#server/gateway/execution/operation-plan.ts';
-import { ResultStream, type Results } from '#server/gateway/execution/result-stream.ts';
-import { RequestIds } from '#server/gateway/http/request-ids.ts';
-import { addPicture } from '#server/modules/pictures/picture-files.ts';
-import type { Graph, StartOptions, GraphResult, OperationOptions } from './start.ts';
+import { EmbeddedGraph } from './embedded-graph.ts';
+import type { Graph, StartOptions } from './start.ts';
 
 /** The name of the first node of `up`, so that `up` can run the same folder. */
 const nodeId = 'n1';
@@ -42,7 +30,7 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
     level: takeLine === undefined ? 'silent' : logLevel,
     node: nodeId,
     cluster,
-    destination: { write: (line) => tell(takeLine, line.trimEnd()) },
+    destination: { write: (line) => passLine(takeLine, line.trimEnd()) },
   });
   const lock = memory ? null : await lockNodeFolder(dataFolder);
   log.info({ version, config: describeConfig(config) }, 'starting');
@@ -73,7 +61,7 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
 }
 
 /** An error in the function of the program must not reach the part of the node that has logged something. */
-function tell(takeLine: StartOptions['log'], line: string): void {
+function passLine(takeLine: StartOptions['log'], line: string): void {
   try {
     takeLine?.(line);
   } catch {
@@ -172,272 +160,4 @@ function isBoolean(value: unknown): boolean {
 function isEnvironment(value: unknown): boolean {
   if (typeof value !== 'object' || value === null) return false;
   return Object.values(value).every((text) => text === undefined || typeof text === 'string');
-}
-
-interface EmbeddedGraphOptions {
-  readonly node: StartedNode;
-  readonly log: Log;
-  /** Aborted when the node cannot continue, with the error as its reason. */
-  readonly failure: AbortSignal;
-  /** Called once, when everything is closed. */
-  readonly onStopped: () => void;
-}
-
-/**
- * Implements the functions that `start.ts` documents, without HTTP. Variables and results are copied as JSON, so a program sees what it would
- * see over HTTP, and cannot change what the caches of the node hold.
- */
-export class EmbeddedGraph implements Graph {
-  readonly closed: Promise<void>;
-  readonly query: Answer;
-  readonly mutate: Answer;
-  readonly live: Follow;
-  readonly #options: EmbeddedGraphOptions;
-  readonly #engine: OperationEngine;
-  readonly #requestIds: RequestIds;
-  /** Operations that `stop` waits for. Each has its deadline. */
-  readonly #running = new Set<Promise<unknown>>();
-  #stopping: Promise<void> | null = null;
-
-  constructor(options: EmbeddedGraphOptions) {
-    this.#options = options;
-    const { node, failure } = options;
-    this.#engine = node.engine ?? impossible('a graph within another program has no threads');
-    this.#requestIds = new RequestIds(node.service.nodeId);
-    ({ query: this.query, mutate: this.mutate, live: this.live } = this.#operationsOf(undefined));
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    this.closed = promise;
-    // Prevents an unhandled rejection in programs that do not use `closed`. Their next call reports the failure.
-    promise.catch(() => undefined);
-    this.#onClosed = () => (failure.aborted ? reject(failure.reason) : resolve());
-    failure.addEventListener('abort', () => void this.stop(), { once: true });
-  }
-
-  readonly #onClosed: () => void;
-
-  get url(): string {
-    const { url } = this.#options.node;
-    if (url !== null) return url;
-    throw coded(
-      'NO_PORT',
-      'this graph has no address, since start() opened no port for it: pass the option port (0: any free one)',
-    );
-  }
-
-  as(subject: string | null): Operations {
-    return this.#operationsOf(subject);
-  }
-
-  #operationsOf(subject: string | null | undefined): Operations {
-    const run = async (document: unknown, variables?: unknown, signal?: AbortSignal): Promise<never> =>
-      dataOf(await this.execute(document, variables, { subject, signal }));
-    const follow = this.#follow.bind(this);
-    return {
-      query: run,
-      mutate: run,
-      live: (document: unknown, variables?: unknown, signal?: AbortSignal) =>
-        follow({ document, variables, isLive: true, options: { subject, signal } }),
-    };
-  }
-
-  sendPicture(file: Blob): Promise<string> {
-    return this.#run(async () => {
-      const bytes = Buffer.from(await file.arrayBuffer());
-      const origin = { requestId: this.#requestIds.next(), traceparent: null };
-      return addPicture(this.#options.node.service, bytes, origin).catch((error: unknown) => {
-        if (!(error instanceof GraphError)) throw error;
-        const { code, details, message } = error;
-        return dataOf({ errors: [{ message, extensions: { ...details, code } }] });
-      });
-    });
-  }
-
-  async *#follow(operation: LocalOperation): AsyncGenerator<never, void, void> {
-    const results: AsyncIterable<GraphResult> = await this.#run(() => this.#subscribe(operation));
-    for await (const result of results) yield dataOf(result);
-    operation.options?.signal?.throwIfAborted();
-  }
-
-  execute(document: unknown, variables?: unknown, options?: OperationOptions): Promise<never> {
-    return this.#run(() => this.#execute({ document, variables, options }));
-  }
-
-  subscribe(document: unknown, variables?: unknown, options?: OperationOptions): Promise<never> {
-    return this.#run(() => this.#subscribe({ document, variables, options }));
-  }
-
-  /** Never rejects. */
-  async #execute(operation: LocalOperation): Promise<AnyResult> {
-    const request = this.#prepare(operation);
-    if ('errors' in request) return copyOf(request);
-    if (request.operation.type === OperationTypeNode.SUBSCRIPTION)
-      return copyOf({ errors: [badInput('this is a subscription: call subscribe() for it')] });
-    return copyOf(await this.#engine.answer(request, 'one'));
-  }
-
-  /** Never rejects. If the subscription or the live query cannot start, its only result has the errors. */
-  async #subscribe(operation: LocalOperation): Promise<AsyncIterableIterator<AnyResult>> {
-    const request = this.#prepare(operation);
-    const result = 'errors' in request ? request : await this.#start(request);
-    return copiesOf(Symbol.asyncIterator in result ? result : [result][Symbol.iterator]());
-  }
-
-  #start(request: OperationRequest): ReturnType<OperationEngine['answer']> {
-    const { type, definition } = request.operation;
-    const hasSeveralAnswers =
-      type === OperationTypeNode.SUBSCRIPTION ||
-      (type === OperationTypeNode.QUERY && request.isLive === true) ||
-      (definition.directives?.some(({ name }) => name.value === 'live') ?? false);
-    if (hasSeveralAnswers) return this.#engine.answer(request, 'stream');
-    return { errors: [badInput(`this is a ${type}: call execute() for it`)] };
-  }
-
-  #prepare({
-    document,
-    variables,
-    options = {},
-    isLive = false,
-  }: LocalOperation): OperationRequest | RequestErrorResult {
-    try {
-      const sent = {
-        query: textOf(document),
-        operationName: options.operationName,
-        variables: asJson(variables ?? {}),
-      };
-      return this.#engine.prepare(sent, {
-        // Not needed here: the node's answers always include the mutations that it has acknowledged.
-        atLeast: 0 as LogIndex,
-        isLive,
-        ...this.#clientOf(options.subject),
-        requestId: this.#requestIds.next(),
-        signal: options.signal ?? new AbortController().signal,
-      });
-    } catch (error) {
-      if (error instanceof GraphQLError) return { errors: [error] };
-      throw error;
-    }
-  }
-
-  #clientOf(subject: string | null | undefined): Pick<OperationRequest, 'client' | 'owner' | 'role' | 'actor'> {
-    const client = 'this program';
-    if (subject === undefined) return { client, owner: null, role: 'operate' };
-    const actor = this.#engine.actorOf({ role: 'write', subject });
-    if (actor !== undefined) return { client, owner: ownerOf(subject), role: 'write', actor };
-    throw badInput('the option subject needs a schema with rules: mark a property with @subject');
-  }
-
-  stop(): Promise<void> {
-    return (this.#stopping ??= this.#stop());
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.stop();
-  }
-
-  /** The caller's document says which type the answer has; nothing here can know it. */
-  async #run(act: () => Promise<unknown>): Promise<never> {
-    if (this.#stopping !== null) throw this.#stopped();
-    const running = act();
-    this.#running.add(running);
-    try {
-      return (await running) as never;
-    } finally {
-      this.#running.delete(running);
-    }
-  }
-
-  #stopped(): Error {
-    const { aborted, reason } = this.#options.failure;
-    if (!aborted) return coded('STOPPED', 'this graph was stopped');
-    const why = reason instanceof Error ? reason.message : String(reason);
-    return coded('STOPPED', `this graph has stopped, since it could not go on: ${why}`, { cause: reason });
-  }
-
-  async #stop(): Promise<void> {
-    const { log, node, onStopped } = this.#options;
-    await Promise.allSettled(this.#running);
-    try {
-      await node.stop();
-      log.info({}, 'stopped');
-    } catch (error) {
-      log.error({ err: error }, 'not everything could be closed in order');
-    }
-    onStopped();
-    this.#onClosed();
-  }
-}
-
-function coded(code: string, message: string, options?: ErrorOptions): Error {
-  return Object.assign(new Error(message, options), { code });
-}
-
-/** An operation as the program passes it, not checked yet. */
-interface LocalOperation {
-  readonly document: unknown;
-  readonly variables: unknown;
-  readonly options: OperationOptions | undefined;
-  /** A query without `@live` is answered like one with it. */
-  readonly isLive?: boolean;
-}
-
-type AnyResult = GraphResult<Readonly<Record<string, unknown>>>;
-
-/** The results as copies. The first one is requested at once: a source starts at the first request, and would miss earlier commits. */
-function copiesOf(source: Results | Iterator<ExecutionResult, unknown>): AsyncIterableIterator<AnyResult> {
-  // A stream never rejects.
-  let first: ReturnType<typeof source.next> | null = source.next();
-  const next = async (): Promise<AnyResult | null> => {
-    const asked = first ?? source.next();
-    first = null;
-    const { done, value } = await asked;
-    return done === true ? null : copyOf(value);
-  };
-  return new ResultStream(new AbortController(), next, () => source.return?.());
-}
-
-const printed = oncePer((document: DocumentNode) => print(document));
-
-/** Code generators write documents as syntax trees or as objects that hold a text. Throws GraphQLError. */
-function textOf(document: unknown): string {
-  if (isText(document)) return String(document);
-  if (!isDocument(document)) throw badInput('the document must be a text or a parsed document');
-  return printed(document);
-}
-
-/** A string, or an object of a class that extends String. */
-function isText(value: unknown): boolean {
-  return Object.prototype.toString.call(value) === '[object String]';
-}
-
-function isDocument(value: unknown): value is DocumentNode {
-  return typeof value === 'object' && value !== null && 'kind' in value && value.kind === Kind.DOCUMENT;
-}
-
-/** Throws GraphQLError. */
-function asJson(variables: unknown): Readonly<Record<string, unknown>> {
-  try {
-    const copy: unknown = JSON.parse(JSON.stringify(variables));
-    if (typeof copy === 'object' && copy !== null && !Array.isArray(copy)) return copy as Record<string, unknown>;
-  } catch (error) {
-    throw badInput(
-      `the variables cannot be written as JSON: ${error instanceof Error ? error.message : String(error)}`,
-    );
-  }
-  throw badInput('the variables must be an object');
-}
-
-function copyOf(result: ExecutionResult): AnyResult {
-  const copy = JSON.parse(JSON.stringify(result)) as AnyResult;
-  // This extension is only for the HTTP server, which takes its status code from it.
-  for (const { extensions } of copy.errors ?? []) Reflect.deleteProperty(extensions, 'http');
-  return copy;
-}
-
-/** Idempotency keys of different people must not be the same. */
-function ownerOf(subject: string | null): string | null {
-  return subject === null ? null : `subject ${hash('sha256', subject, 'base64url').slice(0, 32)}`;
-}
-
-function badInput(message: string): GraphQLError {
-  return new GraphQLError(message, { extensions: { code: 'BAD_INPUT' } });
 }

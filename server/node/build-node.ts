@@ -31,9 +31,11 @@ import type { Log } from '#server/observability/logger.ts';
 import type { Metrics, MetricSources } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import { loadStore, openStore, storeProbe } from '#server/store/open-store.ts';
+import { addressOf } from './node-address.ts';
 import { diskOf, meteredStore } from './node-metrics.ts';
-import { openNodeStorage } from './node-place.ts';
-import { placeOf, withRemovalNotice, seekLeader } from './outside-cluster.ts';
+import { openNodeStorage } from './node-storage.ts';
+import { withRemovalNotice } from './removal-notice.ts';
+import { seekLeader } from './seek-leader.ts';
 
 export interface BuildNodeOptions {
   readonly declarations: Declarations;
@@ -104,7 +106,7 @@ export async function buildNode(config: Config, options: BuildNodeOptions): Prom
         writeIdentity(config.dataFolder, { ...identity, state, ...(joined === null ? {} : { joined }) });
       },
       others: () => addresses.all().map(({ id }) => id),
-      onAddresses: (received) => received.forEach((address) => addresses.onReceived(address)),
+      onAddresses: (received) => received.forEach((each) => addresses.onReceived(each)),
       newClusterId: randomUUID,
       log,
       signal,
@@ -225,11 +227,11 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   metrics?.expose(statsOf(service, config, parts));
   service.start();
   const stopSeeking = seekLeader({
-    place: placeOf(config),
+    address: addressOf(config),
     health: () => service.health(),
     links: () => links.states(),
     ask: (to) => ask(links, to, config),
-    onAddresses: (received) => received.forEach((address) => addresses.onReceived(address)),
+    onAddresses: (received) => received.forEach((each) => addresses.onReceived(each)),
     log,
   });
   let closing: Promise<void> | null = null;
@@ -262,7 +264,7 @@ function statsOf(service: InstafaceNode, config: Config, { links, options }: Par
 
 function memberOf(config: Config, parts: Parts & Parameters<InstafaceNodeOptions['raft']>[0]): RaftMember {
   const { initial, options, storage, send } = parts;
-  const notice = { place: placeOf(config), log: options.log, configuration: initial.mark.configuration };
+  const notice = { address: addressOf(config), log: options.log, configuration: initial.mark.configuration };
   const events = withRemovalNotice(parts.events, notice);
   const { electionTimeoutTicks, heartbeatTicks, tickMs } = config.timings;
   const core = new Raft({

@@ -5,9 +5,9 @@ import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockFolder } from './data-folder.ts';
+import { lockFolder } from './folder-lock.ts';
 
-const lockModule = new URL('data-folder.ts', import.meta.url).href;
+const lockModule = new URL('folder-lock.ts', import.meta.url).href;
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'folder-lock-'));

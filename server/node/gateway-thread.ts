@@ -4,27 +4,27 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock } from '#server/cluster/clock.ts';
 import { openRemoteReadView } from '#server/cluster/read-view/remote-member.ts';
 import { cacheParts } from '#server/config/memory.ts';
-import type { Credentials } from '#server/config/credentials.ts';
+import type { Credentials } from '#server/config/watch-credentials.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { openPublicPort, readWebClient, startGateway } from '#server/gateway/http-server.ts';
 import { unhandledRejection } from '#server/gateway/execution/unhandled-rejections.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { createThreadMetrics } from '#server/observability/metrics.ts';
-import { keepTicksFast } from './fast-ticks.ts';
+import { keepTicksFast } from './v8-tuning.ts';
 import type { HostCalls, ThreadCalls, ThreadStart } from './gateway-threads.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
 import { operatorAt } from '#server/functions/operator-calls.ts';
 import { callsBetween } from './thread-calls.ts';
 
-const { clusterId, config, place, shared, version } = workerData as ThreadStart;
+const { clusterId, config, position, shared, version } = workerData as ThreadStart;
 if (parentPort === null) throw new Error('this file runs as a thread of a node');
 keepTicksFast();
 const log = createLogger({ level: config.logLevel, node: config.nodeId, cluster: config.clusterName });
 /** The thread of the consensus starts another one. */
 const ended = (error: Error): never => {
-  log.error({ err: error, thread: place }, 'a gateway thread has to stop');
+  log.error({ err: error, thread: position }, 'a gateway thread has to stop');
   process.exit(1);
 };
 process.on('unhandledRejection', unhandledRejection(log, ended));
@@ -48,13 +48,13 @@ const { readView, service } = await openRemoteReadView({
   config,
   clusterId,
   member: host,
-  self: `${config.nodeId}/${place + 1}` as NodeId,
+  self: `${config.nodeId}/${position + 1}` as NodeId,
   cacheBytesMax: cacheParts(config.limits.cacheBytesMax).values,
   declarations: schema.declarations,
   log,
   clock: systemClock,
   tracing,
-  answered: { all: shared.answered, place },
+  answered: { all: shared.answered, place: position },
   listen: (calls) => Object.assign(own, calls),
   ended,
 });
@@ -78,7 +78,7 @@ const gateway = await startGateway(
     counters: metrics.gateway,
     metrics: { contentType: metrics.registry.contentType, metrics: () => host.metrics() },
     webFiles,
-    thread: { position: place, clients: shared.clients },
+    thread: { position, clients: shared.clients },
   },
   port,
 );

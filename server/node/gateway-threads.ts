@@ -10,7 +10,7 @@ import type { MemberCalls, ReadViewCalls } from '#server/cluster/read-view/remot
 import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Config } from '#server/config/config.ts';
 import type { ExecuteAsOperator } from '#server/functions/operator-calls.ts';
-import type { Credentials } from '#server/config/credentials.ts';
+import type { Credentials } from '#server/config/watch-credentials.ts';
 import { newClientCounts, type ClientCounts } from '#server/gateway/http/client-counts.ts';
 import type { PublicPort } from '#server/gateway/http/public-port.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
@@ -21,15 +21,15 @@ import { callsBetween, readViewEvents } from './thread-calls.ts';
 /** What a gateway thread gets at its start. */
 export interface ThreadStart {
   /** From 0. */
-  readonly place: number;
+  readonly position: number;
   readonly config: Config;
   readonly clusterId: string;
   readonly version: string;
-  readonly shared: SharedFigures;
+  readonly shared: SharedCounts;
 }
 
 /** Memory that all gateway threads of a node read and write. */
-export interface SharedFigures {
+export interface SharedCounts {
   /** The latest commit that each thread has answered with. */
   readonly answered: Float64Array;
   readonly clients: ClientCounts;
@@ -67,7 +67,7 @@ const threadFile = new URL(`gateway-thread${extname(import.meta.url)}`, import.m
 const restartPauses = { firstMs: 50, maxMs: 5_000 };
 /** How long a thread may take to answer its running requests. */
 const stopMsMax = 5_000;
-/** How long `/metrics` waits for a busy thread. After that, it shows what the thread has told before. */
+/** How long `/metrics` waits for a busy thread. After that, it shows what the thread has sent before. */
 const metricsMsMax = 1_000;
 /** How long `/health/ready` mentions that a thread has ended. */
 const mentionedMs = 10 * 60_000;
@@ -76,14 +76,14 @@ const heapBytesMin = 256 * 1_024 * 1_024;
 
 interface Thread {
   readonly calls: BirpcReturn<ThreadCalls>;
-  /** As it last told them. */
+  /** As it last sent them. */
   metrics: SentMetrics;
 }
 
 /** The threads that serve the clients of a node, so that no client can hold up its consensus. A thread that fails is started again. */
 export class GatewayThreads {
   readonly #options: GatewayThreadsOptions;
-  readonly #shared: SharedFigures;
+  readonly #shared: SharedCounts;
   readonly #threads = new Map<Worker, Thread>();
   /** What threads had counted before they ended. Totals must never decrease. */
   #totalsOfEnded: SentMetrics[] = [];
@@ -105,11 +105,11 @@ export class GatewayThreads {
   /** Resolves when all threads serve. */
   async start(): Promise<void> {
     await Promise.all(
-      Array.from({ length: this.#options.count }, (_, place) => {
+      Array.from({ length: this.#options.count }, (_, position) => {
         const { promise, resolve, reject } = Promise.withResolvers<void>();
         let isServing = false;
         const run = (): Promise<void> =>
-          this.#run(place, () => {
+          this.#run(position, () => {
             isServing = true;
             resolve();
           });
@@ -157,13 +157,13 @@ export class GatewayThreads {
   }
 
   /** Runs one thread until it ends. Rejects if that was not asked for. */
-  #run(place: number, onServing: () => void): Promise<void> {
+  #run(position: number, onServing: () => void): Promise<void> {
     const { clusterId, log, service, version } = this.#options;
     const config = { ...this.#options.config, ...this.#credentials };
-    const workerData: ThreadStart = { place, config, clusterId, version, shared: this.#shared };
+    const workerData: ThreadStart = { position, config, clusterId, version, shared: this.#shared };
     const worker = new Worker(threadFile, {
       workerData,
-      name: `gateway ${place}`,
+      name: `gateway ${position}`,
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: heapMbOfEach(config.limits), maxYoungGenerationSizeMb: 48 },
     });
@@ -176,7 +176,7 @@ export class GatewayThreads {
     let failure: Error & { readonly code?: string } = new Error('the thread has ended');
     let reason = 'has failed, and the log of this node has the error';
     const feed = service.feed({
-      name: `${config.nodeId}/${place + 1}` as NodeId,
+      name: `${config.nodeId}/${position + 1}` as NodeId,
       readView: calls,
       onHung: () => {
         reason = `did not answer for ${hungMs / 1_000} s`;
@@ -199,7 +199,7 @@ export class GatewayThreads {
         calls.$close();
         if (this.#isStopped) return resolve();
         this.#failures = [...this.#recentFailures(), { atMs: performance.now(), reason }];
-        log.error({ err: failure, code, thread: place }, 'a gateway thread has ended, and is started again');
+        log.error({ err: failure, code, thread: position }, 'a gateway thread has ended, and is started again');
         reject(failure);
       });
     });
@@ -222,8 +222,8 @@ export class GatewayThreads {
   async #metrics(): Promise<string> {
     const { registry } = this.#options.metrics;
     const ofThreads = [...this.#threads.values()].map(async (thread) => {
-      const told = thread.calls.metrics().catch(() => thread.metrics);
-      thread.metrics = await Promise.race([told, pause(metricsMsMax, thread.metrics, { ref: false })]);
+      const sent = thread.calls.metrics().catch(() => thread.metrics);
+      thread.metrics = await Promise.race([sent, pause(metricsMsMax, thread.metrics, { ref: false })]);
     });
     const [own] = await Promise.all([registry.getMetricsAsJSON(), ...ofThreads]);
     const ended = this.#totalsOfEnded;

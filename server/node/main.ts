@@ -9,10 +9,11 @@ import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import type { BuildNodeOptions } from './build-node.ts';
-import { lockNodeFolder, type FolderLock } from './data-folder.ts';
-import { keepTicksFast } from './fast-ticks.ts';
-import { letThreadsSetHeapLimits } from './heap-growth.ts';
-import { sendExitReport, handleStopSignals, type StopSignal } from './process-end.ts';
+import { sendExitReport } from './exit-report.ts';
+import { lockNodeFolder, type FolderLock } from './folder-lock.ts';
+import { keepTicksFast } from './v8-tuning.ts';
+import { letThreadsSetHeapLimits } from './v8-tuning.ts';
+import { handleStopSignals, type StopSignal } from './stop-signals.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { startNode } from './start-node.ts';
 

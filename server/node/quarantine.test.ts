@@ -8,7 +8,7 @@ import { openIdentity, writeIdentity } from '#consensus/driver/identity.ts';
 import { openFileLog } from '#consensus/storage/file-log.ts';
 import type { RecoveredLog } from '#consensus/storage/log-storage.ts';
 import { NodeDisk } from '#consensus/storage/disk.ts';
-import { buildOutsideQuarantine, type Quarantine, type QuarantineOptions } from './outside-cluster.ts';
+import { buildOutsideQuarantine, type Quarantine, type QuarantineOptions } from './quarantine.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'quarantine-'));
 afterAll(() => rmSync(root, { recursive: true }));

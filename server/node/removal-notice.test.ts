@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { encodeConfiguration } from '#consensus/core/state/configuration.ts';
 import type { Configuration, Entry, LogIndex, NodeId, Term } from '#consensus/core/types.ts';
-import { withRemovalNotice } from './outside-cluster.ts';
+import { withRemovalNotice } from './removal-notice.ts';
 
 const three = configurationOf('n1', 'n2', 'n3');
 const two = configurationOf('n1', 'n2');
@@ -19,8 +19,8 @@ function n3With(configuration: Configuration) {
   const lines: string[] = [];
   const ignore = { onCommitted: () => undefined, onRestart: () => undefined, onStatus: () => undefined };
   const log = { warn: (fields: object, text: string) => void lines.push(`${JSON.stringify(fields)} ${text}`) };
-  const place = { id: 'n3', peerUrl: '10.0.0.3:4100', publicUrl: 'http://10.0.0.3:4000' };
-  return { events: withRemovalNotice(ignore, { place, log, configuration }), lines };
+  const address = { id: 'n3', peerUrl: '10.0.0.3:4100', publicUrl: 'http://10.0.0.3:4000' };
+  return { events: withRemovalNotice(ignore, { address, log, configuration }), lines };
 }
 
 test('a removal is logged once it is committed, with the command that adds the node again', () => {

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { MemberAddress, NodeId } from '#consensus/core/types.ts';
-import { seekLeader } from './outside-cluster.ts';
+import { seekLeader } from './seek-leader.ts';
 
 const everyMs = 10;
 const n2: MemberAddress = { id: 'n2' as NodeId, peer: '10.0.0.2:4100', publicUrl: 'http://10.0.0.2:4000' };
@@ -18,7 +18,7 @@ function seeking(members: readonly string[], { answers = true } = {}) {
     told: [] as unknown[],
   };
   const stop = seekLeader({
-    place: { id: 'n3', peerUrl: '10.0.0.3:4100', publicUrl: 'http://10.0.0.3:4000' },
+    address: { id: 'n3', peerUrl: '10.0.0.3:4100', publicUrl: 'http://10.0.0.3:4000' },
     health: () => {
       return {
         node: 'n3' as NodeId,

@@ -1,6 +1,5 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { NodeId } from '#consensus/core/types.ts';
 import { IdentityError } from '#consensus/driver/identity.ts';
 import type { BootstrapWait } from '#consensus/driver/bootstrapper.ts';
@@ -11,20 +10,21 @@ import type { ConfigInput } from '#server/config/config-source.ts';
 import type { OpenedConfig } from '#server/config/open-config.ts';
 import { watchPeerTls } from '#server/config/peer-certificates.ts';
 import { programFolder } from '#server/config/program-folder.ts';
-import { watchCredentials } from '#server/config/credentials.ts';
+import { watchCredentials } from '#server/config/watch-credentials.ts';
 import type { JobsOptions } from '#server/functions/jobs.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
-import type { DatabaseReport, NodeHealth } from '#server/cluster/node-service.ts';
+import { addressOf } from './node-address.ts';
 import { openAppFunctions } from './node-functions.ts';
 import type { NodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
 import { operatorAt } from '#server/functions/operator-calls.ts';
-import { placeOf, buildOutsideQuarantine, type Quarantine } from './outside-cluster.ts';
+import { buildOutsideQuarantine, type Quarantine } from './quarantine.ts';
 import { buildNode, type BuildNodeOptions, type BuiltNode } from './build-node.ts';
-import type { FolderLock } from './data-folder.ts';
+import type { FolderLock } from './folder-lock.ts';
 import type { GatewayThreads } from './gateway-threads.ts';
+import { untilCaughtUp, untilDatabaseAnswers } from './until-serving.ts';
 
 interface StartNodeOptions extends Pick<
   BuildNodeOptions,
@@ -185,7 +185,7 @@ async function buildInFolder(
   if (options.alone !== undefined) return build();
   return buildOutsideQuarantine({
     build,
-    ...placeOf(config),
+    ...addressOf(config),
     folder: config.dataFolder,
     log,
     signal,
@@ -224,44 +224,3 @@ function withActualPort(config: Config, port: number): Config {
 }
 
 /** What a starting node waits for before it accepts requests. Each wait has a bound: after it, the node serves what it has. */
-
-const pollMs = 10;
-/** The longest that a starting node waits while it catches up with a leader, and while it knows no leader. */
-const timeouts = { catchUpMs: 30_000, leaderMs: 2_000 };
-const databaseMsMax = 10_000;
-
-/**
- * Resolves when the node has caught up. While a node still replays its log, requests to it would wait, and clients that try node after node
- * would all end up there. So the node rejects them until it is ready. One that only an operator can make ready answers at once, so that the
- * operator can ask it.
- */
-export function untilCaughtUp(
-  health: () => Pick<NodeHealth, 'ready' | 'leader' | 'code'>,
-  signal: AbortSignal,
-  { catchUpMs, leaderMs } = timeouts,
-): Promise<void> {
-  return until(signal, (waitedMs) => {
-    const { code, ready, leader } = health();
-    return ready || code !== undefined || waitedMs > (leader === null ? leaderMs : catchUpMs);
-  });
-}
-
-/**
- * Resolves when the leader can use its database, which takes longest when the tables have to be created. Mutations would wait for it too, but
- * no longer than their deadline.
- */
-export function untilDatabaseAnswers(
-  report: () => Pick<DatabaseReport, 'available' | 'trouble'>,
-  signal: AbortSignal,
-  timeoutMs = databaseMsMax,
-): Promise<void> {
-  return until(signal, (waitedMs) => {
-    const { available, trouble = null } = report();
-    return available || trouble !== null || waitedMs > timeoutMs;
-  });
-}
-
-async function until(signal: AbortSignal, isOver: (waitedMs: number) => boolean): Promise<void> {
-  const beganMs = performance.now();
-  while (!signal.aborted && !isOver(performance.now() - beganMs)) await pause(pollMs);
-}

@@ -21,7 +21,7 @@ async function launch(): Promise<Launched> {
   writeFileSync(
     program,
     `import { appendFileSync } from 'node:fs';
-    import { endBySignal, handleStopSignals } from ${JSON.stringify(join(root, 'server/node/process-end.ts'))};
+    import { endBySignal, handleStopSignals } from ${JSON.stringify(join(root, 'server/node/stop-signals.ts'))};
     const say = (line: string) => appendFileSync(${JSON.stringify(output)}, line + '\\n');
     handleStopSignals({
       onStop: (signal) => { say('stop ' + signal); if (signal === null) process.exit(0); },

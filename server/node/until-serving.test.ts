@@ -1,7 +1,7 @@
 // Goal: a node accepts requests once it can answer them, and after a bounded wait in any case. Method: simulated health reports.
 import { expect, test } from 'vitest';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { untilCaughtUp, untilDatabaseAnswers } from './start-node.ts';
+import { untilCaughtUp, untilDatabaseAnswers } from './until-serving.ts';
 
 const leader = 'n1' as NodeId;
 const never = new AbortController().signal;

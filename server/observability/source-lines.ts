@@ -9,9 +9,9 @@ const maps = new Map<string, SourceMap | null>();
  * but then each process reads all source maps when it starts, which takes a fifth of that time. This reads them when an error is reported.
  */
 export function withSourceLines(stack: string): string {
-  return stack.replaceAll(/(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g, (place, file: string, line, column) => {
+  return stack.replaceAll(/(file:\/\/[^\s()]+\.js):(\d+):(\d+)/g, (location, file: string, line, column) => {
     const origin = mapOf(file)?.findOrigin(Number(line), Number(column));
-    if (origin === undefined || !('fileName' in origin)) return place;
+    if (origin === undefined || !('fileName' in origin)) return location;
     return `${new URL(origin.fileName, file).href}:${origin.lineNumber}:${origin.columnNumber}`;
   });
 }

@@ -1,6 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll } from 'vitest';
-import { updateClient } from '#server/command-line/start/up.ts';
+import { updateClient } from '#server/command-line/start/prepare-folder.ts';
 import { startCluster, type StartClusterOptions, type TestCluster } from '../support/cluster/cluster-process.ts';
 import { launch, type ChromiumService } from './chromium.ts';
 

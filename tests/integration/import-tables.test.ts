@@ -4,7 +4,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { exportGraph, exportTable } from '#server/files/transfer/export-graph.ts';
+import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { exportTable } from '#server/files/transfer/export-table.ts';
 import { importFile, tryImport, type FileImportOptions } from '#server/files/transfer/import-file.ts';
 import { start } from '#server/embedded/start.ts';
 

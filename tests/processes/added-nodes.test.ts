@@ -10,9 +10,8 @@ import {
   noteRemoved,
   planAdded,
   withoutRemoved,
-  planCluster,
-  planNewNode,
-} from '#server/command-line/start/cluster-plan.ts';
+} from '#server/command-line/start/added-nodes.ts';
+import { planCluster, planNewNode } from '#server/command-line/start/cluster-plan.ts';
 import { addNode, removeNode } from '#server/command-line/cluster-commands.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { Supervisor } from '#server/command-line/start/supervisor.ts';

@@ -1,7 +1,7 @@
 // Goal: no query costs a leader its office, and no follower's query stops the leader. Method: real processes whose caches hold almost nothing
 // of the graph, and a query that needs tens of thousands of values. No node may stand still for as long as an election takes.
 import { expect, test } from 'vitest';
-import { timingSettings } from '#server/config/config.ts';
+import { timingSettings } from '#server/config/number-settings.ts';
 import { sendHeavyRequests } from '#tests/fuzz/heavy-requests.ts';
 import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { circleAnswers, circleQuery, writeCircle } from '#tests/support/graphs/circle-of-people.ts';

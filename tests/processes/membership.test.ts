@@ -4,8 +4,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { addNode, removeNode, status, type ClusterStatus } from '#server/command-line/cluster-commands.ts';
+import { addNode, removeNode, status } from '#server/command-line/cluster-commands.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
+import type { ClusterStatus } from '#server/command-line/status-table.ts';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';

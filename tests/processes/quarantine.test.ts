@@ -3,8 +3,9 @@
 import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { addNode, removeNode, status, type ClusterStatus } from '#server/command-line/cluster-commands.ts';
+import { addNode, removeNode, status } from '#server/command-line/cluster-commands.ts';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
+import type { ClusterStatus } from '#server/command-line/status-table.ts';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';

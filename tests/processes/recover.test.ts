@@ -3,8 +3,9 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ClusterStatus } from '#server/command-line/status-table.ts';
 import { gapEntries } from '#server/graph/cluster-identity.ts';
-import { addNode, removeNode, status, type ClusterStatus } from '#server/command-line/cluster-commands.ts';
+import { addNode, removeNode, status } from '#server/command-line/cluster-commands.ts';
 import { recoverCommand } from '#server/command-line/database-commands.ts';
 import { ask, askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { contentsQuery, type GraphContents } from '#tests/support/graphs/graph-contents.ts';

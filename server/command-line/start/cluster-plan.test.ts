@@ -3,12 +3,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { describeNotPlanned, noteAdded, noteRemoved, planAdded, planStart } from './added-nodes.ts';
 import {
-  describeNotPlanned,
-  noteAdded,
-  noteRemoved,
-  planAdded,
-  planStart,
   isClusterAt,
   signingSecretOf,
   isPlannedAddress,

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { listenError } from '#server/config/address.ts';
-import type { ModuleSwitches } from '#server/config/module-settings.ts';
+import type { ModuleSwitches, SwitchName } from '#server/config/module-settings.ts';
 import { variablesOfSwitches, peopleSignInWith } from '#server/config/module-settings.ts';
 import { defaultDatabase } from '#server/config/service-url.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -142,7 +142,7 @@ export function isPlannedAddress(
 }
 
 /** The distance of the node's ports from those of n1. */
-function portOffsetOf(id: string): number {
+export function portOffsetOf(id: string): number {
   const number = /^n([1-9]\d?)$/.exec(id)?.[1];
   if (number === undefined)
     throw new UsageError(
@@ -210,7 +210,7 @@ export async function refuseTakenPorts(plan: readonly NodeProcessOptions[]): Pro
 }
 
 /** Writes a file and then renames it to its name, so that nobody finds half of it, not even after a full disk or a kill. */
-function writeWhole(file: string, content: string): void {
+export function writeWhole(file: string, content: string): void {
   const unfinished = `${file}.new`;
   try {
     writeFileSync(unfinished, content, { mode: 0o600 });
@@ -221,117 +221,18 @@ function writeWhole(file: string, content: string): void {
   }
 }
 
-/**
- * The nodes that `add` put into a cluster of `up`, and those that `remove` took out, listed in the cluster's data folder. `add` and
- * `remove` write the lists; `up` starts and ends processes accordingly. A removed node is neither run nor waited for, even if it is one of
- * the planned nodes: it could never become ready.
- */
-const addedFile = 'added.json';
-const removedFile = 'removed.json';
-const lookMs = 500;
-
-export function noteAdded(dataFolder: string, id: string): void {
-  list(dataFolder, addedFile, id, true);
-  list(dataFolder, removedFile, id, false);
+/** The schema and the switches are as the command line has them; empty: not given. */
+export interface UpCommand extends Omit<UpOptions, 'ownSchema'>, Readonly<Record<'schema' | SwitchName, string>> {
+  readonly bot: boolean;
+  readonly botRate: number;
+  readonly demo: boolean;
+  readonly restart: boolean;
+  /** Whether the nodes restart when the types of the app change. Undefined: as `isWatchUsual` says. */
+  readonly watch?: boolean;
+  /** Remove the data of an earlier run. */
+  readonly fresh: boolean;
+  /** Prints the addresses of the nodes as one line of JSON when all are ready. Messages for people go to stderr. */
+  readonly json: boolean;
 }
 
-export function noteRemoved(dataFolder: string, id: string): void {
-  list(dataFolder, addedFile, id, false);
-  list(dataFolder, removedFile, id, true);
-}
-
-/** Takes back `noteAdded` for a node that certainly was not added. The node does not count as removed. */
-export function forgetAdded(dataFolder: string, id: string): void {
-  list(dataFolder, addedFile, id, false);
-}
-
-/** The node is a member again, even if it was removed before. */
-export function forgetRemoved(dataFolder: string, id: string): void {
-  list(dataFolder, removedFile, id, false);
-}
-
-export function withoutRemoved(plan: readonly NodeProcessOptions[]): readonly NodeProcessOptions[] {
-  const removed = readIds(plan[0]?.dataFolder ?? '', removedFile);
-  return plan.filter(({ id }) => !removed.includes(id));
-}
-
-/** A warning about nodes that an earlier start with more nodes has left in the folder. This plan does not start them. Null: there are none. */
-export function describeNotPlanned(plan: readonly NodeProcessOptions[]): string | null {
-  const dataFolder = plan[0]?.dataFolder ?? '';
-  const known = new Set([...[...plan, ...planAdded(plan)].map(({ id }) => id), ...readIds(dataFolder, removedFile)]);
-  const others = Array.from({ length: nodesMax }, (_, offset) => `n${offset + 1}`).filter(
-    (id) => !known.has(id) && existsSync(join(dataFolder, id, 'identity.json')),
-  );
-  const last = others.at(-1);
-  if (last === undefined) return null;
-  return (
-    `Not started: ${others.join(', ')}, which an earlier start has left in this folder. A cluster serves only while a majority of its ` +
-    `members runs: --nodes ${portOffsetOf(last) + 1} starts all of them.`
-  );
-}
-
-function list(dataFolder: string, file: string, id: string, isListed: boolean): void {
-  const ids = readIds(dataFolder, file);
-  if (ids.includes(id) === isListed) return;
-  const changed = isListed ? [...ids, id] : ids.filter((each) => each !== id);
-  writeWhole(join(resolve(dataFolder), file), `${JSON.stringify(changed)}\n`);
-}
-
-function readIds(dataFolder: string, name: string): readonly string[] {
-  const file = join(resolve(dataFolder), name);
-  if (!existsSync(file)) return [];
-  const ids = parseJson(file, readTextFile(file));
-  if (!Array.isArray(ids) || !ids.every((id) => typeof id === 'string'))
-    throw new UsageError(`${file} is not a valid list of nodes: write their ids, such as ["n4"].`);
-  return ids;
-}
-
-/** The added nodes that the plan does not contain anyway. The number in a node's name determines its ports. */
-export function planAdded(plan: readonly NodeProcessOptions[]): readonly NodeProcessOptions[] {
-  const [first] = plan;
-  if (first === undefined) return [];
-  const kept = withoutRemoved(plan);
-  const ids = readIds(first.dataFolder, addedFile).filter((id) => kept.every((node) => node.id !== id));
-  return ids.map((id) => {
-    const offset = portOffsetOf(id);
-    const port = first.port + offset;
-    const peerPort = first.peerPort + offset;
-    return {
-      ...first,
-      id,
-      port,
-      peerPort,
-      // One peer is enough: it knows the addresses of the others.
-      peers: `${first.id}=127.0.0.1:${first.peerPort},${id}=127.0.0.1:${peerPort}`,
-      publicUrls: `${id}=http://127.0.0.1:${port}`,
-    };
-  });
-}
-
-/** The nodes for which a start waits: those of the plan. If all of them were removed, the added ones are the cluster. */
-export function planStart(plan: readonly NodeProcessOptions[]): readonly NodeProcessOptions[] {
-  const kept = withoutRemoved(plan);
-  return kept.length > 0 ? kept : planAdded(plan);
-}
-
-/** Starts nodes when they are added and ends them when they are removed, those of the plan too. Returns a function that stops this. */
-export function followAdded(
-  supervisor: { runOnly(wanted: readonly NodeProcessOptions[]): void },
-  plan: readonly NodeProcessOptions[],
-  say: (line: string) => void,
-): () => void {
-  let said = '';
-  const look = (): void => {
-    try {
-      supervisor.runOnly([...withoutRemoved(plan), ...planAdded(plan)]);
-      said = '';
-    } catch (error) {
-      // The running nodes continue, and the file may be repaired.
-      if (String(error) !== said) say(String(error));
-      said = String(error);
-    }
-  };
-  look();
-  const timer = setInterval(look, lookMs);
-  return () => clearInterval(timer);
-}
+export type Say = (line: string) => void;

@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { GraphError, type Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { attachments } from '#server/modules/all-modules.ts';
-import type { SentRecord } from './import-source.ts';
 import type { ImportKinds, NamedKind } from './declared-types.ts';
 import { sendLines } from '#server/files/seed/send-lines.ts';
 import { batchesOf, eachInFlight, EntityWriter, keyOfContent } from './import-batches.ts';
@@ -11,6 +10,7 @@ import type { FindEnds, ImportTarget } from './import-batches.ts';
 import type { DiskMap } from './disk-map.ts';
 import { adviceOnConflict } from './export-fit.ts';
 import { chunks, lookUp, lookUpsPerRequest } from '#server/files/seed/look-up.ts';
+import type { SentRecord } from './import-records.ts';
 
 /** An entity that a file names, with its properties there. */
 interface NamedEntity extends Pick<SentRecord, 'line' | 'text' | 'properties'> {

@@ -5,7 +5,7 @@
 import { GraphError, type Client } from '#server/client/client.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/declared-entities.ts';
 import { DiskMap } from './disk-map.ts';
-import type { CheckedGraph, EntityRecord, ExportContent } from './import-source.ts';
+import type { CheckedGraph, EntityRecord, ExportContent } from './import-records.ts';
 import { inRequests, lookUp, type UniqueValue } from '#server/files/seed/look-up.ts';
 
 /** Not --skip-errors: entities whose keys are taken would lose their associations in the file, such as the authors of statuses. */

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { GraphError, type Client } from '#server/client/client.ts';
 import { outlineOf, type EntityOutline } from '#server/declarations/graph-outline.ts';
-import type { GraphPages, ListPlace, Page, StoredEdge } from './graph-pages.ts';
+import type { GraphPages, ListPosition, Page, StoredEdge } from './graph-pages.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/declared-entities.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
@@ -145,14 +145,16 @@ export class ExportReader implements GraphPages<ReadEdge> {
     return { items, next: nextOf(page), totalCount: page.totalCount ?? null };
   }
 
-  async associations(places: readonly ListPlace[]): Promise<readonly (Page<ReadEdge> & { readonly of: ListPlace })[]> {
-    const parameters = places.map((_, nth) => `$f${nth}: ID!, $t${nth}: String!, $a${nth}: String`);
-    const isDeclared = places.map(({ type }) => !this.#raw.associations.has(type));
-    const lists = places.map((_, nth) => {
+  async associations(
+    positions: readonly ListPosition[],
+  ): Promise<readonly (Page<ReadEdge> & { readonly of: ListPosition })[]> {
+    const parameters = positions.map((_, nth) => `$f${nth}: ID!, $t${nth}: String!, $a${nth}: String`);
+    const isDeclared = positions.map(({ type }) => !this.#raw.associations.has(type));
+    const lists = positions.map((_, nth) => {
       const list = `associations(from: $f${nth}, type: $t${nth}, after: $a${nth}, first: ${edgesPerPage})`;
       return isDeclared[nth] ? `l${nth}: ${list} { ...List }` : `l${nth}: ${rawField} { ${list} { ...Undeclared } }`;
     });
-    const variables = places.flatMap(({ from, type, after }, nth) => [
+    const variables = positions.flatMap(({ from, type, after }, nth) => [
       [`f${nth}`, from],
       [`t${nth}`, type],
       [`a${nth}`, after],
@@ -165,7 +167,7 @@ export class ExportReader implements GraphPages<ReadEdge> {
       `query Lists(${parameters.join(', ')}) { ${lists.join(' ')} } ${fragments.join(' ')}`,
       Object.fromEntries(variables),
     );
-    return places.map((of, nth) => {
+    return positions.map((of, nth) => {
       const list = data[`l${nth}`] ?? missing(`associations of ${of.from}`);
       const page = 'associations' in list ? withNodes(list.associations) : list;
       return { of, items: page.edges, next: nextOf(page) };

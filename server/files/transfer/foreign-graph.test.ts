@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import type { DryRun } from './import-source.ts';
 import { tryImport, type FileImportOptions } from './import-file.ts';
+import type { DryRun } from './import-records.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'graph-survey-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -4,7 +4,7 @@ import { UsageError } from '#server/config/usage-error.ts';
 import type { ImportKinds } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
 import { keyOf } from './entity-writers.ts';
-import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-source.ts';
+import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
 import { inRequests, lookUp } from '#server/files/seed/look-up.ts';
 
 /** The entity without its foreign keys, and the associations that they stand for. */

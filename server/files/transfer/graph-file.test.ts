@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { DiskMap } from './disk-map.ts';
+import { GraphStage } from './export-stage.ts';
 import { readLine, writeLine, type AssociationLine, type EntityLine } from './graph-file.ts';
-import { GraphStage } from './export-graph.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'graph-file-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -8,15 +8,15 @@ import { parseJson } from '#server/files/text/parse-json.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { attachments } from '#server/modules/all-modules.ts';
-import { UnreadLines, linesOfSource, inFile } from './import-source.ts';
-import type {
-  CheckedGraph,
-  DryRun,
-  ExportContent,
-  ImportRecord,
-  ImportOptions,
-  ImportSource,
-} from './import-source.ts';
+import {
+  UnreadLines,
+  type CheckedGraph,
+  type DryRun,
+  type ExportContent,
+  type ImportRecord,
+} from './import-records.ts';
+import { linesOfSource, inFile } from './import-source.ts';
+import type { ImportOptions, ImportSource } from './import-source.ts';
 import { DiskMap } from './disk-map.ts';
 
 export const graphFileVersion = 1;

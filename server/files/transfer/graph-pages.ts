@@ -20,8 +20,8 @@ export interface StoredEdge {
   readonly node: { readonly id: string } | null;
 }
 
-/** A place in the list of one entity's associations. */
-export interface ListPlace extends AssociationOutline {
+/** A position in the list of one entity's associations. */
+export interface ListPosition extends AssociationOutline {
   readonly from: string;
   readonly after: string | null;
 }
@@ -30,7 +30,7 @@ export interface ListPlace extends AssociationOutline {
 export interface GraphPages<Edge extends StoredEdge = StoredEdge> {
   entities(type: string, after: string | null): Promise<Page<StoredEntity>>;
   /** A page of each of these lists, of which there may be `listsPerRequest`. */
-  associations(places: readonly ListPlace[]): Promise<readonly (Page<Edge> & { readonly of: ListPlace })[]>;
+  associations(positions: readonly ListPosition[]): Promise<readonly (Page<Edge> & { readonly of: ListPosition })[]>;
 }
 
 export const listsPerRequest = 50;
@@ -47,16 +47,16 @@ export async function* allEntities(graph: GraphPages, type: string): AsyncGenera
 
 /**
  * The associations of these lists, page by page. A symmetric association is in the lists of both its ends, and is returned for only one of
- * them. `waiting` holds at most one place per list, that of its next page.
+ * them. `waiting` holds at most one position per list, that of its next page.
  */
 export async function* allAssociations<Edge extends StoredEdge>(
   graph: GraphPages<Edge>,
-  places: readonly ListPlace[],
+  positions: readonly ListPosition[],
 ): AsyncGenerator<{
-  readonly of: ListPlace;
+  readonly of: ListPosition;
   readonly associations: readonly (Edge & { readonly node: { readonly id: string } })[];
 }> {
-  const waiting = [...places];
+  const waiting = [...positions];
   while (waiting.length > 0) {
     for (const { of, items, next } of await graph.associations(waiting.splice(0, listsPerRequest))) {
       const isWanted = (edge: Edge): edge is Edge & { readonly node: { readonly id: string } } =>

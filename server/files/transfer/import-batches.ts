@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
+import type { AssociationRecord, SentRecord } from './import-records.ts';
 import { retryingClient } from './wait-for-cluster.ts';
-import type { AssociationRecord, SentRecord } from './import-source.ts';
 import { askForDeclaredTypes } from '#server/files/seed/declared-entities.ts';
 import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/files/seed/send-lines.ts';
 import type { BatchTarget, LineOperation } from '#server/files/seed/send-lines.ts';

@@ -1,9 +1,10 @@
 import { connect, GraphError } from '#server/client/client.ts';
 import { FormatError } from '#server/files/formats/format-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
+import type { CheckedGraph, DryRun } from './import-records.ts';
 import { untilMaterialized } from './wait-for-cluster.ts';
 import { openNotes, openSource, inFile } from './import-source.ts';
-import type { CheckedGraph, DryRun, EdgeImportOptions, ImportSource } from './import-source.ts';
+import type { EdgeImportOptions, ImportSource } from './import-source.ts';
 import { friends, kindsOf, type ImportKinds } from './declared-types.ts';
 import { checkExport } from './graph-file.ts';
 import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { RepeatedItems } from './foreign-graph.ts';
+import { RepeatedItems } from './repeated-items.ts';
 
 function newItems(): RepeatedItems {
   const items = new RepeatedItems();

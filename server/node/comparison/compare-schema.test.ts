@@ -18,8 +18,8 @@ function graphOf(photos: readonly Readonly<Record<string, unknown>>[], key: stri
     associationTypes: [],
     defaultOf: () => undefined,
     entities: async () => ({ items: photos.map((properties, place) => ({ id: `p${place}`, properties })), next: null }),
-    associations: async (places) =>
-      places.map((of) => {
+    associations: async (positions) =>
+      positions.map((of) => {
         const value = photos[Number(of.from.slice(1))]?.[of.type] ?? [];
         const edges = (Array.isArray(value) ? value : [value]) as StoredEntity['properties'][];
         return { of, items: edges.map((properties) => ({ properties, node: { id: 'end' } })), next: null };

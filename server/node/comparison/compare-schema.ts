@@ -6,7 +6,12 @@ import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import { type StoredGraph } from './stored-graph.ts';
-import { allAssociations, allEntities, type ListPlace, type StoredEntity } from '#server/files/transfer/graph-pages.ts';
+import {
+  allAssociations,
+  allEntities,
+  type ListPosition,
+  type StoredEntity,
+} from '#server/files/transfer/graph-pages.ts';
 
 /** How many entities a finding lists, and how many its message does. */
 const idsMax = 1_000;
@@ -82,7 +87,7 @@ interface Missing {
 async function addMissing(missing: Missing, graph: StoredGraph, entities: readonly StoredEntity[]): Promise<void> {
   const having = new Set<string>();
   const outline = { type: missing.association.type, isSymmetric: false };
-  for await (const { of, associations } of allAssociations(graph, placesOf(outline, entities)))
+  for await (const { of, associations } of allAssociations(graph, positionsOf(outline, entities)))
     if (associations.length > 0) having.add(of.from);
   const found = entities.filter(({ id }) => !having.has(id));
   missing.count += found.length;
@@ -125,7 +130,7 @@ class AssociationProperties {
         this.#comparisons.set(association, comparison);
       }
       const outline = { type: association, isSymmetric: inverse === association };
-      for await (const { associations } of allAssociations(this.#graph, placesOf(outline, entities)))
+      for await (const { associations } of allAssociations(this.#graph, positionsOf(outline, entities)))
         for (const { properties } of associations) comparison.add({ properties });
     }
   }
@@ -135,6 +140,6 @@ class AssociationProperties {
   }
 }
 
-function placesOf(association: AssociationOutline, entities: readonly StoredEntity[]): readonly ListPlace[] {
+function positionsOf(association: AssociationOutline, entities: readonly StoredEntity[]): readonly ListPosition[] {
   return entities.map(({ id }) => ({ ...association, from: id, after: null }));
 }

@@ -44,9 +44,9 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
   const hasOne = results.slice(known.length).map((result) => result.kind === 'ids' && result.ids.length > 0);
   return {
     types: known
-      .map(([type, { property }], place) => ({ type, key: property, count: counts[place] ?? 0 }))
+      .map(([type, { property }], nth) => ({ type, key: property, count: counts[nth] ?? 0 }))
       .filter(({ count }) => count > 0),
-    associationTypes: [...associations.keys()].filter((_type, place) => hasOne[place]),
+    associationTypes: [...associations.keys()].filter((_type, nth) => hasOne[nth]),
     defaultOf: (owner, { name }) => defaults.get(defaultName(owner, name)) ?? null,
     entities: async (type, after) => {
       const before = after === null ? null : decodeGlobalId(after).id;
@@ -60,14 +60,14 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
         next: last === undefined ? null : encodeGlobalId(type, last),
       };
     },
-    associations: async (places) => {
+    associations: async (positions) => {
       const all = { kind: 'page', since: null, until: null, length: edgesPerPage } as const;
-      const queries = places.map(({ type, from, after }) => {
+      const queries = positions.map(({ type, from, after }) => {
         return { ...all, type, from: decodeGlobalId(from).id, after: after === null ? null : decodeCursor(after) };
       });
       const { results } = await store.read({ keys: [], queries, mutations: [] });
-      return places.map((of, place) => {
-        const { edges, complete } = results[place]?.kind === 'page' ? results[place] : noEdges;
+      return positions.map((of, nth) => {
+        const { edges, complete } = results[nth]?.kind === 'page' ? results[nth] : noEdges;
         const last = complete ? undefined : edges.at(-1);
         const { type } = decodeGlobalId(of.from);
         // Only the ends of symmetric associations are compared, and these have one type.

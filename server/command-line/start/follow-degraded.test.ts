@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { followDegraded } from './up.ts';
+import { followDegraded } from './follow-degraded.ts';
 
 test('what nodes find wrong is said once, and again when it is over', async () => {
   vi.useFakeTimers();

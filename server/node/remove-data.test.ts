@@ -2,7 +2,8 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { lockFolder, hasUnfinishedRemoval, isUnused, refuseHalfRemoved, removeData } from './data-folder.ts';
+import { lockFolder, hasUnfinishedRemoval, refuseHalfRemoved } from './folder-lock.ts';
+import { isUnused, removeData } from './remove-data.ts';
 
 function dataFolder(): { readonly data: string; readonly node: string } {
   const data = mkdtempSync(join(tmpdir(), 'removal-'));

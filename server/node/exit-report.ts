@@ -1,40 +1,4 @@
-import { folderRefusal } from './data-folder.ts';
-
-/**
- * Signals that arrive within this time after the first one count as the same signal: Ctrl-C reaches every process of the terminal, and npm
- * and the launcher pass it on as well.
- */
-const sameSignalMs = 1_000;
-const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-export type StopSignal = (typeof stopSignals)[number];
-
-export interface StopHandlers {
-  /** Called once. `signal` is null if the channel to the parent process was closed, because that process is gone. */
-  readonly onStop: (signal: StopSignal | null) => void;
-  /** Called at a later signal: the user does not want to wait for a shutdown in order. */
-  readonly onInsist: (signal: StopSignal) => void;
-}
-
-/** The first stop signal, or the end of the parent process, asks this process to stop. A later signal calls `onInsist`. */
-export function handleStopSignals({ onStop, onInsist }: StopHandlers): void {
-  let askedAtMs: number | null = null;
-  const ask = (signal: StopSignal | null): void => {
-    if (askedAtMs === null) {
-      askedAtMs = performance.now();
-      onStop(signal);
-    } else if (signal !== null && performance.now() - askedAtMs > sameSignalMs) onInsist(signal);
-  };
-  for (const signal of stopSignals) process.on(signal, () => ask(signal));
-  if (process.connected) process.once('disconnect', () => ask(null));
-}
-
-/**
- * Ends this process by the signal itself, as if there were no handler. So the shell knows that its program was interrupted, and stops too.
- */
-export function endBySignal(signal: StopSignal): void {
-  process.removeAllListeners(signal);
-  process.kill(process.pid, signal);
-}
+import { folderRefusal } from './folder-lock.ts';
 
 /**
  * The last message of a node that ends because of an error, sent over the channel to the process that started it. The node's log may be on
@@ -66,8 +30,8 @@ export interface ExitReport {
 export async function sendExitReport(error: unknown, folder?: string): Promise<void> {
   if (!process.connected) return;
   const code = error instanceof Error && 'code' in error ? error.code : undefined;
-  const told = folder === undefined ? error : folderRefusal(error, folder);
-  const message = told instanceof Error ? told.message : String(told);
+  const explained = folder === undefined ? error : folderRefusal(error, folder);
+  const message = explained instanceof Error ? explained.message : String(explained);
   const isOwnCode = typeof code === 'string' && !message.startsWith(code);
   const exitReport: ExitReport = {
     error: isOwnCode ? `${code}: ${message}` : message,

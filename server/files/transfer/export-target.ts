@@ -6,13 +6,13 @@ import { UsageError } from '#server/config/usage-error.ts';
 import { syncFolderNow } from '#consensus/storage/disk.ts';
 
 /** The target of an export: a file that is replaced as a whole, or something that takes bytes as they come, such as a pipe. */
-export interface ExportPlace {
+export interface ExportTarget {
   /** The names of the temporary files begin with this. They hold what was read until the result can be put together. */
   readonly parts: string;
   write(content: string | Buffer): Promise<void>;
   /** Completes the export, once everything is written. `whole`: a file that is written already; it becomes the result. */
   finish(whole?: string): Promise<void>;
-  /** Closes the place. An export that was not finished is discarded. */
+  /** Closes the target. An export that was not finished is discarded. */
   close(): Promise<void>;
 }
 
@@ -33,11 +33,11 @@ export async function isStandardOutput(file: string): Promise<boolean> {
 }
 
 /** Rejects with UsageError, or with the error of the file system, if nothing can be written. */
-export async function openPlace(file: string): Promise<ExportPlace> {
+export async function openExportTarget(file: string): Promise<ExportTarget> {
   if (await isStandardOutput(file)) {
     // Each write reports its own failure. Without a listener the process would end at the first one.
     process.stdout.on('error', () => {});
-    return streamPlace(toStandardOutput);
+    return streamTarget(toStandardOutput);
   }
   const found = await stat(file).catch(() => null);
   if (found?.isDirectory()) throw new UsageError(`${file} is a folder: name a file in it.`);
@@ -45,7 +45,7 @@ export async function openPlace(file: string): Promise<ExportPlace> {
     throw new UsageError(`${file} is a ${found.isSocket() ? 'socket' : 'disk'}: export to a file or a pipe.`);
   if (found !== null && (!found.isFile() || isDescriptor(file))) {
     const handle = await open(file, 'a');
-    return streamPlace((content) => handle.appendFile(content), handle);
+    return streamTarget((content) => handle.appendFile(content), handle);
   }
   return openFile(await targetOf(file), found);
 }
@@ -67,9 +67,9 @@ async function targetOf(file: string): Promise<string> {
 }
 
 /** Writes the result to a file next to the target, and renames it at the end. So an older file stays until the new one is complete. */
-async function openFile(target: string, before: Stats | null): Promise<ExportPlace> {
-  for (const place of before === null ? [dirname(target)] : [target, dirname(target)])
-    await access(place, constants.W_OK);
+async function openFile(target: string, before: Stats | null): Promise<ExportTarget> {
+  for (const path of before === null ? [dirname(target)] : [target, dirname(target)])
+    await access(path, constants.W_OK);
   const parts = `${target}.new`;
   let handle: FileHandle | null = null;
   // Opened at the first write only: before that the stage may not have its lock yet, and another export may be writing this file.
@@ -95,7 +95,7 @@ async function openFile(target: string, before: Stats | null): Promise<ExportPla
   };
 }
 
-function streamPlace(write: ExportPlace['write'], handle?: FileHandle): ExportPlace {
+function streamTarget(write: ExportTarget['write'], handle?: FileHandle): ExportTarget {
   const folder = temporaryFolder('export');
   return {
     parts: join(folder.path, 'graph'),

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { statusTable, type ClusterStatus } from './cluster-commands.ts';
+import { statusTable, type ClusterStatus } from './status-table.ts';
 
 const now = new Date('2027-01-01T12:00:00Z');
 const node = {

@@ -19,14 +19,13 @@ import {
   readdirSync,
 } from 'node:fs';
 import { hostname } from 'node:os';
-import { join, resolve, dirname, basename } from 'node:path';
+import { join, resolve, dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout as pause } from 'node:timers/promises';
-import { syncFolderNow } from '#consensus/storage/disk.ts';
 
-const lockFile = 'folder.lock';
+export const lockFile = 'folder.lock';
 /** Names the process that holds the lock, for the error message of a process that is refused. */
-const holderFile = 'folder.holder.json';
+export const holderFile = 'folder.holder.json';
 const sqliteBusy = 5;
 /** A stopping process has this long to release its folder; the next one waits as long for the lock. */
 const endingMsMax = 15_000;
@@ -234,13 +233,6 @@ function nodeFoldersIn(dataFolder: string): readonly string[] {
     .filter((folder) => nodeFiles.some((file) => existsSync(join(folder, file))));
 }
 
-/** Locks the folder of one node, for that node. Rejects with FolderRefused. */
-export async function lockNodeFolder(folder: string): Promise<FolderLock> {
-  // The parent folder may be that of a cluster of `up` whose removal was interrupted.
-  refuseHalfRemoved(dirname(folder));
-  return lockFolder(folder, 'node');
-}
-
 /**
  * Locks all of these folders, or rejects with FolderRefused. A node may use its folder although `up` does not run: it was started
  * separately, or outlived its supervisor.
@@ -261,10 +253,14 @@ export async function lockNodeFolders(dataFolder: string, user: FolderUser): Pro
  * the last one. While it exists, the rest of the folder is not a usable cluster.
  */
 
-const markFile = 'removal.unfinished';
-/** The files of the locks stay: the process that removes the rest holds these locks, and a lock needs its file. */
-const locks: ReadonlySet<string> = new Set([lockFile, holderFile]);
+/** Locks the folder of one node, for that node. Rejects with FolderRefused. */
+export async function lockNodeFolder(folder: string): Promise<FolderLock> {
+  // The parent folder may be that of a cluster of `up` whose removal was interrupted.
+  refuseHalfRemoved(dirname(folder));
+  return lockFolder(folder, 'node');
+}
 
+export const markFile = 'removal.unfinished';
 export function hasUnfinishedRemoval(dataFolder: string): boolean {
   return existsSync(join(dataFolder, markFile));
 }
@@ -276,28 +272,4 @@ export function refuseHalfRemoved(dataFolder: string): void {
     'FOLDER_REFUSED',
     `${dataFolder} is partly deleted, because \`up --fresh\` was interrupted. Run \`up\` to finish this and start a new cluster there`,
   );
-}
-
-/** Whether the folder is missing or contains only the files of locks. */
-export function isUnused(dataFolder: string): boolean {
-  return !existsSync(dataFolder) || readdirSync(dataFolder).every((name) => locks.has(name));
-}
-
-/** Removes the data of a cluster. The caller must hold the locks on the cluster's folder and on those of its nodes. */
-export function removeData(dataFolder: string, nodeFolders: readonly string[]): void {
-  closeSync(openSync(join(dataFolder, markFile), 'w', 0o600));
-  syncFolderNow(dataFolder);
-  for (const folder of nodeFolders) {
-    // The identity is removed first: no node uses a log without an identity.
-    rmSync(join(folder, 'identity.json'), { force: true });
-    empty(folder, locks);
-  }
-  empty(dataFolder, new Set([...locks, markFile, ...nodeFolders.map((folder) => basename(folder))]));
-  rmSync(join(dataFolder, markFile));
-}
-
-function empty(folder: string, kept: ReadonlySet<string>): void {
-  for (const name of readdirSync(folder))
-    if (!kept.has(name)) rmSync(join(folder, name), { recursive: true, force: true });
-  syncFolderNow(folder);
 }

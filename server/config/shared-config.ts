@@ -1,0 +1,78 @@
+import type { Redis } from 'ioredis';
+import { isNodeId } from './address.ts';
+import type { SharedConfig } from './config-source.ts';
+
+export interface Registration {
+  /** host:port */
+  readonly peer: string;
+  readonly publicUrl: string;
+  /** The identity of the cluster to which its data folder belongs; null: none yet. */
+  readonly cluster: string | null;
+}
+
+/** All of the cluster's keys begin with its name, so one Redis serves many clusters. */
+export function sharedKeys(clusterName: string) {
+  const prefix = `instaface:${clusterName}`;
+  return {
+    /** JSON list of node ids: the initial members. Written once, by the first node that knows them. */
+    members: `${prefix}:members`,
+    /** Hash: name of a timing or limit → value. Written by people. */
+    settings: `${prefix}:settings`,
+    /** Set of the ids of all nodes that ever registered. */
+    nodes: `${prefix}:nodes`,
+    /** Channel: an id, when that node registered or its address changed. */
+    changes: `${prefix}:changes`,
+    /** JSON of a Registration; expires when its node no longer renews it. */
+    address: (id: string): string => `${prefix}:address:${id}`,
+  };
+}
+
+export type SharedKeys = ReturnType<typeof sharedKeys>;
+
+/** Reads everything that Redis holds about the cluster, in a few round trips. Rejects if Redis does not answer. */
+export async function readShared(redis: Redis, keys: SharedKeys): Promise<SharedConfig> {
+  const [members, settings, addresses] = await Promise.all([
+    redis.get(keys.members),
+    redis.hgetall(keys.settings),
+    readRegistrations(redis, keys),
+  ]);
+  return { members: readMemberList(members), addresses, settings: new Map(Object.entries(settings)) };
+}
+
+export async function readRegistrations(redis: Redis, keys: SharedKeys): Promise<ReadonlyMap<string, Registration>> {
+  const ids = (await redis.smembers(keys.nodes)).filter(isNodeId);
+  // One command per key: a Redis with several shards refuses an `mget` of keys in different shards.
+  const found = await Promise.all(
+    ids.map(async (id) => [id, readRegistration(await redis.get(keys.address(id)))] as const),
+  );
+  return new Map(found.flatMap(([id, registration]) => (registration === null ? [] : [[id, registration]])));
+}
+
+/** Proposes the founding list. The first proposal is kept for ever. */
+export async function proposeMembers(redis: Redis, keys: SharedKeys, members: readonly string[]): Promise<void> {
+  await redis.set(keys.members, JSON.stringify(members.toSorted()), 'NX');
+}
+
+function readMemberList(text: string | null): readonly string[] | null {
+  const value = readJson(text);
+  if (!Array.isArray(value) || value.length === 0) return null;
+  const ids = value.filter((id) => typeof id === 'string' && isNodeId(id)) as string[];
+  return ids.length === value.length ? ids : null;
+}
+
+function readRegistration(text: string | null): Registration | null {
+  const value = readJson(text);
+  if (typeof value !== 'object' || value === null) return null;
+  const { peer, publicUrl, cluster } = value as Readonly<Record<keyof Registration, unknown>>;
+  if (typeof peer !== 'string' || typeof publicUrl !== 'string') return null;
+  return { peer, publicUrl, cluster: typeof cluster === 'string' ? cluster : null };
+}
+
+function readJson(text: string | null): unknown {
+  if (text === null) return null;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}

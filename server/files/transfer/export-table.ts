@@ -1,0 +1,91 @@
+import Papa from 'papaparse';
+import { formulaStart } from '#server/files/formats/column.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { ExportSummary } from './export-graph.ts';
+import { exportWith } from './export-graph.ts';
+import type { ExportForm } from './export-stage.ts';
+import type { ImportOptions } from './import-source.ts';
+import { readLine, type EntityLine } from './graph-file.ts';
+
+export interface TableExportOptions extends ImportOptions {
+  readonly type?: string | undefined;
+  /** The type of the associations that the table has. Default: friendships. */
+  readonly edge?: string | undefined;
+}
+
+/** Writes the entities or the associations of one type as CSV. */
+export async function exportTable(options: TableExportOptions): Promise<ExportSummary> {
+  const { type, edge = 'friend' } = options;
+  return await exportWith(options, ({ types }) => {
+    if (type !== undefined) {
+      const wanted = types.find((each) => each.type === type);
+      if (wanted === undefined)
+        throw new UsageError(`There is no entity type ${type}. ${known(types.map((each) => each.type))}`);
+      return { outline: [{ type, associations: [] }], form: csvForm('entities', new Map([[type, wanted.key]])) };
+    }
+    const owners = types.filter(({ associations }) => associations.some((each) => each.type === edge));
+    const association = owners[0]?.associations.find((each) => each.type === edge);
+    if (association === undefined)
+      throw new UsageError(
+        `There is no association type ${edge}. ${known(types.flatMap(({ associations }) => associations.map((each) => each.type)))}`,
+      );
+    const associations = [{ type: edge, isSymmetric: association.inverse === edge }];
+    // The entities at the other end are read for their names.
+    const targets = types.filter((each) => association.to.includes(each.type) && !owners.includes(each));
+    const ends = [
+      ...targets.map((each) => ({ type: each.type, associations: [] })),
+      ...owners.map((each) => ({ type: each.type, associations })),
+    ];
+    return { outline: ends, form: csvForm('associations', new Map(types.map((each) => [each.type, each.key]))) };
+  });
+}
+
+function known(types: readonly string[]): string {
+  return `The nodes declare ${[...new Set(types)].join(', ') || 'none'}.`;
+}
+
+/** Without this mark, spreadsheets assume another encoding, which garbles names. */
+const byteOrderMark = '\uFEFF';
+
+/**
+ * Writes one table: the entities of a type, or the associations of a type. Importing the table restores them. `keys`: for each entity type,
+ * the property that names its entities. Null: they are named by their ids.
+ */
+function csvForm(holds: 'entities' | 'associations', keys: ReadonlyMap<string, string | null>): ExportForm {
+  const titles = new Set<string>();
+  const cellsOf = (properties: EntityLine['properties']): readonly unknown[] =>
+    [...titles].map((name) => {
+      const value = properties[name];
+      return typeof value === 'object' && value !== null ? JSON.stringify(value) : value;
+    });
+  const nameOf = ({ id, type, properties }: EntityLine): string => {
+    const key = keys.get(type) ?? null;
+    if (holds === 'entities') for (const name of Object.keys(properties)) if (name !== key) titles.add(name);
+    const name = key === null ? null : properties[key];
+    return typeof name === 'string' ? name : id;
+  };
+  return {
+    holdsAttachments: false,
+    nameOf,
+    noteAssociation: ({ properties }) => {
+      for (const name of Object.keys(properties)) titles.add(name);
+    },
+    begin: () => {
+      const first = holds === 'entities' ? [[...keys.values()][0] ?? 'id'] : ['from', 'to', 'time'];
+      return `${byteOrderMark}${rows([[...first, ...titles]])}`;
+    },
+    entities: (text) => {
+      const lines = holds === 'entities' ? text.trimEnd().split('\n') : [];
+      const entities = lines.map((line) => readLine(line)).filter((line) => line.kind === 'entity');
+      return rows(entities.map((line) => [nameOf(line), ...cellsOf(line.properties)]));
+    },
+    association: ({ time, properties }, { from, to }) => rows([[from, to, time, ...cellsOf(properties)]]),
+    end: () => '',
+  };
+}
+
+/** Texts that a spreadsheet would take for a formula get an apostrophe before them, which an import removes again. */
+function rows(cells: readonly (readonly unknown[])[]): string {
+  if (cells.length === 0) return '';
+  return `${Papa.unparse(cells as unknown[][], { escapeFormulae: formulaStart, newline: '\n' })}\n`;
+}

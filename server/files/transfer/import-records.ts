@@ -1,0 +1,90 @@
+import type { EdgeRecord, NodeRecord, UnreadRecord } from '#server/files/formats/graph-record.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+import type { ForeignKey } from './declared-types.ts';
+import type { ImportOptions } from './import-source.ts';
+
+type Properties = Readonly<Record<string, unknown>> | null;
+
+/** `name`: what the file calls the entity. Associations refer to it by this name. Without properties, the file only names it. */
+export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
+  readonly type: string;
+  readonly properties: Properties;
+  /** Files that the cluster must have before the entity (`EntityLine`). */
+  readonly attachments?: Readonly<Record<string, string>>;
+}
+
+export interface AssociationRecord extends Omit<EdgeRecord, 'properties'> {
+  readonly type: string;
+  readonly properties: Properties;
+  /** Present if it comes from a column in a table of entities. Its ends are not created. */
+  readonly foreignKey?: ForeignKey;
+}
+
+/** What an import sends. Every format is read as a list of these. */
+export type SentRecord = EntityRecord | AssociationRecord;
+
+/** Null: nothing is sent for this record, for example because it repeats another one. */
+export type ImportRecord = SentRecord | UnreadRecord | null;
+
+/** What the first reading of a file finds: the result that an import would have. */
+export interface DryRun {
+  readonly format: string;
+  readonly entities: number;
+  readonly associations: number;
+  readonly repeatedLines: number;
+  readonly linesToOneself: number;
+  readonly linesLeftOut: number;
+  /** Which values stay texts although they look like numbers or times, and why. */
+  readonly doubts: readonly string[];
+  /** The first records, and the first lines that cannot be read. */
+  readonly first: readonly string[];
+  readonly unread: readonly string[];
+}
+
+/** What the file of an export has. */
+export interface ExportContent {
+  /** The cluster that wrote it. */
+  readonly cluster: string;
+  readonly entityTypes: ReadonlySet<string>;
+  /** With the first line of each. */
+  readonly associationTypes: ReadonlyMap<string, number>;
+}
+
+export interface CheckedGraph {
+  readonly found: DryRun;
+  /** Null: another program wrote the file. */
+  readonly ofExport: ExportContent | null;
+  /** The fields of the associations that columns of entities hold. */
+  readonly foreignKeys: readonly string[];
+  /** The line that names the columns. */
+  readonly header: string | null;
+  /** What a progress bar shows, and how many records will be sent. */
+  readonly progress: { readonly stage: string; readonly total: number };
+  /** Reads the file again, to send it. Each reading yields the same records. */
+  readonly records: () => AsyncIterable<readonly ImportRecord[]>;
+  /** Removes what the first reading has noted in temporary files. */
+  readonly close: () => void;
+}
+
+const unreadShown = 10;
+
+/** The lines that the first reading leaves out. Without `--skip-errors`, the first of them ends the import. */
+export class UnreadLines {
+  readonly #options: Pick<ImportOptions, 'file' | 'skipErrors'>;
+  readonly shown: string[] = [];
+  count = 0;
+
+  constructor(options: Pick<ImportOptions, 'file' | 'skipErrors'>) {
+    this.#options = options;
+  }
+
+  add({ line, cause }: Pick<UnreadRecord, 'line' | 'cause'>): void {
+    const { file, skipErrors } = this.#options;
+    if (skipErrors !== true)
+      throw new UsageError(
+        `${file}, line ${line}: ${cause}. Nothing was imported; --skip-errors leaves such lines out.`,
+      );
+    this.count += 1;
+    if (this.shown.length < unreadShown) this.shown.push(`line ${line}: ${cause}`);
+  }
+}

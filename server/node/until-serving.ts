@@ -1,0 +1,43 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import type { DatabaseReport, NodeHealth } from '#server/cluster/node-service.ts';
+
+const pollMs = 10;
+/** The longest that a starting node waits while it catches up with a leader, and while it knows no leader. */
+const timeouts = { catchUpMs: 30_000, leaderMs: 2_000 };
+const databaseMsMax = 10_000;
+
+/**
+ * Resolves when the node has caught up. While a node still replays its log, requests to it would wait, and clients that try node after node
+ * would all end up there. So the node rejects them until it is ready. One that only an operator can make ready answers at once, so that the
+ * operator can ask it.
+ */
+export function untilCaughtUp(
+  health: () => Pick<NodeHealth, 'ready' | 'leader' | 'code'>,
+  signal: AbortSignal,
+  { catchUpMs, leaderMs } = timeouts,
+): Promise<void> {
+  return until(signal, (waitedMs) => {
+    const { code, ready, leader } = health();
+    return ready || code !== undefined || waitedMs > (leader === null ? leaderMs : catchUpMs);
+  });
+}
+
+/**
+ * Resolves when the leader can use its database, which takes longest when the tables have to be created. Mutations would wait for it too, but
+ * no longer than their deadline.
+ */
+export function untilDatabaseAnswers(
+  report: () => Pick<DatabaseReport, 'available' | 'trouble'>,
+  signal: AbortSignal,
+  timeoutMs = databaseMsMax,
+): Promise<void> {
+  return until(signal, (waitedMs) => {
+    const { available, trouble = null } = report();
+    return available || trouble !== null || waitedMs > timeoutMs;
+  });
+}
+
+async function until(signal: AbortSignal, isOver: (waitedMs: number) => boolean): Promise<void> {
+  const beganMs = performance.now();
+  while (!signal.aborted && !isOver(performance.now() - beganMs)) await pause(pollMs);
+}
