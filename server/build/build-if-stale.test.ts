@@ -9,15 +9,15 @@ test('of several processes one builds, and only after a change', async () => {
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   for (const name of ['sources', 'output']) mkdirSync(join(folder, name), { recursive: true });
   const [source, journal] = [join(folder, 'sources', 'a.ts'), join(folder, 'journal')];
-  const place = relative(programFolder, folder);
+  const path = relative(programFolder, folder);
   writeFileSync(
     join(folder, 'program.ts'),
     `import { appendFileSync } from 'node:fs';
     import { buildIfStale } from ${JSON.stringify(join(import.meta.dirname, 'build-if-stale.ts'))};
     await buildIfStale({
       name: ${JSON.stringify(`test-${process.pid}`)},
-      output: ${JSON.stringify(`${place}/output`)},
-      sources: [${JSON.stringify(`${place}/sources`)}],
+      output: ${JSON.stringify(`${path}/output`)},
+      sources: [${JSON.stringify(`${path}/sources`)}],
       build: async () => appendFileSync(${JSON.stringify(journal)}, 'built\\n'),
     });`,
   );

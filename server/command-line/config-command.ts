@@ -63,7 +63,7 @@ export interface SharedSettingsOptions {
 export async function shareSettings(options: SharedSettingsOptions): Promise<SharedSettings> {
   const { redisUrl, clusterName, log, changes } = options;
   const pairs = readChanges(changes);
-  const redis = await connectRedis({ url: redisUrl, log, patienceMs: 2_000 });
+  const redis = await connectRedis({ url: redisUrl, log, deadlineMs: 2_000 });
   try {
     const keys = sharedKeys(clusterName);
     if (pairs.length > 0) {

@@ -23,10 +23,10 @@ test('in every folder of the checkout it is the same one', () => {
 test('a cluster that is already in the checkout is found again, unless there is one where the command was typed', () => {
   const folder = join('.cache', `data-option-${process.pid}`);
   const app = mkdtempSync(join(tmpdir(), 'instaface-app-'));
-  const makeCluster = (place: string): void => {
-    mkdirSync(place, { recursive: true });
-    onTestFinished(() => rmSync(place, { recursive: true, force: true }));
-    writeFileSync(join(place, 'secret'), '');
+  const makeCluster = (path: string): void => {
+    mkdirSync(path, { recursive: true });
+    onTestFinished(() => rmSync(path, { recursive: true, force: true }));
+    writeFileSync(join(path, 'secret'), '');
   };
   onTestFinished(() => rmSync(app, { recursive: true, force: true }));
   vi.stubEnv('INIT_CWD', app);

@@ -9,7 +9,7 @@ import { numberSettings, variableOf, type SettingName } from './number-settings.
 
 /** What Redis holds about the cluster, read but not checked. */
 export interface SharedConfig {
-  /** The founding list, written once; null until then. */
+  /** The list of initial members, written once; null until then. */
   readonly members: readonly string[] | null;
   readonly addresses: ReadonlyMap<string, { readonly peer: string; readonly publicUrl: string }>;
   /** Timings and limits for the whole cluster, by the name of the setting. */

@@ -1,5 +1,5 @@
-import { type ModuleSwitches } from './module-settings.ts';
-import { timingSettings, limitSettings } from './number-settings.ts';
+import type { ModuleSwitches } from './module-settings.ts';
+import type { limitSettings, timingSettings } from './number-settings.ts';
 
 /** Where a member of the cluster listens for its peers. */
 export interface PeerAddress {
@@ -60,7 +60,7 @@ export interface Config {
   readonly publicUrl: string;
   /** Where the other nodes reach this one; differs from `peerListen` behind a wildcard or a container's network. */
   readonly peerAddress: PeerAddress;
-  /** The founding members, sorted. With Redis the list is written once, and does not change when members are added or removed. */
+  /** The initial members, sorted. With Redis the list is written once, and does not change when members are added or removed. */
   readonly members: readonly string[];
   /** The members whose addresses are known, including this node. With Redis others may become known later. */
   readonly peers: ReadonlyMap<string, PeerAddress>;

@@ -9,7 +9,7 @@ const mebibyte = 2 ** 20;
 const cachesShare = 1 / 8;
 /** A larger cache makes the pauses of the garbage collector longer, so only an operator chooses it. */
 const usualCacheBytes = { min: limitSettings.cacheBytesMax.fallback, max: 1_024 * mebibyte };
-/** The heap has room for requests and the log, and for the garbage that a full cache leaves. */
+/** The heap has space for requests and the log, and for the garbage that a full cache leaves. */
 const heap = { baseBytes: 192 * mebibyte, perCacheByte: 2, youngBytes: 48 * mebibyte };
 /** The memory of a gateway thread besides its cache. */
 const threadBytes = 100 * mebibyte;

@@ -26,7 +26,7 @@ test.each(['192.0.2.7', '[2001:db8::7]', 'there', 'nobody-knows'])(
   },
 );
 
-test('one that names the file may share it, and is told that it has to', async () => {
+test('one that names the file may share it, and is warned that it has to', async () => {
   const { opened, log } = open({ peers: 'n2=there:4100', database: 'sqlite:/data/graph.db' });
   await expect(opened).resolves.toMatchObject({ config: { databaseUrl: 'sqlite:/data/graph.db' } });
   expect(log.warn).toHaveBeenCalledExactlyOnceWith(expect.anything(), expect.stringContaining('reach this same file'));

@@ -13,8 +13,8 @@ import { proposeMembers, readShared, sharedKeys, type SharedKeys } from './share
 
 export interface OpenConfigOptions extends ConfigInput {
   readonly log: Pick<Log, 'info' | 'warn'>;
-  /** How long a start waits for Redis, and for the founding list in it. */
-  readonly patienceMs?: number;
+  /** How long a start waits for Redis, and for the list of initial members in it. */
+  readonly deadlineMs?: number;
   readonly renewMs?: number;
   /** Default: the name resolution of the system. */
   readonly lookUp?: LookUp;
@@ -31,7 +31,7 @@ export interface OpenedConfig {
  * REDIS_REFUSED, NO_FOUNDING_LIST, ID_TAKEN, ADDRESS_TAKEN).
  */
 export async function openConfig(options: OpenConfigOptions): Promise<OpenedConfig> {
-  const { flags, env, log, renewMs, patienceMs = 10_000 } = options;
+  const { flags, env, log, renewMs, deadlineMs = 10_000 } = options;
   // Checks flags and variables before waiting for Redis.
   const local = readConfig({ flags, env });
   if (local.redisUrl === null) {
@@ -40,11 +40,11 @@ export async function openConfig(options: OpenConfigOptions): Promise<OpenedConf
   }
   // A node without Redis does not load its client.
   const { connectRedis } = await import('./redis-connection.ts');
-  const redis = await connectRedis({ url: local.redisUrl, log, patienceMs });
+  const redis = await connectRedis({ url: local.redisUrl, log, deadlineMs });
   try {
     const keys = sharedKeys(local.clusterName);
     if (namesMembers(options)) await proposeMembers(redis, keys, local.members);
-    const shared = await untilFoundingList(redis, keys, patienceMs);
+    const shared = await untilMemberList(redis, keys, deadlineMs);
     const config = readConfig({ flags, env, shared });
     if (namesMembers(options) && config.members.join() !== local.members.join()) {
       log.warn(
@@ -69,24 +69,24 @@ async function refuseSplitDatabase(options: OpenConfigOptions, config: Config): 
   options.log.warn({ code: 'DATABASE_IS_A_FILE' }, split.warning);
 }
 
-/** Whether this node was given the founding members. If so, it may write them to Redis; otherwise it waits until another node has. */
+/** Whether this node was given the initial members. If so, it may write them to Redis; otherwise it waits until another node has. */
 function namesMembers(input: ConfigInput): boolean {
   const source = new ConfigSource(input);
   return source.text('members') !== null || source.text('peers') !== null;
 }
 
-async function untilFoundingList(redis: Redis, keys: SharedKeys, patienceMs: number): Promise<SharedConfig> {
+async function untilMemberList(redis: Redis, keys: SharedKeys, deadlineMs: number): Promise<SharedConfig> {
   const startMs = performance.now();
   for (;;) {
     const shared = await readShared(redis, keys);
     if (shared.members !== null) return shared;
-    if (performance.now() - startMs >= patienceMs) {
+    if (performance.now() - startMs >= deadlineMs) {
       throw new ConfigError('NO_FOUNDING_LIST', [
         `${keys.members} in Redis holds no list of founding members, and neither --members (INSTAFACE_MEMBERS) nor --peers ` +
           '(INSTAFACE_PEERS) was given; allowed: n1,n2,n3 for --members on at least one node',
       ]);
     }
-    await pause(Math.min(200, patienceMs));
+    await pause(Math.min(200, deadlineMs));
   }
 }
 

@@ -30,13 +30,13 @@ test('without a setting, instaface.graphql or schema/ of the working folder is t
   expect(read().path).toBe(join(app, 'instaface.graphql'));
 });
 
-test('other endings count as well; files in subfolders are left out, and told', () => {
+test('other endings count as well; files in subfolders are left out, and reported', () => {
   mkdirSync(join(app, 'schema', 'old', 'older'), { recursive: true });
   writeFileSync(join(app, 'schema', 'old', 'photo.graphql'), '');
-  const told = 'schema/old/photo.graphql: left out, since files in subfolders are not read.';
-  expect([read().path, leftOutOf(read())]).toEqual([null, told]);
+  const warning = 'schema/old/photo.graphql: left out, since files in subfolders are not read.';
+  expect([read().path, leftOutOf(read())]).toEqual([null, warning]);
   writeFileSync(join(app, 'schema', 'photo.gql'), '');
-  expect([read().path, leftOutOf(read())]).toEqual([join(app, 'schema'), told]);
+  expect([read().path, leftOutOf(read())]).toEqual([join(app, 'schema'), warning]);
   rmSync(join(app, 'schema'), { recursive: true });
   writeFileSync(join(app, 'instaface.graphqls'), '');
   expect([read().path, leftOutOf(read())]).toEqual([join(app, 'instaface.graphqls'), null]);

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { readSwitches } from './module-settings.ts';
 import { isSchemaFile, schemaFilesBelow, schemaFilesIn } from './schema-files.ts';
-import { type OwnSchema } from './config.ts';
-import { ConfigSource, type ConfigInput, readSettings } from './config-source.ts';
+import type { OwnSchema } from './config.ts';
+import { readSettings, type ConfigInput, type ConfigSource } from './config-source.ts';
 import { workingFolderOf, isProgram } from './program-folder.ts';
 
 /** The paths where a schema is looked for if the setting is not given. The first that exists is used. */

@@ -166,7 +166,7 @@ function readByMember<Address>(
   return found;
 }
 
-/** The founding members: the list in Redis, which was written once; otherwise the given list; otherwise all nodes with a known address. */
+/** The initial members: the list in Redis, which was written once; otherwise the given list; otherwise all nodes with a known address. */
 function readMembers(source: ConfigSource, peers: ReadonlyMap<string, PeerAddress>): readonly string[] {
   if (source.shared?.members) return source.shared.members.toSorted();
   const idsIn = listOf(only(isNodeId));

@@ -33,7 +33,7 @@ test.each([
   expect([...(read(text).trustedDocuments?.texts ?? [])]).toEqual([['ab12', '{ a }']]);
 });
 
-test('an error in the JSON is named with its place', () => {
+test('an error in the JSON is named with its location', () => {
   expect(() => read('{\n "a": "{ a }",\n}\n')).toThrow(
     /^--trusted-documents cannot be used: .*documents\.json, line 3, column 1: no JSON: a comma stands before "}"; allowed: /,
   );

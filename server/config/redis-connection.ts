@@ -9,7 +9,7 @@ export interface RedisOptions {
   readonly url: string;
   readonly log: Pick<Log, 'info' | 'warn'>;
   /** How long a start waits for a Redis that cannot be reached yet. */
-  readonly patienceMs: number;
+  readonly deadlineMs: number;
 }
 
 const connectPauses = { firstMs: 200, maxMs: 1_000 };
@@ -18,11 +18,11 @@ const commandTimeoutMs = 2_000;
 const refusal = /^(NOAUTH|WRONGPASS|NOPERM|ERR AUTH)/;
 
 /**
- * Connects at the start of a node, and retries until `patienceMs` is over. Rejects with ConfigError REDIS_UNREACHABLE, or at once with
+ * Connects at the start of a node, and retries until `deadlineMs` is over. Rejects with ConfigError REDIS_UNREACHABLE, or at once with
  * REDIS_REFUSED if a retry cannot help. Once connected, it reconnects by itself after each loss, without a limit and with pauses up to 5 s.
  * Until then commands fail at once. Errors of the connection itself are never thrown.
  */
-export async function connectRedis({ url, log, patienceMs }: RedisOptions): Promise<Redis> {
+export async function connectRedis({ url, log, deadlineMs }: RedisOptions): Promise<Redis> {
   const startMs = performance.now();
   const state = { connected: false, lastError: 'no answer' };
   const redis = newClient(url, state);
@@ -44,7 +44,7 @@ export async function connectRedis({ url, log, patienceMs }: RedisOptions): Prom
     }
   };
   const isLast = (failure: unknown): boolean =>
-    (failure instanceof ConfigError && failure.code === 'REDIS_REFUSED') || performance.now() - startMs >= patienceMs;
+    (failure instanceof ConfigError && failure.code === 'REDIS_REFUSED') || performance.now() - startMs >= deadlineMs;
   await retry(connect, { ...connectPauses, until: isLast });
   state.connected = true;
   reportLosses(redis, log);

@@ -41,7 +41,7 @@ export async function refuseRivals({ redis, keys, config, log }: RivalOptions): 
 }
 
 /**
- * Rejects with ConfigError OTHER_CLUSTER if the data folder belongs to one cluster, and most founders are running and belong to another:
+ * Rejects with ConfigError OTHER_CLUSTER if the data folder belongs to one cluster, and most initial members are running and belong to another:
  * the operator mounted the wrong volume, or gave the wrong name. It takes a majority, so that a single wrong node that starts first does
  * not keep the others out.
  */

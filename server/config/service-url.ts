@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { isIP } from 'node:net';
-import { ConfigSource, type Given } from './config-source.ts';
+import type { ConfigSource, Given } from './config-source.ts';
 
 export function readDatabaseUrl(source: ConfigSource): string | null {
   const given = source.text('database');

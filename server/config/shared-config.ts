@@ -48,7 +48,7 @@ export async function readRegistrations(redis: Redis, keys: SharedKeys): Promise
   return new Map(found.flatMap(([id, registration]) => (registration === null ? [] : [[id, registration]])));
 }
 
-/** Proposes the founding list. The first proposal is kept for ever. */
+/** Proposes the list of initial members. The first proposal is kept for ever. */
 export async function proposeMembers(redis: Redis, keys: SharedKeys, members: readonly string[]): Promise<void> {
   await redis.set(keys.members, JSON.stringify(members.toSorted()), 'NX');
 }

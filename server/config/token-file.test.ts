@@ -95,9 +95,9 @@ test('a file that is not there is named', () => {
 test('strangers are held to a rate, others where an operator says so', () => {
   const rateOf = (flags: Readonly<Record<string, string>>, env: Readonly<Record<string, string>> = {}): number =>
     read(`read ${secret}`, flags, env).limits.operationsPerSecondMax;
-  const places = [{}, { host: '0.0.0.0', trustedNetwork: '1' }, { host: '0.0.0.0' }];
-  expect(places.map((flags) => rateOf(flags))).toEqual([0, 0, 1_000]);
-  expect(places.map((flags) => rateOf(flags, { INSTAFACE_OPERATIONS_PER_SECOND_MAX: '7' }))).toEqual([7, 7, 7]);
+  const listeners = [{}, { host: '0.0.0.0', trustedNetwork: '1' }, { host: '0.0.0.0' }];
+  expect(listeners.map((flags) => rateOf(flags))).toEqual([0, 0, 1_000]);
+  expect(listeners.map((flags) => rateOf(flags, { INSTAFACE_OPERATIONS_PER_SECOND_MAX: '7' }))).toEqual([7, 7, 7]);
   expect(rateOf({ host: '0.0.0.0' }, { INSTAFACE_OPERATIONS_PER_SECOND_MAX: '0' })).toBe(0);
 });
 

@@ -1,6 +1,6 @@
 import { statfsSync } from 'node:fs';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import type { Metrics, DiskFigures } from '#server/observability/metrics.ts';
+import type { Metrics, DiskStats } from '#server/observability/metrics.ts';
 
 type StatementKind = Parameters<Metrics['database']['error']>[0];
 
@@ -40,7 +40,7 @@ export function meteredStore(store: GraphStore, metrics: Metrics['database']): G
 }
 
 /** Null if the folder is missing, as that of a node that keeps its log in memory. */
-export function diskOf(folder: string): DiskFigures | null {
+export function diskOf(folder: string): DiskStats | null {
   try {
     const { bavail, blocks, bsize } = statfsSync(folder);
     return { bytes: blocks * bsize, freeBytes: bavail * bsize };

@@ -48,9 +48,9 @@ function damageLog(folder: string): void {
   }
 }
 
-/** `told` lists the quarantines that the node reported (null: over). `first` resolves with the first report. */
+/** `reported` lists the quarantines that the node reported (null: over). `first` resolves with the first report. */
 function start(folder: string, signal: AbortSignal = new AbortController().signal) {
-  const told: (Quarantine | null)[] = [];
+  const reported: (Quarantine | null)[] = [];
   const logged: string[] = [];
   const { promise: first, resolve } = Promise.withResolvers<void>();
   const line = (_fields: object, message: string): void => void logged.push(message);
@@ -63,12 +63,12 @@ function start(folder: string, signal: AbortSignal = new AbortController().signa
     log: { debug: line, info: line, warn: line, error: line },
     signal,
     onQuarantine: (quarantine) => {
-      told.push(quarantine);
+      reported.push(quarantine);
       resolve();
     },
     pollMs: 5,
   };
-  return { told, logged, first, node: buildOutsideQuarantine(options) };
+  return { reported, logged, first, node: buildOutsideQuarantine(options) };
 }
 
 test.each([
@@ -81,10 +81,10 @@ test.each([
     const folder = await nodeFolder(code);
     harm(folder);
     const before = readdirSync(folder);
-    const { told, logged, first, node } = start(folder);
+    const { reported, logged, first, node } = start(folder);
     await first;
-    expect(told).toMatchObject([{ code }]);
-    const reason = told[0]?.reason ?? '';
+    expect(reported).toMatchObject([{ code }]);
+    const reason = reported[0]?.reason ?? '';
     expect(reason).toContain('"instaface remove n2"');
     expect(reason).toContain(folder);
     expect(reason).toContain('"instaface add n2 --peer-url 127.0.0.1:4101 --public-url http://127.0.0.1:4001"');
@@ -96,7 +96,7 @@ test.each([
     expect(recovered.hardState).toEqual({ term: 0, votedFor: null });
     const identity = openIdentity({ folder, nodeId, members, clusterId: null, logFolder: join(folder, 'log') });
     expect(identity.state).toEqual({ kind: 'empty' });
-    expect(told).toMatchObject([{ code }, null]);
+    expect(reported).toMatchObject([{ code }, null]);
   },
 );
 
@@ -104,12 +104,12 @@ test('a stop ends the wait; what is left of a folder is not taken for an empty o
   const folder = await nodeFolder('half');
   damageLog(folder);
   const stop = new AbortController();
-  const { told, first, node } = start(folder, stop.signal);
+  const { reported, first, node } = start(folder, stop.signal);
   await first;
   rmSync(join(folder, 'identity.json'));
   stop.abort(new Error('stopped'));
   await expect(node).rejects.toThrow();
-  expect(told).toHaveLength(1);
+  expect(reported).toHaveLength(1);
   // The next start finds a log without an identity. That is an operator's mistake, which ends the process.
   await expect(start(folder).node).rejects.toMatchObject({ code: 'IDENTITY_MISSING' });
 });
@@ -117,7 +117,7 @@ test('a stop ends the wait; what is left of a folder is not taken for an empty o
 test('a folder that is being emptied, and looks so for a moment, is not taken for an empty one', async () => {
   const folder = await nodeFolder('emptied');
   damageLog(folder);
-  const { told, first, node } = start(folder);
+  const { reported, first, node } = start(folder);
   await first;
   const { existsSync } = fs;
   // Results for the identity file: missing, present again, then missing for good.
@@ -136,14 +136,14 @@ test('a folder that is being emptied, and looks so for a moment, is not taken fo
   // From here on the node sees the mocked results.
   syncBuiltinESMExports();
   expect((await node).hardState).toEqual({ term: 0, votedFor: null });
-  expect(told).toMatchObject([{ code: 'LOG_DAMAGED' }, null]);
+  expect(reported).toMatchObject([{ code: 'LOG_DAMAGED' }, null]);
 });
 
 test('a sound node is built at once, and a wrong folder is a mistake that ends its start', async () => {
   const folder = await nodeFolder('sound');
   const sound = start(folder);
   expect((await sound.node).hardState).toEqual({ term: 7, votedFor: nodeId });
-  expect(sound.told).toEqual([]);
+  expect(sound.reported).toEqual([]);
   writeIdentity(folder, { nodeId: 'n9' as NodeId, members, state: { kind: 'founded', clusterId: 'c' } });
   await expect(start(folder).node).rejects.toMatchObject({ code: 'WRONG_NODE_ID' });
 });

@@ -1,6 +1,6 @@
 /**
  * Makes a cluster from a database whose log is lost. The row in the database is changed first: from then on no old node can write, and
- * after a crash before the last folder is written, the database can be recovered again. The folders contain what every founded node has: an
+ * after a crash before the last folder is written, the database can be recovered again. The folders contain what every node has after its bootstrap: an
  * identity, and a log that is empty after its mark. So the code that starts the nodes need not know that they were recovered.
  */
 import { randomUUID } from 'node:crypto';

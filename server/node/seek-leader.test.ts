@@ -15,7 +15,7 @@ function seeking(members: readonly string[], { answers = true } = {}) {
     leader: null as NodeId | null,
     lines: [] as unknown[][],
     asked: [] as NodeId[],
-    told: [] as unknown[],
+    received: [] as unknown[],
   };
   const stop = seekLeader({
     address: { id: 'n3', peerUrl: '10.0.0.3:4100', publicUrl: 'http://10.0.0.3:4000' },
@@ -36,7 +36,7 @@ function seeking(members: readonly string[], { answers = true } = {}) {
       state.asked.push(node);
       return Promise.resolve({ state: { kind: 'founded', clusterId: 'c' }, members: ['n1'], addresses: [n2] });
     },
-    onAddresses: (addresses) => state.told.push(...addresses),
+    onAddresses: (addresses) => state.received.push(...addresses),
     log: { warn: (fields: object, text: string) => void state.lines.push([fields, text]) },
     everyMs,
     looksMax: 3,
@@ -47,7 +47,7 @@ function seeking(members: readonly string[], { answers = true } = {}) {
 test('without a leader, a node asks those that it reaches for addresses, and logs once why it has none', async () => {
   const { state, stop } = seeking(['n1', 'n2', 'n3']);
   await vi.advanceTimersByTimeAsync(2 * everyMs);
-  expect(state).toMatchObject({ asked: ['n1', 'n1'], told: [n2, n2], lines: [] });
+  expect(state).toMatchObject({ asked: ['n1', 'n1'], received: [n2, n2], lines: [] });
   await vi.advanceTimersByTimeAsync(8 * everyMs);
   expect(state.lines).toHaveLength(1);
   expect(state.lines[0]?.[0]).toMatchObject({ code: 'NO_LEADER', unreachable: ['n2: ECONNREFUSED'], unanswered: [] });

@@ -11,8 +11,8 @@ export interface ThreadPort {
 }
 
 /**
- * Calls between two threads. `own`: what the other thread may call here. `events`: the calls to it that have no answer. The messages of one turn of the event loop are sent together, because
- * each one wakes the other thread, which costs more than its content.
+ * Calls between two threads. `own`: what the other thread may call here. `events`: the calls to it that have no answer. The messages
+ * of one tick of the event loop are sent together, because each one wakes the other thread, which costs more than its content.
  */
 export function callsBetween<Theirs extends object, Own extends object>(
   port: ThreadPort,
@@ -44,7 +44,7 @@ export function callsBetween<Theirs extends object, Own extends object>(
   });
 }
 
-/** What a read view is told without an answer. It only answers views. */
+/** What a read view receives without answering. It only answers views. */
 export const readViewEvents = ['onCommitted', 'onRestart', 'onStatus'] as const satisfies (keyof ReadViewCalls)[];
 
 interface SentError {

@@ -14,7 +14,7 @@ test('it waits as long as the node is behind', async () => {
   expect(looks).toBe(4);
 });
 
-test('a node that hears of no leader is not waited for as long', () =>
+test('a node that knows no leader is not waited for as long', () =>
   untilCaughtUp(() => ({ ready: false, leader: null }), never, { catchUpMs: long, leaderMs: 30 }));
 
 test('nor one that does not catch up', () =>

@@ -17,7 +17,7 @@ interface MetricsOptions {
   readonly node: string;
   readonly cluster: string;
   readonly version: string;
-  /** False: without the figures of the process, which belongs to another program. Default: true. */
+  /** False: without the metrics of the process, which belongs to another program. Default: true. */
   readonly ofProcess?: boolean;
 }
 
@@ -40,7 +40,7 @@ export function createMetrics(options: MetricsOptions) {
     elections: electionMetrics(registry),
     links: linkMetrics(registry),
     database: databaseMetrics(registry),
-    /** Connects the figures that are only read on request. Call it once, when the parts of the node exist. */
+    /** Connects the stats that are only read on request. Call it once, when the parts of the node exist. */
     expose: (sources: MetricSources): void => exposeSources(registry, sources),
   };
 }
@@ -54,7 +54,7 @@ export function createThreadMetrics({ node, cluster }: Pick<MetricsOptions, 'nod
   return {
     registry,
     gateway: gatewayMetrics(registry),
-    exposeCache: (read: MetricSources['cache']): void => exposeFigures(registry, ofCache, read),
+    exposeCache: (read: MetricSources['cache']): void => exposeStats(registry, ofCache, read),
   };
 }
 
@@ -87,8 +87,8 @@ function measureProcess(registry: Registry): void {
  * measure, and misses nothing.
  */
 function exposeEventLoop(registry: Registry): void {
-  for (const figure of ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'])
-    registry.removeSingleMetric(`nodejs_eventloop_lag_${figure}_seconds`);
+  for (const suffix of ['min', 'max', 'mean', 'stddev', 'p50', 'p90', 'p99'])
+    registry.removeSingleMetric(`nodejs_eventloop_lag_${suffix}_seconds`);
   const help = 'Time that the event loop was not waiting for anything to do';
   exposeValue(registry, 'nodejs_eventloop_active_seconds_total', help, activeSeconds);
 }
@@ -140,7 +140,7 @@ function gatewayMetrics(registry: Registry) {
     runs: (count: number): void => runs.observe(count),
     subscriptionOpened: (): void => subscriptions.inc(),
     subscriptionClosed: (): void => subscriptions.dec(),
-    /** Connects the figures of the kept answers, which are only read on request. Call it once. */
+    /** Connects the stats of the kept answers, which are only read on request. Call it once. */
     exposeResponseCache: (read: () => ResponseCacheStats): void => exposeResponseCache(registry, read),
   };
 }
@@ -220,9 +220,9 @@ function beginAtZero<Label extends string>(
   for (const value of values) count.inc({ [label]: value } as Record<Label, string>, 0);
 }
 
-/** For each figure of a part of the node: its metric, the help text, and its unit. Names that end in `_total` only grow. */
+/** For each value of a part of the node: its metric, the help text, and its unit. Names that end in `_total` only grow. */
 type MetricTable = Readonly<Record<string, readonly [name: string, help: string, unit?: number]>>;
-type FiguresOf<Of, Value = number> = Readonly<Record<keyof Of, Value>>;
+type StatsOf<Of, Value = number> = Readonly<Record<keyof Of, Value>>;
 
 /** Totals count from the start of the process. */
 const ofCache = {
@@ -276,40 +276,40 @@ const ofDisk = {
   freeBytes: ['instaface_disk_free_bytes', 'Space on that disk which this node may use'],
 } as const satisfies MetricTable;
 
-export type DiskFigures = FiguresOf<typeof ofDisk>;
+export type DiskStats = StatsOf<typeof ofDisk>;
 
-export interface ResponseCacheStats extends FiguresOf<typeof ofAnswers> {
+export interface ResponseCacheStats extends StatsOf<typeof ofAnswers> {
   /** Answers that were outdated when they were requested, because a log entry had touched the data behind them. */
   readonly outdated: number;
-  /** Answers that were dropped to make room for newer ones. */
+  /** Answers that were dropped to make space for newer ones. */
   readonly crowdedOut: number;
 }
 
-/** Functions that read the figures of the node's parts. They are called only when `/metrics` is requested, and cost nothing until then. */
+/** Functions that read the stats of the node's parts. They are called only when `/metrics` is requested, and cost nothing until then. */
 export interface MetricSources {
-  readonly cache: () => FiguresOf<typeof ofCache>;
-  readonly log: () => FiguresOf<Omit<typeof ofLog, 'repairing'>, number | boolean> & { readonly repairing?: boolean };
+  readonly cache: () => StatsOf<typeof ofCache>;
+  readonly log: () => StatsOf<Omit<typeof ofLog, 'repairing'>, number | boolean> & { readonly repairing?: boolean };
   readonly links: () => readonly { readonly to: string; readonly open: boolean; readonly roundTripMs: number | null }[];
   /** `available`: null unless this node leads. */
-  readonly database: () => FiguresOf<typeof ofDatabase, number | boolean | null>;
+  readonly database: () => StatsOf<typeof ofDatabase, number | boolean | null>;
   /** Null: there is no certificate. */
-  readonly certificate: () => FiguresOf<typeof ofCertificate, number | null>;
+  readonly certificate: () => StatsOf<typeof ofCertificate, number | null>;
   /** Null: the node keeps nothing on a disk. */
-  readonly disk: () => DiskFigures | null;
+  readonly disk: () => DiskStats | null;
 }
 
 /** Registers gauges and counters that read the parts of the node at each scrape. */
 function exposeSources(registry: Registry, sources: MetricSources): void {
-  exposeFigures(registry, ofCache, sources.cache);
-  exposeFigures(registry, ofLog, () => ({ repairing: false, ...sources.log() }));
-  exposeFigures(registry, ofDatabase, sources.database);
-  exposeFigures(registry, ofCertificate, sources.certificate);
-  exposeFigures(registry, ofDisk, sources.disk);
+  exposeStats(registry, ofCache, sources.cache);
+  exposeStats(registry, ofLog, () => ({ repairing: false, ...sources.log() }));
+  exposeStats(registry, ofDatabase, sources.database);
+  exposeStats(registry, ofCertificate, sources.certificate);
+  exposeStats(registry, ofDisk, sources.disk);
   exposeLinks(registry, sources.links);
 }
 
 function exposeResponseCache(registry: Registry, read: () => ResponseCacheStats): void {
-  exposeFigures(registry, ofAnswers, read);
+  exposeStats(registry, ofAnswers, read);
   const drops: Counter<'reason'> = new Counter({
     name: 'instaface_kept_answer_drops_total',
     help: 'Kept answers that were dropped: an entry had touched what they were read from, or newer ones needed their room',
@@ -324,14 +324,14 @@ function exposeResponseCache(registry: Registry, read: () => ResponseCacheStats)
   });
 }
 
-function exposeFigures<Of extends MetricTable>(
+function exposeStats<Of extends MetricTable>(
   registry: Registry,
   metrics: Of,
-  read: () => FiguresOf<Of, number | boolean | null> | null,
+  read: () => StatsOf<Of, number | boolean | null> | null,
 ): void {
-  for (const [figure, [name, help, unit = 1]] of Object.entries(metrics)) {
+  for (const [field, [name, help, unit = 1]] of Object.entries(metrics)) {
     exposeValue(registry, name, help, () => {
-      const value = read()?.[figure] ?? null;
+      const value = read()?.[field] ?? null;
       return value === null ? null : Number(value) / unit;
     });
   }

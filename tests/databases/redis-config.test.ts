@@ -37,7 +37,7 @@ async function open(
     warn: (_fields: object, message: string): void => void logged.push(message),
   };
   const all = { redis: redisUrl, cluster, ...flags };
-  const opened = await openConfig({ flags: all, env: {}, log, patienceMs: 2_000, renewMs, ...options });
+  const opened = await openConfig({ flags: all, env: {}, log, deadlineMs: 2_000, renewMs, ...options });
   onTestFinished(() => opened.directory?.close());
   return { ...opened, received: [], logged };
 }
@@ -93,7 +93,7 @@ describeWithService('configuration in Redis', service, () => {
     const waiting = open(cluster, node('n2', 4_001));
     await open(cluster, { ...node('n1', 4_000), members });
     expect((await waiting).config.members).toEqual(['n1', 'n2', 'n3']);
-    expect(await codeOf(open(randomUUID(), node('n2', 4_001), { patienceMs: 50 }))).toBe('NO_FOUNDING_LIST');
+    expect(await codeOf(open(randomUUID(), node('n2', 4_001), { deadlineMs: 50 }))).toBe('NO_FOUNDING_LIST');
   });
 
   it.runIf(mayBreak)(
@@ -295,7 +295,7 @@ describeWithService('a Redis that goes away', service, ({ kill, restart }) => {
   it('delays the start of a node up to a limit, and the error contains the address and the reason', async () => {
     const [port = 0] = await freePorts(1);
     const away = { redis: `redis://:hush@127.0.0.1:${port}`, id: 'n1', members: 'n1' };
-    const opening = open('any', away, { patienceMs: 300 });
+    const opening = open('any', away, { deadlineMs: 300 });
     await expect(opening).rejects.toMatchObject({ code: 'REDIS_UNREACHABLE' });
     await expect(opening).rejects.toThrow(new RegExp(`127\\.0\\.0\\.1:${port}.*ECONNREFUSED`));
     await expect(opening).rejects.not.toThrow('hush');
@@ -306,7 +306,7 @@ describeWithService('a Redis that goes away', service, ({ kill, restart }) => {
     await redis.config('SET', 'requirepass', 'the password');
     onTestFinished(() => void redis.config('SET', 'requirepass', '').catch(() => {}));
     const startMs = performance.now();
-    expect(await codeOf(open('any', { id: 'n1', members: 'n1' }, { patienceMs: 60_000 }))).toBe('REDIS_REFUSED');
+    expect(await codeOf(open('any', { id: 'n1', members: 'n1' }, { deadlineMs: 60_000 }))).toBe('REDIS_REFUSED');
     expect(performance.now() - startMs).toBeLessThan(5_000);
     await redis.config('SET', 'requirepass', '');
   });

@@ -17,7 +17,7 @@ const folder = mkdtempSync(join(tmpdir(), 'cluster-plan-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 const options = { nodes: 3, port: 4000, peerPort: 4100, dataFolder: folder, databaseUrl: null, redisUrl: null };
 
-test('nodes take the ports in turn and know each other', () => {
+test('nodes take consecutive ports and know each other', () => {
   const [first, second] = planCluster(options);
   expect(first).toMatchObject({ id: 'n1', port: 4000, peerPort: 4100 });
   expect(second).toMatchObject({ id: 'n2', port: 4001, peerPort: 4101, peers: first?.peers });
@@ -149,7 +149,7 @@ test('the secret of a cluster with accounts is used only for its own nodes', () 
   expect(signingSecretOf(dataFolder, ['http://127.0.0.1:4000'])).toBeNull();
 });
 
-test('a name without a place, or a folder that is no cluster’s, needs addresses', () => {
+test('a name without a number, or a folder that is no cluster’s, needs addresses', () => {
   expect(() => planNewNode({ id: 'reader', dataFolder: folder })).toThrow('--peer-url');
   expect(() => planNewNode({ id: 'n4', dataFolder: join(folder, 'elsewhere') })).toThrow('--data');
 });

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { listenError } from '#server/config/address.ts';
-import type { ModuleSwitches, SwitchName } from '#server/config/module-settings.ts';
+import type { ModuleSwitches } from '#server/config/module-settings.ts';
 import { variablesOfSwitches, peopleSignInWith } from '#server/config/module-settings.ts';
 import { defaultDatabase } from '#server/config/service-url.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -220,19 +220,3 @@ export function writeWhole(file: string, content: string): void {
     throw error;
   }
 }
-
-/** The schema and the switches are as the command line has them; empty: not given. */
-export interface UpCommand extends Omit<UpOptions, 'ownSchema'>, Readonly<Record<'schema' | SwitchName, string>> {
-  readonly bot: boolean;
-  readonly botRate: number;
-  readonly demo: boolean;
-  readonly restart: boolean;
-  /** Whether the nodes restart when the types of the app change. Undefined: as `isWatchUsual` says. */
-  readonly watch?: boolean;
-  /** Remove the data of an earlier run. */
-  readonly fresh: boolean;
-  /** Prints the addresses of the nodes as one line of JSON when all are ready. Messages for people go to stderr. */
-  readonly json: boolean;
-}
-
-export type Say = (line: string) => void;

@@ -157,7 +157,7 @@ function filesOf({ path }: OwnSchema): Files {
     for (const file of schema === null ? [] : schemaFilesIn(schema)) files.set(file, readFileSync(file, 'utf8'));
     if (functions !== undefined) addWithImports(files, functions);
   } catch {
-    // A file is gone. The next look finds what has come in its place.
+    // A file is gone. The next look finds what has replaced it.
     return new Map();
   }
   return files;

@@ -9,9 +9,10 @@ import { type Config } from '#server/config/config.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { isUnused, removeData } from '#server/node/remove-data.ts';
 import { planAdded, withoutRemoved } from './added-nodes.ts';
-import { outlineCluster, planCluster, refuseTakenPorts, type UpCommand, type Say } from './cluster-plan.ts';
+import { outlineCluster, planCluster, refuseTakenPorts } from './cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { nodeFlags, type NodeProcessOptions } from './node-process.ts';
+import type { UpCommand, Say } from './up.ts';
 
 const build = join(programFolder, 'server', 'build', 'build.ts');
 

@@ -28,7 +28,7 @@ test('a node that cannot start as things are is not started again: its words end
   expect(said, 'no word of another start').toEqual([]);
 });
 
-test('a node that ends by itself is told of with its last words', async () => {
+test('a node that ends by itself is reported with its last line', async () => {
   const dataFolder = mkdtempSync(join(tmpdir(), 'supervisor-'));
   onTestFinished(() => rmSync(dataFolder, { recursive: true }));
   const program = join(dataFolder, 'node.mjs');

@@ -1,11 +1,11 @@
 import type { Client } from '#server/client/client.ts';
 
 /** The value of a key or another unique property. */
-export interface UniqueValue {
+export interface UniqueValue<Value = string> {
   /** The query that reads one entity of the type. */
   readonly singular: string;
   readonly property: string;
-  readonly value: string;
+  readonly value: Value;
   /** What to select of the entity besides its id. */
   readonly fields?: string;
 }
@@ -18,7 +18,7 @@ export type Found = Readonly<Record<string, unknown>> & { readonly id: string };
 /** For each value, the entity that has it, or null. `isLatest`: the read sees what others have just created. */
 export async function lookUp(
   client: Client,
-  values: readonly UniqueValue[],
+  values: readonly UniqueValue<unknown>[],
   { isLatest = false, perRequest = lookUpsPerRequest } = {},
 ): Promise<readonly (Found | null)[]> {
   const found: (Found | null)[] = [];

@@ -46,10 +46,10 @@ export function uniqueOf({ type, properties }: SeedEntity): string | null {
   return type.unique.find((name) => (properties.get(name) ?? null) !== null) ?? null;
 }
 
-function uniqueValueOf(entity: SeedEntity): UniqueValue {
+function uniqueValueOf(entity: SeedEntity): UniqueValue<unknown> {
   const property = uniqueOf(entity) ?? '';
   const fields = endsOf(entity.links.flatMap(({ association }) => (association.isList ? [] : association.field)));
-  return { singular: entity.type.singular, property, value: String(entity.properties.get(property)), fields };
+  return { singular: entity.type.singular, property, value: entity.properties.get(property), fields };
 }
 
 /** Each entity is in a later level than those to which its single associations lead, unless they lead in a circle. */

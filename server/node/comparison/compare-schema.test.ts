@@ -17,7 +17,7 @@ function graphOf(photos: readonly Readonly<Record<string, unknown>>[], key: stri
     types: [{ type: 'Photo', count: photos.length, key }],
     associationTypes: [],
     defaultOf: () => undefined,
-    entities: async () => ({ items: photos.map((properties, place) => ({ id: `p${place}`, properties })), next: null }),
+    entities: async () => ({ items: photos.map((properties, nth) => ({ id: `p${nth}`, properties })), next: null }),
     associations: async (positions) =>
       positions.map((of) => {
         const value = photos[Number(of.from.slice(1))]?.[of.type] ?? [];
