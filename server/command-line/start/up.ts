@@ -9,7 +9,7 @@ import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/st
 import { ownProgram } from '#server/config/program-folder.ts';
 import { gatewayThreadsFor } from '#server/config/memory.ts';
 import { describeNotPlanned, followAdded, noteRemoved, planStart } from './added-nodes.ts';
-import type { UpCommand, Say, UpOptions } from './cluster-plan.ts';
+import type { UpOptions } from './cluster-plan.ts';
 import { followDegraded } from './follow-degraded.ts';
 import { SchemaFollower } from './follow-schema.ts';
 import { prepareFolder } from './prepare-folder.ts';

@@ -36,7 +36,7 @@ test('a process that ends without closing them leaves no files', () => {
   const folder = mkdtempSync(join(tmpdir(), 'repeated-items-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const program = `import { readdirSync } from 'node:fs';
-    import { RepeatedItems } from ${JSON.stringify(new URL('foreign-graph.ts', import.meta.url).href)};
+    import { RepeatedItems } from ${JSON.stringify(new URL('repeated-items.ts', import.meta.url).href)};
     const items = new RepeatedItems();
     for (let nth = 0; nth < 300_000; nth += 1) items.add(String(nth), nth);
     console.log(readdirSync(process.env.TMPDIR).length);
