@@ -34,7 +34,7 @@ export interface Rename {
   readonly location: string;
 }
 
-type Declared = Pick<Declarations, 'entities' | 'associations'>;
+export type Declared = Pick<Declarations, 'entities' | 'associations'>;
 
 type FormerName = Omit<Rename, 'path'> & { readonly name: string };
 

@@ -1,6 +1,5 @@
 /** Derives the model of the graph from the schema files. Every error is reported with file and line, before anything is started. */
-import type { GraphQLError } from 'graphql';
-import { type DocumentNode } from 'graphql';
+import type { GraphQLError, DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';

@@ -3,7 +3,7 @@ import { Kind } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, directiveText, directiveValue } from './type-nodes.ts';
 import { isOneOf, typesIn, keySpaces, spaceOf } from '#server/graph/declarations.ts';
-import type { AssociationDeclaration, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
+import type { AssociationDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { entityRights } from '#server/graph/access-rules.ts';
 import type {
   AccessPath,
@@ -16,9 +16,8 @@ import type {
   TypeRules,
 } from '#server/graph/access-rules.ts';
 import type { SchemaErrors } from './schema-errors.ts';
-import { storedName, type AllFormerNames, type FormerNames } from './former-names.ts';
+import { storedName, type AllFormerNames, type Declared, type FormerNames } from './former-names.ts';
 
-type Declared = Pick<Declarations, 'entities' | 'associations'>;
 type Objects = ReadonlyMap<string, ObjectTypeDefinitionNode>;
 
 /** One directive `@access`, and where it is stated. */

@@ -48,11 +48,6 @@ export function itemOf(type: TypeNode): TypeNode | null {
   return nullable.kind === Kind.LIST_TYPE ? nullable.type : null;
 }
 
-/** The named type of the items where the type is a list, else undefined. */
-export function listItemName(type: TypeNode): string | undefined {
-  return itemOf(type) === null ? undefined : namedType(type).name.value;
-}
-
 /** The named type inside all lists and non-nulls of a type. */
 export function namedType(type: TypeNode): NamedTypeNode {
   return type.kind === Kind.NAMED_TYPE ? type : namedType(type.type);

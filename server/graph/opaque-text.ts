@@ -2,6 +2,7 @@ import { GraphError } from './errors.ts';
 import type { EntityId, EntityType } from './identifiers.ts';
 import type { ListPosition } from './entity.ts';
 import { timeMsMax, timeMsMin } from './limits.ts';
+import type { IndexPosition } from './query/indexed-query.ts';
 
 /** Encodes a text of one-byte characters (Latin-1) as base64url without padding. */
 export function encodeText(text: string): string {
@@ -100,10 +101,7 @@ export function comparePositions(left: ListPosition, right: ListPosition): numbe
 const indexCursorCharactersMax = 4_000;
 
 /** A position in a sorted list, as clients see it. It stays valid after its entity has changed or is gone. */
-export interface IndexCursor {
-  /** The value by which the list is sorted, or all of them if there are several; null: it is sorted by id alone. */
-  readonly value: string | readonly string[] | null;
-  readonly id: EntityId;
+export interface IndexCursor extends IndexPosition {
   /** The key of the order, if it may change (`sortForm`), or all of them. The value is then only meaningful in this order. */
   readonly order?: string | undefined;
 }

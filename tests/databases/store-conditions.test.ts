@@ -17,8 +17,7 @@ import { entityTimes, indexedProperties, sortForm, valueForm } from '#server/gra
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { indexedValue, Scan, type ScannedGraph } from '#server/graph/query/scan.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import { foundAnswer } from '#server/graph/query/found-answer.ts';
-import { indexedAnswer } from '#server/graph/query/indexed-answer.ts';
+import { foundAnswer, indexedAnswer } from '#server/graph/testing/scanned-answers.ts';
 import { searchedTypes, type FindQuery } from '#server/graph/query/word-search.ts';
 import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
 import { MemoryEngine } from '#server/store/sqlite/sqlite-engine.ts';

@@ -12,7 +12,7 @@ import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { idsPerEntryMax, type EntityId, type EntityType } from '#server/graph/identifiers.ts';
 import { jsonEqual } from '#server/graph/json.ts';
-import { keyChangeEntitiesMax, putKeys, removeKeys } from '#server/graph/evaluation/unique-keys.ts';
+import { keyChangeEntitiesMax, putKeys, removeKeys } from '#server/graph/evaluation/key-change.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import {
   recordDefaults,

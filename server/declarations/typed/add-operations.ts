@@ -3,11 +3,11 @@ import { GraphQLError, Kind, parse, type DefinitionNode, type ObjectTypeDefiniti
 import { directiveOf, directiveText, locatedAt } from '../type-nodes.ts';
 import { aggregateOf, aggregateText } from './aggregates.ts';
 import { associationInputText } from './association-properties.ts';
-import { entityTypes, operationsOf, type EntityOperations } from './entity-operations.ts';
+import { entityTypes, operationsOf, uniqueProperties, type EntityOperations } from './entity-operations.ts';
 import { filterTexts } from './filters.ts';
 import { createFieldText, inputFields, updateFieldText } from './input-fields.ts';
 import { matchingOf, matchingText } from './matching.ts';
-import type { KnownDefinitions } from './known-definitions.ts';
+import type { KnownDefinitions, Extended } from './known-definitions.ts';
 import { searchFieldText } from './search-field.ts';
 
 const keyText = `
@@ -133,15 +133,6 @@ function laterText(entity: ObjectTypeDefinitionNode, operations: EntityOperation
     }
     ${upserts}`;
 }
-
-/** The properties by which an entity is found, its key first. */
-function uniqueProperties(entity: ObjectTypeDefinitionNode): readonly string[] {
-  const key = directiveText(directiveOf(entity, 'entity'), 'key');
-  const marked = (entity.fields ?? []).filter((field) => directiveOf(field, 'unique') !== undefined);
-  return [...new Set([...(key === null ? [] : [key]), ...marked.map(({ name }) => name.value)])];
-}
-
-type Extended = Parameters<KnownDefinitions['extend']>[0];
 
 /** Errors in what is generated point to the entity type. */
 function parsed(entity: ObjectTypeDefinitionNode, text: string): readonly Extended[] {

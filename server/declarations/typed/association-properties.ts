@@ -3,7 +3,7 @@
  * them, whichever of them names the type.
  */
 import { Kind, parse, print, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, listItemName, namedType, nullableType } from '../type-nodes.ts';
+import { directiveOf, directiveText, namedType, nullableType, itemOf } from '../type-nodes.ts';
 import { connectionNameOf, edgeNameOf, inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 import { declaringInterface } from './own-interfaces.ts';
@@ -49,9 +49,9 @@ export function listTypesOf(
   field: FieldDefinitionNode,
   known: KnownDefinitions,
 ): ListTypes | null {
-  const target = listItemName(field.type);
+  const target = namedType(field.type).name.value;
   const directive = directiveOf(field, 'association');
-  if (directive === undefined || target === undefined) return null;
+  if (directive === undefined || itemOf(field.type) === null) return null;
   const properties = associationProperties(known).get(directiveText(directive, 'type') ?? '') ?? null;
   if (properties === null) return plainListTypes(target, known);
   const { name } = declaringInterface(entity, field, known.all) ?? entity;
@@ -80,7 +80,7 @@ export function propertiesOfSingle(
 ): readonly FieldDefinitionNode[] {
   const association = directiveText(directiveOf(field, 'association'), 'type');
   const properties = associationProperties(known).get(association ?? '');
-  if (association === null || properties === undefined || listItemName(field.type) !== undefined) return [];
+  if (association === null || properties === undefined || itemOf(field.type) !== null) return [];
   // The server reports an object type that is missing.
   if (known.object(properties) === undefined) return [];
   let name = `${field.name.value}Properties`;

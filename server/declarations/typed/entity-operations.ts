@@ -49,7 +49,7 @@ export function operationsOf(entity: ObjectTypeDefinitionNode, known: KnownDefin
     /** The fields of Mutation. */
     create,
     /** Creates an entity, or changes the one that has its key. Null: the type has no unique property. */
-    upsert: isFound(entity) ? mutation('upsert') : null,
+    upsert: uniqueProperties(entity).length > 0 ? mutation('upsert') : null,
     update,
     delete: mutation('delete', (result) => result === 'DeletePayload'),
     /** The types that these fields use. */
@@ -62,10 +62,11 @@ export function operationsOf(entity: ObjectTypeDefinitionNode, known: KnownDefin
   };
 }
 
-/** Whether the entities have a unique property. */
-function isFound(entity: ObjectTypeDefinitionNode): boolean {
-  const hasKey = directiveText(directiveOf(entity, 'entity'), 'key') !== null;
-  return hasKey || (entity.fields ?? []).some((field) => directiveOf(field, 'unique') !== undefined);
+/** The properties by which an entity is found, its key first. */
+export function uniqueProperties(entity: ObjectTypeDefinitionNode): readonly string[] {
+  const key = directiveText(directiveOf(entity, 'entity'), 'key');
+  const marked = (entity.fields ?? []).filter((field) => directiveOf(field, 'unique') !== undefined);
+  return [...new Set([...(key === null ? [] : [key]), ...marked.map(({ name }) => name.value)])];
 }
 
 /** The connection type of lists of an entity type. */

@@ -3,7 +3,7 @@
  * and found by their associations. `server/gateway/resolvers/filterable.ts` reads what clients send.
  */
 import { Kind, parse, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, listItemName, namedType, itemOf } from '../type-nodes.ts';
+import { directiveOf, namedType, itemOf } from '../type-nodes.ts';
 import { inputText, listTypesOf, type ListTypes } from './association-properties.ts';
 import { inputFor, isAbsentOr, nameFor } from './entity-operations.ts';
 import { operatorName, operators } from '#schema/logical-operators.ts';
@@ -143,7 +143,7 @@ function isIn(fields: readonly FieldDefinitionNode[], name: string): boolean {
 function associationsOf(entity: ObjectTypeDefinitionNode, known: KnownDefinitions) {
   return (entity.fields ?? []).flatMap((node) => {
     const name = node.name.value;
-    const target = known.object(listItemName(node.type) ?? namedType(node.type).name.value);
+    const target = known.object(namedType(node.type).name.value);
     if (directiveOf(node, 'association') === undefined || target === undefined) return [];
     if (directiveOf(target, 'entity') === undefined) return [];
     const { filter } = inputsOf(target, known);
@@ -180,11 +180,9 @@ export function indexedFields({ fields = [] }: ObjectTypeDefinitionNode, known: 
 
 /** Other uses of the directive are errors, which the server reports. */
 function isFilterable(field: FieldDefinitionNode, known: KnownDefinitions): boolean {
-  const { type } = field;
-  const isList = itemOf(type) !== null;
-  const name = namedType(type).name.value;
+  const name = namedType(field.type).name.value;
   const hasFilter = known.isEnum(name) || known.input(`${name}Filter`) !== undefined;
-  return directiveOf(field, 'index') !== undefined && !isList && hasFilter;
+  return directiveOf(field, 'index') !== undefined && itemOf(field.type) === null && hasFilter;
 }
 
 /** The input with the conditions on a value of a scalar or an enum. */

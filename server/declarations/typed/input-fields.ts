@@ -1,6 +1,6 @@
 /** The inputs of typed mutations: a field for each property and each association that the entity type declares. */
 import { Kind, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, listItemName, namedType } from '../type-nodes.ts';
+import { directiveOf, directiveText, namedType, itemOf } from '../type-nodes.ts';
 import { associationInputs, associationProperties, inputText, propertyText } from './association-properties.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
@@ -44,7 +44,7 @@ export function declaredFields(entity: ObjectTypeDefinitionNode, known: KnownDef
     const directive = directiveOf(node, 'association');
     if (directive !== undefined) {
       const association = directiveText(directive, 'type');
-      const isList = listItemName(node.type) !== undefined || (node.arguments ?? []).length > 0;
+      const isList = itemOf(node.type) !== null || (node.arguments ?? []).length > 0;
       if (association === null) return [];
       const properties = associationProperties(known).get(association) ?? null;
       return [{ kind: 'association', name, association, isList, properties, node }];

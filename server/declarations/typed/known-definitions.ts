@@ -9,7 +9,7 @@ import {
   type ObjectTypeDefinitionNode,
 } from 'graphql';
 
-type Extended = ObjectTypeDefinitionNode | InputObjectTypeDefinitionNode | EnumTypeDefinitionNode;
+export type Extended = ObjectTypeDefinitionNode | InputObjectTypeDefinitionNode | EnumTypeDefinitionNode;
 
 /** The definitions of a schema by name, while fields and types are added to them. */
 export class KnownDefinitions {

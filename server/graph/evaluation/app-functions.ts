@@ -8,7 +8,7 @@ import type { Entity } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
-import type { Command, Operation, PropertyChanges } from './command.ts';
+import type { Command, Operation, PropertyChanges, OperationOf } from './command.ts';
 import { GraphDraft } from './graph-draft.ts';
 import { largeDeletion, type EvaluationContext } from './evaluation-context.ts';
 import { Refusal } from './refusal.ts';
@@ -98,7 +98,7 @@ export class CalledFunctions {
     };
   }
 
-  call(operation: Extract<Operation, { kind: 'call' }>): readonly OperationResult[] {
+  call(operation: OperationOf<'call'>): readonly OperationResult[] {
     const ids = this.#options.functions.call(operation, this.#functionContext);
     if (ids.length === 0) return [{ id: null, changed: true, type: null }];
     return ids.map((id) => ({ id, changed: true, type: this.#functionContext.draft.entity(id)?.type ?? null }));

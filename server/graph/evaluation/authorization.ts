@@ -11,7 +11,7 @@ import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { associationName, entityTypeName, propertyName } from '../schema-names.ts';
 import { subjectEntity, isReached } from './access-paths.ts';
-import type { Command, EntityReference, Operation } from './command.ts';
+import type { Command, EntityReference, Operation, OperationOf } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import { nameOf, Refusal } from './refusal.ts';
 import type { GraphOverlay } from './graph-overlay.ts';
@@ -118,14 +118,14 @@ export class CommandAuthorization {
   }
 
   /** Associations may have a time in the future, such as the date of an event, unless a module refuses that. */
-  #authorizeTime({ time, type }: Extract<Operation, { kind: 'add-association' }>): void {
+  #authorizeTime({ time, type }: OperationOf<'add-association'>): void {
     if (time === null || time <= this.#draft.now + clockErrorMsMax) return;
     const declaration = declaredAssociation(this.#draft.declarations, type);
     if (this.#draft.declarations.modules?.some((module) => module.refusesFutureTime?.(declaration)))
       this.#refuse(`give this ${associationName(declaration)} a time in the future`);
   }
 
-  #authorizeSetting({ from, type, to }: Extract<Operation, { kind: 'set-association' }>): void {
+  #authorizeSetting({ from, type, to }: OperationOf<'set-association'>): void {
     this.#see(from);
     const others = this.#othersThan(to, from, type);
     for (const other of others) this.#authorizeEdge({ from, type, to: other, act: 'remove', isImplied: true });
@@ -166,7 +166,7 @@ export class CommandAuthorization {
   }
 
   /** Who may not read a property may not change it either: whether the entity changes would tell its value. */
-  #changeProperties({ id, properties }: Extract<Operation, { kind: 'update-entity' }>): void {
+  #changeProperties({ id, properties }: OperationOf<'update-entity'>): void {
     const entity = this.#see(id);
     if (entity === null || this.#subject === null) return;
     for (const [name, paths] of this.#rules.properties.get(entity.type) ?? []) {

@@ -124,12 +124,8 @@ function boundOf(
 }
 
 /** The keys of the lengths of all of its lists. */
-export function countKeys({ declarations }: GraphDraft, { id, type }: Entity): readonly CacheKey[] {
-  return associationsFrom(declarations, type).map((association: AssociationDeclaration) => ({
-    kind: 'count',
-    from: id,
-    type: association.type,
-  }));
+export function countKeys({ declarations }: GraphDraft, entity: Entity): readonly CacheKey[] {
+  return associationsFrom(declarations, entity.type).map(({ type }) => ({ kind: 'count', from: entity.id, type }));
 }
 
 /** The number of edges of all declared types together. An edge without an inverse counts only where it starts. */

@@ -24,7 +24,7 @@ export function createEntity(
   const given = withDefaults(operation.properties, declaration);
   const properties = mergeProperties({}, withStoredKeys(declaration, given));
   if (given !== operation.properties) checkPropertiesSize(properties, 'properties');
-  refuseTakenKeys(draft, { declaration, id: null, before: {}, after: properties });
+  refuseTakenKeys(draft, { declaration, id: null, before: null, after: properties });
   const id = context.nextId();
   const entity: Entity = {
     id,
@@ -52,8 +52,9 @@ export function updateEntity(operation: OperationOf<'update-entity'>, context: E
   if (jsonEqual(properties, entity.properties)) return { id: null, changed: false, type: null };
   checkPropertiesSize(withoutAccumulators(properties), 'properties');
 
-  refuseTakenKeys(draft, { declaration, id: entity.id, before: entity.properties, after: properties });
-  changeKeys(draft, { declaration, id: entity.id, before: entity.properties, after: properties });
+  const keys = { declaration, id: entity.id, before: entity.properties, after: properties };
+  refuseTakenKeys(draft, keys);
+  changeKeys(draft, keys);
   draft.putEntity({ ...entity, properties, updatedAt: draft.now, version: draft.index }, { created: false });
   return { id: null, changed: true, type: null };
 }

@@ -78,18 +78,18 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const { rules } = declarations;
   // Without an actor, no rules bind the command. A function decides for itself what the client may do.
   const isBound = rules !== undefined && command.actor !== undefined && !isCall(command);
-  const judge = isBound ? new CommandAuthorization(draft, rules, command) : null;
-  const hidden = judge?.hidden ?? nothing;
+  const authorization = isBound ? new CommandAuthorization(draft, rules, command) : null;
+  const hidden = authorization?.hidden ?? nothing;
   const context: EvaluationContext = { draft, results, key: options.key, nextId: options.nextId, alone, hidden };
   const app = functions === null ? null : new CalledFunctions({ functions, evaluateOperation, context, view, command });
   /** The position of the operation that is being evaluated. */
-  let place: number | null = null;
+  let position: number | null = null;
   try {
-    judge?.authorizeBefore();
+    authorization?.authorizeBefore();
     for (const { reference, refusal } of present.values())
       if (typeof reference === 'number' && hidden.has(reference)) throw refusal;
     for (const operation of command.operations) {
-      place = results.length;
+      position = results.length;
       if (operation.kind === 'call') results.push(...(app ?? noFunctions(operation)).call(operation));
       else {
         const result = evaluateOperation(operation, context);
@@ -101,9 +101,9 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
       }
       draft.refuseTooMany();
     }
-    place = null;
+    position = null;
     refuseIncomplete(draft, command, results);
-    judge?.authorizeAfter(results);
+    authorization?.authorizeAfter(results);
     followComputed(draft, view);
     // Only operators import. Others could get around a function by claiming that they do.
     if (command.actor !== undefined) app?.runTriggers(nothing);
@@ -113,8 +113,8 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   } catch (error) {
     // Some checks depend on the type of an entity. If only the graph knows that type, they refuse here, with a GraphError.
     if (error instanceof FunctionFailed || (!(error instanceof Refusal) && !(error instanceof GraphError))) throw error;
-    const isJudged = judge !== null && error instanceof Refusal;
-    const message = prefixed(place, isJudged ? error.messageForSubjects : error.message, command);
+    const isForSubject = authorization !== null && error instanceof Refusal;
+    const message = prefixed(position, isForSubject ? error.messageForSubjects : error.message, command);
     return { outcome: { kind: 'refused', code: error.code, message }, effects: [] };
   }
   for (const [at, { reference, type }] of present) {
@@ -125,8 +125,8 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
 }
 
 /** Names the operation in the same way as `validateCommand`, so that the sender of a batch finds it. */
-function prefixed(place: number | null, message: string, { operations }: Command): string {
-  return place === null || operations.length === 1 ? message : inOperation(place, message);
+function prefixed(position: number | null, message: string, { operations }: Command): string {
+  return position === null || operations.length === 1 ? message : inOperation(position, message);
 }
 
 function noFunctions({ name }: OperationOf<'call'>): never {
@@ -176,13 +176,13 @@ function evaluateOperation(operation: Operation, context: EvaluationContext): Op
 }
 
 /**
- * Refuses a command that creates an entity without an association that its type requires, or takes that association away. Judged at the end:
+ * Refuses a command that creates an entity without an association that its type requires, or takes that association away. Checked at the end:
  * the operations in between may leave it out.
  */
 function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly OperationResult[]): void {
   const { declarations } = draft;
   if (!requiresAny(declarations)) return;
-  // For mixed nodes: up to version 0.2.1, a gateway passes on that a person claims to import.
+  // For mixed nodes of 0.2.1: their gateway passes on that a person claims to import.
   const isOfPerson = command.actor !== undefined && Boolean(declarations.rules?.subject);
   const incomplete = isOfPerson ? new Set<EntityId>() : incompleteOf(command, results);
   const entityName = (type: string): string => entityTypeName(declarations, type);
@@ -194,8 +194,8 @@ function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly
       );
       if (missing !== undefined) {
         const needed = `${associationName(missing)} is required: a ${entityName(entity.type)} needs a ${entityName(missing.toType)}`;
-        const place = results.findIndex(({ id }) => id === entity.id);
-        throw new Refusal('BAD_INPUT', prefixed(place < 0 ? null : place, needed, command));
+        const position = results.findIndex(({ id }) => id === entity.id);
+        throw new Refusal('BAD_INPUT', prefixed(position < 0 ? null : position, needed, command));
       }
     }
     if (effect.kind !== 'association-removed') continue;
@@ -214,8 +214,8 @@ function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly
 
 /** Imported entities, which later commands complete. */
 function incompleteOf({ operations }: Command, results: readonly OperationResult[]): ReadonlySet<EntityId> {
-  const ids = operations.map((operation, place) =>
-    operation.kind === 'create-entity' && operation.isIncomplete === true ? results[place]?.id : null,
+  const ids = operations.map((operation, position) =>
+    operation.kind === 'create-entity' && operation.isIncomplete === true ? results[position]?.id : null,
   );
   return new Set(ids.filter((id) => typeof id === 'number'));
 }

@@ -3,7 +3,7 @@ import { associationsFrom, inverseTypes, keySpaces, type Declarations, type KeyS
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import { spellingsOf } from '../key-text.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
-import type { Command, EntityReference, Operation, PropertyChanges } from './command.ts';
+import type { Command, EntityReference, Operation, PropertyChanges, OperationOf } from './command.ts';
 import { isKnown, type GraphView } from './graph-view.ts';
 
 /**
@@ -55,7 +55,7 @@ class KeyCollector {
     }
   }
 
-  #addSetting({ from, type, to }: Extract<Operation, { kind: 'set-association' }>): void {
+  #addSetting({ from, type, to }: OperationOf<'set-association'>): void {
     this.addEntity(from);
     if (to !== null) this.#addEdge({ from, to }, type);
     if (typeof from !== 'number') return;
@@ -63,7 +63,7 @@ class KeyCollector {
     this.#addEdgesOf(from, [type]);
   }
 
-  #addUpdate(operation: Extract<Operation, { kind: 'update-entity' }>): void {
+  #addUpdate(operation: OperationOf<'update-entity'>): void {
     this.addEntity(operation.id);
     const type = operation.expectedType ?? this.#typeOf(operation.id);
     if (type !== null) this.#addUnique(type, operation.properties);
@@ -71,7 +71,7 @@ class KeyCollector {
     if (entity && this.#changesKey(entity.type, operation.properties)) this.#addUnique(entity.type, entity.properties);
   }
 
-  #addDeletion(operation: Extract<Operation, { kind: 'delete-entity' }>): void {
+  #addDeletion(operation: OperationOf<'delete-entity'>): void {
     const { id } = operation;
     if (typeof id !== 'number') return;
     this.addEntity(id);

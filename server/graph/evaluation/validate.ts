@@ -5,7 +5,7 @@ import type { AssociationType, EntityType } from '../identifiers.ts';
 import { operationsMax, timeMsMax, timeMsMin } from '../limits.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { checkPlainObject } from '../json.ts';
-import { isCreation, type Command, type EntityReference, type Operation } from './command.ts';
+import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
 import { moduleOperation } from './graph-module.ts';
 import { checkEntityProperties, checkProperties, checkAssociationProperties } from './validate-properties.ts';
 import { fieldOfOperation, operationName } from './operation-prefix.ts';
@@ -14,19 +14,19 @@ import { fieldOfOperation, operationName } from './operation-prefix.ts';
 interface Check {
   readonly declarations: Declarations;
   readonly operations: readonly Operation[];
-  /** The position of the operation that is being checked. */
-  readonly place: number;
+  /** Of the operation, in `operations`. */
+  readonly position: number;
 }
 
 /**
  * The last command that was valid, until it is asked about again. The node that is asked checks each command, and the leader does so once
- * more. If that is the same node, it does both in one turn.
+ * more. If that is the same node, it does both in one tick.
  */
 let valid: { readonly command: Command; readonly declarations: Declarations } | null = null;
 
 /**
  * Refuses everything that is wrong regardless of what the graph holds, before anything is logged. Throws GraphError BAD_INPUT or TOO_LARGE;
- * the message names the place. Commands that arrive over a link are checked too, so the fields of `command` may hold anything.
+ * the message names the operation and the field. Commands that arrive over a link are checked too, so the fields of `command` may hold anything.
  */
 export function validateCommand(command: Command, declarations: Declarations): void {
   const isKnown = valid?.command === command && valid.declarations === declarations;
@@ -42,15 +42,16 @@ export function validateCommand(command: Command, declarations: Declarations): v
       `${operations.length} operations, at most ${operationsMax} are allowed in one command`,
     );
   }
-  for (let place = 0; place < operations.length; place++) checkOperation({ declarations, operations, place });
-  // The node that was asked has rules, and this one could not judge by them.
+  for (let position = 0; position < operations.length; position++)
+    checkOperation({ declarations, operations, position });
+  // The node that was asked has rules, and this one cannot apply them.
   if (command.actor !== undefined && declarations.rules === undefined)
     throw new GraphError('SCHEMA_DIFFERS', 'the schema of the leader has no rules yet by which this could be judged');
   valid = { command, declarations };
 }
 
 function checkOperation(check: Check): void {
-  const operation = check.operations[check.place];
+  const operation = check.operations[check.position];
   if (operation === undefined || operation === null) throw badInput(check, 'is missing');
   switch (operation.kind) {
     case 'create-entity':
@@ -91,28 +92,28 @@ function refuseAfterMovedKeys(check: Check, declaration: EntityDeclaration): voi
     if (operation.expectedType !== null && operation.expectedType !== type) return false;
     return operation.kind === 'delete-entity' || names.some((name) => Object.hasOwn(operation.properties, name));
   };
-  const place = check.operations.slice(0, check.place).findIndex(moves);
-  if (place < 0) return;
+  const position = check.operations.slice(0, check.position).findIndex(moves);
+  if (position < 0) return;
   const name = entityName(check, type);
   throw badInput(
     check,
-    `creates or changes a ${name}: put it before operation ${place}, which takes a ${name} its key`,
+    `creates or changes a ${name}: put it before operation ${position}, which takes a ${name} its key`,
   );
 }
 
-function checkCall(check: Check, { name, input }: Extract<Operation, { kind: 'call' }>): void {
+function checkCall(check: Check, { name, input }: OperationOf<'call'>): void {
   if (typeof name !== 'string' || check.operations.length > 1) throw badInput(check, 'must be a function alone');
   checkProperties(input, path(check, 'input'));
 }
 
-function checkOfModule(check: Check, { name, input }: Extract<Operation, { kind: 'module' }>): void {
+function checkOfModule(check: Check, { name, input }: OperationOf<'module'>): void {
   const operation = moduleOperation(check.declarations, name);
   if (operation === undefined || check.operations.length > 1) throw badInput(check, 'is of no known kind');
   checkPlainObject(input, 'input');
   operation.check(input, check.declarations);
 }
 
-function checkUpdate(check: Check, operation: Extract<Operation, { kind: 'update-entity' }>): void {
+function checkUpdate(check: Check, operation: OperationOf<'update-entity'>): void {
   checkVersion(check, operation.ifVersion);
   const type = targetType(check, operation);
   const { properties } = operation;
@@ -122,7 +123,7 @@ function checkUpdate(check: Check, operation: Extract<Operation, { kind: 'update
   checkEntityProperties({ properties, declaration, create: false, path: path(check, 'properties') });
 }
 
-function checkAddition(check: Check, operation: Extract<Operation, { kind: 'add-association' }>): void {
+function checkAddition(check: Check, operation: OperationOf<'add-association'>): void {
   const declaration = declaredAssociation(check, operation.type);
   checkEnds(check, operation, declaration);
   checkTime(check, operation.time);
@@ -131,7 +132,7 @@ function checkAddition(check: Check, operation: Extract<Operation, { kind: 'add-
   checkAssociationProperties(declaration, { properties, create: false, path: path(check, 'properties') });
 }
 
-function checkSetting(check: Check, operation: Extract<Operation, { kind: 'set-association' }>): void {
+function checkSetting(check: Check, operation: OperationOf<'set-association'>): void {
   const declaration = declaredAssociation(check, operation.type);
   if (declaration.required === true && operation.to === null)
     throw badInput(
@@ -146,7 +147,7 @@ function checkSetting(check: Check, operation: Extract<Operation, { kind: 'set-a
   checkEnds(check, { from: operation.from, to: operation.to }, declaration);
 }
 
-function checkTypeChange(check: Check, operation: Extract<Operation, { kind: 'change-association-type' }>): void {
+function checkTypeChange(check: Check, operation: OperationOf<'change-association-type'>): void {
   const before = declaredAssociation(check, operation.type);
   const after = declaredAssociation(check, operation.newType);
   if (before.fromType !== after.fromType || before.toType !== after.toType) {
@@ -184,7 +185,7 @@ function checkEnd(check: Check, reference: EntityReference, end: string, wanted:
   if (created !== null && !isOneOf(wanted, created))
     throw badInput(
       check,
-      `needs a ${entityName(check, wanted)} as ${end}, and #${place(reference)} is a ${entityName(check, created)}`,
+      `needs a ${entityName(check, wanted)} as ${end}, and #${createdBy(reference)} is a ${entityName(check, created)}`,
     );
 }
 
@@ -200,7 +201,7 @@ function targetType(
   if (created !== null && created !== expectedType)
     throw badInput(
       check,
-      `wants a ${entityName(check, expectedType)}, and #${place(operation.id)} is a ${entityName(check, created)}`,
+      `wants a ${entityName(check, expectedType)}, and #${createdBy(operation.id)} is a ${entityName(check, created)}`,
     );
   return expectedType;
 }
@@ -213,7 +214,7 @@ function referencedType(check: Check, reference: EntityReference, field: string)
   }
   const created: unknown = reference?.created;
   if (typeof created !== 'number' || !Number.isInteger(created)) throw badInput(check, `has no ${field}`);
-  const operation = created < check.place ? check.operations[created] : undefined;
+  const operation = created < check.position ? check.operations[created] : undefined;
   if (!isCreation(operation)) {
     throw badInput(check, `refers to #${created} as ${field}, and no operation before it creates an entity there`);
   }
@@ -259,14 +260,14 @@ function isSameReference(left: EntityReference, right: EntityReference): boolean
   return left.created === right.created;
 }
 
-function place(reference: EntityReference): string {
+function createdBy(reference: EntityReference): string {
   return typeof reference === 'number' ? '' : String(reference.created);
 }
 
 function path(check: Check, field: string): string {
-  return check.operations.length === 1 ? field : fieldOfOperation(check.place, field);
+  return check.operations.length === 1 ? field : fieldOfOperation(check.position, field);
 }
 
 function badInput(check: Check, text: string): GraphError {
-  return new GraphError('BAD_INPUT', `${operationName(check.operations.length === 1 ? null : check.place)} ${text}`);
+  return new GraphError('BAD_INPUT', `${operationName(check.operations.length === 1 ? null : check.position)} ${text}`);
 }

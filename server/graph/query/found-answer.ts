@@ -3,17 +3,13 @@ import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
 import { compareValues } from './scan.ts';
 import { valueIn } from '../schema-names.ts';
-import { atOnce, sortInSteps, type Steps } from './steps.ts';
+import { sortInSteps, type Steps } from './steps.ts';
 import { findStages } from './word-search.ts';
 import type { FindCountQuery, FindPosition, FindQuery, SearchedType } from './word-search.ts';
 import { indexParts, indexWords, partBeginning, queryWords, type QueryWord, type WordOptions } from './search-words.ts';
 import { nearWords } from './near-words.ts';
 
 /** The answer that a database gives to a search, found by checking every entity: for few entities, and to test databases. */
-export function foundAnswer(...asked: Parameters<typeof foundSteps>): StoreResult {
-  return atOnce(foundSteps(...asked));
-}
-
 export function* foundSteps(
   entities: Iterable<Entity>,
   query: FindQuery | FindCountQuery,

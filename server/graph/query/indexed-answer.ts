@@ -1,13 +1,11 @@
 import type { StoreResult } from '../cache-key.ts';
-import { isOneOf, type Declarations } from '../declarations.ts';
+import { isOneOf } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
 import { ordersOf, touchedBy, type AnyIndexedQuery, type IndexedList } from './indexed-query.ts';
-import { indexedProperties } from './property-indexes.ts';
+import { indexedProperties, type IndexDeclarations } from './property-indexes.ts';
 import { compareLists, groupsOf, indexedValue, noOthers, Scan, type Scanned, type ScannedGraph } from './scan.ts';
-import { atOnce, sortInSteps, type Steps } from './steps.ts';
-
-type Declared = Pick<Declarations, 'entities'> & Partial<Pick<Declarations, 'associations'>>;
+import { sortInSteps, type Steps } from './steps.ts';
 
 interface Surroundings {
   readonly associationTo?: (list: IndexedList, id: EntityId) => Association | null;
@@ -18,14 +16,10 @@ interface Surroundings {
  * The answer that a database gives to a query by an index, found by checking every entity: for few entities, and to test databases. It has the
  * indexes that `declarations` asks for.
  */
-export function indexedAnswer(...asked: Parameters<typeof indexedSteps>): StoreResult {
-  return atOnce(indexedSteps(...asked));
-}
-
 export function* indexedSteps(
   entities: Iterable<Entity>,
   query: AnyIndexedQuery,
-  declarations: Declared,
+  declarations: IndexDeclarations,
   { associationTo = () => null, graph = noOthers }: Surroundings = {},
 ): Steps<StoreResult> {
   const { type, where, within } = query;

@@ -62,9 +62,9 @@ export function valueOfEntity(
   return property === entityTimes.updatedAt ? entity.updatedAt : valueIn(property, entity.properties);
 }
 
-export function indexedProperties(
-  declarations: Pick<Declarations, 'entities'> & Partial<Pick<Declarations, 'associations'>>,
-): readonly IndexedProperty[] {
+export type IndexDeclarations = Pick<Declarations, 'entities'> & Partial<Pick<Declarations, 'associations'>>;
+
+export function indexedProperties(declarations: IndexDeclarations): readonly IndexedProperty[] {
   const formsIn = (properties: Iterable<PropertyDeclaration>) =>
     [...properties]
       .filter(({ isIndexed = false }) => isIndexed)

@@ -4,7 +4,7 @@
  */
 import type { ListPrefix } from '../cache-key.ts';
 import { oncePer } from '../once-per.ts';
-import type { Declarations, PropertyDeclaration } from '../declarations.ts';
+import type { PropertyDeclaration } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import { assert, GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
@@ -16,7 +16,8 @@ import type {
   GroupsQuery,
   IndexCondition,
 } from './indexed-query.ts';
-import { absentValue, indexedProperties, numberOf, valueOfEntity, type IndexForm } from './property-indexes.ts';
+import { absentValue, indexedProperties, numberOf, valueOfEntity } from './property-indexes.ts';
+import type { IndexForm, IndexDeclarations } from './property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 import { sortInSteps, type Steps } from './steps.ts';
 
@@ -41,7 +42,7 @@ export const associatedMax = 10_000;
 type Indexed = { readonly property: PropertyDeclaration; readonly form: IndexForm };
 
 const indexesByKey = oncePer(
-  (declarations: Pick<Declarations, 'entities'> & Partial<Pick<Declarations, 'associations'>>) =>
+  (declarations: IndexDeclarations) =>
     new Map<string, Indexed>(
       indexedProperties(declarations).map(({ type, from, property, form }) => [
         keyOf(type, form.key, from !== undefined),
@@ -56,7 +57,7 @@ function keyOf(type: string, property: string, isOfAssociation: boolean): string
 
 /** The value of an entity, or of its association, in an index; for `contains`, all of it. Undefined: the schema declares no such index. */
 export function indexedValue(
-  declarations: Parameters<typeof indexesByKey>[0],
+  declarations: IndexDeclarations,
   { entity, edge }: Scanned,
   {
     property,
@@ -107,10 +108,10 @@ export function isAboutOthers(where: Conditions): boolean {
 
 /** Decides whether entities meet conditions. */
 export class Scan {
-  readonly #declarations: Parameters<typeof indexesByKey>[0];
+  readonly #declarations: IndexDeclarations;
   readonly #graph: ScannedGraph;
 
-  constructor(declarations: Parameters<typeof indexesByKey>[0], graph: ScannedGraph) {
+  constructor(declarations: IndexDeclarations, graph: ScannedGraph) {
     this.#declarations = declarations;
     this.#graph = graph;
   }
@@ -144,7 +145,7 @@ export function tooManyAssociated(): GraphError {
 
 /** Whether an entity meets all conditions. `leadsTo`: decides those about other entities. Undefined: one of these is not known yet. */
 export function meets(
-  declarations: Parameters<typeof indexesByKey>[0],
+  declarations: IndexDeclarations,
   scanned: Scanned,
   where: Conditions,
   leadsTo: (from: EntityId, condition: AssociatedCondition) => boolean | undefined,
@@ -205,7 +206,7 @@ const highUnits = /[\ud800-\uffff]/;
 
 /** The groups of the entities, the largest ones first. */
 export function* groupsOf(
-  declarations: Parameters<typeof indexesByKey>[0],
+  declarations: IndexDeclarations,
   members: readonly Scanned[],
   { by, of, length }: Pick<GroupsQuery, 'by' | 'of' | 'length'>,
 ): Steps<readonly Group[]> {

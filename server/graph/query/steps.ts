@@ -1,13 +1,6 @@
 /** Long computations as generators, which yield between short steps. The caller decides whether to do them at once or in time slices. */
 export type Steps<Result> = Generator<void, Result, void>;
 
-export function atOnce<Result>(steps: Steps<Result>): Result {
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
-}
-
 /** So many items are sorted in one step. */
 const sortedAtOnce = 512;
 

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { indexedAnswer } from '#server/graph/query/indexed-answer.ts';
+import { indexedAnswer } from '#server/graph/testing/scanned-answers.ts';
 import { Violation } from '#tests/simulation/consensus/evidence.ts';
 import type { ClusterHearing, ClusterJudge, ReadTold } from './cluster-hearing.ts';
 import { contradiction, isShort } from './same-value.ts';

@@ -4,7 +4,7 @@ import { PartialView } from '../testing/partial-view.ts';
 import { ReplayedGraph } from '../testing/replayed-graph.ts';
 import { socialDeclarations } from '../testing/social-declarations.ts';
 import { KeysMissing } from './graph-view.ts';
-import { putKeys, removeKeys, type KeyStep } from './unique-keys.ts';
+import { putKeys, removeKeys, type KeyStep } from './key-change.ts';
 
 /** Photos as 0.1.0 wrote them, which stored no keys for them. Their ids are 1, 2 … */
 function photos(urls: readonly (string | null)[]): { readonly graph: ReplayedGraph; readonly step: KeyStep } {
