@@ -2,17 +2,22 @@ import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { existsSync } from 'node:fs';
 import { hash, randomBytes, randomUUID } from 'node:crypto';
-import { hasBuiltInUsers, peopleSignIn, switchFlagsIn, noPeopleMessage } from '#server/config/module-settings.ts';
+import {
+  hasBuiltInUsers,
+  peopleSignIn,
+  switchFlagsIn,
+  noPeopleMessage,
+  type SwitchName,
+} from '#server/config/module-settings.ts';
 import { lockFolder, lockNodeFolders, hasUnfinishedRemoval, inFolder } from '#server/node/folder-lock.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { type Config } from '#server/config/config.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { isUnused, removeData } from '#server/node/remove-data.ts';
 import { planAdded, withoutRemoved } from './added-nodes.ts';
-import { outlineCluster, planCluster, refuseTakenPorts } from './cluster-plan.ts';
+import { outlineCluster, planCluster, refuseTakenPorts, type UpOptions } from './cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { nodeFlags, type NodeProcessOptions } from './node-process.ts';
-import type { UpCommand, Say } from './up.ts';
 
 const build = join(programFolder, 'server', 'build', 'build.ts');
 
@@ -26,8 +31,14 @@ export function updateClient(): void {
   if (status !== 0) throw new UsageError('The web client could not be built. Nothing was started.');
 }
 
+/** The schema and the switches are as the command line has them; empty: not given. */
+export interface PrepareOptions extends Omit<UpOptions, 'ownSchema'>, Readonly<Record<'schema' | SwitchName, string>> {
+  /** Remove the data of an earlier run. */
+  readonly fresh: boolean;
+}
+
 /** Locks the data folder, and removes old data if wanted. Whatever can refuse a start is checked before anything is changed. */
-export async function prepareFolder(options: UpCommand, say: Say) {
+export async function prepareFolder(options: PrepareOptions, say: (line: string) => void) {
   const dataFolder = resolve(options.dataFolder);
   const { fresh } = options;
   const outline = outlineCluster(options, { secret: randomUUID(), env: {} });
@@ -60,7 +71,7 @@ export async function prepareFolder(options: UpCommand, say: Say) {
 }
 
 /** Checks the configuration of the first node. The others differ only in names and ports. */
-async function checkNodes([first]: readonly NodeProcessOptions[], options: UpCommand): Promise<Config> {
+async function checkNodes([first]: readonly NodeProcessOptions[], options: PrepareOptions): Promise<Config> {
   if (first === undefined) throw new UsageError('A cluster has at least one node.');
   const given = {
     database: options.databaseUrl ?? '',

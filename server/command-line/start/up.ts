@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
-import { hasBuiltInUsers, type SwitchName } from '#server/config/module-settings.ts';
+import { hasBuiltInUsers } from '#server/config/module-settings.ts';
 import { limitSettings } from '#server/config/number-settings.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
@@ -9,30 +9,26 @@ import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/st
 import { ownProgram } from '#server/config/program-folder.ts';
 import { gatewayThreadsFor } from '#server/config/memory.ts';
 import { describeNotPlanned, followAdded, noteRemoved, planStart } from './added-nodes.ts';
-import type { UpOptions } from './cluster-plan.ts';
 import { followDegraded } from './follow-degraded.ts';
 import { SchemaFollower } from './follow-schema.ts';
-import { prepareFolder } from './prepare-folder.ts';
+import { prepareFolder, type PrepareOptions } from './prepare-folder.ts';
 import { Supervisor } from './supervisor.ts';
 
 const readyBoundMs = 60_000;
 const demoTimeoutMs = 30_000;
 
-/** The schema and the switches are as the command line has them; empty: not given. */
-export interface UpCommand extends Omit<UpOptions, 'ownSchema'>, Readonly<Record<'schema' | SwitchName, string>> {
+export interface UpCommand extends PrepareOptions {
   readonly bot: boolean;
   readonly botRate: number;
   readonly demo: boolean;
   readonly restart: boolean;
   /** Whether the nodes restart when the types of the app change. Undefined: as `isWatchUsual` says. */
   readonly watch?: boolean;
-  /** Remove the data of an earlier run. */
-  readonly fresh: boolean;
   /** Prints the addresses of the nodes as one line of JSON when all are ready. Messages for people go to stderr. */
   readonly json: boolean;
 }
 
-export type Say = (line: string) => void;
+type Say = (line: string) => void;
 
 /** Runs a whole cluster on this machine until Ctrl-C. */
 export async function up(command: UpCommand): Promise<void> {
