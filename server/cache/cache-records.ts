@@ -8,11 +8,11 @@ import { EdgeLists, PackedEntities, ValuePool } from './packed-values.ts';
 import { codeOf, kindOf, marks, recordBytes, recordKinds, RecordTable, typeNumberOf } from './record-table.ts';
 import { S3Fifo } from './s3-fifo.ts';
 
-/** A place in a pool, and its pointer. */
-const placeBytes = 8;
+/** A position in a pool, and its pointer. */
+const positionBytes = 8;
 /** An entry of a Map from number to number. */
 const presentBytes = 24;
-/** The place of an absent entity or an empty list, which have no value in a pool. */
+/** The position of an absent entity or an empty list, which have no value in a pool. */
 const nowhere = -1;
 
 interface CacheRecordsOptions {
@@ -29,7 +29,7 @@ interface CacheRecordsOptions {
  * dropped.
  */
 export class CacheRecords {
-  /** The names of types, including the spaces of unique keys. Records refer to them by their places here. */
+  /** The names of types, including the spaces of unique keys. Records refer to them by their positions here. */
   readonly #types: string[] = [];
   readonly #typeNumbers = new Map<string, number>();
   readonly #texts = new ValuePool<string>();
@@ -37,7 +37,7 @@ export class CacheRecords {
   readonly #lists = new EdgeLists();
   /** The single edges that exist, each as a list with one edge. Most edges that are asked for do not exist. */
   readonly #present = new Map<number, number>();
-  readonly table = new RecordTable((place) => this.#texts.get(place));
+  readonly table = new RecordTable((position) => this.#texts.get(position));
   readonly eviction: S3Fifo;
 
   readonly #onForgotten: (record: number) => void;
@@ -92,8 +92,8 @@ export class CacheRecords {
   }
 
   entityAt(record: number): Entity | null {
-    const place = this.#second(record);
-    return place === nowhere ? null : this.#entities.get(place);
+    const position = this.#second(record);
+    return position === nowhere ? null : this.#entities.get(position);
   }
 
   uniqueAt(record: number): EntityId | null {
@@ -152,12 +152,12 @@ export class CacheRecords {
     return record;
   }
 
-  /** Adds an edge to a cached list in its place, or moves it there if it is not new. See `EdgeLists.put`. */
+  /** Adds an edge to a cached list at its position, or moves it there if it is not new. See `EdgeLists.put`. */
   putEdge(record: number, association: Association, isNew: boolean): void {
     const before = this.bytesOf(record);
-    const place = this.#second(record);
-    const left = this.#lists.put(place, association, { complete: this.isComplete(record), isNew });
-    this.table.setSecond(record, left.place);
+    const position = this.#second(record);
+    const left = this.#lists.put(position, association, { complete: this.isComplete(record), isNew });
+    this.table.setSecond(record, left.position);
     if (!left.complete) this.mark(record, marks.yes, false);
     this.#resized(record, before);
     this.#dropIfUnknown(record);
@@ -228,9 +228,9 @@ export class CacheRecords {
     const second = this.#second(record);
     switch (kindOf(this.table.codeOf(record))) {
       case recordKinds.entity:
-        return recordBytes + (second === nowhere ? 0 : placeBytes + this.#entities.bytes(second));
+        return recordBytes + (second === nowhere ? 0 : positionBytes + this.#entities.bytes(second));
       case recordKinds.unique:
-        return recordBytes + placeBytes + textBytes(this.#texts.get(second));
+        return recordBytes + positionBytes + textBytes(this.#texts.get(second));
       case recordKinds.association: {
         const list = this.#present.get(record);
         return recordBytes + (list === undefined ? 0 : presentBytes + this.#lists.bytes(list));

@@ -29,7 +29,7 @@ const noEdges: ListPrefix = { edges: [], complete: true };
 
 /**
  * The part of the graph that a node caches, kept true by the log. Invariant: every cached value equals replay(log up to max(asOfIndex, P)) of
- * its key, where P is the applied index and the `asOfIndex` is the index at which a loaded value was true. Each entry that is applied updates the
+ * its key, where P is the applied index and `asOfIndex` the index at which a loaded value was true. Each entry that is applied updates the
  * cached values that it changes. So all values are true at P, except those that a fill brought from ahead of P; only these keep an `asOfIndex`.
  *
  * A look-up answers what is true at P: a value, null for known absence, undefined for a miss. A value from ahead is a miss until P reaches
@@ -135,7 +135,7 @@ export class GraphCache implements GraphView {
     this.#reachAsOfIndexes();
     for (const list of this.#grown) if (this.#records.recordOf(list) < 0) this.#recall(list);
     this.#grown = [];
-    this.#records.eviction.makeRoom();
+    this.#records.eviction.makeSpace();
     return scanned;
   }
 
@@ -164,7 +164,7 @@ export class GraphCache implements GraphView {
     const record = isNews ? this.#records.put(key, rolled) : found;
     if (record < 0) return false;
     if (isNews) this.#setLabel(record, asOfIndex);
-    this.#records.eviction.makeRoom();
+    this.#records.eviction.makeSpace();
     return true;
   }
 

@@ -1,42 +1,42 @@
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
 
-/** The dependencies that share a place of the table. The one that was touched longest ago makes way for a new one. */
+/** The dependencies that share a bucket of the table. The one that was touched longest ago makes way for a new one. */
 const ways = 4;
-/** For each place: four dependencies with their indexes, and the newest index that was forgotten. */
-const placeBytes = ways * (4 + 8) + 8;
+/** For each bucket: four dependencies with their indexes, and the newest index that was forgotten. */
+const bucketBytes = ways * (4 + 8) + 8;
 
 /**
  * For each dependency, the last entry that touched it. The table has a fixed size, whatever happens to the graph. It knows the dependencies that
- * were touched last exactly. Of all others it knows only an upper bound: they were not touched after the newest entry that their place has
+ * were touched last exactly. Of all others it knows only an upper bound: they were not touched after the newest entry that their bucket has
  * forgotten.
  */
 export class LastTouched {
   readonly #mask: number;
   readonly #dependencies: Int32Array;
-  /** 0: this part of the place is free. Indexes need more than 32 bits. */
+  /** 0: this part of the bucket is free. Indexes need more than 32 bits. */
   readonly #indexes: Float64Array;
   readonly #forgotten: Float64Array;
   /** Everything may have been touched up to this entry. */
   #allTo = 0 as LogIndex;
 
-  /** The number of places is a power of two. */
+  /** The number of buckets is a power of two. */
   constructor(bytesMax: number) {
-    const places = 2 ** Math.max(0, Math.floor(Math.log2(bytesMax / placeBytes)));
-    this.#mask = places - 1;
-    this.#dependencies = new Int32Array(places * ways);
-    this.#indexes = new Float64Array(places * ways);
-    this.#forgotten = new Float64Array(places);
+    const buckets = 2 ** Math.max(0, Math.floor(Math.log2(bytesMax / bucketBytes)));
+    this.#mask = buckets - 1;
+    this.#dependencies = new Int32Array(buckets * ways);
+    this.#indexes = new Float64Array(buckets * ways);
+    this.#forgotten = new Float64Array(buckets);
   }
 
   get bytes(): number {
-    return this.#forgotten.length * placeBytes;
+    return this.#forgotten.length * bucketBytes;
   }
 
   /** The entry with this index has touched the dependency. Indexes never go back. */
   touch(dependency: Dependency, index: LogIndex): void {
-    const place = dependency & this.#mask;
-    const first = place * ways;
+    const bucket = dependency & this.#mask;
+    const first = bucket * ways;
     let chosen = first;
     for (let way = first; way < first + ways; way++) {
       if (this.#dependencies[way] === dependency) {
@@ -47,7 +47,7 @@ export class LastTouched {
     }
     if (this.#dependencies[chosen] !== dependency) {
       const forgotten = this.#indexes[chosen] ?? 0;
-      if (forgotten > (this.#forgotten[place] ?? 0)) this.#forgotten[place] = forgotten;
+      if (forgotten > (this.#forgotten[bucket] ?? 0)) this.#forgotten[bucket] = forgotten;
       this.#dependencies[chosen] = dependency;
     }
     this.#indexes[chosen] = index;
@@ -66,10 +66,10 @@ export class LastTouched {
   }
 
   #lastOf(dependency: number): number {
-    const place = dependency & this.#mask;
-    const first = place * ways;
+    const bucket = dependency & this.#mask;
+    const first = bucket * ways;
     for (let way = first; way < first + ways; way++)
       if (this.#dependencies[way] === dependency) return this.#indexes[way] ?? 0;
-    return this.#forgotten[place] ?? 0;
+    return this.#forgotten[bucket] ?? 0;
   }
 }

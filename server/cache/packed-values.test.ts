@@ -19,22 +19,23 @@ function person(id: number, properties: Properties = { name: `Person ${id}` }): 
   };
 }
 
-test('each place returns its own entity, also where the objects of two places exclude each other', () => {
+test('each position returns its own entity, also where the objects of two positions exclude each other', () => {
   const entities = new PackedEntities();
-  const places = Array.from({ length: 40_000 }, (_, id) => entities.add(person(id)));
+  const positions = Array.from({ length: 40_000 }, (_, id) => entities.add(person(id)));
   // The second time, some are read from their objects.
-  for (const [id, place] of [...places.entries(), ...places.entries()]) expect(entities.get(place).id).toBe(id);
-  expect(entities.get(places[7] ?? -1)).toEqual(person(7));
+  for (const [id, position] of [...positions.entries(), ...positions.entries()])
+    expect(entities.get(position).id).toBe(id);
+  expect(entities.get(positions[7] ?? -1)).toEqual(person(7));
 });
 
-test('a place that is used again returns the new entity', () => {
+test('a position that is used again returns the new entity', () => {
   const entities = new PackedEntities();
-  const place = entities.add(person(1));
-  expect(entities.get(place)).toEqual(person(1));
-  entities.remove(place);
-  expect(() => entities.get(place)).toThrow();
-  expect(entities.add(person(2))).toBe(place);
-  expect(entities.get(place)).toEqual(person(2));
+  const position = entities.add(person(1));
+  expect(entities.get(position)).toEqual(person(1));
+  entities.remove(position);
+  expect(() => entities.get(position)).toThrow();
+  expect(entities.add(person(2))).toBe(position);
+  expect(entities.get(position)).toEqual(person(2));
 });
 
 test.each([
@@ -43,20 +44,21 @@ test.each([
   ['with unusual names', JSON.parse('{ "__proto__": "a", "2": "b", "1": "c", "constructor": "d" }') as Properties],
 ])('properties %s come back as they were', (_what, properties) => {
   const entities = new PackedEntities();
-  const place = entities.add(person(1, properties));
-  for (const found of [entities.get(place), entities.get(place)]) expect(found).toStrictEqual(person(1, properties));
+  const position = entities.add(person(1, properties));
+  for (const found of [entities.get(position), entities.get(position)])
+    expect(found).toStrictEqual(person(1, properties));
 });
 
 test('the properties of a large entity are parsed once, when they are first read, even after its removal', () => {
   const entities = new PackedEntities();
   const large = { ...person(1, { text: 'line\n'.repeat(1_000) }), deletingKey: 'a\nb' };
-  const place = entities.add(large);
+  const position = entities.add(large);
   using parse = vi.spyOn(JSON, 'parse');
   const parsedCharacters = (): number => parse.mock.calls.reduce((sum, [text]) => sum + text.length, 0);
-  const found = entities.get(place);
+  const found = entities.get(position);
   expect([found.type, found.deletingKey]).toEqual(['User', 'a\nb']);
   expect(parsedCharacters()).toBeLessThan(100);
-  entities.remove(place);
+  entities.remove(position);
   for (const copy of [{ ...found }, structuredClone(found)]) expect(copy).toStrictEqual(large);
   expect(Math.floor(parsedCharacters() / JSON.stringify(large.properties).length)).toBe(1);
 });
@@ -102,7 +104,7 @@ test('a packed prefix is rolled forward as a plain one is', () => {
       list =
         step.kind === 'remove'
           ? lists.remove(list, association.to)
-          : lists.put(list, association, { complete, isNew }).place;
+          : lists.put(list, association, { complete, isNew }).position;
       expect(lists.newest(owner, list, 1000)).toEqual((plain as { prefix: ListPrefix }).prefix.edges);
     }
     // Edges that left the prefix take no memory any more.
@@ -117,11 +119,13 @@ test('a packed prefix is rolled forward as a plain one is', () => {
 
 test('a complete list that outgrows its bound drops its oldest edges and is complete no more', () => {
   const lists = new EdgeLists();
-  const edges = Array.from({ length: edgesHeldMax }, (_, place) => edge(10_000 - place, 10_000 - place, { n: place }));
+  const edges = Array.from({ length: edgesHeldMax }, (_, position) =>
+    edge(10_000 - position, 10_000 - position, { n: position }),
+  );
   const list = lists.add(edges);
   expect(lists.put(list, edge(10_000, 10_001), { complete: true, isNew: false }).complete).toBe(true);
   expect(lists.put(list, edge(20_000, 20_000), { complete: true, isNew: false })).toEqual({
-    place: list,
+    position: list,
     complete: false,
   });
   const held = lists.newest(owner, list, edgesHeldMax);
@@ -143,7 +147,7 @@ test('a change of a long list does not look at the properties of all its edges',
       return 'x';
     },
   };
-  const edges = Array.from({ length: 1_000 }, (_, place) => edge(10_000 - place, 10_000 - place, looked));
+  const edges = Array.from({ length: 1_000 }, (_, position) => edge(10_000 - position, 10_000 - position, looked));
   const list = lists.add(edges);
   lists.bytes(list);
   looks = 0;
@@ -154,7 +158,7 @@ test('a change of a long list does not look at the properties of all its edges',
 
 test('more edges than are held at most are cut when they come', () => {
   const lists = new EdgeLists();
-  const edges = Array.from({ length: edgesHeldMax + 5 }, (_, place) => edge(10_000 - place, 10_000 - place));
+  const edges = Array.from({ length: edgesHeldMax + 5 }, (_, position) => edge(10_000 - position, 10_000 - position));
   expect(lists.length(lists.add(edges))).toBe(edgesHeldMax);
 });
 

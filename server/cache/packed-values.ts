@@ -17,65 +17,65 @@ const objects = { min: 16_384, max: 65_536, cacheBytesEach: 8_192 };
 const objectTextMax = 1_024;
 
 /**
- * Entities, each found by a number, its place. They are held as JSON: for the garbage collector a text is one object without references, where
+ * Entities, each found by a number, its position. They are held as JSON: for the garbage collector a text is one object without references, where
  * an entity is about ten. A million cached entities would otherwise stop a node for longer than an election timeout. The entities that were
  * added or read last are held as objects, too, and are not parsed.
  */
 export class PackedEntities {
   readonly #texts = new ValuePool<string>();
-  /** Entities by the low bits of their places, and these places. */
+  /** Entities by the low bits of their positions, and these positions. */
   readonly #objects: (Entity | null)[];
-  readonly #places: Int32Array;
+  readonly #positions: Int32Array;
   readonly #mask: number;
 
   constructor(cacheBytes = 0) {
     const wanted = Math.min(objects.max, Math.max(objects.min, cacheBytes / objects.cacheBytesEach));
     const length = 2 ** Math.floor(Math.log2(wanted));
     this.#objects = Array.from({ length }, () => null);
-    this.#places = new Int32Array(length).fill(-1);
+    this.#positions = new Int32Array(length).fill(-1);
     this.#mask = length - 1;
   }
 
   add(entity: Entity): number {
     const text = textOf(entity);
-    const place = this.#texts.add(text);
-    this.#hold(place, text, entity);
-    return place;
+    const position = this.#texts.add(text);
+    this.#hold(position, text, entity);
+    return position;
   }
 
-  get(place: number): Entity {
-    const slot = place & this.#mask;
-    const known = this.#places[slot] === place ? this.#objects[slot] : null;
+  get(position: number): Entity {
+    const slot = position & this.#mask;
+    const known = this.#positions[slot] === position ? this.#objects[slot] : null;
     if (known) return known;
-    const text = this.#texts.get(place);
+    const text = this.#texts.get(position);
     const entity = entityOf(text);
-    this.#hold(place, text, entity);
+    this.#hold(position, text, entity);
     return entity;
   }
 
-  remove(place: number): void {
-    this.#texts.remove(place);
-    const slot = place & this.#mask;
-    if (this.#places[slot] !== place) return;
+  remove(position: number): void {
+    this.#texts.remove(position);
+    const slot = position & this.#mask;
+    if (this.#positions[slot] !== position) return;
     this.#objects[slot] = null;
-    this.#places[slot] = -1;
+    this.#positions[slot] = -1;
   }
 
-  bytes(place: number): number {
-    return textBytes(this.#texts.get(place));
+  bytes(position: number): number {
+    return textBytes(this.#texts.get(position));
   }
 
   clear(): void {
     this.#texts.clear();
     this.#objects.fill(null);
-    this.#places.fill(-1);
+    this.#positions.fill(-1);
   }
 
-  #hold(place: number, text: string, entity: Entity): void {
+  #hold(position: number, text: string, entity: Entity): void {
     if (text.length > objectTextMax) return;
-    const slot = place & this.#mask;
+    const slot = position & this.#mask;
     this.#objects[slot] = entity;
-    this.#places[slot] = place;
+    this.#positions[slot] = position;
   }
 }
 
@@ -112,7 +112,7 @@ const exactEdgesMax = 64;
 /** The most edges that are held of one list. When there are more, the oldest ones are dropped, several at a time. */
 export const edgesHeldMax = 4_096;
 const edgesHeldAfterCut = 3_584;
-/** The place of the empty list, which takes no memory. */
+/** The position of the empty list, which takes no memory. */
 const nowhere = -1;
 const empty: PackedEdges = [];
 
@@ -152,7 +152,7 @@ function bytesOf(properties: HeldProperties): number {
   return 40 + (typeof properties === 'string' ? textBytes(properties) : propertiesBytes(properties));
 }
 
-/** Prefixes of lists, each found by a number, its place. The few properties of edges are kept beside their list. */
+/** Prefixes of lists, each found by a number, its position. The few properties of edges are kept beside their list. */
 export class EdgeLists {
   readonly #packed = new ValuePool<PackedEdges>();
   readonly #properties = new Map<number, EdgeProperties>();
@@ -161,8 +161,8 @@ export class EdgeLists {
   add(edges: readonly Association[]): number {
     if (edges.length === 0) return nowhere;
     const packed: PackedEdges = [];
-    for (let place = Math.min(edges.length, edgesHeldMax) - 1; place >= 0; place--) {
-      const edge = edges[place];
+    for (let position = Math.min(edges.length, edgesHeldMax) - 1; position >= 0; position--) {
+      const edge = edges[position];
       if (edge !== undefined) packed.push(edge.to, edge.time, edge.version);
     }
     // The copy has no spare capacity, unlike an array that grew by `push`.
@@ -180,46 +180,46 @@ export class EdgeLists {
     const properties = this.#properties.get(list);
     const edges: Association[] = [];
     const end = Math.max(0, packed.length - length * numbersPerEdge);
-    for (let place = packed.length - numbersPerEdge; place >= end; place -= numbersPerEdge) {
-      edges.push(unpack(owner, packed, place, properties));
+    for (let offset = packed.length - numbersPerEdge; offset >= end; offset -= numbersPerEdge) {
+      edges.push(unpack(owner, packed, offset, properties));
     }
     return edges;
   }
 
   edge(owner: Owner, list: number, to: EntityId): Association | null {
     const packed = this.#get(list);
-    const place = placeOfEdge(packed, to);
-    return place < 0 ? null : unpack(owner, packed, place, this.#properties.get(list));
+    const offset = offsetOfEdge(packed, to);
+    return offset < 0 ? null : unpack(owner, packed, offset, this.#properties.get(list));
   }
 
   /**
-   * Adds an edge or moves it to its new time. An edge past the end of an incomplete prefix is left out. Returns the new place of the
+   * Adds an edge or moves it to its new time. An edge past the end of an incomplete prefix is left out. Returns the new position of the
    * prefix, and whether it is still complete. `isNew`: the prefix does not hold the edge, so it need not be searched.
    */
   put(
     list: number,
     edge: Association,
     prefix: { readonly complete: boolean; readonly isNew: boolean },
-  ): { readonly place: number; readonly complete: boolean } {
+  ): { readonly position: number; readonly complete: boolean } {
     let packed = this.#get(list);
     const oldest = packed.length === 0 ? null : positionAt(packed, 0);
-    const present = prefix.isNew ? -1 : placeOfEdge(packed, edge.to);
+    const present = prefix.isNew ? -1 : offsetOfEdge(packed, edge.to);
     if (present >= 0) packed = withoutEdge(packed, present);
     const isInside = prefix.complete || (oldest !== null && comparePositions(edge, oldest) <= 0);
-    if (isInside) packed = withEdge(packed, placeFor(packed, edge), edge);
+    if (isInside) packed = withEdge(packed, offsetFor(packed, edge), edge);
 
     const tooLong = edgesIn(packed) > edgesHeldMax;
     const cut = tooLong ? newestEdges(packed, edgesHeldAfterCut) : packed;
-    const place = this.#set(list, cut);
-    if (isInside) this.#keepProperties(place, edge);
-    else this.#properties.get(place)?.delete(edge.to);
-    if (tooLong) this.#dropPropertiesOf(place, packed, cut);
-    return { place, complete: prefix.complete && !tooLong };
+    const position = this.#set(list, cut);
+    if (isInside) this.#keepProperties(position, edge);
+    else this.#properties.get(position)?.delete(edge.to);
+    if (tooLong) this.#dropPropertiesOf(position, packed, cut);
+    return { position, complete: prefix.complete && !tooLong };
   }
 
   remove(list: number, to: EntityId): number {
     const packed = this.#get(list);
-    const present = placeOfEdge(packed, to);
+    const present = offsetOfEdge(packed, to);
     if (present < 0) return list;
     this.#properties.get(list)?.delete(to);
     return this.#set(list, withoutEdge(packed, present));
@@ -270,26 +270,31 @@ export class EdgeLists {
   #dropPropertiesOf(list: number, before: PackedEdges, after: PackedEdges): void {
     const kept = this.#properties.get(list);
     if (kept === undefined) return;
-    for (let place = 0; place < before.length - after.length; place += numbersPerEdge) {
-      kept.delete((before[place] ?? 0) as EntityId);
+    for (let offset = 0; offset < before.length - after.length; offset += numbersPerEdge) {
+      kept.delete((before[offset] ?? 0) as EntityId);
     }
   }
 }
 
-function positionAt(packed: PackedEdges, place: number): { readonly time: number; readonly to: EntityId } {
-  return { to: (packed[place] ?? 0) as EntityId, time: packed[place + 1] ?? 0 };
+function positionAt(packed: PackedEdges, offset: number): { readonly time: number; readonly to: EntityId } {
+  return { to: (packed[offset] ?? 0) as EntityId, time: packed[offset + 1] ?? 0 };
 }
 
-function unpack(owner: Owner, packed: PackedEdges, place: number, properties: EdgeProperties | undefined): Association {
-  const to = (packed[place] ?? 0) as EntityId;
+function unpack(
+  owner: Owner,
+  packed: PackedEdges,
+  offset: number,
+  properties: EdgeProperties | undefined,
+): Association {
+  const to = (packed[offset] ?? 0) as EntityId;
   const held = properties?.get(to) ?? noProperties;
   const edge = {
     from: owner.from,
     type: owner.type,
     to,
-    time: packed[place + 1] ?? 0,
+    time: packed[offset + 1] ?? 0,
     properties: typeof held === 'string' ? noProperties : held,
-    version: (packed[place + 2] ?? 0) as LogIndex,
+    version: (packed[offset + 2] ?? 0) as LogIndex,
   };
   return typeof held === 'string' ? withProperties(edge, held) : edge;
 }
@@ -299,15 +304,15 @@ function edgesIn(edges: PackedEdges): number {
 }
 
 /** Where the edge to `to` starts, or -1. Begins with the newest one: recent edges are undone and looked up most often. */
-function placeOfEdge(edges: PackedEdges, to: EntityId): number {
-  for (let place = edges.length - numbersPerEdge; place >= 0; place -= numbersPerEdge) {
-    if (edges[place] === to) return place;
+function offsetOfEdge(edges: PackedEdges, to: EntityId): number {
+  for (let offset = edges.length - numbersPerEdge; offset >= 0; offset -= numbersPerEdge) {
+    if (edges[offset] === to) return offset;
   }
   return -1;
 }
 
 /** Where an edge at this position is or would go. */
-function placeFor(edges: PackedEdges, position: ListPosition): number {
+function offsetFor(edges: PackedEdges, position: ListPosition): number {
   let low = 0;
   let high = edgesIn(edges);
   while (low < high) {
@@ -321,24 +326,24 @@ function placeFor(edges: PackedEdges, position: ListPosition): number {
 }
 
 /** Returns the array with one more edge. The array that was given must not be used afterwards. */
-function withEdge(edges: PackedEdges, place: number, edge: Association): PackedEdges {
+function withEdge(edges: PackedEdges, offset: number, edge: Association): PackedEdges {
   if (edgesIn(edges) >= exactEdgesMax) {
-    if (place === edges.length) edges.push(edge.to, edge.time, edge.version);
-    else edges.splice(place, 0, edge.to, edge.time, edge.version);
+    if (offset === edges.length) edges.push(edge.to, edge.time, edge.version);
+    else edges.splice(offset, 0, edge.to, edge.time, edge.version);
     return edges;
   }
   const added = [edge.to, edge.time, edge.version];
   if (edges.length === 0) return added;
-  return place === edges.length ? edges.concat(added) : edges.slice(0, place).concat(added, edges.slice(place));
+  return offset === edges.length ? edges.concat(added) : edges.slice(0, offset).concat(added, edges.slice(offset));
 }
 
 /** Returns the array without one edge. The array that was given must not be used afterwards. */
-function withoutEdge(edges: PackedEdges, place: number): PackedEdges {
+function withoutEdge(edges: PackedEdges, offset: number): PackedEdges {
   if (edgesIn(edges) > exactEdgesMax) {
-    edges.splice(place, numbersPerEdge);
+    edges.splice(offset, numbersPerEdge);
     return edges;
   }
-  return edges.slice(0, place).concat(edges.slice(place + numbersPerEdge));
+  return edges.slice(0, offset).concat(edges.slice(offset + numbersPerEdge));
 }
 
 function newestEdges(edges: PackedEdges, length: number): PackedEdges {
@@ -357,25 +362,25 @@ export class ValuePool<Value> {
   #free: number[] = [];
 
   add(value: Value): number {
-    const place = this.#free.pop();
-    if (place === undefined) return this.#values.push(value) - 1;
-    this.#values[place] = value;
-    return place;
+    const position = this.#free.pop();
+    if (position === undefined) return this.#values.push(value) - 1;
+    this.#values[position] = value;
+    return position;
   }
 
-  get(place: number): Value {
-    const value = this.#values[place];
-    assert(value !== undefined, `there is no value ${place}`);
+  get(position: number): Value {
+    const value = this.#values[position];
+    assert(value !== undefined, `there is no value ${position}`);
     return value;
   }
 
-  set(place: number, value: Value): void {
-    this.#values[place] = value;
+  set(position: number, value: Value): void {
+    this.#values[position] = value;
   }
 
-  remove(place: number): void {
-    this.#values[place] = undefined;
-    this.#free.push(place);
+  remove(position: number): void {
+    this.#values[position] = undefined;
+    this.#free.push(position);
   }
 
   clear(): void {

@@ -44,11 +44,11 @@ test('keys of different types and kinds with the same numbers are different reco
   expect(new Set(records).size).toBe(3);
 });
 
-test('texts are found by what they say, and their place stays theirs', () => {
-  const texts = Array.from({ length: 500 }, (_, place) => `key-${place}`);
-  const table = new RecordTable((place) => texts[place] ?? '');
+test('texts are found by what they say, and their position stays theirs', () => {
+  const texts = Array.from({ length: 500 }, (_, position) => `key-${position}`);
+  const table = new RecordTable((position) => texts[position] ?? '');
   const code = codeOf(recordKinds.unique, 2);
-  const records = texts.map((_, place) => table.add(code, 0, place));
+  const records = texts.map((_, position) => table.add(code, 0, position));
   expect(texts.map((text) => table.findText(code, text))).toEqual(records);
   expect(table.findText(code, 'key-500')).toBe(-1);
   expect(table.findText(codeOf(recordKinds.unique, 1), 'key-1')).toBe(-1);

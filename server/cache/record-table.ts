@@ -41,22 +41,22 @@ export const recordBytes = 32;
 
 /**
  * Small records in columns of typed arrays, found by an open-addressing index. An object and a Map entry for each would take six times the
- * memory, and the garbage collector would have to traverse them. A record is a number: its place in the columns.
+ * memory, and the garbage collector would have to traverse them. A record is a number: its position in the columns.
  *
  * The meaning of `first` and `second` depends on the kind:
- * - entity: the id; the place of its value
- * - unique key: the id or 0; the place of its text
+ * - entity: the id; the position of its value
+ * - unique key: the id or 0; the position of its text
  * - association: from; to
  * - count: from; the count
- * - list: from; the place of its edges
- * A place of -1 means that there is no value.
+ * - list: from; the position of its edges
+ * A position of -1 means that there is no value.
  */
 export class RecordTable {
   /** `first` and `second` of each record side by side, so that both are in one cache line of the processor. */
   #keys = new Float64Array(2 * recordsAtFirst);
   /** The code in the high bits, the marks in the low bits. */
   #states = new Uint32Array(recordsAtFirst);
-  readonly #textOf: (place: number) => string;
+  readonly #textOf: (position: number) => string;
   /** Each slot has a record and a tag, or 0. Linear probing, in the order of the hashes. The tag rules out most other records unread. */
   readonly #parts = Array.from({ length: indexParts }, () => new Uint32Array(slotsAtFirst));
   /** The records in each part of the index. */
@@ -67,7 +67,7 @@ export class RecordTable {
   /** The first of a chain of free records, linked by `first`; -1: none. */
   #free = -1;
 
-  constructor(textOf: (place: number) => string) {
+  constructor(textOf: (position: number) => string) {
     this.#textOf = textOf;
   }
 
@@ -147,7 +147,7 @@ export class RecordTable {
     const hash = this.hash(record);
     const size = this.#count(hash, 1);
     if (size > this.#indexOf(hash).length * indexLoadMax) this.#rebuildIndex(hash, size);
-    this.#place(record, hash);
+    this.#insert(record, hash);
     return record;
   }
 
@@ -235,10 +235,10 @@ export class RecordTable {
   #rebuildIndex(hash: number, size: number): void {
     const before = this.#indexOf(hash);
     this.#parts[partOf(hash)] = new Uint32Array(Math.ceil(size / indexLoadAfterGrowth) + 1);
-    for (const entry of before) if (entry > 0) this.#place(entry >>> tagBits, this.hash(entry >>> tagBits));
+    for (const entry of before) if (entry > 0) this.#insert(entry >>> tagBits, this.hash(entry >>> tagBits));
   }
 
-  #place(record: number, hash: number): void {
+  #insert(record: number, hash: number): void {
     const index = this.#indexOf(hash);
     let slot = homeOf(hash, index.length);
     while (index[slot] !== 0) slot = slot + 1 === index.length ? 0 : slot + 1;
@@ -303,6 +303,7 @@ function entryOf(hash: number): number {
 
 function hashOfText(code: number, text: string): number {
   let hash = Math.imul(code ^ 0x811c_9dc5, 0x0100_0193);
-  for (let place = 0; place < text.length; place++) hash = Math.imul(hash ^ text.charCodeAt(place), 0x0100_0193);
+  for (let position = 0; position < text.length; position++)
+    hash = Math.imul(hash ^ text.charCodeAt(position), 0x0100_0193);
   return entryOf(hash);
 }

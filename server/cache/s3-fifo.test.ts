@@ -23,7 +23,7 @@ class Numbers {
       return true;
     }
     this.fifo.added(this.table.add(0, number, 0));
-    this.fifo.makeRoom();
+    this.fifo.makeSpace();
     return false;
   }
 
@@ -63,7 +63,7 @@ test('what comes back soon after it was evicted is kept longer than newcomers', 
   expect(cache.has(4)).toBe(true);
 });
 
-test('the place of a dead record is given back when its turn comes, in either queue', () => {
+test('the position of a dead record is given back when it reaches the end, in either queue', () => {
   const cache = new Numbers(10);
   for (let time = 0; time < 3; time++) cache.read(2);
   for (let number = 10; number < 30; number++) cache.read(number);

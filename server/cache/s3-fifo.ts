@@ -8,7 +8,7 @@ const usesToStay = 2;
 /** Some numbers are left for dead records, which are still queued. */
 const recordsMax = recordNumbers * 0.9;
 
-/** Until the cache is full for the first time, expendable records make room for all others, down to this share of all bytes. */
+/** Until the cache is full for the first time, expendable records make space for all others, down to this share of all bytes. */
 const expendableShare = 1 / 16;
 /** For each record that dies, so many are looked at. So at most one in this many is dead while nothing is evicted. */
 const sweptPerDeath = 8;
@@ -68,7 +68,7 @@ export class S3Fifo {
     if ((mark & usesMask) < usesMask) this.#table.setMarks(record, mark + 1);
   }
 
-  /** Queues a new record of the table. Evicts nothing: call `makeRoom` when the record is complete. */
+  /** Queues a new record of the table. Evicts nothing: call `makeSpace` when the record is complete. */
   added(record: number, isExpendable = false): void {
     const bytes = this.#owner.bytesOf(record);
     if (this.#hasBeenFull ? this.#ghosts.take(this.#table.hash(record)) : isExpendable) {
@@ -81,7 +81,7 @@ export class S3Fifo {
     }
   }
 
-  /** Tells the queues that a record's value has grown by `bytes`, or shrunk if that is negative. */
+  /** Notifies the queues that a record's value has grown by `bytes`, or shrunk if that is negative. */
   resized(record: number, bytes: number): void {
     if ((this.#table.marksOf(record) & marks.main) === 0) this.#smallBytes += bytes;
     else this.#mainBytes += bytes;
@@ -92,7 +92,7 @@ export class S3Fifo {
     if (!this.#hasBeenFull) this.#toSweep += sweptPerDeath;
   }
 
-  makeRoom(): void {
+  makeSpace(): void {
     if (this.#toSweep > 0) this.#sweep();
     // Each pass over a used record of the main queue takes away one of its uses, so this loop ends.
     while (this.bytes > this.#bytesMax || this.#table.size > recordsMax) {
@@ -133,7 +133,7 @@ export class S3Fifo {
     this.#toSweep = 0;
   }
 
-  /** Frees dead records. Without this, they would fill a cache that has room for all live ones. */
+  /** Frees dead records. Without this, they would fill a cache that has space for all live ones. */
   #sweep(): void {
     for (let left = Math.min(this.#toSweep, this.#small.size); left > 0; left--) {
       const record = this.#small.shift();
@@ -200,8 +200,8 @@ class RecordQueue {
 
   push(record: number): void {
     if (this.size === this.#ring.length) this.#grow();
-    const place = this.#head + this.size;
-    this.#ring[place < this.#ring.length ? place : place - this.#ring.length] = record;
+    const position = this.#head + this.size;
+    this.#ring[position < this.#ring.length ? position : position - this.#ring.length] = record;
     this.size += 1;
   }
 
@@ -214,8 +214,8 @@ class RecordQueue {
   }
 
   *[Symbol.iterator](): Generator<number> {
-    for (let place = 0; place < this.size; place++) {
-      yield this.#ring[(this.#head + place) % this.#ring.length] ?? 0;
+    for (let position = 0; position < this.size; position++) {
+      yield this.#ring[(this.#head + position) % this.#ring.length] ?? 0;
     }
   }
 

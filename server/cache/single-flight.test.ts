@@ -20,8 +20,8 @@ class Source {
     },
   });
 
-  land(turn: number, asOfIndex: number): void {
-    const { keys, answer } = this.asked[turn] ?? {};
+  land(tick: number, asOfIndex: number): void {
+    const { keys, answer } = this.asked[tick] ?? {};
     answer?.resolve({ asOfIndex: at(asOfIndex), values: (keys ?? []).map((key) => valueOf(key, asOfIndex)) });
   }
 }
@@ -130,8 +130,8 @@ test('a source that never gets fresh enough is given up', async () => {
   const source = new Source();
   const load = source.flights.load([count(1)], at(9));
   const failed = expect(load).rejects.toMatchObject({ code: 'BUSY' });
-  for (let turn = 0; turn < 8; turn++) {
-    source.land(turn, 1);
+  for (let tick = 0; tick < 8; tick++) {
+    source.land(tick, 1);
     await settle();
   }
   await failed;

@@ -22,7 +22,7 @@ export interface Loaded {
 interface Flight {
   /** For a list: the length of the prefix that was asked for; else 0. */
   readonly length: number;
-  readonly place: number;
+  readonly position: number;
   /** The answer to the fetch, which all of its keys share. */
   readonly fetched: PromiseWithResolvers<Fetched>;
 }
@@ -54,7 +54,7 @@ export class SingleFlight {
   async load(keys: readonly CacheKey[], min: LogIndex): Promise<Loaded> {
     const values: CacheValue[] = [];
     const asOfIndexes: LogIndex[] = [];
-    let missing = keys.map((key, place) => ({ key, place }));
+    let missing = keys.map((key, position) => ({ key, position }));
     for (let round = 0; missing.length > 0; round++) {
       if (round === roundsMax) {
         throw new GraphError('BUSY', `${missing.length} values were not fresh enough ${roundsMax} times in a row`);
@@ -64,11 +64,11 @@ export class SingleFlight {
         min,
       );
       const landed = await Promise.all(flights.map((flight) => flight.fetched.promise));
-      missing = missing.filter(({ key, place }, turn) => {
-        const { value, asOfIndex, length } = valueOf(flights[turn], landed[turn]);
+      missing = missing.filter(({ key, position }, nth) => {
+        const { value, asOfIndex, length } = valueOf(flights[nth], landed[nth]);
         if (asOfIndex < min || !isLongEnough(key, value, length)) return true;
-        values[place] = value;
-        asOfIndexes[place] = asOfIndex;
+        values[position] = value;
+        asOfIndexes[position] = asOfIndex;
         return false;
       });
     }
@@ -103,8 +103,8 @@ export class SingleFlight {
     // Callers that wait get the error. If there are none left, it must not count as an unhandled rejection.
     fetched.promise.catch(() => undefined);
     const texts = [...keys.keys()];
-    [...keys.values()].forEach((key, place) => {
-      this.#flights.set(texts[place] ?? '', { length: lengthOf(key), place, fetched });
+    [...keys.values()].forEach((key, position) => {
+      this.#flights.set(texts[position] ?? '', { length: lengthOf(key), position, fetched });
     });
     // The flights are removed before their callers continue, so that these can start the next ones.
     const end = (): void => {
@@ -128,7 +128,7 @@ export class SingleFlight {
 }
 
 function valueOf(flight: Flight | undefined, fetched: Fetched | undefined): ValueAsOf & { readonly length: number } {
-  const value = fetched?.values[flight?.place ?? -1];
+  const value = fetched?.values[flight?.position ?? -1];
   assert(value !== undefined && fetched !== undefined && flight !== undefined, 'a flight landed without its value');
   return { value, asOfIndex: fetched.asOfIndex, length: flight.length };
 }

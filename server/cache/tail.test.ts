@@ -205,9 +205,9 @@ function compare(options: { readonly tail: Tail; readonly plain: DecodedTail; re
 function keysOf({ ids }: History): readonly CacheKey[] {
   const unique = ['a', 'b', 'c', 'd', 'é'].map((key): CacheKey => ({ kind: 'unique', type: 'User', key }));
   const types = [...socialDeclarations.associations.keys()];
-  return ids.flatMap((from, place): readonly CacheKey[] => {
-    const type = types[place % types.length] ?? '';
-    const to = ids[(place * 7) % ids.length] ?? from;
+  return ids.flatMap((from, position): readonly CacheKey[] => {
+    const type = types[position % types.length] ?? '';
+    const to = ids[(position * 7) % ids.length] ?? from;
     return [
       { kind: 'entity', id: from },
       { kind: 'count', from, type },
@@ -231,7 +231,7 @@ test('each effect of a record that changes two lists by turns is read once', () 
 
 test('an effect of a record with thousands of them is found without reading the others', () => {
   const tail = new Tail(at(0));
-  const people = Array.from({ length: 20_000 }, (_, place) => place + 1);
+  const people = Array.from({ length: 20_000 }, (_, position) => position + 1);
   append(
     tail,
     entry(1, [...people.map((from) => put(from, 'friend', 1)), ...people.map((from) => count(from, 'friend', from))]),
@@ -244,10 +244,10 @@ test('an effect of a record with thousands of them is found without reading the 
 
 test('touches of one entry and of many go on over any number of segments', () => {
   const tail = new Tail(at(0));
-  const edges = Array.from({ length: 30_000 }, (_, place) => count(place + 1, 'friend', place));
+  const edges = Array.from({ length: 30_000 }, (_, position) => count(position + 1, 'friend', position));
   for (let index = 1; index <= 9; index++) {
-    const records = edges.map((effect, place) => ({
-      key: `${index} ${place}`,
+    const records = edges.map((effect, position) => ({
+      key: `${index} ${position}`,
       hash: 'h',
       outcome: done,
       effects: [effect],

@@ -47,7 +47,7 @@ export class Tail {
   /** Null: an entry without a payload. */
   #data: (Uint8Array | null)[] = [];
   #terms: Term[] = [];
-  /** The place of the first entry that is held. The places before it are null; they are cut off from time to time, not at every trim. */
+  /** The position of the first entry that is held. The positions before it are null; they are cut off from time to time, not at every trim. */
   #start = 0;
   #horizon: LogIndex;
   #dataBytes = 0;
@@ -121,7 +121,7 @@ export class Tail {
     if (index < this.#horizon) return undefined;
     const heads: EffectHead[] = [];
     for (let next = index + 1; next <= this.lastIndex; next++) {
-      const data = this.#data[this.#placeOf(next as LogIndex)];
+      const data = this.#data[this.#positionOf(next as LogIndex)];
       const scanned = data ? scanPayload(data, next as LogIndex) : null;
       if (scanned?.kind !== 'mutations') continue;
       for (const { effects } of scanned.records) for (const { head } of effects) heads.push(head);
@@ -131,18 +131,18 @@ export class Tail {
   }
 
   at(index: LogIndex): LoggedEntry | undefined {
-    const place = this.#placeOf(index);
-    const data = this.#data[place];
-    const term = this.#terms[place];
+    const position = this.#positionOf(index);
+    const data = this.#data[position];
+    const term = this.#terms[position];
     if (index <= this.#horizon || data === undefined || term === undefined) return undefined;
     return this.#recent.at(index) ?? new LoggedEntry({ index, term, data });
   }
 
-  /** Decodes one effect. `place`: its offset in the bytes of the entry. */
-  effectAt(index: LogIndex, place: number): Effect {
+  /** Decodes one effect. `offset`: where it is in the bytes of the entry. */
+  effectAt(index: LogIndex, offset: number): Effect {
     const data = this.#dataOf(index);
     if (this.#head?.data !== data) this.#head = { data, head: decodeHead(data) };
-    return decodeEffect(data, { index, offset: place, head: this.#head.head });
+    return decodeEffect(data, { index, offset, head: this.#head.head });
   }
 
   /** The effects of entries after this index, up to another one, that concern a key, in order. `after` must not be before the horizon. */
@@ -153,8 +153,8 @@ export class Tail {
   /** The first entry after this index that has changed the value of a key, with the effect; null if none has. */
   nextChange(key: CacheKey, after: LogIndex): { readonly index: LogIndex; readonly effect: Effect } | null {
     let next: { readonly index: LogIndex; readonly effect: Effect } | null = null;
-    this.#touched.visit(touchOfKey(key), after, (index, place) => {
-      const effect = this.effectAt(index, place);
+    this.#touched.visit(touchOfKey(key), after, (index, offset) => {
+      const effect = this.effectAt(index, offset);
       if (changesValueOf(effect, key)) next = { index, effect };
       return false;
     });
@@ -165,10 +165,10 @@ export class Tail {
   newest(key: CacheKey, upTo = this.lastIndex): Effect | null | undefined {
     let newest: Effect | null | undefined = null;
     let passed = 0;
-    this.#touched.visit(touchOfKey(key), this.#horizon, (index, place) => {
+    this.#touched.visit(touchOfKey(key), this.#horizon, (index, offset) => {
       if (index > upTo) return false;
       passed += 1;
-      const effect = this.effectAt(index, place);
+      const effect = this.effectAt(index, offset);
       if (changesValueOf(effect, key)) newest = effect;
       else if (passed > effectsPassedMax) newest = undefined;
       return newest !== null;
@@ -192,9 +192,9 @@ export class Tail {
     const first = createdIn(id);
     if (first <= this.#horizon || first > this.lastIndex) return null;
     let created: Entity | null = null;
-    this.#touched.visit(touchOfKey({ kind: 'entity', id }), (first - 1) as LogIndex, (index, place) => {
+    this.#touched.visit(touchOfKey({ kind: 'entity', id }), (first - 1) as LogIndex, (index, offset) => {
       if (index !== first) return false;
-      const effect = this.effectAt(index, place);
+      const effect = this.effectAt(index, offset);
       if (effect.kind === 'entity-put' && effect.created && effect.entity.id === id) created = effect.entity;
       return created !== null;
     });
@@ -204,8 +204,8 @@ export class Tail {
   /** The entry that marked an entity for a deletion in several commits; null if none that is held has. */
   markedAt(id: EntityId): LogIndex | null {
     let marked: LogIndex | null = null;
-    this.#touched.visit(touchOfKey({ kind: 'entity', id }), this.#horizon, (index, place) => {
-      const effect = this.effectAt(index, place);
+    this.#touched.visit(touchOfKey({ kind: 'entity', id }), this.#horizon, (index, offset) => {
+      const effect = this.effectAt(index, offset);
       if (effect.kind !== 'entity-put' || effect.entity.id !== id) return false;
       if (effect.entity.deletingKey !== null) marked = index;
       return effect.entity.deletingKey === null;
@@ -235,11 +235,11 @@ export class Tail {
     const from = Math.max(after, this.#horizon) as LogIndex;
     if (from === this.lastIndex) return undefined;
     let recorded: RecordedMutation | undefined;
-    this.#touched.visit(touchOfMutation(idempotencyKey), from, (index, place) => {
-      const { record, time, leader } = decodeRecord(this.#dataOf(index), { index, offset: place });
+    this.#touched.visit(touchOfMutation(idempotencyKey), from, (index, offset) => {
+      const { record, time, leader } = decodeRecord(this.#dataOf(index), { index, offset });
       if (record.key !== idempotencyKey) return false;
       const { key, hash, outcome } = record;
-      const term = this.#terms[this.#placeOf(index)] ?? (0 as Term);
+      const term = this.#terms[this.#positionOf(index)] ?? (0 as Term);
       if (time >= this.#expiredBefore) recorded = { key, hash, index, term, leader, time, outcome };
       return true;
     });
@@ -278,14 +278,14 @@ export class Tail {
   }
 
   #findOldestTime(): TimeMs | null {
-    for (let place = this.#start; place < this.#data.length; place++) {
-      const data = this.#data[place];
+    for (let position = this.#start; position < this.#data.length; position++) {
+      const data = this.#data[position];
       if (data !== null && data !== undefined) return decodeHead(data).time;
     }
     return null;
   }
 
-  #placeOf(index: LogIndex): number {
+  #positionOf(index: LogIndex): number {
     return this.#start + (index - this.#horizon) - 1;
   }
 
@@ -299,9 +299,9 @@ export class Tail {
       `the tail starts after ${this.#horizon}, so it cannot tell what was touched after ${after}`,
     );
     const newestFirst: Effect[] = [];
-    this.#touched.visit(touch, after, (index, place) => {
+    this.#touched.visit(touch, after, (index, offset) => {
       if (index > upTo) return false;
-      const effect = this.effectAt(index, place);
+      const effect = this.effectAt(index, offset);
       if (isWanted(effect)) newestFirst.push(effect);
       return false;
     });
@@ -309,7 +309,7 @@ export class Tail {
   }
 
   #dataOf(index: LogIndex): Uint8Array {
-    const data = this.#data[this.#placeOf(index)];
+    const data = this.#data[this.#positionOf(index)];
     assert(data !== undefined && data !== null, `the tail has an index of entry ${index}, but not the entry`);
     return data;
   }
@@ -362,10 +362,10 @@ class TouchedIndex {
   /** Returns the function that adds the touches of an entry. Entries must come in the order of the log. */
   adding(index: LogIndex): OnTouch {
     let segment = this.#segments.at(-1) ?? this.#begin(index);
-    return (identity, aspect, place) => {
-      if (!segment.add({ identity, aspect, index, place })) {
+    return (identity, aspect, offset) => {
+      if (!segment.add({ identity, aspect, index, offset })) {
         segment = this.#begin(index);
-        segment.add({ identity, aspect, index, place });
+        segment.add({ identity, aspect, index, offset });
       }
       this.size += 1;
     };
@@ -374,19 +374,19 @@ class TouchedIndex {
   /** Calls `onFound` once for each effect with this touch in entries after an index, the newest first, until it returns true. */
   visit(touch: Touch, after: LogIndex, onFound: OnFound): void {
     // Two things that an effect is about may have the same numbers. Its touches then follow each other, also across segments.
-    let last: { readonly index: LogIndex; readonly place: number } | null = null;
-    const onTouch: OnFound = (index, place) => {
-      if (last !== null && last.index === index && last.place === place) return false;
-      last = { index, place };
-      return onFound(index, place);
+    let last: { readonly index: LogIndex; readonly offset: number } | null = null;
+    const onTouch: OnFound = (index, offset) => {
+      if (last !== null && last.index === index && last.offset === offset) return false;
+      last = { index, offset };
+      return onFound(index, offset);
     };
-    for (let place = this.#segments.length - 1; place >= 0; place--) {
-      const segment = this.#segments[place];
+    for (let position = this.#segments.length - 1; position >= 0; position--) {
+      const segment = this.#segments[position];
       if (segment === undefined || segment.last <= after || segment.visit(touch, after, onTouch)) return;
     }
   }
 
-  /** Forgets the entries up to an index. The newest segment is kept, because it has room for more. */
+  /** Forgets the entries up to an index. The newest segment is kept, because it has space for more. */
   trim(horizon: LogIndex): void {
     let [oldest] = this.#segments;
     while (oldest !== undefined && oldest.last <= horizon && this.#segments.length > 1) {
@@ -415,20 +415,20 @@ class TouchedIndex {
 }
 
 /** Touches are numbered from 1, in 16 bits; 0 means none. */
-const placesMax = 65_535;
-const numbers = placesMax + 1;
+const touchesMax = 65_535;
+const numbers = touchesMax + 1;
 
-/** The bytes of one touch: the head of a chain, the link to the next, a tag, an entry and a place. */
+/** The bytes of one touch: the head of a chain, the link to the next, a tag, an entry and an offset. */
 const touchBytes = 2 + 2 + 4 + 2 + 4;
 
-/** `place`: the offset of an effect or a record in the bytes of the entry. Returns true to end the search. */
-type OnFound = (index: LogIndex, place: number) => boolean;
+/** `offset`: where an effect or a record is in the bytes of the entry. Returns true to end the search. */
+type OnFound = (index: LogIndex, offset: number) => boolean;
 
 interface AddedTouch {
   readonly identity: number;
   readonly aspect: number;
   readonly index: LogIndex;
-  readonly place: number;
+  readonly offset: number;
 }
 
 /**
@@ -445,7 +445,7 @@ class TouchedSegment {
   readonly #tags = new Uint32Array(numbers);
   /** Counted from `first`. Touches come in the order of the log, so this column is ascending. */
   readonly #entries = new Uint16Array(numbers);
-  readonly #places = new Uint32Array(numbers);
+  readonly #offsets = new Uint32Array(numbers);
   size = 0;
 
   constructor(first: LogIndex) {
@@ -455,15 +455,15 @@ class TouchedSegment {
 
   /** Adds a touch. They must come in the order of the log. False: the segment is full, and a new one has to begin. */
   add(touch: AddedTouch): boolean {
-    const { identity, aspect, index, place } = touch;
+    const { identity, aspect, index, offset } = touch;
     const entry = index - this.first;
-    if (this.size === placesMax || entry >= numbers) return false;
+    if (this.size === touchesMax || entry >= numbers) return false;
     const chain = identity & 0xffff;
     this.size += 1;
     this.#older[this.size] = this.#newest[chain] ?? 0;
     this.#tags[this.size] = tagOf(identity, aspect);
     this.#entries[this.size] = entry;
-    this.#places[this.size] = place;
+    this.#offsets[this.size] = offset;
     this.#newest[chain] = this.size;
     this.last = index;
     return true;
@@ -476,7 +476,7 @@ class TouchedSegment {
     let number = this.#newest[identity & 0xffff] ?? 0;
     while (number > 0 && this.#entryOf(number) > after) {
       const isFound = (((this.#tags[number] ?? 0) ^ tag) & mask) === 0;
-      if (isFound && onFound(this.#entryOf(number), this.#places[number] ?? 0)) return true;
+      if (isFound && onFound(this.#entryOf(number), this.#offsets[number] ?? 0)) return true;
       number = this.#older[number] ?? 0;
     }
     return false;

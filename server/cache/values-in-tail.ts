@@ -72,7 +72,7 @@ interface Replaced {
 }
 
 /**
- * Tells what a value was at an index before P. A result of the database is some entries behind the log, and the rest of the answer must belong
+ * Finds out what a value was at an index before P. A result of the database is some entries behind the log, and the rest of the answer must belong
  * to the same index. The tail has the values that its entries wrote. This keeps the values that were there before them.
  */
 export class PastValues {
@@ -106,7 +106,7 @@ export class PastValues {
       this.#bytes += bytes;
     }
     if (this.#bytes <= pastBytesMax) return;
-    // Many are dropped at once, because each walk through a Map first passes the places of those that were deleted before.
+    // Many are dropped at once, because each walk through a Map first passes the positions of those that were deleted before.
     for (const [name, { bytes }] of this.#replaced) {
       if (this.#bytes <= pastBytesMax * 0.75) break;
       this.#replaced.delete(name);

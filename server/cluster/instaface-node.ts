@@ -8,7 +8,7 @@ import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { LeaderTask } from './leader/background-work.ts';
 import { readMemberAddress } from './membership/address-book.ts';
-import { isEventsQuestion } from './protocol/event-protocol.ts';
+import { isEventsRequest } from './protocol/event-protocol.ts';
 import { isReadByParts, type OnEntry } from './read-view/applier.ts';
 import type { MemberCalls } from './read-view/remote-member.ts';
 import { ReadViewFeed, SharedEntries, type ReadViewFeedOptions } from './read-view/read-view-feed.ts';
@@ -23,11 +23,11 @@ import type {
   NodeService,
 } from './node-service.ts';
 import { functionsWarning, mixtureWarning } from './telemetry/member-warnings.ts';
-import { isProbeQuestion } from './protocol/monitor-protocol.ts';
+import { isProbeRequest } from './protocol/monitor-protocol.ts';
 import { databaseTrouble, healthOf, type DatabaseTrouble } from './telemetry/health.ts';
 import type { InstafaceNodeOptions, RaftMember } from './node-core.ts';
 import { buildParts, type NodeParts } from './node-parts.ts';
-import { tellOfRepairs } from './telemetry/own-events.ts';
+import { logRepairs } from './telemetry/own-events.ts';
 
 /** How long a stopping leader may take to hand over. */
 const handOverMsMax = 800;
@@ -51,7 +51,7 @@ export class InstafaceNode implements NodeService {
   /** Read views in other threads, which follow this member. */
   readonly #feeds = new Set<ReadViewFeed>();
   readonly #shared = new SharedEntries();
-  readonly #toldWarnings = new LogPauses();
+  readonly #warningPauses = new LogPauses();
 
   // What one part does alone.
   readonly openRead: NodeService['openRead'] = (options) => this.#parts.readView.openRead(options);
@@ -100,7 +100,7 @@ export class InstafaceNode implements NodeService {
       ownEvents.onStatus(status);
     });
     if (metrics !== null) measureElections(raftStatus, metrics);
-    tellOfRepairs(raftStatus, log);
+    logRepairs(raftStatus, log);
     this.#listen();
   }
 
@@ -204,13 +204,13 @@ export class InstafaceNode implements NodeService {
   raftStatus(): ReturnType<NodeService['raftStatus']> {
     const { now, hasKnownLeader } = this.#parts.readView.raftStatus;
     const { role, term } = now;
-    const heardMs = (): number => this.#raft.status().ticksSinceLeader * this.#options.config.timings.tickMs;
+    const silentMs = (): number => this.#raft.status().ticksSinceLeader * this.#options.config.timings.tickMs;
     return {
       role: nodeRoleOf[role],
       term,
       appliedIndex: this.#options.cache.appliedIndex,
       // The status of a leader is not read here: it describes all followers, which would take too long for each answer.
-      leaderHeardMs: role === 'leader' ? 0 : hasKnownLeader ? heardMs() : null,
+      leaderHeardMs: role === 'leader' ? 0 : hasKnownLeader ? silentMs() : null,
     };
   }
 
@@ -218,7 +218,7 @@ export class InstafaceNode implements NodeService {
   #problems(): readonly string[] {
     const { clock, log } = this.#options;
     for (const text of this.#warnings())
-      if (this.#toldWarnings.isDue(text, clock.monotonicMs())) log.warn({ code: 'DEGRADED' }, text);
+      if (this.#warningPauses.isDue(text, clock.monotonicMs())) log.warn({ code: 'DEGRADED' }, text);
     const { degraded, reasons } = this.health();
     return [...reasons, ...degraded];
   }
@@ -289,9 +289,9 @@ export class InstafaceNode implements NodeService {
     const { databaseHandOver, fillAnswers, operator, relay, readView } = this.#parts;
     if (channel === 'forward') return readView.forwarder.answer(from, payload);
     if (channel === 'fill') return fillAnswers.answer(payload);
-    if (isBootstrapRequest(payload)) return this.#answerFounding(from, payload);
-    if (isProbeQuestion(payload)) return databaseHandOver.answer();
-    if (isEventsQuestion(payload)) return Promise.resolve(relay.answer(payload));
+    if (isBootstrapRequest(payload)) return this.#answerBootstrap(from, payload);
+    if (isProbeRequest(payload)) return databaseHandOver.answer();
+    if (isEventsRequest(payload)) return Promise.resolve(relay.answer(payload));
     return operator.onRequest(payload);
   }
 
@@ -335,10 +335,10 @@ export class InstafaceNode implements NodeService {
   }
 
   /** Answers a node with an empty data folder. It may have been added to the cluster, and may know no other node than this one. */
-  async #answerFounding(from: NodeId, { address }: BootstrapRequest): Promise<BootstrapResponse> {
+  async #answerBootstrap(from: NodeId, { address }: BootstrapRequest): Promise<BootstrapResponse> {
     const { addresses, bootstrapResponse } = this.#options;
-    const told = readMemberAddress(from, address);
-    if (told !== null) addresses.onReceived(told);
+    const received = readMemberAddress(from, address);
+    if (received !== null) addresses.onReceived(received);
     const joining = await this.#parts.joining.of(from);
     return { ...bootstrapResponse(), addresses: addresses.all(), ...(joining === null ? {} : { joining }) };
   }

@@ -85,7 +85,7 @@ export interface ReadSession {
   advance(index: LogIndex): Promise<void> | null;
   beginRun(): void;
   /** The run goes on in later macrotasks. It still reads everything as it is at `index()`, or misses it. */
-  takeTurns(): void;
+  willYield(): void;
   /**
    * True: the run is an answer at `index()`. False: run again. This node has then applied the log up to the indexes of the fetched values.
    */

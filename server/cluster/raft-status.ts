@@ -101,7 +101,7 @@ interface Mark {
 }
 
 /**
- * Remembers how much of the log was committed a moment ago, as far as this node has heard. A node that has applied as much is only that
+ * Remembers how much of the log was committed a moment ago, as far as this node knows. A node that has applied as much is only that
  * moment behind, however large the entries are.
  */
 export class CommittedBefore {
@@ -122,7 +122,7 @@ export class CommittedBefore {
     if (this.#marks.length > 1 && this.#isDue(this.#marks[1])) this.#marks.shift();
   }
 
-  /** 0: this node has not heard how much is committed. */
+  /** 0: this node does not know how much is committed. */
   get index(): LogIndex {
     return (this.#marks.findLast((mark) => this.#isDue(mark)) ?? this.#marks[0])?.index ?? (0 as LogIndex);
   }

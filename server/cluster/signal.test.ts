@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Signal, wakesPerTurnMax } from './signal.ts';
+import { Signal, wakesPerTickMax } from './signal.ts';
 import { ManualClock } from './testing/manual-clock.ts';
 
 class Bench {
@@ -27,29 +27,29 @@ class Bench {
 
 const upTo = (count: number): readonly number[] => Array.from({ length: count }, (_, nth) => nth);
 
-test('as many as the bound go on in one turn, those first that waited first', async () => {
+test('as many as the bound go on in one tick, those first that waited first', async () => {
   const bench = new Bench();
-  for (const name of upTo(2 * wakesPerTurnMax + 1)) bench.wait(name);
+  for (const name of upTo(2 * wakesPerTickMax + 1)) bench.wait(name);
   bench.signal.wakeAll();
   await Promise.resolve();
-  expect(bench.woken).toEqual(upTo(wakesPerTurnMax));
+  expect(bench.woken).toEqual(upTo(wakesPerTickMax));
   await bench.turn();
-  expect(bench.woken).toEqual(upTo(2 * wakesPerTurnMax));
+  expect(bench.woken).toEqual(upTo(2 * wakesPerTickMax));
   await bench.turn();
-  expect(bench.woken).toEqual(upTo(2 * wakesPerTurnMax + 1));
+  expect(bench.woken).toEqual(upTo(2 * wakesPerTickMax + 1));
   expect(bench.planned).toEqual([]);
 });
 
 test('who waits again while others wait for their turn is woken by the next call alone, after them', async () => {
   const bench = new Bench();
-  for (const name of upTo(wakesPerTurnMax + 1)) bench.wait(name);
+  for (const name of upTo(wakesPerTickMax + 1)) bench.wait(name);
   bench.signal.wakeAll();
   await Promise.resolve();
   bench.wait(1_000);
   bench.signal.wakeAll();
   expect(bench.planned).toHaveLength(1);
   await bench.turn();
-  expect(bench.woken.slice(-2)).toEqual([wakesPerTurnMax, 1_000]);
+  expect(bench.woken.slice(-2)).toEqual([wakesPerTickMax, 1_000]);
   bench.wait(2_000);
   await bench.turn();
   expect(bench.woken).not.toContain(2_000);
@@ -57,7 +57,7 @@ test('who waits again while others wait for their turn is woken by the next call
 
 test('who is not wanted any more goes on at once, and takes nobody’s turn', async () => {
   const bench = new Bench();
-  for (const name of upTo(wakesPerTurnMax)) bench.wait(name);
+  for (const name of upTo(wakesPerTickMax)) bench.wait(name);
   const left = new AbortController();
   bench.wait(1_000, { signal: left.signal });
   bench.signal.wakeAll();
@@ -65,7 +65,7 @@ test('who is not wanted any more goes on at once, and takes nobody’s turn', as
   await Promise.resolve();
   expect(bench.woken).toContain(1_000);
   await bench.turn();
-  expect(bench.woken).toHaveLength(wakesPerTurnMax + 1);
+  expect(bench.woken).toHaveLength(wakesPerTickMax + 1);
 });
 
 test('an AbortSignal that lives long keeps nothing of who waited with it', async () => {

@@ -2,8 +2,8 @@ import { DeadlineTimer } from '#consensus/collections/deadline-timer.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
 import type { Clock } from './clock.ts';
 
-/** How many callers go on in one macrotask. Each may work for a fraction of a millisecond, and other work must have its turn. */
-export const wakesPerTurnMax = 64;
+/** How many callers go on in one macrotask. Each may work for a fraction of a millisecond, and other work must get its time slice. */
+export const wakesPerTickMax = 64;
 
 /** The most topics that are noted for all callers together. Beyond this, a new caller is woken like one that waits for anything. */
 const topicsMax = 1_000_000;
@@ -82,7 +82,7 @@ export class Signal<Topic = never, News = undefined> {
       waiter.news = news;
       this.#due.add(waiter);
     }
-    if (!this.#isPlanned) this.#takeTurn();
+    if (!this.#isPlanned) this.#wakeSome();
   }
 
   /** Wakes everybody. With `isMeant`, those who wait for topics are woken only for the ones that it accepts. */
@@ -90,15 +90,15 @@ export class Signal<Topic = never, News = undefined> {
     for (const [topic] of this.#waiting) if (topic === null || isMeant(topic)) this.wake(topic);
   }
 
-  #takeTurn(): void {
+  #wakeSome(): void {
     let woken = 0;
     for (const waiter of this.#due) {
-      if (woken === wakesPerTurnMax) break;
+      if (woken === wakesPerTickMax) break;
       woken += 1;
       waiter.wake?.();
     }
     this.#isPlanned = this.#due.size > 0;
-    if (this.#isPlanned) this.#clock.soon(() => this.#takeTurn());
+    if (this.#isPlanned) this.#clock.soon(() => this.#wakeSome());
   }
 
   #remove(waiter: Waiter<News>, topics: readonly (Topic | null)[]): void {

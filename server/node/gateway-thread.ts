@@ -54,7 +54,7 @@ const { readView, service } = await openRemoteReadView({
   log,
   clock: systemClock,
   tracing,
-  answered: { all: shared.answered, place: position },
+  answered: { all: shared.answered, slot: position },
   listen: (calls) => Object.assign(own, calls),
   ended,
 });

@@ -86,7 +86,7 @@ test(
   async () => {
     const changing = await ChangingCluster.start(withPhotos(null));
     const { cluster } = changing;
-    const names = Array.from({ length: 1_100 }, (_, place) => `p${place}`);
+    const names = Array.from({ length: 1_100 }, (_, position) => `p${position}`);
     for (let from = 0; from < names.length; from += 550)
       await createPhotos(await cluster.leader(), names.slice(from, from + 550));
     const [double] = await createPhotos(await cluster.leader(), ['p7']);
@@ -116,7 +116,7 @@ test(
   { timeout: 2 * boundMs },
   async () => {
     const changing = await ChangingCluster.start(withPhotos('url'));
-    const names = Array.from({ length: 600 }, (_, place) => `p${place}`);
+    const names = Array.from({ length: 600 }, (_, position) => `p${position}`);
     const [first] = await createPhotos(await changing.cluster.leader(), names);
     const leader = await changing.restartWith(withPhotos('url', ['code']));
     await waitFor('the oldest code', async () => (await byKey(leader, 'code-p0', 'Photo.code')) === first, boundMs);
@@ -156,9 +156,9 @@ test('an index for stored entities is built during a rolling upgrade', { timeout
   ]);
   const changing = await ChangingCluster.start(before);
   const created = [...(await createPhotos(await changing.cluster.leader(), ['b', 'd', 'a']))];
-  for (const [place, id] of changing.cluster.ids.entries()) {
+  for (const [position, id] of changing.cluster.ids.entries()) {
     const leader = await changing.restartWith({ ...before, entities: indexed }, [id]);
-    created.push(...(await createPhotos(leader, [`c${place}`])));
+    created.push(...(await createPhotos(leader, [`c${position}`])));
   }
   const sorted = { kind: 'indexed', type: 'Photo', within: null, where: [], after: null, length: 10 } as const;
   const query = { ...sorted, order: { property: 'url', isDescending: false } };
@@ -208,7 +208,7 @@ test(
           ifPresent: 'merge',
         },
       ]);
-    for (const [place, to] of photos.entries()) await own(node, to, place);
+    for (const [position, to] of photos.entries()) await own(node, to, position);
     const leader = await changing.restartWith(owning(true));
     await own(leader, photos[0], 5);
     const query = {

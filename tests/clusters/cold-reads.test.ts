@@ -56,8 +56,8 @@ test(`${handOvers} leadership transfers fail no read of data that is not cached`
   let reads = 0;
   const over = new AbortController();
   const look = async (node: InstafaceNode, from: number): Promise<void> => {
-    for (let place = from; !over.signal.aborted; place = (place + 7) % people) {
-      expect(await found(node, ids.slice(place, place + 1))).toBe(1);
+    for (let position = from; !over.signal.aborted; position = (position + 7) % people) {
+      expect(await found(node, ids.slice(position, position + 1))).toBe(1);
       reads += 1;
     }
   };

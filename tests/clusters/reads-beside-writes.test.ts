@@ -78,13 +78,13 @@ async function startWriting(execute: Execute): Promise<() => Promise<number>> {
     for (let commits = 0; ; commits += 1) {
       if (isOver) return commits;
       const one = (commits * 7) % tasks;
-      const other = state.findIndex(({ isOpen }, place) => isOpen !== state[one]?.isOpen && place > commits % 9);
+      const other = state.findIndex(({ isOpen }, position) => isOpen !== state[one]?.isOpen && position > commits % 9);
       const [first, second] = [state[one], state[other]];
       if (first === undefined || second === undefined) throw new Error('all tasks have the same state');
       [state[one], state[other]] = [second, first];
-      const changes = [one, other].map((place) => {
-        const { isOpen, rank } = state[place] ?? first;
-        return `{ updateEntity: { id: "${ids[place]}", ${propertiesOf(isOpen, rank)} } }`;
+      const changes = [one, other].map((position) => {
+        const { isOpen, rank } = state[position] ?? first;
+        return `{ updateEntity: { id: "${ids[position]}", ${propertiesOf(isOpen, rank)} } }`;
       });
       await batch(execute, changes);
     }
@@ -95,7 +95,7 @@ async function startWriting(execute: Execute): Promise<() => Promise<number>> {
   };
 }
 
-function judge({ open: listed, ranked, found, boards }: Answer): void {
+function check({ open: listed, ranked, found, boards }: Answer): void {
   const idsOf = (nodes: List['nodes']): readonly string[] => nodes.map(({ id }) => id).toSorted();
   const half = tasks / 2;
   expect(ranked.nodes.map(({ rank }) => rank)).toEqual(Array.from({ length: tasks }, (_, rank) => rank));
@@ -126,7 +126,7 @@ test('every answer of every node belongs to one moment, and none fails', { timeo
       const isLate = errors.some(({ extensions }) => extensions['code'] === 'DEADLINE_EXCEEDED');
       if (isLate) continue;
       expect(errors).toEqual([]);
-      judge(JSON.parse(JSON.stringify(data)) as Answer);
+      check(JSON.parse(JSON.stringify(data)) as Answer);
       answers += 1;
     }
   };

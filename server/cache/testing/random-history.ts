@@ -25,7 +25,7 @@ export function historyOf(sketches: readonly CommandSketch[]): History {
   for (const sketch of [...start, ...sketches]) {
     const graph = graphs.at(-1) ?? new ReplayedGraph();
     const index = (entries.length + 1) as LogIndex;
-    let place = 0;
+    let position = 0;
     const { outcome, effects } = evaluate({
       view: graph,
       command: commandOf(sketch, {
@@ -36,7 +36,7 @@ export function historyOf(sketches: readonly CommandSketch[]): History {
       key: `key-${index}`,
       now: Math.floor(index / 3),
       index,
-      nextId: () => (index * idsPerEntryMax + place++) as EntityId,
+      nextId: () => (index * idsPerEntryMax + position++) as EntityId,
       declarations: socialDeclarations,
     });
     const record = { key: `key-${index}`, hash: `hash-${index}`, outcome, effects };

@@ -10,10 +10,10 @@ import { evaluate, type Evaluation } from '#server/graph/evaluation/evaluate.ts'
 import { idsPerEntryMax, type EntityId, type TimeMs, type LogIndex } from '#server/graph/identifiers.ts';
 import { isCreation, type Command, type CommandRequest, type Matches } from '#server/graph/evaluation/command.ts';
 import { LogEnd, type Changes } from './entries-in-flight.ts';
-import { futureStamp } from './idempotency-key.ts';
+import { futureTimestamp } from './idempotency-key.ts';
 import type { EntryHead } from './log-clock.ts';
 
-/** The largest record. An entry must fit a frame between nodes with room to spare, and must not keep every node busy for long. */
+/** The largest record. An entry must fit a frame between nodes with space to spare, and must not keep every node busy for long. */
 const recordBytesMax = 4 * 1024 * 1024;
 
 /** Includes the head of the entry that the batch becomes. */
@@ -43,8 +43,8 @@ export class Batch {
   readonly #overlay: GraphOverlay;
   readonly #end: LogEnd;
   /** How many ids the records have taken. */
-  #places = 0;
-  /** The latest stamp of a key from the future, in this entry or before it. */
+  #ids = 0;
+  /** The latest timestamp of a key from the future, in this entry or before it. */
   #futureUntil: TimeMs;
 
   constructor(options: BatchOptions) {
@@ -75,12 +75,12 @@ export class Batch {
     const { idempotencyKey: key, hash, command, client } = request;
     const { index, time, commandsMax, bytesMax } = this.#options;
     const isFirst = this.records.length === 0;
-    if (!isFirst && (this.size >= commandsMax || this.#places + creationsOf(command) > idsPerEntryMax))
+    if (!isFirst && (this.size >= commandsMax || this.#ids + creationsOf(command) > idsPerEntryMax))
       return { kind: 'full' };
-    let places = this.#places;
+    let ids = this.#ids;
     const nextId = (): EntityId => {
-      if (places >= idsPerEntryMax) throw new EntryFull();
-      return (index * idsPerEntryMax + places++) as EntityId;
+      if (ids >= idsPerEntryMax) throw new EntryFull();
+      return (index * idsPerEntryMax + ids++) as EntityId;
     };
     let evaluation: Evaluation;
     try {
@@ -98,8 +98,8 @@ export class Batch {
       size = this.#encoder.pack({ key, hash, ...evaluation });
     } else if (!isFirst && (this.#changesAgain(evaluation.effects) || this.#encoder.bytes + size > bytesMax))
       return { kind: 'full' };
-    this.#futureUntil = Math.max(this.#futureUntil, futureStamp(key, time) ?? 0);
-    if (evaluation.outcome.kind !== 'refused') this.#places = places;
+    this.#futureUntil = Math.max(this.#futureUntil, futureTimestamp(key, time) ?? 0);
+    if (evaluation.outcome.kind !== 'refused') this.#ids = ids;
     this.#overlay.apply(evaluation.effects);
     this.#encoder.add();
     this.records.push({ key, hash, ...evaluation });

@@ -121,8 +121,8 @@ test.each([
 ])('a leader whose database %s keeps leading', async (_what, act) => {
   const bench = new Bench();
   bench.served.add('n2').add('n3');
-  for (let turn = 1; turn < 20; turn++) {
-    act(bench, turn);
+  for (let tick = 1; tick < 20; tick++) {
+    act(bench, tick);
     await bench.clock.advance(250);
   }
   expect(bench.asked).toEqual([]);

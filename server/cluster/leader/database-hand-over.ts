@@ -84,7 +84,7 @@ export class DatabaseHandOver {
     this.#progressMs = this.#options.clock.monotonicMs();
   }
 
-  /** Answers a leader that asks whether the database answers this node. Concurrent questions share one probe. */
+  /** Answers a leader that asks whether the database answers this node. Concurrent requests share one probe. */
   answer(): Promise<ProbeAnswer> {
     this.#answer ??= this.#look().finally(() => {
       this.#answer = null;

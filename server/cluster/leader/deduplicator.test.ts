@@ -29,8 +29,8 @@ function leaderWith(table: Clients) {
   const recorded = (key: string): RecordedMutation | null => {
     const client = table[key];
     if (client === undefined) return null;
-    const place = { index: 7 as LogIndex, term: 1 as Term, leader: 'n1' as NodeId, time: clock.nowMs() };
-    return { key, hash: 'h', outcome: outcomeOf(client), ...place };
+    const position = { index: 7 as LogIndex, term: 1 as Term, leader: 'n1' as NodeId, time: clock.nowMs() };
+    return { key, hash: 'h', outcome: outcomeOf(client), ...position };
   };
   const read: StoreReads['read'] = async ({ mutations }) => {
     asked.push(mutations);
@@ -39,9 +39,9 @@ function leaderWith(table: Clients) {
   const judge = new Deduplicator({ cache, keys, storeReads: { read } as StoreReads });
   const find = async (client?: string): Promise<string> => {
     const key = new SentKey('order', client);
-    let verdict = judge.check(key);
-    for (; verdict === 'ask-table'; verdict = judge.check(key)) await judge.askTable(key);
-    return typeof verdict === 'string' ? `${verdict} ${key.name}` : `recorded ${verdict.key}`;
+    let decision = judge.check(key);
+    for (; decision === 'ask-table'; decision = judge.check(key)) await judge.askTable(key);
+    return typeof decision === 'string' ? `${decision} ${key.name}` : `recorded ${decision.key}`;
   };
   return { asked, cache, find };
 }

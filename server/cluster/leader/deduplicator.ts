@@ -39,7 +39,7 @@ export class SentKey {
 }
 
 /**
- * Judges idempotency keys: all commands, and all questions about them. A key belongs to the client that sent it. The mutation of the first
+ * Checks the idempotency keys of all commands, and of all requests for their status. A key belongs to the client that sent it. The mutation of the first
  * client that uses a key is recorded under the key as it is, and that of any other client under a key that also names the client.
  */
 export class Deduplicator {
@@ -54,7 +54,7 @@ export class Deduplicator {
   }
 
   /**
-   * What is recorded under the key, judged without waiting by memory and the table's answer. `ask-table`: call `askTable`, and judge again.
+   * What is recorded under the key, checked without waiting by memory and the table's answer. `ask-table`: call `askTable`, and check again.
    * `expired`: it may have been recorded and forgotten.
    */
   check(key: SentKey): RecordedMutation | 'new' | 'ask-table' | 'too-far-ahead' | 'expired' {
@@ -67,8 +67,8 @@ export class Deduplicator {
     const answer = key.table !== null && key.table.asOfIndex >= horizon ? key.table.records : null;
     const inTable = answer === null ? null : recordOf(key, (name) => answer.get(name) ?? null);
     if (inTable !== null) return inTable;
-    const verdict = answer === null ? keys.check(key.name) : 'new';
-    return verdict === 'new' && keys.mayBeForgotten(key.name) ? 'expired' : verdict;
+    const decision = answer === null ? keys.check(key.name) : 'new';
+    return decision === 'new' && keys.mayBeForgotten(key.name) ? 'expired' : decision;
   }
 
   /** Rejects with DATABASE… errors. */
@@ -79,7 +79,7 @@ export class Deduplicator {
     const known = mutations.map((recorded) =>
       recorded === null || this.#keys.isForgotten(recorded) ? null : recorded,
     );
-    key.table = { asOfIndex, records: new Map(names.map((name, place) => [name, known[place] ?? null])) };
+    key.table = { asOfIndex, records: new Map(names.map((name, position) => [name, known[position] ?? null])) };
   }
 }
 
@@ -124,10 +124,10 @@ export class MutationStatus {
 
   async #lookUp(key: SentKey): Promise<MutationStatusAnswer> {
     const { deduplicator } = this.#options;
-    let verdict = deduplicator.check(key);
-    for (; verdict === 'ask-table'; verdict = deduplicator.check(key)) await deduplicator.askTable(key);
-    if (typeof verdict === 'object') return answerOf(verdict);
-    return verdict === 'expired' ? { status: 'EXPIRED', recorded: null } : unknown;
+    let decision = deduplicator.check(key);
+    for (; decision === 'ask-table'; decision = deduplicator.check(key)) await deduplicator.askTable(key);
+    if (typeof decision === 'object') return answerOf(decision);
+    return decision === 'expired' ? { status: 'EXPIRED', recorded: null } : unknown;
   }
 }
 

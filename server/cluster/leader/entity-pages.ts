@@ -141,8 +141,8 @@ export class EntityPages {
       if (left === 0) break;
     }
     const { asOfIndex, results: pages } = await this.#query(queries);
-    const loaded = queries.map((query, place) => {
-      const prefix = pages[place];
+    const loaded = queries.map((query, position) => {
+      const prefix = pages[position];
       assert(prefix?.kind === 'page', 'the database answers with a page of each list');
       return { query, prefix, asOfIndex };
     });
@@ -158,8 +158,8 @@ export class EntityPages {
   async #pin(pinned: PinnedValues, keys: readonly CacheKey[]): Promise<void> {
     if (keys.length === 0) return;
     const { asOfIndex, values } = await this.#options.storeReads.read({ keys, queries: [], mutations: [] });
-    keys.forEach((key, place) => {
-      const value = values[place];
+    keys.forEach((key, position) => {
+      const value = values[position];
       if (value !== undefined) pinned.pin(key, value, asOfIndex);
     });
   }

@@ -22,7 +22,7 @@ export interface EntryInFlight {
 export interface Changes {
   readonly records: readonly Pick<CommandRecord, 'outcome' | 'effects'>[];
   readonly time: EntryMoment['time'];
-  /** The latest stamp of a key from the future, in this entry or before it. */
+  /** The latest timestamp of a key from the future, in this entry or before it. */
   readonly futureUntil: EntryMoment['keyTimes']['futureUntil'];
 }
 

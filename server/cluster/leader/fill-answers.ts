@@ -17,7 +17,7 @@ const roundsMax = 3;
 export class FillAnswers {
   readonly #options: FillAnswersOptions;
   /** Answers share a macrotask until they have `fillWeightMax` keys and edges together. */
-  #turn = { begins: Promise.resolve(), weight: 0 };
+  #tick = { begins: Promise.resolve(), weight: 0 };
 
   constructor(options: FillAnswersOptions) {
     this.#options = options;
@@ -32,13 +32,13 @@ export class FillAnswers {
     const cost: FetchCost = { leaderFetches: 0, databaseFetches: 0 };
     await progress.whenApplied(min, deadline);
     const weight = keys.reduce((sum, key) => sum + weightOf(key), 0);
-    await this.#turnFor(weight);
+    await this.#tickFor(weight);
     const pinned = new PinnedValues(cache);
     const [asked, isLoaded] = await Promise.all([
       fills.query(queries, { min, deadline, cost }),
       this.#loadMissing(pinned, keys, { min, deadline, cost }),
     ]);
-    if (isLoaded) await this.#turnFor(weight);
+    if (isLoaded) await this.#tickFor(weight);
     // From here to the return nothing waits, so all values are true at the applied index.
     const values = keys.map((key) => pinned.valueOf(key)).filter((value) => value !== undefined);
     if (values.length < keys.length) throw behind();
@@ -53,13 +53,13 @@ export class FillAnswers {
   }
 
   /** A large read is asked for in many portions, and several nodes may ask at once. Together they would hold up the event loop. */
-  #turnFor(weight: number): Promise<void> {
+  #tickFor(weight: number): Promise<void> {
     const { clock } = this.#options;
-    const { begins } = this.#turn;
-    if (this.#turn.weight > 0 && this.#turn.weight + weight > fillWeightMax)
-      this.#turn = { begins: begins.then(() => new Promise((resolve) => clock.soon(resolve))), weight: 0 };
-    this.#turn.weight += weight;
-    return this.#turn.begins;
+    const { begins } = this.#tick;
+    if (this.#tick.weight > 0 && this.#tick.weight + weight > fillWeightMax)
+      this.#tick = { begins: begins.then(() => new Promise((resolve) => clock.soon(resolve))), weight: 0 };
+    this.#tick.weight += weight;
+    return this.#tick.begins;
   }
 
   /** Resolves to false if all of them were known. */

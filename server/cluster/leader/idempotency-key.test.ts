@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { v7 } from 'uuid';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { futureMsMax, clockSkewMsMax, checkUnknownKey, futureStamp, uuidV7TimeMs } from './idempotency-key.ts';
+import { futureMsMax, clockSkewMsMax, checkUnknownKey, futureTimestamp, uuidV7TimeMs } from './idempotency-key.ts';
 
 const hour = 3_600_000;
 const now = 1_790_000_000_000;
@@ -73,8 +73,8 @@ describe('a key that is not in memory', () => {
   });
 });
 
-test('a key is from ahead when its stamp is later than its entry by more than clocks may differ', () => {
-  expect(futureStamp(keyAt(now + clockSkewMsMax), now)).toBeNull();
-  expect(futureStamp(keyAt(now + clockSkewMsMax + 1), now)).toBe(now + clockSkewMsMax + 1);
-  expect(futureStamp('order-17', now)).toBeNull();
+test('a key is from ahead when its timestamp is later than its entry by more than clocks may differ', () => {
+  expect(futureTimestamp(keyAt(now + clockSkewMsMax), now)).toBeNull();
+  expect(futureTimestamp(keyAt(now + clockSkewMsMax + 1), now)).toBe(now + clockSkewMsMax + 1);
+  expect(futureTimestamp('order-17', now)).toBeNull();
 });

@@ -75,14 +75,14 @@ class Cluster {
     const node = this.#node(leader);
     const request = { idempotencyKey: command.key, hash: command.key, command: { operations: [] } };
     const key = new SentKey(command.key);
-    let verdict = node.judge.check(key);
-    if (verdict === 'ask-table') {
+    let decision = node.judge.check(key);
+    if (decision === 'ask-table') {
       this.looksAtTable += 1;
       key.table = { asOfIndex: this.#log.length as LogIndex, records: this.#table };
-      verdict = node.judge.check(key);
+      decision = node.judge.check(key);
     }
-    if (verdict === 'expired' || verdict === 'too-far-ahead') return 'refused';
-    if (verdict !== 'new') return 'replayed';
+    if (decision === 'expired' || decision === 'too-far-ahead') return 'refused';
+    if (decision !== 'new') return 'replayed';
     const head = { ...node.keys.now, index: (this.#log.length + 1) as LogIndex, leader: self };
     const batch = new Batch({ ...head, declarations: socialDeclarations, commandsMax: 9, bytesMax: 9_999 });
     batch.add(request, node.cache);
@@ -109,16 +109,16 @@ class Cluster {
         this.#table.set(key, { key, hash, outcome, index, time, leader, term: 1 as Term });
   }
 
-  #node(place: number): Node {
-    const node = this.#nodes[place];
-    if (node === undefined) throw new Error(`there is no node ${place}`);
+  #node(position: number): Node {
+    const node = this.#nodes[position];
+    if (node === undefined) throw new Error(`there is no node ${position}`);
     return node;
   }
 
-  #start(place: number, horizon: number): Node {
+  #start(position: number, horizon: number): Node {
     const startedMs = this.passedMs;
     const clock = {
-      nowMs: () => firstDay + this.passedMs + (this.offsets[place] ?? 0),
+      nowMs: () => firstDay + this.passedMs + (this.offsets[position] ?? 0),
       monotonicMs: () => this.passedMs - startedMs,
     };
     const node = new Node(clock, horizon as LogIndex);
@@ -174,8 +174,8 @@ function run(steps: readonly Step[], check: (became: Became, command: Command, p
     else if (step.kind === 'restart') cluster.restart(step.node, step.entries);
     else if (step.kind === 'again') send(step.node, cluster.commands.at(-1 - step.back));
     else {
-      const stamped = v7({ msecs: firstDay + cluster.passedMs + step.offset });
-      const command = { key: step.isText ? `order ${stamped}` : stamped, doneAtMs: null };
+      const madeAt = v7({ msecs: firstDay + cluster.passedMs + step.offset });
+      const command = { key: step.isText ? `order ${madeAt}` : madeAt, doneAtMs: null };
       cluster.commands.push(command);
       send(step.node, command);
     }
@@ -229,8 +229,8 @@ describe('a command', () => {
   test('is looked up in the table if it may be in the part of the log that a snapshot replaced', () => {
     const clock = new ManualClock();
     const node = new Node(clock, 0 as LogIndex);
-    const verdictOf = (key: string): unknown => node.judge.check(new SentKey(key));
-    expect(verdictOf('order-2')).toBe('new');
+    const decisionOf = (key: string): unknown => node.judge.check(new SentKey(key));
+    expect(decisionOf('order-2')).toBe('new');
     const batch = new Batch({
       ...node.keys.now,
       index: 1 as LogIndex,
@@ -244,6 +244,6 @@ describe('a command', () => {
     // The next entry, with order-2, never arrives here.
     node.cache.clear(2 as LogIndex);
     node.keys.onRestart();
-    expect([verdictOf('order-1'), verdictOf('order-2')]).toEqual(['ask-table', 'ask-table']);
+    expect([decisionOf('order-1'), decisionOf('order-2')]).toEqual(['ask-table', 'ask-table']);
   });
 });

@@ -2,14 +2,14 @@ import type { LogIndex, TimeMs, NodeId } from '#server/graph/identifiers.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { CommandRecord, KeyedEntry, KeyTimes, RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { Clock } from '../clock.ts';
-import { FutureKeys, clockSkewMsMax, uuidV7TimeMs, checkUnknownKey, futureStamp } from './idempotency-key.ts';
+import { FutureKeys, clockSkewMsMax, uuidV7TimeMs, checkUnknownKey, futureTimestamp } from './idempotency-key.ts';
 import { LogClock, type EntryMoment } from './log-clock.ts';
 import { RecentKeys } from './recent-keys.ts';
 
 /** Log time and the leader's clock differ by more only after a clock was wrong. */
 const dateDifferenceMsMax = 1_000;
 
-/** Judges idempotency keys by what this node remembers of the log. It knows their outcomes as far back as the tail reaches. */
+/** Checks idempotency keys by what this node remembers of the log. It knows their outcomes as far back as the tail reaches. */
 export class KeyMemory {
   readonly #cache: GraphCache;
   readonly #keyMs: number;
@@ -18,7 +18,7 @@ export class KeyMemory {
   readonly #clock: LogClock;
   /** From the last expiry in the log: keys recorded before this time are forgotten, although the tail may still hold them. */
   #expiredBefore: TimeMs = 0;
-  /** The latest stamp of keys that may be forgotten. Null: no entry with this stamp was seen here. */
+  /** The latest timestamp of keys that may be forgotten. Null: no entry with this timestamp was seen here. */
   #forgottenUntil: TimeMs | null;
 
   constructor(options: {
@@ -94,16 +94,16 @@ export class KeyMemory {
   }
 
   /**
-   * Whether a key without a record may have had one that is forgotten. Only the stamp of a UUIDv7 can tell; for other keys the answer is
+   * Whether a key without a record may have had one that is forgotten. Only the timestamp of a UUIDv7 can tell; for other keys the answer is
    * false.
    */
   mayBeForgotten(key: string): boolean {
-    const stamped = uuidV7TimeMs(key);
-    if (stamped === null || this.#forgottenUntil === 0) return false;
+    const madeAt = uuidV7TimeMs(key);
+    if (madeAt === null || this.#forgottenUntil === 0) return false;
     const { date, keyTimes, time } = this.now;
-    if (stamped <= keyTimes.forgottenUntil) return true;
-    // A key from the future may be forgotten although its stamp is later.
-    return stamped <= keyTimes.futureUntil && stamped <= Math.min(date, time) - this.#keyMs;
+    if (madeAt <= keyTimes.forgottenUntil) return true;
+    // A key from the future may be forgotten although its timestamp is later.
+    return madeAt <= keyTimes.futureUntil && madeAt <= Math.min(date, time) - this.#keyMs;
   }
 
   check(key: string): ReturnType<typeof checkUnknownKey> {
@@ -123,7 +123,7 @@ export class KeyMemory {
 
   /** The `keyTimes` of an expiry entry that forgets the keys before `before`. */
   keyTimesWithout(before: TimeMs, { date, keyTimes }: EntryMoment): KeyTimes {
-    // After a clock was wrong, log time says nothing about stamps. But every key that is forgotten was made at least a lifetime ago.
+    // After a clock was wrong, log time says nothing about timestamps. But every key that is forgotten was made at least a lifetime ago.
     const forgottenUntil = Math.min(before + clockSkewMsMax, date - this.#keyMs);
     return { ...keyTimes, forgottenUntil: Math.max(keyTimes.forgottenUntil, forgottenUntil) };
   }
@@ -138,8 +138,8 @@ export class KeyMemory {
   #onKeys(records: readonly Pick<CommandRecord, 'key'>[], time: TimeMs): void {
     for (const { key } of records) {
       this.recent.add(key, time);
-      const stamped = futureStamp(key, time);
-      if (stamped !== null) this.#futureKeys.add(key, stamped);
+      const madeAt = futureTimestamp(key, time);
+      if (madeAt !== null) this.#futureKeys.add(key, madeAt);
     }
   }
 }

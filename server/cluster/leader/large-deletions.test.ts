@@ -151,7 +151,7 @@ describe('a new leader', () => {
   test('goes on with every deletion, of more than it remembers at once', async () => {
     const bench = new Bench(2_500);
     bench.lead();
-    for (let turn = 0; turn < 4_000 && bench.marked.size > 0; turn++) await bench.step();
+    for (let tick = 0; tick < 4_000 && bench.marked.size > 0; tick++) await bench.step();
     expect(bench.marked.size).toBe(0);
     expect(bench.mostFetching).toBeLessThanOrEqual(16);
   });
@@ -161,9 +161,9 @@ describe('a new leader', () => {
     for (const left of [20, 10, 0]) {
       bench.isAway = true;
       bench.lead();
-      for (let turn = 0; turn < 10; turn++) await bench.step();
+      for (let tick = 0; tick < 10; tick++) await bench.step();
       bench.isAway = false;
-      for (let turn = 0; turn < 100 && bench.deleted < 30 - left; turn++) await bench.step();
+      for (let tick = 0; tick < 100 && bench.deleted < 30 - left; tick++) await bench.step();
       expect(bench.deleted).toBe(30 - left);
       bench.follow();
       // Like a snapshot: the node forgets every mark.
@@ -176,7 +176,7 @@ describe('a new leader', () => {
     bench.broken.add(4_096 as EntityId);
     bench.lead();
     const errors: unknown[] = [];
-    for (let turn = 0; turn < 300 && (bench.deleted < 39 || errors.length === 0); turn++)
+    for (let tick = 0; tick < 300 && (bench.deleted < 39 || errors.length === 0); tick++)
       await bench.step().catch((error: unknown) => errors.push(error));
     expect([bench.deleted, String(errors[0])]).toEqual([39, expect.stringContaining('are counted and 0 found')]);
   });
@@ -185,11 +185,11 @@ describe('a new leader', () => {
     const bench = new Bench(1);
     bench.aheadBy = 1;
     bench.lead();
-    for (let turn = 0; turn < 5; turn++) await bench.step();
+    for (let tick = 0; tick < 5; tick++) await bench.step();
     expect(bench.marked.size).toBe(1);
     bench.passEntry();
     bench.aheadBy = 0;
-    for (let turn = 0; turn < 20 && bench.marked.size > 0; turn++) await bench.step();
+    for (let tick = 0; tick < 20 && bench.marked.size > 0; tick++) await bench.step();
     expect(bench.marked.size).toBe(0);
   });
 });

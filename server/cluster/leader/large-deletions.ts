@@ -268,10 +268,10 @@ function withCheck(functions: AppFunctions, check: () => void): AppFunctions {
     loading: functions.loading,
     has: (name) => functions.has(name),
     hasTrigger: (type) => functions.hasTrigger(type),
-    call: (mutation, place) => functions.call(mutation, place),
-    runTriggers: (changes, place) => {
+    call: (mutation, context) => functions.call(mutation, context),
+    runTriggers: (changes, context) => {
       check();
-      functions.runTriggers(changes, place);
+      functions.runTriggers(changes, context);
     },
   };
 }

@@ -155,16 +155,16 @@ describe('the leader queue', () => {
     ]);
   });
 
-  test('asks again for entries of the leader that want another turn while they are asked', async () => {
-    let turns = 0;
+  test('asks again for entries of the leader that want another tick while they are asked', async () => {
+    let ticks = 0;
     const next = (): null => {
-      turns += 1;
-      if (turns < 3) bench.background.schedule();
+      ticks += 1;
+      if (ticks < 3) bench.background.schedule();
       return null;
     };
     const bench = new Bench([{ next }]);
     await bench.clock.settle();
-    expect(turns).toBe(3);
+    expect(ticks).toBe(3);
   });
 
   test('waits for what the database knows already, as after a restart, and does not call that busy', async () => {
@@ -461,7 +461,7 @@ describe('an error before the append', () => {
   ])('fails only its command, which leaves no trace in the batch: %s', async (_, fail) => {
     const bench = new Bench(
       [],
-      appWith((mutation, place) => (place.carryOut([post]), fail(mutation, place))),
+      appWith((mutation, position) => (position.carryOut([post]), fail(mutation, position))),
     );
     const posted = (key: string): CommandRequest => ({ ...called(key), command: { operations: [post] } });
     const answers = Promise.all([posted('k1'), called('k2'), posted('k3')].map((each) => bench.queue.submit(each, 99)));
@@ -507,12 +507,12 @@ describe('an error before the append', () => {
     expect([tries, bench.errors.length, bench.ends]).toEqual([5, 1, []]);
   });
 
-  test('counts towards the time of the batch, so that slow commands that fail do not share a turn', async () => {
-    const turns = new Set<number>();
+  test('counts towards the time of the batch, so that slow commands that fail do not share a tick', async () => {
+    const ticks = new Set<number>();
     const bench: Bench = new Bench(
       [],
       appWith(() => {
-        turns.add(soon.mock.calls.length);
+        ticks.add(soon.mock.calls.length);
         bench.clock.pause(60);
         throw new FunctionFailed('it has a bug');
       }),
@@ -520,7 +520,7 @@ describe('an error before the append', () => {
     const soon = vi.spyOn(bench.clock, 'soon');
     const answers = Promise.all(['k1', 'k2', 'k3'].map((key) => bench.queue.submit(called(key), 1_000)));
     await bench.clock.settle();
-    expect([kindsOf(await answers), turns.size]).toEqual([['rejected', 'rejected', 'rejected'], 3]);
+    expect([kindsOf(await answers), ticks.size]).toEqual([['rejected', 'rejected', 'rejected'], 3]);
   });
 });
 

@@ -182,7 +182,7 @@ export class LeaderQueue {
     );
   }
 
-  /** Everything from here to `propose` is one turn: nothing in it may wait. */
+  /** Everything from here to `propose` is one tick: nothing in it may wait. */
   #appendNext(): void {
     const { background, clock, raft, keys, retention, self } = this.#options;
     const inFlight = this.#inFlight;
@@ -262,11 +262,11 @@ export class LeaderQueue {
       this.#forget(pending);
       return 'settled';
     }
-    // Checked again in the turn of the append: much may have been committed since the command was prepared.
-    const verdict = this.#preparation.verdictAtAppend(pending);
-    if (verdict === 'ask-table') this.#prepare(pending);
-    else if (verdict !== 'new') this.#settleRecorded(pending, verdict);
-    if (verdict !== 'new') return 'settled';
+    // Checked again in the tick of the append: much may have been committed since the command was prepared.
+    const decision = this.#preparation.checkAtAppend(pending);
+    if (decision === 'ask-table') this.#prepare(pending);
+    else if (decision !== 'new') this.#settleRecorded(pending, decision);
+    if (decision !== 'new') return 'settled';
     const { name } = pending.key;
     // Another client has used the key. Once its mutation is applied, this one gets a key of its own.
     if (this.#keysInFlight.has(name)) return 'later';
@@ -336,10 +336,10 @@ export class LeaderQueue {
     const { leader, time, records } = payload;
     const now = clock.monotonicMs();
     onCommitted({ bytes, ms: now - appendedAt, latenciesMs: commands.map((pending) => now - pending.arrivedAt) });
-    commands.forEach((pending, place) => {
-      const outcome = changes?.records[place]?.outcome;
-      const isSame = records[place]?.key === pending.key.name && outcome !== undefined;
-      assert(isSame, `entry ${index} holds another command at place ${place}`);
+    commands.forEach((pending, position) => {
+      const outcome = changes?.records[position]?.outcome;
+      const isSame = records[position]?.key === pending.key.name && outcome !== undefined;
+      assert(isSame, `entry ${index} holds another command at position ${position}`);
       const commit = { index, term, leader, time, replayed: false };
       if (outcome.kind === 'done') this.#settle(pending, { kind: 'done', commit, results: outcome.results });
       else if (outcome.kind === 'refused') this.#settle(pending, { ...outcome, commit });

@@ -17,7 +17,7 @@ interface RetentionLimits {
 
 /**
  * How much of the applied log the database lacks, and up to where the log may be dropped. Every node keeps track of it from the leader's
- * notices, so that the next leader continues from the same place.
+ * notices, so that the next leader continues from the same index.
  *
  * Invariant: compactTo <= materialized, unless the database went back; compactTo never does.
  */
@@ -100,9 +100,9 @@ export class LogRetention {
     if (index === this.#materialized) return;
     const [low, high] = index < this.#materialized ? [index, this.#materialized] : [this.#materialized, index];
     const sign = index > this.#materialized ? 1 : -1;
-    for (let place = Math.max(low, this.#base); place < Math.min(high, this.#applied); place++) {
-      this.#behindBytes -= sign * (this.#held[place - this.#base] ?? 0);
-      this.#retainedBytes += sign * (this.#logged[place - this.#base] ?? 0);
+    for (let position = Math.max(low, this.#base); position < Math.min(high, this.#applied); position++) {
+      this.#behindBytes -= sign * (this.#held[position - this.#base] ?? 0);
+      this.#retainedBytes += sign * (this.#logged[position - this.#base] ?? 0);
     }
     this.#materialized = index;
   }

@@ -147,14 +147,14 @@ export class CommandPreparation {
       // Only a batch knows whether the command needs functions. The others do not wait while they are loaded again.
       if (pending.wasEvaluated && functions?.loading) await functions.loading;
       if (!isCurrent(pending) || pending.isAbandoned) return 'gone';
-      const verdict = this.#keyVerdict(pending);
-      if (verdict !== 'new' && verdict !== 'ask-table') return verdict;
+      const decision = this.#checkKey(pending);
+      if (decision !== 'new' && decision !== 'ask-table') return decision;
       refuseLargeTargets(pending);
       const missing = [
         ...keysOfCommand(pending.request.command, schema.declarations, pending.pinned),
         ...pending.wanted.filter((key) => pending.pinned.valueOf(key) === undefined),
       ];
-      if (verdict === 'new' && missing.length === 0) {
+      if (decision === 'new' && missing.length === 0) {
         if (schema.isReadyFor(pending.request.command, pending.pinned)) return 'ready';
         await schema.changed();
         continue;
@@ -165,7 +165,7 @@ export class CommandPreparation {
       const options = { min: cache.tail.horizon, deadline: clock.monotonicMs() + fetchMsMax };
       const [asOfIndex] = await Promise.all([
         fills.load(pending.pinned, missing, options),
-        verdict === 'ask-table' ? deduplicator.askTable(pending.key) : null,
+        decision === 'ask-table' ? deduplicator.askTable(pending.key) : null,
       ]);
       // The database may be ahead of a node that has just started. This node then waits until it has applied as much.
       await progress.whenApplied(asOfIndex, options.deadline)?.catch(() => undefined);
@@ -173,35 +173,35 @@ export class CommandPreparation {
   }
 
   /**
-   * Checks the key again in the turn of the append. A command that must wait for the record of the schema gets `ask-table` too, so that it
+   * Checks the key again in the tick of the append. A command that must wait for the record of the schema gets `ask-table` too, so that it
    * is prepared again.
    */
-  verdictAtAppend(pending: PendingCommand): 'new' | 'ask-table' | RecordedMutation {
-    const verdict = this.#keyVerdict(pending);
+  checkAtAppend(pending: PendingCommand): 'new' | 'ask-table' | RecordedMutation {
+    const decision = this.#checkKey(pending);
     const isReady = this.#options.schema.isReadyFor(pending.request.command, pending.pinned);
-    return verdict === 'new' && !isReady ? 'ask-table' : verdict;
+    return decision === 'new' && !isReady ? 'ask-table' : decision;
   }
 
   /**
    * Whether the key is new. Throws KEY_EXPIRED, or BAD_INPUT for a key from the future; both carry the log's time, with which a valid key can
    * be made.
    */
-  #keyVerdict({ key }: PendingCommand): 'new' | 'ask-table' | RecordedMutation {
+  #checkKey({ key }: PendingCommand): 'new' | 'ask-table' | RecordedMutation {
     const { deduplicator, keys } = this.#options;
-    const verdict = deduplicator.check(key);
-    if (verdict === 'too-far-ahead')
+    const decision = deduplicator.check(key);
+    if (decision === 'too-far-ahead')
       throw new GraphError(
         'BAD_INPUT',
         'the idempotency key is a UUIDv7 from the future: check the clock of the client',
         { logTimeMs: keys.now.time },
       );
-    if (verdict === 'expired')
+    if (decision === 'expired')
       throw new GraphError(
         'KEY_EXPIRED',
         'the idempotency key is too old: the cluster no longer knows whether it was used',
         { logTimeMs: keys.now.time },
       );
-    return verdict;
+    return decision;
   }
 }
 

@@ -13,7 +13,7 @@ interface Generation {
 }
 
 /**
- * The idempotency keys that the log recorded lately, in two Bloom filters that take turns. The tail in memory also knows the outcome of
+ * The idempotency keys that the log recorded lately, in two Bloom filters that are used alternately. The tail in memory also knows the outcome of
  * each key, but it is short when mutations come fast. These filters only tell that a key was not used, for many more mutations in less
  * memory. A key that was never used may look as if it had been; the opposite never happens.
  */
@@ -55,7 +55,7 @@ export class RecentKeys {
     addTo(this.#generation, key);
   }
 
-  /** Adds a key of the database. They have a filter of their own, as large as a generation. False: there is no room for more. */
+  /** Adds a key of the database. They have a filter of their own, as large as a generation. False: there is no space for more. */
   addOlder(key: string): boolean {
     if (this.#before === 'lost' || this.#older?.keys === this.#generationKeysMax) {
       this.#older = null;
@@ -93,8 +93,8 @@ function addTo(generation: Generation, key: string): void {
   const { bits } = generation;
   const hashes = hashesOf(key);
   for (let nth = 0; nth < bitsSetPerKey; nth++) {
-    const place = placeOf(hashes, nth, bits.length);
-    bits[place >>> 5] = (bits[place >>> 5] ?? 0) | (1 << (place & 31));
+    const bit = bitOf(hashes, nth, bits.length);
+    bits[bit >>> 5] = (bits[bit >>> 5] ?? 0) | (1 << (bit & 31));
   }
   generation.keys += 1;
 }
@@ -103,8 +103,8 @@ function isIn(generation: Generation | null, hashes: Hashes): boolean {
   if (generation === null) return false;
   const { bits } = generation;
   for (let nth = 0; nth < bitsSetPerKey; nth++) {
-    const place = placeOf(hashes, nth, bits.length);
-    if ((((bits[place >>> 5] ?? 0) >>> (place & 31)) & 1) === 0) return false;
+    const bit = bitOf(hashes, nth, bits.length);
+    if ((((bits[bit >>> 5] ?? 0) >>> (bit & 31)) & 1) === 0) return false;
   }
   return true;
 }
@@ -124,6 +124,6 @@ function hashesOf(key: string): Hashes {
  * The nth bit that a key sets in an array of `words` words. All of them are computed from two hashes (Kirsch and Mitzenmacher, "Less
  * Hashing, Same Performance", 2006).
  */
-function placeOf({ first, second }: Hashes, nth: number, words: number): number {
+function bitOf({ first, second }: Hashes, nth: number, words: number): number {
   return ((first + Math.imul(nth, second)) >>> 0) % (words * 32);
 }

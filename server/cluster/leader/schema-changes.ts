@@ -159,13 +159,13 @@ export class SchemaChanges implements OwnEntries {
   /** Computes a property for the next entities. */
   #compute(entry: EntryHead, stored: StoredSchema, { computation, progress }: Unfinished): Uint8Array | null {
     const { key, type, association, kind } = computation;
-    const { entity, place } = progress;
+    const { entity, place: after } = progress;
     const wanted = {
       purpose: key,
       type,
-      before: place === null ? entity : ((entity + 1) as EntityId),
+      before: after === null ? entity : ((entity + 1) as EntityId),
       length: backfillEntitiesMax,
-      ...(kind !== 'count' && { lists: { type: association, after: place } }),
+      ...(kind !== 'count' && { lists: { type: association, after } }),
     };
     return this.#pages.use(wanted, ({ view, ids, lists }) => {
       // This page was read after the database got the last accumulator. So lists are sorted by the property from now on.

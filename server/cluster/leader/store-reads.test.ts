@@ -66,11 +66,11 @@ async function alarms(at: {
   return bench.alarms;
 }
 
-test('an `asOfIndex` below what the database held when it was asked means that it went back', async () => {
+test('an answer at an index below what the database held when it was asked means that it went back', async () => {
   expect(await alarms({ known: 7, asOfIndex: 5, later: 7 })).toBe(1);
 });
 
-test('an `asOfIndex` below what was written while the answer came means nothing', async () => {
+test('an answer at an index below what was written while the answer came means nothing', async () => {
   expect(await alarms({ known: 5, asOfIndex: 5, later: 9 })).toBe(0);
 });
 
@@ -136,8 +136,8 @@ test('a long read holds up no other query, and those who wait for the same one s
   const count = ask({ kind: 'count-of-type', type: 'Tool' });
   await bench.clock.advance(1);
   expect(await count).toBe('number');
-  for (const place of [0, 1]) {
-    long[place]?.end();
+  for (const position of [0, 1]) {
+    long[position]?.end();
     await bench.clock.advance(1);
   }
   expect(await Promise.all(sums)).toEqual(['number', 'number', 'number']);

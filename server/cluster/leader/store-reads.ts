@@ -39,7 +39,7 @@ interface LookedUp {
   readonly values: readonly CacheValue[];
   readonly results: readonly StoreResult[];
   readonly mutations: readonly (RecordedMutation | null)[];
-  /** SQL statements that this took, shared with the other callers of the same turn. */
+  /** SQL statements that this took, shared with the other callers of the same tick. */
   readonly statements: number;
 }
 
@@ -54,7 +54,7 @@ interface StoreReadsOptions {
   readonly store: Pick<GraphStore, 'read' | 'statements'>;
   readonly clock: Clock;
   readonly log: Pick<Log, 'warn'>;
-  /** That of a statement. A read waits as long for the claim of a new leader, and for its turn among long reads. */
+  /** That of a statement. A read waits as long for the claim of a new leader, and in the queue of long reads. */
   readonly timeoutMs: number;
   /** The last entry that is known to be in the database. */
   readonly materialized: () => LogIndex;
@@ -209,7 +209,7 @@ export class StoreReads {
   #schedule(queue: ReadQueue): void {
     if (queue.busySinceMs !== null || queue.size === 0) return;
     queue.busySinceMs = this.#options.clock.monotonicMs();
-    // Callers in the same turn of the event loop share the statement.
+    // Callers in the same tick of the event loop share the statement.
     this.#options.clock.soon(() => {
       this.#readOnce(queue).then(
         () => {
@@ -311,7 +311,7 @@ class ReadQueue {
       if (count > 0 && weight > fillWeightMax) break;
       count += 1;
     }
-    return this.#remove((_, place) => place < count);
+    return this.#remove((_, position) => position < count);
   }
 
   /** Takes the first caller, and all who ask for the same. */
@@ -325,9 +325,9 @@ class ReadQueue {
     for (const { reject } of this.#remove(({ sinceMs }) => sinceMs < beforeMs)) reject(error());
   }
 
-  #remove(isTaken: (waiting: Waiting, place: number) => boolean): readonly Waiting[] {
-    const { taken = [], left = [] } = Object.groupBy(this.#waiting, (each, place) =>
-      isTaken(each, place) ? 'taken' : 'left',
+  #remove(isTaken: (waiting: Waiting, position: number) => boolean): readonly Waiting[] {
+    const { taken = [], left = [] } = Object.groupBy(this.#waiting, (each, position) =>
+      isTaken(each, position) ? 'taken' : 'left',
     );
     this.#waiting = left;
     for (const { lookups } of taken) this.#size -= sizeOf(lookups);

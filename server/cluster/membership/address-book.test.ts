@@ -39,7 +39,7 @@ class Bench {
   }
 }
 
-test('a member that the configuration names is dialled there, whatever was told or heard before', () => {
+test('a member that the configuration names is dialled there, whatever was given or received before', () => {
   const bench = new Bench();
   const { book, dialled } = bench;
   expect(book.of(id('n2'))).toEqual({ id: 'n2', peer: '127.0.0.1:4102', publicUrl: 'http://n2:4002' });
@@ -62,7 +62,7 @@ test('hearsay counts only for a node that nobody else named, and no more strange
   expect(book.all()).toHaveLength(2 + 64);
 });
 
-test('a node that left is dialled a while longer, to be told, and one that was added again for good', async () => {
+test('a node that left is dialled a while longer, to be notified, and one that was added again for good', async () => {
   const bench = new Bench();
   bench.configure(at('n4', 4104), at('n5', 4105));
   bench.configure();

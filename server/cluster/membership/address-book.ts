@@ -17,14 +17,14 @@ interface AddressBookOptions {
 
 /**
  * Sources of a node's address, the most trusted first. `directory`: its registration in Redis, made at its last start. `configuration`: the
- * address in the log, under which an operator added it. `given`: what this node was started with. `heard`: what the node says about itself
+ * address in the log, under which an operator added it. `given`: what this node was started with. `received`: what the node says about itself
  * over a link; this counts only for nodes that no other source knows.
  */
-const sources = ['directory', 'configuration', 'given', 'heard'] as const;
+const sources = ['directory', 'configuration', 'given', 'received'] as const;
 type Source = (typeof sources)[number];
 
-/** How many `heard` addresses are kept. An unknown node that asks something must be dialled to get its answer. */
-const heardMax = 64;
+/** How many `received` addresses are kept. An unknown node that asks something must be dialled to get its answer. */
+const receivedMax = 64;
 /** A removed node stays connected for this long, so that it learns of its removal. */
 const forgetMs = 10_000;
 
@@ -35,7 +35,7 @@ export class AddressBook {
     directory: new Map(),
     configuration: new Map(),
     given: new Map(),
-    heard: new Map(),
+    received: new Map(),
   };
   #configuration: Configuration | null = null;
   /** The nodes whose address is in `#configuration`. */
@@ -81,7 +81,7 @@ export class AddressBook {
       // The node may have been added again since.
       for (const { id, ...address } of gone) {
         if (known.get(id)?.peer !== address.peer || this.#named.has(id)) continue;
-        this.#forget(id, 'heard');
+        this.#forget(id, 'received');
         this.#forget(id, 'configuration');
       }
     });
@@ -96,16 +96,17 @@ export class AddressBook {
    * far. Throws the error of the links if they refuse to dial the address.
    */
   onReceived(address: MemberAddress): void {
-    const { heard } = this.#entries;
-    if (this.of(address.id) !== null && !heard.has(address.id)) return;
-    const [oldest] = heard.keys();
-    if (heard.size >= heardMax && !heard.has(address.id) && oldest !== undefined) this.#forget(oldest, 'heard');
-    this.#set('heard', address);
+    const { received } = this.#entries;
+    if (this.of(address.id) !== null && !received.has(address.id)) return;
+    const [oldest] = received.keys();
+    if (received.size >= receivedMax && !received.has(address.id) && oldest !== undefined)
+      this.#forget(oldest, 'received');
+    this.#set('received', address);
   }
 
   /** Forgets the address of a node that did not become a member. If the node waits to join, it reports its address again. */
   onNotAdded(id: NodeId): void {
-    this.#forget(id, 'heard');
+    this.#forget(id, 'received');
   }
 
   /** Keeps an address from the configuration even if this node may not dial it. */
@@ -131,7 +132,7 @@ export class AddressBook {
       this.#dial(id, before);
     } catch (error) {
       // An address that a node gives for itself is dropped if it may not be dialled.
-      if (source === 'heard') entries.delete(id);
+      if (source === 'received') entries.delete(id);
       throw error;
     }
   }

@@ -20,7 +20,7 @@ interface MembershipOptions extends Pick<NodeCore, 'clock' | 'progress'> {
 /** How long a new node may take to copy the log before it is made a voter. */
 export const catchUpMsMax = 20_000;
 /** How long a change waits for another one, or for a hand-over, to end. */
-const turnMsMax = 2_000;
+const queuedMsMax = 2_000;
 /** How long a change waits for its commit. */
 const commitMsMax = 5_000;
 const lookMs = 10;
@@ -93,14 +93,14 @@ export class Membership {
     return this.#commit((status) => withVoter(status, id));
   }
 
-  /** Waits until it is this change's turn, proposes the configuration that `next` makes of the one in force, and waits for the commit. */
+  /** Waits until the changes before it are done, proposes the configuration that `next` makes of the one in force, and waits for the commit. */
   async #commit(next: (status: RaftStatus) => Configuration): Promise<LogIndex> {
     const { clock, raft } = this.#options;
-    const deadline = clock.monotonicMs() + turnMsMax;
+    const deadline = clock.monotonicMs() + queuedMsMax;
     let reason = 'another change of the members is in progress';
     for (;;) {
       if (!this.#isChanging) {
-        // In one turn, so that the configuration cannot change before the proposal.
+        // In one tick, so that the configuration cannot change before the proposal.
         const data = encodeConfiguration(next(leading(raft)));
         const proposed = raft.propose({ kind: 'configuration', data });
         if (!('refused' in proposed)) return this.#committed(proposed);
@@ -159,9 +159,9 @@ export class Membership {
     if (!membersOf(configuration).includes(id)) throw notMember(id);
     const voters = configuration.voters.filter((voter) => voter !== id);
     if (voters.length === 0) throw new GraphError('CONFLICT', `${id} is the last voter, and a cluster needs one`);
-    const isHeard = (voter: NodeId): boolean =>
+    const hasAnswered = (voter: NodeId): boolean =>
       states.some(({ to, open }) => to === voter && open) && progress.some((peer) => peer.id === voter && peer.active);
-    const active = voters.filter((voter) => voter === self || isHeard(voter));
+    const active = voters.filter((voter) => voter === self || hasAnswered(voter));
     if (configuration.voters.includes(id) && active.length <= voters.length / 2) {
       const rest = `of the voters ${voters.join(', ')} only ${active.join(', ') || 'none'} can be reached`;
       throw new GraphError('CONFLICT', `without ${id} the cluster would have no majority: ${rest}`);

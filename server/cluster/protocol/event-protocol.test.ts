@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { frameHeaderBytes, decodePayload, encodeFrame } from '#consensus/transport/frame.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { EventDetails } from '../node-service.ts';
-import { eventsPerAnswerMax, readEventsAnswer, isEventsQuestion } from './event-protocol.ts';
+import { eventsPerAnswerMax, readEventsAnswer, isEventsRequest } from './event-protocol.ts';
 
 const n2 = 'n2' as NodeId;
 const every: readonly EventDetails[] = [
@@ -67,12 +67,12 @@ describe('an answer', () => {
 
 test('a question is told from what else is asked on the channel', () => {
   const question = { about: 'events', incarnation: 'a', sequence: 4 };
-  expect(isEventsQuestion(sent(question))).toBe(true);
+  expect(isEventsRequest(sent(question))).toBe(true);
   for (const other of [
     null,
     { about: 'probe' },
     { ...question, sequence: -1 },
     { ...question, incarnation: 'x'.repeat(300) },
   ])
-    expect(isEventsQuestion(other)).toBe(false);
+    expect(isEventsRequest(other)).toBe(false);
 });

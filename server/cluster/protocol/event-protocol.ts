@@ -17,8 +17,8 @@ export const isEventHead = is.fields({ incarnation: isText, sequence: is.count }
 export type EventHead = is.Checked<typeof isEventHead>;
 
 /** A request for the events of this incarnation after this sequence number. */
-export const isEventsQuestion = is.variants('about', { events: { incarnation: isText, sequence: is.count } });
-export type EventsQuestion = is.Checked<typeof isEventsQuestion>;
+export const isEventsRequest = is.variants('about', { events: { incarnation: isText, sequence: is.count } });
+export type EventsRequest = is.Checked<typeof isEventsRequest>;
 
 const isAnswer = is.fields({
   incarnation: isText,

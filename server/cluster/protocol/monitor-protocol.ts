@@ -91,6 +91,6 @@ export function readOperatorAnswer(payload: unknown): OperatorAnswer {
 }
 
 /** A request: does the database answer the node that is asked? */
-export const isProbeQuestion = is.variants('about', { probe: {} });
+export const isProbeRequest = is.variants('about', { probe: {} });
 export const isProbeAnswer = is.fields({ answers: is.flag });
 export type ProbeAnswer = is.Checked<typeof isProbeAnswer>;

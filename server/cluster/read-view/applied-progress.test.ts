@@ -14,7 +14,7 @@ test('who waits in vain is told how far the node is, in indexes as clients write
   await told;
 });
 
-test('so many may wait at once, and those who gave up make room for others', async () => {
+test('so many may wait at once, and those who gave up make space for others', async () => {
   const clock = new ManualClock();
   const progress = new AppliedProgress(clock, 6 as LogIndex);
   const wait = async (): Promise<void> => {

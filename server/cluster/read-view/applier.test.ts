@@ -35,8 +35,8 @@ class Bench {
 
   async commit(payloads: readonly LogPayload[]): Promise<void> {
     const first = this.cache.appliedIndex + 1;
-    const entries = payloads.map((payload, place): Entry => {
-      const index = (first + place) as LogIndex;
+    const entries = payloads.map((payload, position): Entry => {
+      const index = (first + position) as LogIndex;
       return entryOf(index, encodePayload(payload, index));
     });
     this.applier.onCommitted(entries);
@@ -57,7 +57,8 @@ function count(time: number): LogPayload {
   return mutation(time, { kind: 'count-put', from: id(time), type: 'friend', count: time });
 }
 
-const times = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, place) => from + place);
+const times = (from: number, to: number): number[] =>
+  Array.from({ length: to - from + 1 }, (_, position) => from + position);
 
 test('the log that a node starts with is only noted, and all of it is known', async () => {
   const bench = new Bench();

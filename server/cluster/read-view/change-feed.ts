@@ -18,7 +18,7 @@ export class ChangeFeed {
   /** The news is the commit that is about the topic. */
   readonly #changed: Signal<EntityId, LogIndex>;
   /** The last entry that the consumers were notified of. */
-  #told: LogIndex;
+  #notified: LogIndex;
   /** Counts the jumps of this node to a snapshot. No stream continues across such a gap. */
   #jumps = 0;
   #stopped = false;
@@ -27,21 +27,21 @@ export class ChangeFeed {
     this.#cache = options.cache;
     this.#behindMax = options.changeBufferEntriesMax;
     this.#changed = new Signal(options.clock);
-    this.#told = options.cache.appliedIndex;
+    this.#notified = options.cache.appliedIndex;
   }
 
   onApplied(): void {
     const { appliedIndex, tail } = this.#cache;
-    const entries = this.#changed.size === 0 ? [] : tail.since(this.#told);
+    const entries = this.#changed.size === 0 ? [] : tail.since(this.#notified);
     // Entries that the tail no longer holds may have been about any topic.
     if (entries === undefined) this.#changed.wakeAll();
-    else for (const entry of entries) this.#tell(entry);
-    this.#told = appliedIndex;
+    else for (const entry of entries) this.#notify(entry);
+    this.#notified = appliedIndex;
   }
 
   onRestart(): void {
     this.#jumps += 1;
-    this.#told = this.#cache.appliedIndex;
+    this.#notified = this.#cache.appliedIndex;
     this.#changed.wakeAll();
   }
 
@@ -51,7 +51,7 @@ export class ChangeFeed {
   }
 
   /** Wakes the consumers that this commit is about. */
-  #tell(entry: AppliedEntry): void {
+  #notify(entry: AppliedEntry): void {
     const effects = effectsOf(entry);
     if (effects.length === 0) return;
     this.#changed.wake(null, entry.index);

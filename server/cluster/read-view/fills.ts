@@ -124,9 +124,9 @@ export class Fills {
       }
     });
     let latest = 0;
-    keys.forEach((key, place) => {
-      const value = values[place];
-      const asOfIndex = asOfIndexes[place];
+    keys.forEach((key, position) => {
+      const value = values[position];
+      const asOfIndex = asOfIndexes[position];
       assert(value !== undefined && asOfIndex !== undefined, 'a flight brought less than it was sent for');
       pinned.pin(key, value, asOfIndex);
       latest = Math.max(latest, asOfIndex);
@@ -252,8 +252,8 @@ export class Fills {
     const { cache, progress } = this.#options;
     await progress.whenApplied(Math.max(...parts.map(({ answer }) => answer.asOfIndex)) as LogIndex, deadline);
     const values = parts.flatMap(({ keys, answer }) =>
-      answer.values.map((value, place) => {
-        const key = keys[place];
+      answer.values.map((value, position) => {
+        const key = keys[position];
         const rolled = key === undefined ? undefined : cache.rollForward({ key, value, from: answer.asOfIndex });
         if (rolled === undefined) throw new GraphError('BUSY', 'the parts of the answer do not match');
         return rolled;
@@ -264,8 +264,8 @@ export class Fills {
 
   #remember(keys: readonly CacheKey[], answer: Fetched): void {
     const { cache } = this.#options;
-    keys.forEach((key, place) => {
-      const value = answer.values[place];
+    keys.forEach((key, position) => {
+      const value = answer.values[position];
       if (value !== undefined) cache.fill(key, value, answer.asOfIndex);
     });
   }

@@ -55,10 +55,10 @@ const afterPauseMs = 1_000;
 /** A committed mutation may wait at least this long for this node to apply it, even after its deadline. */
 const applyMsMin = 200;
 
-/** A large command is read, checked, hashed and sent in a turn of the event loop each, since each may take 50 ms. It may be invalid. */
+/** A large command is read, checked, hashed and sent in a tick of the event loop each, since each may take 50 ms. It may be invalid. */
 const isLarge = ({ operations }: Command): boolean => Array.isArray(operations) && operations.length > 10;
 
-const nextTurn = (clock: Clock) => new Promise<void>((resolve) => clock.soon(resolve));
+const nextTick = (clock: Clock) => new Promise<void>((resolve) => clock.soon(resolve));
 
 /**
  * Handles mutations at the node that the client asked. It sends the command to the leader, and again under the same key if that fails,
@@ -113,16 +113,16 @@ export class MutationForwarder {
   ): Promise<MutationAnswer> {
     const { clock, declarations, log, onAnswered, progress, traced } = this.#options;
     const beganMs = clock.monotonicMs();
-    if (isLarge(command)) await nextTurn(clock);
+    if (isLarge(command)) await nextTick(clock);
     validateCommand(command, declarations);
-    if (isLarge(command)) await nextTurn(clock);
+    if (isLarge(command)) await nextTick(clock);
     const request: CommandRequest = {
       idempotencyKey: checkKey(key),
       hash: hashCommand(command),
       command,
       ...(client !== null && needsClient(key) ? { client } : {}),
     };
-    if (isLarge(command)) await nextTurn(clock);
+    if (isLarge(command)) await nextTick(clock);
     const answer = await this.#untilAnswered(request, { deadline, requestId, traceparent });
     const { index, leader } = answer.commit;
     const applying = traced.begin('apply', 'internal', traceparent);
@@ -145,7 +145,7 @@ export class MutationForwarder {
         local: (waitMs) => status(key, client, waitMs).catch(movedIfNoLeader),
         remote: (waitMs) => ({ kind: 'status', idempotencyKey: key, client, waitMs }),
         read: readStatusAnswer,
-        // A failed question has changed nothing.
+        // A failed request has changed nothing.
         failed: (error) => {
           const answered = answeredError(error);
           if (answered !== null && answered.code !== 'NO_LEADER') throw answered;
@@ -166,7 +166,7 @@ export class MutationForwarder {
     const asked = readForwardRequest(payload);
     if (asked.kind === 'status') return status(asked.idempotencyKey, asked.client, asked.waitMs);
     const { request, requestId, traceparent, waitMs } = asked;
-    if (isLarge(request.command)) await nextTurn(clock);
+    if (isLarge(request.command)) await nextTick(clock);
     const answer = await submit({ request, waitMs, traceparent });
     const index = 'commit' in answer ? answer.commit.index : null;
     log.debug({ requestId, from, outcome: answer.kind, index }, 'a forwarded mutation is answered');
@@ -327,7 +327,7 @@ interface Deadline {
   readonly untilDone: number;
 }
 
-/** A question to the leader, whether it is this node or another one. */
+/** A request to the leader, whether it is this node or another one. */
 interface Ask<Answer> {
   readonly local: (waitMs: number) => Promise<Answer>;
   readonly remote: (waitMs: number) => ForwardRequest;
@@ -440,7 +440,7 @@ const randomBytesOfKey = 16;
 const random = new Uint8Array(256 * randomBytesOfKey);
 let used = random.length;
 
-/** A new idempotency key: a UUIDv7, whose stamp is the present time or `msecs`. */
+/** A new idempotency key: a UUIDv7, whose timestamp is the present time or `msecs`. */
 export function newKey(msecs = Date.now()): string {
   if (used === random.length) {
     randomFillSync(random);

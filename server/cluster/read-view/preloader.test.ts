@@ -1,6 +1,6 @@
 // Goal: a preloaded cache answers for every key without the database, and never wrongly. Method: a database that lags behind a log which grows
 // with every read. The simulator of whole nodes adds failures; this adds what is too large for it: long lists, pictures, many deletions.
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { GraphCache } from '#server/cache/graph-cache.ts';
 import { edgesHeldMax } from '#server/cache/packed-values.ts';
@@ -37,7 +37,7 @@ class Bench {
     const [clock, cache] = [systemClock, new GraphCache({ bytesMax, horizon: this.#index })];
     const late = async <Answer>(answer: Answer): Promise<Answer> => {
       this.meanwhile();
-      await nextTurn();
+      await nextTick();
       return answer;
     };
     const preloader = new Preloader({
@@ -142,10 +142,10 @@ test('a graph that changes while it is loaded is cached as a whole', async () =>
   const bench = new Bench();
   const people = range(150).map(() => bench.create());
   people.forEach((id, nth) => nth % 3 > 0 && bench.toggle(id, range(nth % 3)));
-  let turn = 0;
+  let tick = 0;
   bench.meanwhile = () => {
-    if (++turn > 100) return;
-    for (const id of [bench.create(), ...people.filter((_, nth) => nth % 37 === turn % 37)]) bench.toggle(id, [1]);
+    if (++tick > 100) return;
+    for (const id of [bench.create(), ...people.filter((_, nth) => nth % 37 === tick % 37)]) bench.toggle(id, [1]);
   };
   const cache = await bench.start(160_000);
   cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
@@ -166,8 +166,8 @@ test('every edge of a list is known that is longer than a prefix, or outgrows on
   const [long, growing] = [bench.create(), bench.create()];
   bench.toggle(long, range(edgesHeldMax + 500));
   bench.toggle(growing, range(edgesHeldMax - 1));
-  let turn = 0;
-  bench.meanwhile = () => bench.toggle(long, [++turn * 100, 10_000 + turn]);
+  let tick = 0;
+  bench.meanwhile = () => bench.toggle(long, [++tick * 100, 10_000 + tick]);
   const cache = await bench.start(8_000_000);
   bench.meanwhile = () => undefined;
   for (const to of range(3, 20_000)) bench.toggle(growing, [to]);
@@ -190,7 +190,7 @@ test('pictures are cached only when they are read, and never displace the graph'
   expect(cache.coverage.isWhole).toBe(true);
 });
 
-test('what is deleted makes room, and a cache stops being whole only when the graph outgrows it', async () => {
+test('what is deleted makes space, and a cache stops being whole only when the graph outgrows it', async () => {
   const bench = new Bench();
   const cache = await bench.start(20_000);
   for (const _ of range(1_000)) {

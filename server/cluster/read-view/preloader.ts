@@ -24,7 +24,7 @@ export interface PreloaderOptions extends Pick<
   readonly readIndex: () => Promise<LogIndex>;
   /** The share of the time in which a step may be under way. */
   readonly percent: number;
-  /** Gets the idempotency keys that the database has. Null: this read view never judges keys. */
+  /** Gets the idempotency keys that the database has. Null: this read view never checks keys. */
   readonly recentKeys: Pick<RecentKeys, 'isWhole' | 'addOlder' | 'setOlderWhole'> | null;
 }
 
@@ -105,7 +105,7 @@ export class Preloader {
     await this.#loadIdempotencyKeys();
     this.#isLoading = false;
     // Lists that outgrow a prefix.
-    while (cache.coverage.isWhole && this.#hasRoom()) {
+    while (cache.coverage.isWhole && this.#hasSpace()) {
       await this.#loadLists();
       await this.#unloaded.wait({ signal });
       signal.throwIfAborted();
@@ -120,7 +120,7 @@ export class Preloader {
       for (const { type, key, id } of rows)
         this.#fill({ kind: 'unique', type, key }, { kind: 'unique', id }, asOfIndex);
     });
-    while (!keys.isDone && this.#hasRoom()) {
+    while (!keys.isDone && this.#hasSpace()) {
       // Entities and their lists keep pace, in case only the newest fit.
       if (!entities.isDone && (counts.isDone || entities.lastId >= counts.lastId)) await entities.next();
       else if (!counts.isDone) await counts.next();
@@ -134,12 +134,12 @@ export class Preloader {
   async #loadIdempotencyKeys(): Promise<void> {
     const { recentKeys } = this.#options;
     if (recentKeys === null || recentKeys.isWhole) return;
-    const filter = { hasRoom: true };
+    const filter = { hasSpace: true };
     const mutations = this.#pages('mutations', (rows) => {
-      filter.hasRoom = rows.every(({ key }) => recentKeys.addOlder(key));
+      filter.hasSpace = rows.every(({ key }) => recentKeys.addOlder(key));
     });
-    while (!mutations.isDone && filter.hasRoom) await mutations.next();
-    if (filter.hasRoom) recentKeys.setOlderWhole();
+    while (!mutations.isDone && filter.hasSpace) await mutations.next();
+    if (filter.hasSpace) recentKeys.setOlderWhole();
   }
 
   /** A cursor over a table. `take` is called again with the same page, or a newer one, if it fails. */
@@ -203,7 +203,7 @@ export class Preloader {
       const length = isLong ? listLengthMax + 1 : count + spareEdges;
       const key = { kind: 'list', from, type, length, isShort: !isLong } as const;
       if (weight + count > fillWeightMax) await load();
-      if (!this.#hasRoom()) return;
+      if (!this.#hasSpace()) return;
       if (isLong) await this.#loadSingleEdges(list);
       if (isLong && this.#options.cache.holds(key)) continue;
       keys.push(key);
@@ -212,16 +212,16 @@ export class Preloader {
     await load();
   }
 
-  /** A prefix of a long list cannot tell that an edge is missing. So each edge gets a record, if they take at most half of the room left. */
+  /** A prefix of a long list cannot tell that an edge is missing. So each edge gets a record, if they take at most half of the space left. */
   async #loadSingleEdges({ from, type, count }: UnloadedList): Promise<void> {
     const { cache } = this.#options;
-    if (2 * count * singleEdgeBytes > this.#room()) return;
+    if (2 * count * singleEdgeBytes > this.#space()) return;
     const since = cache.appliedIndex;
     cache.coverage.trackEdges(from, type);
     const list = { kind: 'page', from, type, since: null, until: null, length: this.#length } as const;
     let after: ListPosition | null = null;
     for (let isDone = false; !isDone;) {
-      if (!this.#hasRoom()) return;
+      if (!this.#hasSpace()) return;
       isDone = await this.#step(async (deadline) => {
         const { asOfIndex, result } = await this.#query({ ...list, after }, since, deadline);
         assert(result?.kind === 'page', 'a page of a list has edges');
@@ -259,13 +259,13 @@ export class Preloader {
     if (!this.#options.cache.fill(key, value, asOfIndex)) throw behind();
   }
 
-  #room(): number {
+  #space(): number {
     const { cache } = this.#options;
     return cache.bytesMax * filledShare - cache.stats().bytes;
   }
 
-  #hasRoom(): boolean {
-    return this.#options.cache.coverage.isTracking && this.#room() > 0;
+  #hasSpace(): boolean {
+    return this.#options.cache.coverage.isTracking && this.#space() > 0;
   }
 
   /**

@@ -7,7 +7,7 @@ import { type Clock } from '../clock.ts';
  * How long the next round waits for the answer to the last one. An answer usually takes a millisecond or two; one that is late or missing
  * must not delay other reads.
  */
-const patienceMs = 20;
+const overdueMs = 20;
 
 interface ReadIndexRoundsOptions {
   readonly raft: Pick<RaftNode, 'readIndex'>;
@@ -18,12 +18,12 @@ interface ReadIndexRoundsOptions {
 
 /**
  * Read indexes that many reads share. One is requested at a time, and the reads that come in the meantime share the next one. So under load
- * a node asks the leader once per round trip, not once for each turn of the event loop that has reads.
+ * a node asks the leader once per round trip, not once for each tick of the event loop that has reads.
  */
 export class ReadIndexRounds {
   readonly #options: ReadIndexRoundsOptions;
   #next: PromiseWithResolvers<LogIndex> | null = null;
-  /** A request is unanswered, and was sent no longer than `patienceMs` ago. */
+  /** A request is unanswered, and was sent no longer than `overdueMs` ago. */
   #isUnderWay = false;
 
   constructor(options: ReadIndexRoundsOptions) {
@@ -39,7 +39,7 @@ export class ReadIndexRounds {
     return this.#next.promise;
   }
 
-  /** Reads of one turn ask together. */
+  /** Reads of one tick ask together. */
   #startSoon(): void {
     this.#isUnderWay = true;
     this.#options.clock.soon(() => {
@@ -58,7 +58,7 @@ export class ReadIndexRounds {
       isAwaited = false;
       this.#goOn();
     };
-    const cancel = clock.after(patienceMs, goOn);
+    const cancel = clock.after(overdueMs, goOn);
     const settled = (): void => {
       cancel();
       goOn();

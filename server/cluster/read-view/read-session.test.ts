@@ -51,7 +51,7 @@ test('a run that takes turns reads all at its index, though the log goes on', ()
   cache.fill({ kind: 'count', from, type: 'friend' }, { kind: 'count', count: 1 }, zero);
   const session = sessionOver(cache, new ManualClock());
   session.beginRun();
-  session.takeTurns();
+  session.willYield();
   const effects = [{ kind: 'count-put', from, type: 'friend', count: 2 }] as const;
   const record = { key: 'k', hash: '', outcome: { kind: 'done', results: [] }, effects } as const;
   const payload = { kind: 'mutations', time: 1, leader: 'n1' as NodeId, records: [record] } as const;

@@ -16,10 +16,10 @@ import { PinnedValues } from './pinned-values.ts';
 import { ReadIndexRounds } from './read-index-rounds.ts';
 import { canRoll, rollResult, type RolledQuery } from './result-roll.ts';
 
-/** Each read view writes only its own place, and reads all: a client may ask another thread of the node next. */
+/** Each read view writes only its own slot, and reads all: a client may ask another thread of the node next. */
 export interface AnsweredCommits {
   readonly all: Float64Array;
-  readonly place: number;
+  readonly slot: number;
 }
 
 interface ReadGateOptions
@@ -50,20 +50,20 @@ export class ReadGate {
 
   constructor(options: ReadGateOptions) {
     this.#options = options;
-    this.#answeredBy = options.answered ?? { all: new Float64Array(1), place: 0 };
+    this.#answeredBy = options.answered ?? { all: new Float64Array(1), slot: 0 };
     this.#rounds = new ReadIndexRounds({ ...options, timeoutMs: options.readDeadlineMs });
   }
 
   /** This node has answered a client with this commit. */
   onAnswered(index: LogIndex): void {
-    const { all, place } = this.#answeredBy;
-    if (index > (all[place] ?? 0)) all[place] = index;
+    const { all, slot } = this.#answeredBy;
+    if (index > (all[slot] ?? 0)) all[slot] = index;
   }
 
   #answered(): LogIndex {
     const { all } = this.#answeredBy;
     let latest = 0;
-    for (let place = 0; place < all.length; place++) latest = Math.max(latest, all[place] ?? 0);
+    for (let slot = 0; slot < all.length; slot++) latest = Math.max(latest, all[slot] ?? 0);
     return latest as LogIndex;
   }
 
@@ -266,8 +266,8 @@ export class NodeReadSession implements ReadSession {
         fills.query(queries, options),
       ]);
       const results = (this.#results ??= new Map());
-      queries.forEach((query, place) => {
-        const result = answer.results[place];
+      queries.forEach((query, slot) => {
+        const result = answer.results[slot];
         if (result !== undefined) results.set(textOf(query), { query, result, asOfIndex: answer.asOfIndex });
       });
       this.#latestAsOfIndex = Math.max(this.#latestAsOfIndex, asOfIndex, answer.asOfIndex) as LogIndex;
@@ -290,7 +290,7 @@ export class NodeReadSession implements ReadSession {
     this.#missedInPast = false;
   }
 
-  takeTurns(): void {
+  willYield(): void {
     this.#options.cache.expectPastReads();
   }
 

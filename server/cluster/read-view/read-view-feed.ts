@@ -9,7 +9,7 @@ import type { LinksToLeader } from './fills.ts';
 import { viewMs, type MemberCalls, type MemberView, type ReadViewCalls, type ReadViewStart } from './remote-member.ts';
 
 /** How much of the log is sent in one macrotask to a read view that is behind. */
-const perTurn = { entriesMax: 512, bytesMax: 1024 * 1024 };
+const perTick = { entriesMax: 512, bytesMax: 1024 * 1024 };
 /** The memory of an entry besides its data, as an estimate. */
 const entryBytes = 256;
 /** The same as `viewMs`, while the read view has so much to apply that it might soon get no more: the answers say how far it is. */
@@ -47,7 +47,7 @@ export class ReadViewFeed implements RaftNodeEvents {
   #lastStream = 0;
   /** The last entry that was sent; null: the read view does not follow the log. */
   #sent: LogIndex | null = null;
-  /** What was sent and not applied yet, as far as the read view has told. */
+  /** What was sent and not applied yet, as far as the read view has reported. */
   readonly #unapplied: { readonly upTo: LogIndex; readonly bytes: number }[] = [];
   #unappliedBytes = 0;
   #isCatchingUp = false;
@@ -56,7 +56,7 @@ export class ReadViewFeed implements RaftNodeEvents {
   /** Views without an answer. */
   #unanswered = 0;
   #silentMs = 0;
-  /** The cluster has changed, and the read view has not been told. */
+  /** The cluster has changed, and the read view has not been notified. */
   #hasNews = false;
   #status: RaftStatus | null = null;
   #cancelView: () => void = () => undefined;
@@ -197,10 +197,10 @@ export class ReadViewFeed implements RaftNodeEvents {
       this.#sent = (firstIndex - 1) as LogIndex;
       readView.onRestart({ index: this.#sent, term, configuration });
     }
-    const count = Math.min(perTurn.entriesMax, commitIndex - this.#sent);
+    const count = Math.min(perTick.entriesMax, commitIndex - this.#sent);
     const entries = count > 0 ? raft.entries((this.#sent + 1) as LogIndex, count) : [];
     let bytes = 0;
-    const tooMany = entries.findIndex(({ data }) => (bytes += data.length) > perTurn.bytesMax);
+    const tooMany = entries.findIndex(({ data }) => (bytes += data.length) > perTick.bytesMax);
     this.#send(shared.copy(tooMany === -1 ? entries : entries.slice(0, tooMany + 1)));
     this.#isCatchingUp = this.#sent < commitIndex;
     if (this.#isCatchingUp) this.#catchUpSoon();

@@ -36,7 +36,7 @@ export interface ReadViewOptions extends Pick<
   readonly links: LinksToLeader;
   readonly leaderBeside: LeaderBeside;
   readonly recentKeys: PreloaderOptions['recentKeys'];
-  /** The latest commit that each read view of the node has answered with. This one notes its own at `place`. Default: there is only one. */
+  /** The latest commit that each read view of the node has answered with. This one notes its own at `slot`. Default: there is only one. */
   readonly answered?: AnsweredCommits;
   /** For the parts of the member, in the macrotask of the entry: after the cache has applied it, before the operations that wait for it run. */
   readonly onApplied: OnEntry;

@@ -29,7 +29,7 @@ export interface MemberCalls extends OperatorCalls {
   closeEvents(stream: number): Promise<void>;
 }
 
-/** What a read view in another thread is told by its member. */
+/** What a read view in another thread receives from its member. */
 export interface ReadViewCalls {
   onCommitted(entries: readonly Entry[]): void;
   onRestart(mark: SnapshotMark): void;
@@ -154,7 +154,7 @@ class RemoteMember {
     };
   }
 
-  /** What the member tells this read view. */
+  /** What the member sends to this read view. */
   callsOf(readView: ReadView): ReadViewCalls {
     return {
       onCommitted: (entries) => readView.onCommitted(entries),
@@ -263,7 +263,7 @@ class RemoteMember {
   }
 }
 
-/** Also where the node leads, its read views in other threads send commands and questions to the leader. */
+/** Also where the node leads, its read views in other threads send commands and requests to the leader. */
 function asFollower(status: RaftStatus): RaftStatus {
   return status.role === 'leader' ? { ...status, role: 'follower' } : status;
 }

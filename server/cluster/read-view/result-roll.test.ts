@@ -95,7 +95,7 @@ test('all entities of a type that are rolled forward are what a later read gives
             .map(([id]) => id)
             .sort((a, b) => b - a)
             .slice(0, length);
-        const all = new Map(start.map((of, place) => [place + 1, of]));
+        const all = new Map(start.map((of, position) => [position + 1, of]));
         const found = read(all) as readonly EntityId[];
         let last = all.size;
         const effects = changes.flatMap((change): Effect[] => {

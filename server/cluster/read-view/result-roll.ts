@@ -70,7 +70,7 @@ export function rollPage(query: PageQuery, page: PageResult, effects: Iterable<E
       if (association.from !== query.from || association.type !== query.type) continue;
       const end = complete ? null : (edges.at(-1) ?? null);
       edges = edges.filter((edge) => edge.to !== association.to);
-      // An edge past the end of an incomplete page is left out: its place among the edges that follow is not known.
+      // An edge past the end of an incomplete page is left out: its position among the edges that follow is not known.
       const isWithin = complete || (end !== null && comparePositions(association, end) <= 0);
       if (isWithin && isWanted(query, association)) edges = [...edges, association].sort(comparePositions);
       if (edges.length > query.length) {

@@ -236,7 +236,7 @@ export class SchemaWatch {
   }
 
   /**
-   * Asks for the record if it is not known, and then which undeclared types have stored data. It asks one question at a time, while there
+   * Asks for the record if it is not known, and then which undeclared types have stored data. It sends one request at a time, while there
    * is a leader.
    */
   #ask(): void {
@@ -314,8 +314,8 @@ export class SchemaWatch {
     ];
     const options = { min: 0 as LogIndex, deadline: clock.monotonicMs() + fetchMsMax };
     const { results } = await fills.query(queries, options);
-    return [...entities, ...associations].filter((_type, place) => {
-      const result = results[place];
+    return [...entities, ...associations].filter((_type, position) => {
+      const result = results[position];
       return result?.kind === 'number' ? result.value > 0 : result?.kind === 'ids' && result.ids.length > 0;
     });
   }

@@ -55,7 +55,7 @@ class Listener {
 
   async take(count: number): Promise<readonly string[]> {
     const told: string[] = [];
-    for (let place = 0; place < count; place++) told.push(await this.next());
+    for (let position = 0; position < count; position++) told.push(await this.next());
     return told;
   }
 
@@ -223,8 +223,8 @@ test('holds the newest events without a hole, and finds every position that it r
         ring.append(next);
         // A consumer that had every event before a gap is now behind the first one.
         if (each === 'lost' && kept.length === 1 && before > 0) expect(before).toBeLessThan(ring.firstOrdinal);
-        const places = Array.from({ length: kept.length }, (_, place) => ring.at(ring.firstOrdinal + place));
-        expect(places).toEqual(kept);
+        const positions = Array.from({ length: kept.length }, (_, position) => ring.at(ring.firstOrdinal + position));
+        expect(positions).toEqual(kept);
         expect([ring.at(ring.firstOrdinal - 1), ring.at(ring.nextOrdinal)]).toEqual([null, null]);
         expect(ring.last).toEqual(next);
         for (const { incarnation, sequence: known } of kept) {
@@ -247,8 +247,8 @@ test('stays within its bytes, texts counted', () => {
     ring.append(event('a', sequence, 'x'.repeat(sequence)));
     expect(ring.bytes).toBeLessThanOrEqual(10_000);
   }
-  const held = Array.from({ length: ring.nextOrdinal - ring.firstOrdinal }, (_, place) =>
-    ring.at(ring.firstOrdinal + place),
+  const held = Array.from({ length: ring.nextOrdinal - ring.firstOrdinal }, (_, position) =>
+    ring.at(ring.firstOrdinal + position),
   );
   expect(held.length).toBeGreaterThan(20);
   const bytes = held.map((each) => 256 + (each?.details.kind === 'ROLE' ? each.details.reason.length : 0));

@@ -3,7 +3,7 @@ import type { ClusterEvent, ClusterEventsOptions, EventPosition, FeedEvent } fro
 import type { Clock } from '../clock.ts';
 import { Signal } from '../signal.ts';
 
-/** A consumer's place among the events of one source. */
+/** A consumer's position among the events of one source. */
 interface Cursor {
   readonly ring: EventRing;
   /** The positions in this source's events up to which the consumer already has them. */
@@ -18,7 +18,7 @@ interface Cursor {
    */
   readonly rememberedUntil: number;
   /** The last event that was delivered. */
-  told: { readonly incarnation: string; readonly sequence: number } | null;
+  sent: { readonly incarnation: string; readonly sequence: number } | null;
 }
 
 interface Stream extends ClusterEventsOptions {
@@ -91,19 +91,19 @@ export class EventFeed {
       if (stream.after === null) Object.assign(cursor, { ordinal: ring.nextOrdinal, sinceMicros: null });
       stream.cursors.set(source, cursor);
     }
-    return this.#tell(stream);
+    return this.#send(stream);
   }
 
-  async *#tell(stream: Stream): AsyncGenerator<FeedEvent> {
+  async *#send(stream: Stream): AsyncGenerator<FeedEvent> {
     const { signal } = stream;
     while (!signal.aborted && !this.#stopped) {
-      const told = this.#next(stream);
-      if (told === null) {
+      const next = this.#next(stream);
+      if (next === null) {
         await this.#appended.wait({ signal });
         continue;
       }
-      yield told;
-      if (told.kind === 'gone') return;
+      yield next;
+      if (next.kind === 'gone') return;
     }
   }
 
@@ -122,9 +122,9 @@ export class EventFeed {
     if (first === null) return null;
     const { cursor, event } = first;
     const { incarnation, sequence } = event;
-    const previous = cursor.told?.incarnation === incarnation ? cursor.told.sequence : null;
+    const previous = cursor.sent?.incarnation === incarnation ? cursor.sent.sequence : null;
     cursor.ordinal += 1;
-    cursor.told = { incarnation, sequence };
+    cursor.sent = { incarnation, sequence };
     cursor.sinceMicros = null;
     return { kind: 'event', event, previous };
   }
@@ -139,14 +139,14 @@ function cursorAt(ring: EventRing, source: NodeId, { after, startedMicros }: Str
   const sinceMicros = after === null ? startedMicros : null;
   if (positions.length === 0) {
     const rememberedUntil = after === null ? 0 : ring.nextOrdinal;
-    return { ring, positions, ordinal: ring.firstOrdinal, sinceMicros, rememberedUntil, told: null };
+    return { ring, positions, ordinal: ring.firstOrdinal, sinceMicros, rememberedUntil, sent: null };
   }
   let latest: Cursor | null = null;
   for (const position of positions) {
     const ordinal = ring.ordinalAfter(position);
     if (ordinal === null || (latest !== null && ordinal <= latest.ordinal)) continue;
-    const told = position.sequence === 0 ? null : position;
-    latest = { ring, positions, ordinal, sinceMicros, rememberedUntil: 0, told };
+    const sent = position.sequence === 0 ? null : position;
+    latest = { ring, positions, ordinal, sinceMicros, rememberedUntil: 0, sent };
   }
   return latest;
 }
@@ -155,7 +155,7 @@ function cursorAt(ring: EventRing, source: NodeId, { after, startedMicros }: Str
 function nextOf(cursor: Cursor, { kinds }: Stream): ClusterEvent | 'gone' | null {
   const { ring } = cursor;
   if (cursor.ordinal < ring.firstOrdinal) {
-    if (cursor.told !== null || ring.firstOrdinal > cursor.rememberedUntil) return 'gone';
+    if (cursor.sent !== null || ring.firstOrdinal > cursor.rememberedUntil) return 'gone';
     cursor.ordinal = ring.firstOrdinal;
   }
   for (let event = ring.at(cursor.ordinal); event !== null; event = ring.at(cursor.ordinal)) {
@@ -227,10 +227,10 @@ export class EventRing {
    * be to come.
    */
   ordinalAfter({ incarnation, sequence }: Omit<EventPosition, 'source'>): number | null {
-    const place = this.#events.findLastIndex((event) => event.incarnation === incarnation);
-    const event = this.#events[place];
+    const position = this.#events.findLastIndex((event) => event.incarnation === incarnation);
+    const event = this.#events[position];
     if (event === undefined) return null;
-    const ordinal = this.#firstOrdinal + place - (event.sequence - sequence) + 1;
+    const ordinal = this.#firstOrdinal + position - (event.sequence - sequence) + 1;
     return ordinal < this.#firstOrdinal ? null : Math.min(ordinal, this.nextOrdinal);
   }
 

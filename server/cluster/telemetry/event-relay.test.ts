@@ -3,7 +3,7 @@
 import { describe, expect, test, it } from 'vitest';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { systemClock } from '../clock.ts';
-import { eventsPerAnswerMax, isEventsQuestion } from '../protocol/event-protocol.ts';
+import { eventsPerAnswerMax, isEventsRequest } from '../protocol/event-protocol.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
 import { EventFeed } from './event-feed.ts';
@@ -72,7 +72,7 @@ class TestNode {
   }
 
   answer(payload: unknown): Promise<unknown> {
-    return isEventsQuestion(payload)
+    return isEventsRequest(payload)
       ? Promise.resolve(this.relay.answer(payload))
       : Promise.reject(new Error('no question'));
   }
@@ -97,7 +97,7 @@ async function hears(asking: TestNode, asked: TestNode): Promise<void> {
   await asking.clock.settle();
 }
 
-const upTo = (length: number, first = 1) => Array.from({ length }, (_, place) => first + place);
+const upTo = (length: number, first = 1) => Array.from({ length }, (_, position) => first + position);
 
 describe('a node that hears how far the events of another are', () => {
   test('asks for those that it lacks, and for nothing where it lacks none', async () => {

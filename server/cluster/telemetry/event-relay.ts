@@ -6,7 +6,7 @@ import {
   readEventsAnswer,
   type EventHead,
   type EventsAnswer,
-  type EventsQuestion,
+  type EventsRequest,
 } from '../protocol/event-protocol.ts';
 import type { EventFeed } from './event-feed.ts';
 import type { OwnEvents } from './own-events.ts';
@@ -46,7 +46,7 @@ export class EventRelay {
     return { incarnation, sequence: own.sequence };
   }
 
-  answer({ incarnation: asked, sequence }: EventsQuestion): EventsAnswer {
+  answer({ incarnation: asked, sequence }: EventsRequest): EventsAnswer {
     const { feed, incarnation, own, self: source } = this.#options;
     const after = asked === incarnation ? sequence : 0;
     const events = feed.eventsAfter({ source, incarnation, sequence: after }, eventsPerAnswerMax);
@@ -91,9 +91,9 @@ export class EventRelay {
   /** Requests the events after `head`, and measures the other clock. Null if this or the other process ends. */
   async #ask(from: NodeId, head: EventHead, offset: ClockOffset): Promise<EventsAnswer | null> {
     const { links, own } = this.#options;
-    const question: EventsQuestion = { about: 'events', ...head };
+    const request: EventsRequest = { about: 'events', ...head };
     const askedMicros = own.nowMicros();
-    const answer = readEventsAnswer(await links.request(from, 'monitor', question, { timeoutMs: answerMsMax }));
+    const answer = readEventsAnswer(await links.request(from, 'monitor', request, { timeoutMs: answerMsMax }));
     if (this.#stopped || answer?.incarnation !== head.incarnation) return null;
     offset.measure(askedMicros, own.nowMicros(), answer.nowMicros);
     return answer;
@@ -103,7 +103,7 @@ export class EventRelay {
     const known = this.#clocks.get(from);
     if (known?.incarnation === head.incarnation) return known.offset;
     const offset = new ClockOffset();
-    // An answer to a question about the events after the last one is short.
+    // An answer to a request about the events after the last one is short.
     for (let times = 0; times < firstMeasurements; times++) {
       if ((await this.#ask(from, head, offset)) === null) return null;
     }
@@ -116,9 +116,9 @@ export class EventRelay {
     const { feed } = this.#options;
     const last = feed.lastOf(source);
     let earliest = last?.incarnation === incarnation ? last.atMicros : -Infinity;
-    events.forEach(({ atMicros, term, details }, place) => {
+    events.forEach(({ atMicros, term, details }, position) => {
       earliest = Math.max(earliest, atMicros + offset);
-      const at = { sequence: first + place, atMicros: earliest, term };
+      const at = { sequence: first + position, atMicros: earliest, term };
       feed.append({ source, incarnation, ...at, details: inOurTime(details, offset) });
     });
   }
@@ -145,7 +145,7 @@ function inOurTime(details: EventDetails, offset: number): EventDetails {
 const driftMicrosPerSecond = 15;
 
 /**
- * The difference between another process's clock and this one's. A question and its answer measure it, exact to half the time between them.
+ * The difference between another process's clock and this one's. A request and its answer measure it, exact to half the time between them.
  * The most exact measurement counts, until its possible drift has made it less exact than a new one. If a new one contradicts it, a clock
  * stood still: that of a machine that was suspended does.
  */

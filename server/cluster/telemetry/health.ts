@@ -39,8 +39,8 @@ export interface DatabaseTrouble {
 }
 
 /**
- * Judges the leader's report about its database; `report` is null until it has arrived. A node that has been ready has values in memory, and
- * the log has room for mutations. So it goes on serving, unless the database holds another graph: the remedy then gives up what was written.
+ * Assesses the leader's report about its database; `report` is null until it has arrived. A node that has been ready has values in memory, and
+ * the log has space for mutations. So it goes on serving, unless the database holds another graph: the remedy then gives up what was written.
  * Before that, a node without values can only wait for a database that is away, and answers nothing beside one that refuses it.
  */
 export function databaseTrouble(given: {

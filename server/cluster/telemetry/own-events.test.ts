@@ -10,7 +10,7 @@ import { RaftStatusWatch } from '../raft-status.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble, self } from '../testing/raft-double.ts';
 import { EventFeed } from './event-feed.ts';
-import { OwnEvents, tellOfRepairs, roleReason } from './own-events.ts';
+import { OwnEvents, logRepairs, roleReason } from './own-events.ts';
 
 const n2 = 'n2' as NodeId;
 const n3 = 'n3' as NodeId;
@@ -57,7 +57,7 @@ class TestNode {
   /** The details of the events since the last call. */
   since(): readonly EventDetails[] {
     const events = this.feed.eventsAfter({ source: self, incarnation: 'a', sequence: this.#seen }, 1_000);
-    expect(events.map(({ sequence }) => sequence)).toEqual(events.map((_, place) => this.#seen + place + 1));
+    expect(events.map(({ sequence }) => sequence)).toEqual(events.map((_, position) => this.#seen + position + 1));
     this.#seen = this.own.sequence;
     return events.map(({ details }) => details);
   }
@@ -155,7 +155,7 @@ describe('what comes often', () => {
   test('is told at once after a quiet time, then once a second with its sum, for each peer and kind', async () => {
     const node = new TestNode();
     node.since();
-    for (let place = 0; place < 10; place++) {
+    for (let position = 0; position < 10; position++) {
       node.own.onMessage(append(n2, 3), true);
       node.own.onMessage(append(n3, 1), true);
       await node.clock.advance(50);
@@ -254,12 +254,12 @@ test('a loss that shows while the node runs is told once, and so is the end of i
   };
   const whole: RaftStatus = new RaftDouble().status();
   const raftStatus = new RaftStatusWatch(new ManualClock(), whole);
-  tellOfRepairs(raftStatus, log);
+  logRepairs(raftStatus, log);
   const losing = (lost: EntryId): RaftStatus => ({ ...whole, lost });
-  const place = { index: 9 as LogIndex, term: 2 as Term };
+  const position = { index: 9 as LogIndex, term: 2 as Term };
   raftStatus.update(whole);
-  raftStatus.update(losing(place));
-  raftStatus.update(losing({ ...place }));
+  raftStatus.update(losing(position));
+  raftStatus.update(losing({ ...position }));
   raftStatus.update(whole);
   raftStatus.update(whole);
   expect(lines.map(([level, fields]) => [level, fields])).toEqual([
@@ -305,6 +305,6 @@ test.each<[string | null, Partial<Known>, Partial<Known>]>([
 });
 
 test('is a line, however many members there are', () => {
-  const voters = Array.from({ length: 100 }, (_, place) => `node-${place}` as NodeId);
+  const voters = Array.from({ length: 100 }, (_, position) => `node-${position}` as NodeId);
   expect(roleReason({ ...following, configuration: { voters, learners: [] } }, following)).toHaveLength(200);
 });

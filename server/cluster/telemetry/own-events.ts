@@ -48,10 +48,10 @@ export class OwnEvents {
   constructor(options: OwnEventsOptions) {
     this.#options = options;
     this.#status = options.raft.status();
-    const tell = (details: EventDetails): void => this.#tell(details);
-    this.#messages = new EventPace(tell, joinMessages);
-    this.#commits = new EventPace(tell, joinCommits);
-    this.#tellRole('the node was started');
+    const emit = (details: EventDetails): void => this.#emit(details);
+    this.#messages = new EventPace(emit, joinMessages);
+    this.#commits = new EventPace(emit, joinCommits);
+    this.#emitRole('the node was started');
   }
 
   /** The number of the last event; there is always one. */
@@ -61,7 +61,7 @@ export class OwnEvents {
 
   start(): void {
     this.#cancel = this.#options.clock.after(intervalMs, () => {
-      this.#turn();
+      this.#tick();
       this.start();
     });
   }
@@ -77,12 +77,12 @@ export class OwnEvents {
     const { self } = this.#options;
     const { role, term, leader, votedFor } = status;
     if (reason !== null) {
-      this.#tellRole(reason);
+      this.#emitRole(reason);
       // Events are forgotten after minutes. The log keeps this change for longer.
       this.#options.log.info({ role, term, leader }, reason);
     }
     const isOwnVote = votedFor === self && (before.votedFor !== self || before.term !== term);
-    if (isOwnVote) this.#tell({ kind: 'VOTE', candidate: self, granted: true, preVote: false });
+    if (isOwnVote) this.#emit({ kind: 'VOTE', candidate: self, granted: true, preVote: false });
     if (reason !== null || isOwnVote) this.#options.onNews();
     if (role !== 'leader') this.#database = null;
   }
@@ -95,7 +95,7 @@ export class OwnEvents {
     const { kind, to } = message;
     if (kind === 'vote-response' || kind === 'pre-vote-response') {
       const preVote = kind === 'pre-vote-response';
-      this.#tell({ kind: 'VOTE', candidate: to, granted: message.granted, preVote });
+      this.#emit({ kind: 'VOTE', candidate: to, granted: message.granted, preVote });
       this.#options.onNews();
     }
     const entries = kind === 'append-request' ? message.entries.length : 0;
@@ -109,7 +109,7 @@ export class OwnEvents {
   }
 
   onRestart(mark: LogIndex): void {
-    this.#tellRole(`the log was too old: starts again after ${mark}`);
+    this.#emitRole(`the log was too old: starts again after ${mark}`);
     this.#options.onNews();
   }
 
@@ -119,14 +119,14 @@ export class OwnEvents {
     const before = this.#sequence;
     if (links.isPlugged() !== this.#isPlugged) {
       this.#isPlugged = links.isPlugged();
-      this.#tell({ kind: 'LINK', to: self, connected: this.#isPlugged });
+      this.#emit({ kind: 'LINK', to: self, connected: this.#isPlugged });
     }
     const states = links.states();
     for (const { to, open, cut } of states) {
       const connected = open && !cut;
       if ((this.#connected.get(to) ?? false) === connected) continue;
       this.#connected.set(to, connected);
-      this.#tell({ kind: 'LINK', to, connected });
+      this.#emit({ kind: 'LINK', to, connected });
     }
     for (const peer of this.#connected.keys()) if (!states.some(({ to }) => to === peer)) this.#connected.delete(peer);
     if (this.#sequence > before) onNews();
@@ -137,10 +137,10 @@ export class OwnEvents {
     return Math.round(this.#options.clock.monotonicMs() * 1_000);
   }
 
-  #turn(): void {
+  #tick(): void {
     this.lookAtLinks();
-    this.#messages.turn();
-    this.#commits.turn();
+    this.#messages.tick();
+    this.#commits.tick();
     this.#lookAtCache();
     if (this.#status.role === 'leader') this.#lookAtDatabase();
   }
@@ -148,7 +148,7 @@ export class OwnEvents {
   #lookAtCache(): void {
     const { hits, misses } = this.#options.cache.stats();
     if (hits === this.#hits && misses === this.#misses) return;
-    this.#tell({ kind: 'CACHE', hits: hits - this.#hits, misses: misses - this.#misses });
+    this.#emit({ kind: 'CACHE', hits: hits - this.#hits, misses: misses - this.#misses });
     this.#hits = hits;
     this.#misses = misses;
   }
@@ -158,15 +158,15 @@ export class OwnEvents {
     const before = this.#database;
     if (before?.available === available && before.materializedIndex === materializedIndex) return;
     this.#database = { available, materializedIndex };
-    this.#tell({ kind: 'DATABASE', available, materializedIndex });
+    this.#emit({ kind: 'DATABASE', available, materializedIndex });
   }
 
-  #tellRole(reason: string): void {
+  #emitRole(reason: string): void {
     const { role, leader } = this.#status;
-    this.#tell({ kind: 'ROLE', role: nodeRoleOf[role], leader, reason });
+    this.#emit({ kind: 'ROLE', role: nodeRoleOf[role], leader, reason });
   }
 
-  #tell(details: EventDetails): void {
+  #emit(details: EventDetails): void {
     const { feed, incarnation, self } = this.#options;
     this.#sequence += 1;
     const atMicros = this.nowMicros();
@@ -202,32 +202,32 @@ function joinCommits(before: CommitDetails, now: CommitDetails): CommitDetails {
  * interval, and one in each later one.
  */
 class EventPace<Gathered> {
-  readonly #tell: (gathered: Gathered) => void;
+  readonly #emit: (gathered: Gathered) => void;
   readonly #join: (before: Gathered, now: Gathered) => Gathered;
   /** Keys that made an event in this interval, or at the end of the last one. Bounded by the number of message kinds and peers. */
   #recent = new Set<string>();
   #gathered = new Map<string, Gathered>();
 
-  constructor(tell: (gathered: Gathered) => void, join: (before: Gathered, now: Gathered) => Gathered) {
-    this.#tell = tell;
+  constructor(emit: (gathered: Gathered) => void, join: (before: Gathered, now: Gathered) => Gathered) {
+    this.#emit = emit;
     this.#join = join;
   }
 
   add(key: string, value: Gathered): void {
     if (!this.#recent.has(key)) {
       this.#recent.add(key);
-      return this.#tell(value);
+      return this.#emit(value);
     }
     const before = this.#gathered.get(key);
     this.#gathered.set(key, before === undefined ? value : this.#join(before, value));
   }
 
   /** An interval has passed. */
-  turn(): void {
+  tick(): void {
     const gathered = this.#gathered;
     this.#recent = new Set(gathered.keys());
     this.#gathered = new Map();
-    for (const value of gathered.values()) this.#tell(value);
+    for (const value of gathered.values()) this.#emit(value);
   }
 }
 
@@ -296,7 +296,7 @@ function membersText({ voters, learners }: Configuration): string {
  * Writes to the log output when this node's Raft log turns out to lack entries that it acknowledged, and when it has them again. A loss
  * that is found at the start is reported by the start itself.
  */
-export function tellOfRepairs(raftStatus: RaftStatusWatch, log: Log): void {
+export function logRepairs(raftStatus: RaftStatusWatch, log: Log): void {
   raftStatus.onChange(({ lost }, before) => {
     if (lost === undefined && before.lost !== undefined)
       return log.info({ lostUpTo: before.lost.index }, 'the log is complete again: this node votes');

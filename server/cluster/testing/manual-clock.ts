@@ -34,13 +34,13 @@ export class ManualClock implements Clock {
 
   /** Runs the calls planned with `soon`, and the promise callbacks that follow, until nothing is left. Throws if that does not end. */
   async settle(): Promise<void> {
-    for (let turn = 0; turn < 200; turn++) {
+    for (let tick = 0; tick < 200; tick++) {
       await new Promise(setImmediate);
       const run = this.#soon.shift();
       if (run !== undefined) run();
-      else if (turn > 3) return;
+      else if (tick > 3) return;
     }
-    throw new Error('something asks for another turn without end');
+    throw new Error('something asks for another tick without end');
   }
 
   async advance(ms: number): Promise<void> {

@@ -82,7 +82,7 @@ export class Reader {
   /** For work within a field that may outlast a time slice. It ends with its run. */
   get work(): LongWork {
     return (this.#work ??= new LongWork({
-      onPause: () => this.#session?.takeTurns(),
+      onPause: () => this.#session?.willYield(),
       onTooLong: (error) => (this.#failure ??= error),
     }));
   }

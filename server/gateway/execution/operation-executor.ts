@@ -298,7 +298,7 @@ export class OperationExecutor {
     };
     let result: MaybePromise<ProgramResult | null>;
     try {
-      result = program.run(() => execution.session?.takeTurns());
+      result = program.run(() => execution.session?.willYield());
     } catch (error) {
       return failed(error);
     }

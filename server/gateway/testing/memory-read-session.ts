@@ -88,7 +88,7 @@ export class MemoryReadSession implements ReadSession {
   }
 
   /** A run is the answer only if the graph has not changed during it. */
-  takeTurns(): void {}
+  willYield(): void {}
 
   beginRun(): void {
     this.#isMissed = false;

@@ -7,8 +7,8 @@ import type { Consistency, MutationStatusAnswer, NodeService } from '#server/clu
 import { lookThrough, refusalTold } from '#tests/support/load/client-calls.ts';
 import type { Random } from '../random.ts';
 import { sharedBy } from './cluster-thread.ts';
-import type { ClientPlace, ClusterWorld } from './cluster-world.ts';
-import type { MutationTold, ReadTold } from './judges/cluster-hearing.ts';
+import type { ClientEndpoint, ClusterWorld } from './cluster-world.ts';
+import type { ObservedMutation, ObservedRead } from './checkers/cluster-observation.ts';
 
 export interface ReadAsked {
   readonly keys: readonly CacheKey[];
@@ -18,9 +18,9 @@ export interface ReadAsked {
 }
 
 /** A client waits this much longer than the node that it asks. */
-const patienceMs = 500;
+const graceMs = 500;
 /** Lower limit for pauses in the middle of a read. They are longer if the event loop is busy. */
-const readTurnUsMax = 500;
+const readMacrotaskUsMax = 500;
 /** The gateway's time limit. */
 const runsMax = 8;
 
@@ -39,37 +39,37 @@ export class ClusterCalls {
     return new Promise((resolve) => this.#world.plan(us, { node: null, label: 'client' }, resolve));
   }
 
-  /** Sends one copy of a mutation. An answer that arrives after the client gave up is still recorded for the judges. */
-  async mutate(node: ClientPlace, command: Command, key: string): Promise<MutationTold['answer']> {
+  /** Sends one copy of a mutation. An answer that arrives after the client gave up is still recorded for the checkers. */
+  async mutate(node: ClientEndpoint, command: Command, key: string): Promise<ObservedMutation['answer']> {
     const world = this.#world;
     const hash = hashCommand(command);
-    world.told.mutationsAsked.push({ key, hash });
+    world.observed.mutationsAsked.push({ key, hash });
     const answer = await this.#call({
       node,
-      timeoutMs: world.weather.mutationDeadlineMs + patienceMs,
+      timeoutMs: world.profile.mutationDeadlineMs + graceMs,
       run: (service) =>
         service.mutate({ command, idempotencyKey: key, requestId: 'simulated', traceparent: null }).then(
-          ({ commit, results }): MutationTold['answer'] => ({ kind: 'done', index: commit.index, results }),
+          ({ commit, results }): ObservedMutation['answer'] => ({ kind: 'done', index: commit.index, results }),
           (error: unknown) => refusalOf(error),
         ),
-      onAnswer: (said) => world.told.mutationsTold.push({ key, hash, node: node.id, answer: said }),
+      onAnswer: (said) => world.observed.mutationsObserved.push({ key, hash, node: node.id, answer: said }),
     });
     return answer ?? { kind: 'unknown' };
   }
 
   /** Null if the read failed, which proves nothing. */
-  async read(node: ClientPlace, asked: ReadAsked): Promise<Pick<ReadTold, 'index' | 'values'> | null> {
+  async read(node: ClientEndpoint, asked: ReadAsked): Promise<Pick<ObservedRead, 'index' | 'values'> | null> {
     const world = this.#world;
     const { consistency, atLeast } = asked;
     const acknowledgedBefore = world.acknowledgedIndex;
     const answeredBefore = world.answeredIndexes.get(sharedBy(node.id)) ?? (0 as LogIndex);
     const answer = await this.#call({
       node,
-      timeoutMs: world.weather.readDeadlineMs + patienceMs,
+      timeoutMs: world.profile.readDeadlineMs + graceMs,
       run: (service) => this.#lookThrough(node, service, asked),
       onAnswer: (said) => {
         if (said !== null)
-          world.told.readsTold.push({
+          world.observed.readsObserved.push({
             node: node.id,
             consistency,
             atLeast,
@@ -83,19 +83,19 @@ export class ClusterCalls {
   }
 
   /** Asks for the outcome of a mutation. Null if the node could not tell or did not answer. */
-  async status(node: ClientPlace, key: string): Promise<MutationStatusAnswer['status'] | null> {
+  async status(node: ClientEndpoint, key: string): Promise<MutationStatusAnswer['status'] | null> {
     const world = this.#world;
     const wasSettled = world.settledKeys.has(key);
     const answer = await this.#call({
       node,
-      timeoutMs: world.weather.mutationDeadlineMs + patienceMs,
+      timeoutMs: world.profile.mutationDeadlineMs + graceMs,
       run: (service) =>
         service.mutationStatus(key).catch((error: unknown) => {
           if (!(error instanceof GraphError)) throw error;
           return null;
         }),
       onAnswer: (said) => {
-        if (said !== null) world.told.statusesTold.push({ key, node: node.id, wasSettled, answer: said });
+        if (said !== null) world.observed.statusesObserved.push({ key, node: node.id, wasSettled, answer: said });
       },
     });
     return answer?.status ?? null;
@@ -103,7 +103,7 @@ export class ClusterCalls {
 
   /** Undefined if no answer came in time. */
   #call<Answer>(call: {
-    readonly node: ClientPlace;
+    readonly node: ClientEndpoint;
     readonly timeoutMs: number;
     readonly run: (service: NodeService) => Promise<Answer>;
     readonly onAnswer: (answer: Answer) => void;
@@ -116,7 +116,7 @@ export class ClusterCalls {
         // A thread that has just started does not serve yet.
         if (node.service === null) return;
         run(node.service).then((answer) => {
-          world.plan(this.#wayUs(), { node: null, label: 'client is told' }, () => {
+          world.plan(this.#wayUs(), { node: null, label: 'client receives' }, () => {
             onAnswer(answer);
             resolve(answer);
           });
@@ -126,20 +126,20 @@ export class ClusterCalls {
   }
 
   #wayUs(): number {
-    const [least, most] = this.#world.weather.delayUs;
+    const [least, most] = this.#world.profile.delayUs;
     return this.#random.between(least, most);
   }
 
   async #lookThrough(
-    node: ClientPlace,
+    node: ClientEndpoint,
     service: NodeService,
     { keys, query, consistency, atLeast }: ReadAsked,
-  ): Promise<Pick<ReadTold, 'index' | 'values' | 'found'> | null> {
+  ): Promise<Pick<ObservedRead, 'index' | 'values' | 'found'> | null> {
     try {
       const answer = await lookThrough(service, {
         keys,
         query,
-        options: { consistency, atLeast, deadlineMs: this.#world.weather.readDeadlineMs },
+        options: { consistency, atLeast, deadlineMs: this.#world.profile.readDeadlineMs },
         runsMax,
         otherTurns: () => (this.#random.chance(0.2) ? this.#turn(node) : null),
       });
@@ -153,11 +153,11 @@ export class ClusterCalls {
     }
   }
 
-  #turn(node: ClientPlace): Promise<void> {
+  #turn(node: ClientEndpoint): Promise<void> {
     return new Promise((resolve) =>
       this.#world.planAt(
         node,
-        this.#random.between(1, Math.max(readTurnUsMax, this.#world.weather.turnUsMax)),
+        this.#random.between(1, Math.max(readMacrotaskUsMax, this.#world.profile.macrotaskUsMax)),
         'turn of a read',
         resolve,
       ),
@@ -166,7 +166,7 @@ export class ClusterCalls {
 }
 
 /** An error without one of the product's codes is a bug in the node, so it is a violation. */
-function refusalOf(error: unknown): MutationTold['answer'] {
+function refusalOf(error: unknown): ObservedMutation['answer'] {
   if (!(error instanceof GraphError)) throw error;
   return refusalTold(error);
 }

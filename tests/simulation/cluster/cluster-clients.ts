@@ -6,10 +6,10 @@ import type { Consistency } from '#server/cluster/node-service.ts';
 import type { Random } from '../random.ts';
 import { ClusterCalls } from './cluster-calls.ts';
 import { ClusterHistory, friendshipOf } from './cluster-history.ts';
-import type { ClientPlace, ClusterWorld } from './cluster-world.ts';
-import type { MutationTold, ReadTold } from './judges/cluster-hearing.ts';
+import type { ClientEndpoint, ClusterWorld } from './cluster-world.ts';
+import type { ObservedMutation, ObservedRead } from './checkers/cluster-observation.ts';
 
-type Answer = MutationTold['answer'];
+type Answer = ObservedMutation['answer'];
 type Committed = Extract<Answer, { readonly kind: 'done' | 'refused' }>;
 
 const friend = 'friend';
@@ -72,11 +72,11 @@ export class ClusterClients {
     this.#world = world;
     this.#random = random;
     this.#calls = new ClusterCalls(world, random.fork());
-    this.#keepsHistory = world.weather.idempotencyKeyHours >= 1;
+    this.#keepsHistory = world.profile.idempotencyKeyHours >= 1;
   }
 
   begin(): void {
-    for (let nth = 0; nth < this.#world.weather.clients; nth++) this.#start();
+    for (let nth = 0; nth < this.#world.profile.clients; nth++) this.#start();
   }
 
   /** Stops new operations. `isQuiet` tells when those under way have ended. */
@@ -89,8 +89,8 @@ export class ClusterClients {
   }
 
   /** Throws Violation. */
-  judgeHistory(): void {
-    if (this.#keepsHistory) this.#history.judge();
+  checkHistory(): void {
+    if (this.#keepsHistory) this.#history.check();
   }
 
   #start(): void {
@@ -107,7 +107,7 @@ export class ClusterClients {
   }
 
   async #live(): Promise<void> {
-    const { people, readShare, repeatShare, thinkMs } = this.#world.weather;
+    const { people, readShare, repeatShare, thinkMs } = this.#world.profile;
     let session = 0 as LogIndex;
     while (!this.#isOver) {
       await this.#calls.pause(2 * thinkMs * this.#random.next());
@@ -124,12 +124,12 @@ export class ClusterClients {
     if (drawn < 0.1) return this.#create(this.#guests);
     if (drawn < 0.2) return this.#delete();
     if (drawn < 0.25) return this.#postAndLike();
-    if (drawn < 0.25 + this.#world.weather.hubShare) return this.#createHub();
+    if (drawn < 0.25 + this.#world.profile.hubShare) return this.#createHub();
     if (drawn < 0.5) return this.#rename();
     return this.#befriend();
   }
 
-  /** The judges compare the answer with the first one. */
+  /** The checkers compare the answer with the first one. */
   async #repeat(): Promise<void> {
     const { command, key } = this.#random.pick(this.#repeatable);
     if (this.#asksForStatus()) return this.#askForStatus(key);
@@ -209,7 +209,7 @@ export class ClusterClients {
 
   /** Undoes a recent change. */
   #undone(): Friendship | null {
-    const { secondThoughtsShare } = this.#world.weather;
+    const { secondThoughtsShare } = this.#world.profile;
     if (this.#lastFriendships.length === 0 || secondThoughtsShare === 0) return null;
     if (!this.#random.chance(secondThoughtsShare)) return null;
     const last = this.#random.pick(this.#lastFriendships);
@@ -242,7 +242,7 @@ export class ClusterClients {
     ]);
     const id = author?.kind === 'done' ? (author.results[0]?.id ?? null) : null;
     if (id === null) return author?.index ?? 0;
-    const posts = Array.from({ length: this.#world.weather.hubEdges }, (_, nth): readonly Operation[] => [
+    const posts = Array.from({ length: this.#world.profile.hubEdges }, (_, nth): readonly Operation[] => [
       { kind: 'create-entity', type: 'Status', properties: { text: '.' } },
       edgeTo(id, 'posted', 2 * nth),
     ]);
@@ -283,11 +283,11 @@ export class ClusterClients {
   }
 
   #asksForStatus(): boolean {
-    const { statusShare } = this.#world.weather;
+    const { statusShare } = this.#world.profile;
     return this.#keepsHistory && statusShare > 0 && this.#random.chance(statusShare);
   }
 
-  /** The answer is recorded for the judges. The command is sent again in any case. */
+  /** The answer is recorded for the checkers. The command is sent again in any case. */
   async #askForStatus(key: string): Promise<void> {
     const status = await this.#calls.status(this.#node(), key);
     if (status !== null) this.#world.count(`status ${status}`);
@@ -297,7 +297,7 @@ export class ClusterClients {
   #mayRepeat(command: Command, key: string): void {
     if (!this.#keepsHistory) return;
     this.#repeatable.push({ command, key });
-    if (this.#repeatable.length > this.#world.weather.repeatableMax) this.#repeatable.shift();
+    if (this.#repeatable.length > this.#world.profile.repeatableMax) this.#repeatable.shift();
   }
 
   /** Usually one query. Sometimes several overlapping ones to one node, like a page in a browser. */
@@ -312,7 +312,7 @@ export class ClusterClients {
     await Promise.all(looks);
   }
 
-  async #look(node: ClientPlace, atLeast: LogIndex): Promise<void> {
+  async #look(node: ClientEndpoint, atLeast: LogIndex): Promise<void> {
     const consistency = this.#random.pick<Consistency>(['LOCAL', 'SESSION', 'SESSION', 'LINEARIZABLE', 'LINEARIZABLE']);
     const [one, other] = this.#random.shuffled([...this.#people, ...this.#guests]);
     if (one === undefined || other === undefined) return;
@@ -330,7 +330,7 @@ export class ClusterClients {
       },
       { kind: 'unique', type: 'User', key: `h${this.#random.between(1, this.#names)}` },
     ];
-    // A read of one value is answered in the turn that finds it. Reads of many values take several turns, in which the
+    // A read of one value is answered in the tick that finds it. Reads of many values take several ticks, in which the
     // log may advance.
     const keys = all.slice(0, this.#random.pick([1, all.length, all.length]));
     const invoke = this.#world.nowUs;
@@ -343,7 +343,7 @@ export class ClusterClients {
   }
 
   #record(
-    values: ReadTold['values'],
+    values: ObservedRead['values'],
     read: { readonly one: EntityId; readonly other: EntityId; readonly invoke: number },
   ): void {
     const { one, other, invoke } = read;
@@ -362,8 +362,8 @@ export class ClusterClients {
     this.#history.friendships.push({ friendship: friendshipOf(one, other), input, output, invoke, return: end });
   }
 
-  #node(): ClientPlace {
-    return this.#random.pick(this.#world.places);
+  #node(): ClientEndpoint {
+    return this.#random.pick(this.#world.endpoints);
   }
 
   /** A UUIDv7, whose age is known from its time, or another text, which only the table of keys can recognise. */
@@ -372,7 +372,7 @@ export class ClusterClients {
       Array.from({ length: digits }, () => this.#random.below(16).toString(16)).join('');
     if (!this.#keepsHistory || this.#random.chance(0.3)) return `key ${hex(12)}`;
     const nowMs = firstDayMs + Math.floor(this.#world.nowUs / 1000);
-    const time = (nowMs + this.#world.weather.clientsAheadMs).toString(16).padStart(12, '0');
+    const time = (nowMs + this.#world.profile.clientsAheadMs).toString(16).padStart(12, '0');
     return `${time.slice(0, 8)}-${time.slice(8)}-7${hex(3)}-8${hex(3)}-${hex(12)}`;
   }
 }

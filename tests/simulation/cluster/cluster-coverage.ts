@@ -1,7 +1,7 @@
 import type { ClusterSeedResult } from './run-cluster-seed.ts';
-import { clusterFaultKinds, clusterWeatherKinds } from './cluster-weather.ts';
+import { clusterFaultKinds, clusterProfileKinds } from './cluster-profile.ts';
 
-/** Events that must occur at least once for a run to count as a test, in addition to each kind of fault and weather. */
+/** Events that must occur at least once for a run to count as a test, in addition to each kind of fault and of fault profile. */
 const mustOccur = [
   'done',
   'refused',
@@ -21,7 +21,7 @@ const mustOccur = [
   'status COMMITTED',
   'status UNKNOWN',
   'new disks',
-  'changes told',
+  'changes observed',
   'threads left behind',
   'graphs preloaded',
   'graphs larger than the cache',
@@ -31,8 +31,8 @@ const mustOccur = [
 export function clusterCoverageGaps(results: readonly ClusterSeedResult[]): readonly string[] {
   const gaps = [...mustOccur, ...clusterFaultKinds].filter((what) => totalSeen(results, what) === 0);
   const still = results.filter(({ mutations, checks }) => mutations === 0 || checks === 0);
-  const kinds = new Set(results.map(({ weather }) => weather.kind));
-  const missing = clusterWeatherKinds.filter((kind) => !kinds.has(kind));
+  const kinds = new Set(results.map(({ profile }) => profile.kind));
+  const missing = clusterProfileKinds.filter((kind) => !kinds.has(kind));
   return [...[...gaps, ...missing].map((what) => `no ${what}`), ...still.map(({ seed }) => `seed ${seed} did nothing`)];
 }
 
@@ -48,8 +48,8 @@ export function clusterCoverageLine(results: readonly ClusterSeedResult[]): stri
     [sum(({ faults }) => faults), 'faults'],
     ...mustOccur.map((what) => [totalSeen(results, what), what] as const),
   ] as const;
-  const told = counts.map(([count, what]) => `${count.toLocaleString('en')} ${what}`).join(', ');
-  return `${results.length.toLocaleString('en')} seeds of whole nodes: ${told}`;
+  const observed = counts.map(([count, what]) => `${count.toLocaleString('en')} ${what}`).join(', ');
+  return `${results.length.toLocaleString('en')} seeds of whole nodes: ${observed}`;
 }
 
 function totalSeen(results: readonly ClusterSeedResult[], what: string): number {

@@ -3,7 +3,7 @@ import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Random } from '../random.ts';
 import type { ClusterNode } from './cluster-node.ts';
 import type { ClusterThread } from './cluster-thread.ts';
-import { clusterFaultKinds, type ClusterFaultKind } from './cluster-weather.ts';
+import { clusterFaultKinds, type ClusterFaultKind } from './cluster-profile.ts';
 import type { ClusterWorld } from './cluster-world.ts';
 import type { DatabaseMood } from './simulated-store.ts';
 
@@ -14,7 +14,7 @@ const absenceMsMax = 1_500;
 /** Long enough for the node to need a snapshot. */
 const backMsMax = 400;
 /** Several election timeouts. */
-const heardMsMax = 1_000;
+const muteMsMax = 1_000;
 
 /** Injects random faults into nodes, links, clocks and the database, and heals some of them after a while. */
 export class ClusterFaults {
@@ -39,9 +39,9 @@ export class ClusterFaults {
 
   #planNext(): void {
     const world = this.#world;
-    world.plan(this.#random.between(1, 2_000 * world.weather.faultEveryMs), { node: null, label: 'fault' }, () => {
+    world.plan(this.#random.between(1, 2_000 * world.profile.faultEveryMs), { node: null, label: 'fault' }, () => {
       if (this.#isOver) return;
-      const kind = this.#random.pickByWeight(clusterFaultKinds, world.weather.faults) ?? 'heal-links';
+      const kind = this.#random.pickByWeight(clusterFaultKinds, world.profile.faults) ?? 'heal-links';
       world.count(kind);
       // Healing does not count as a fault.
       if (kind !== 'heal-links') this.faults += 1;
@@ -114,7 +114,7 @@ export class ClusterFaults {
     const world = this.#world;
     const { life } = node;
     world.pause(node);
-    this.#later(world.weather.pauseMsMax, `${node.id} goes on`, () => {
+    this.#later(world.profile.pauseMsMax, `${node.id} goes on`, () => {
       if (node.life === life) world.resume(node);
       onResumed();
     });
@@ -147,9 +147,9 @@ export class ClusterFaults {
 
   /** Usually shorter than an election timeout, so that only callers that wait for this connection notice it. */
   #stall(from: ClusterNode): void {
-    const { network, nodes, weather } = this.#world;
+    const { network, nodes, profile } = this.#world;
     const to = this.#random.pick(nodes).id;
-    const timeoutMs = weather.tickMs * weather.electionTimeoutTicks;
+    const timeoutMs = profile.tickMs * profile.electionTimeoutTicks;
     const lengthMs = this.#random.between(1, this.#random.chance(0.8) ? timeoutMs : 3 * timeoutMs);
     network.stall(
       { from: from.id, to, channel: this.#random.pick(['raft', 'raft', 'fill', 'forward'] as const) },
@@ -162,7 +162,7 @@ export class ClusterFaults {
     const { network } = this.#world;
     this.#cutOff(leader);
     this.#pause(leader, () =>
-      this.#later(heardMsMax, `${leader.id} is heard again`, () => {
+      this.#later(muteMsMax, `${leader.id} is heard again`, () => {
         if (!this.#isOver) network.joinAll();
       }),
     );
@@ -221,9 +221,9 @@ export class ClusterFaults {
    * Never further back than the log is guaranteed to reach. Otherwise an operator would have to restore a newer backup.
    */
   #goBack(): void {
-    const { database, weather } = this.#world;
+    const { database, profile } = this.#world;
     const count = this.#random.between(1, goesBackTransactionsMax);
-    const isKept = database.indexBefore(count) >= database.highest - weather.retainedEntries;
+    const isKept = database.indexBefore(count) >= database.highest - profile.retainedEntries;
     if (count >= database.transactions || !isKept) return;
     this.#world.count('database went back');
     database.goBack(count);

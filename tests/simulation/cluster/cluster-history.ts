@@ -28,12 +28,12 @@ export class ClusterHistory {
   readonly friendships: Befriended[] = [];
 
   /** Throws Violation. */
-  judge(): void {
-    judged(
+  check(): void {
+    check(
       'names',
       checkByKey(versionedModel({ value: '', version: null }), this.names, { keyOf: ({ user }) => String(user) }),
     );
-    judged('friendships', checkByKey(edgeModel(null), this.friendships, { keyOf: ({ friendship }) => friendship }));
+    check('friendships', checkByKey(edgeModel(null), this.friendships, { keyOf: ({ friendship }) => friendship }));
   }
 }
 
@@ -42,10 +42,10 @@ export function friendshipOf(one: EntityId, other: EntityId): string {
   return `${Math.min(one, other)} ${Math.max(one, other)}`;
 }
 
-function judged(what: string, verdict: Verdict): void {
+function check(what: string, result: Verdict): void {
   // An undecided check proves nothing. If this happens, shorten the run instead of ignoring it.
-  if (verdict.kind === 'undecided')
-    throw new Error(`${what} of ${verdict.key}: ${verdict.configurations} explanations tried`);
-  if (verdict.kind === 'not-linearizable')
-    throw new Violation('history is linearizable', `${what} of ${verdict.key}: ${verdict.explanation}`);
+  if (result.kind === 'undecided')
+    throw new Error(`${what} of ${result.key}: ${result.configurations} explanations tried`);
+  if (result.kind === 'not-linearizable')
+    throw new Violation('history is linearizable', `${what} of ${result.key}: ${result.explanation}`);
 }

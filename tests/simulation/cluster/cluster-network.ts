@@ -2,20 +2,20 @@ import type { NodeId } from '#consensus/core/types.ts';
 import type { Channel } from '#consensus/transport/links.ts';
 import { CutLinks } from '../consensus/cut-links.ts';
 import type { Random } from '../random.ts';
-import type { ClusterWeather } from './cluster-weather.ts';
+import type { ClusterProfile } from './cluster-profile.ts';
 
 /** The state of the connections between nodes, and the delay of frames. */
 export class ClusterNetwork extends CutLinks {
-  readonly #weather: ClusterWeather;
+  readonly #profile: ClusterProfile;
   readonly #random: Random;
   readonly #nowUs: () => number;
   /** Arrival time of the last frame for each direction and channel. The next one arrives later. */
   readonly #arrivals = new Map<string, number>();
   isCalm = false;
 
-  constructor(options: { readonly weather: ClusterWeather; readonly random: Random; readonly nowUs: () => number }) {
+  constructor(options: { readonly profile: ClusterProfile; readonly random: Random; readonly nowUs: () => number }) {
     super();
-    this.#weather = options.weather;
+    this.#profile = options.profile;
     this.#random = options.random;
     this.#nowUs = options.nowUs;
   }
@@ -32,7 +32,7 @@ export class ClusterNetwork extends CutLinks {
   /** Microseconds until the frame arrives, or null if it is lost. */
   delayUs(frame: { readonly from: NodeId; readonly to: NodeId; readonly channel: Channel }): number | null {
     const { from, to } = frame;
-    const { delayUs, lossProbability } = this.#weather;
+    const { delayUs, lossProbability } = this.#profile;
     if (this.isCut(from, to) || (!this.isCalm && this.#random.chance(lossProbability))) return null;
     const [least, most] = this.isCalm ? [50, 300] : delayUs;
     const way = wayOf(frame);

@@ -14,8 +14,8 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
-import type { ClusterWeather } from './cluster-weather.ts';
-import type { NodeView } from './judges/cluster-hearing.ts';
+import type { ClusterProfile } from './cluster-profile.ts';
+import type { NodeView } from './checkers/cluster-observation.ts';
 import type { SimulatedLinks } from './simulated-links.ts';
 import { simulatedFunctions } from './simulated-functions.ts';
 
@@ -24,7 +24,7 @@ export const clusterId = 'simulated';
 export interface ClusterNodeOptions {
   readonly id: NodeId;
   readonly founders: readonly NodeId[];
-  readonly weather: ClusterWeather;
+  readonly profile: ClusterProfile;
   readonly declarations: Declarations;
   readonly disk: SimulatedDisk;
   readonly random: () => number;
@@ -128,15 +128,15 @@ function startProcess(
   options: ClusterNodeOptions,
   { joined, life }: { readonly joined: Joining | null; readonly life: number },
 ): Process {
-  const { declarations, disk, id, log, onEnd, parts, weather } = options;
+  const { declarations, disk, id, log, onEnd, parts, profile } = options;
   const { clock, links, store } = parts();
   const { recovered, storage } = openFileLog({
     disk,
     onFailure: (error) => onEnd(error, 'disk'),
-    segmentBytesMax: weather.segmentBytesMax,
+    segmentBytesMax: profile.segmentBytesMax,
   });
   const founded = initialLog(recovered, { members: options.founders, joined });
-  const cache = new GraphCache({ bytesMax: weather.cacheBytesMax, horizon: founded.mark.index });
+  const cache = new GraphCache({ bytesMax: profile.cacheBytesMax, horizon: founded.mark.index });
   const peers = new Map(options.founders.map((peer) => [peer, { host: peer, port: 1 }]));
   let driver: RaftDriver | null = null;
   const raft: InstafaceNodeOptions['raft'] = ({ events, send }) => {
@@ -155,7 +155,7 @@ function startProcess(
         },
         onStatus: (status) => events.onStatus(status),
       },
-      tickMs: weather.tickMs,
+      tickMs: profile.tickMs,
     });
     return tickedFromOutside(driver);
   };
@@ -165,8 +165,8 @@ function startProcess(
       jsonWebTokens: null,
       publicUrl: `http://${id}`,
       peerAddress: { host: id, port: 1 },
-      timings: timingsOf(weather),
-      limits: limitsOf(weather),
+      timings: timingsOf(profile),
+      limits: limitsOf(profile),
     },
     clusterId,
     raft,
@@ -218,7 +218,7 @@ function tickedFromOutside(driver: RaftDriver): RaftMember {
 }
 
 function coreOf(options: ClusterNodeOptions, founded: ReturnType<typeof initialLog>): Raft {
-  const { electionTimeoutTicks, heartbeatTicks } = options.weather;
+  const { electionTimeoutTicks, heartbeatTicks } = options.profile;
   return new Raft({
     id: options.id,
     hardState: founded.hardState,
@@ -235,9 +235,9 @@ function coreOf(options: ClusterNodeOptions, founded: ReturnType<typeof initialL
   });
 }
 
-export function timingsOf(weather: ClusterWeather): InstafaceNodeOptions['config']['timings'] {
-  const { tickMs, heartbeatTicks, electionTimeoutTicks, mutationDeadlineMs, readDeadlineMs } = weather;
-  const { databaseTimeoutMs, idempotencyKeyHours } = weather;
+export function timingsOf(profile: ClusterProfile): InstafaceNodeOptions['config']['timings'] {
+  const { tickMs, heartbeatTicks, electionTimeoutTicks, mutationDeadlineMs, readDeadlineMs } = profile;
+  const { databaseTimeoutMs, idempotencyKeyHours } = profile;
   return {
     tickMs,
     heartbeatTicks,
@@ -251,12 +251,12 @@ export function timingsOf(weather: ClusterWeather): InstafaceNodeOptions['config
   };
 }
 
-export function limitsOf(weather: ClusterWeather): InstafaceNodeOptions['config']['limits'] {
-  const { batchCommandsMax, behindEntriesMax, cacheBytesMax, recentKeysMax, retainedEntries } = weather;
+export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config']['limits'] {
+  const { batchCommandsMax, behindEntriesMax, cacheBytesMax, recentKeysMax, retainedEntries } = profile;
   return {
     memoryBytes: 0,
     cacheBytesMax,
-    preloadPercent: weather.preloadPercent,
+    preloadPercent: profile.preloadPercent,
     behindEntriesMax,
     behindBytesMax: 1_000_000,
     retainedEntries,

@@ -11,7 +11,7 @@ import type { ClusterWorld } from './cluster-world.ts';
 const hands = 2;
 const newDiskShare = 0.7;
 /** Commands may take long. If a node does not answer, the operator checks the result through another one. */
-const patienceMs = 8_000;
+const timeoutMs = 8_000;
 const askAgainMs = 100;
 
 /** Removes members, gives most of them a new disk, and adds them again, as described in `server/cluster/README.md`. */
@@ -30,7 +30,7 @@ export class ClusterOperator {
   }
 
   begin(): void {
-    if (this.#world.weather.operatorPauseMs === 0) return;
+    if (this.#world.profile.operatorPauseMs === 0) return;
     for (let hand = 0; hand < hands; hand++) {
       this.#busy += 1;
       void this.#work().then(() => (this.#busy -= 1));
@@ -91,7 +91,7 @@ export class ClusterOperator {
       () => true,
       (error: unknown) => isSoAlready(error, change),
     );
-    return Promise.race([outcome, this.#calls.pause(patienceMs).then(() => false)]);
+    return Promise.race([outcome, this.#calls.pause(timeoutMs).then(() => false)]);
   }
 
   /** Asks the other nodes in rounds with the same rules as `bootstrapper.ts`. */
@@ -99,17 +99,17 @@ export class ClusterOperator {
     const members = this.#world.nodes.map(({ id }) => id);
     while (node.isEmptied) {
       await this.#calls.pause(askAgainMs);
-      const heard = new Map<NodeId, BootstrapResponse>();
+      const received = new Map<NodeId, BootstrapResponse>();
       for (const other of this.#world.nodes) {
         const answer = await this.#ask(other, node);
-        if (answer !== null) heard.set(other.id, answer);
+        if (answer !== null) received.set(other.id, answer);
       }
       const state = { kind: 'empty' } as const;
       const decision = decideBootstrap({
         self: node.id,
         members,
         state,
-        responses: heard,
+        responses: received,
         newClusterId: () => 'another',
       });
       if (decision.kind !== 'join') continue;
@@ -127,7 +127,7 @@ export class ClusterOperator {
   }
 
   #pause(): Promise<void> {
-    return this.#calls.pause(2 * this.#world.weather.operatorPauseMs * this.#random.next());
+    return this.#calls.pause(2 * this.#world.profile.operatorPauseMs * this.#random.next());
   }
 }
 

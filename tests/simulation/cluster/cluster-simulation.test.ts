@@ -1,6 +1,6 @@
 /**
  * Runs whole nodes with one seed at a time. Log, caches, leader queue and materializer are real; clock, network, disk
- * and database are simulated. The answers to clients are judged.
+ * and database are simulated. The answers to clients are checked.
  */
 import { expect, test } from 'vitest';
 import { readNodeSchema } from '#server/node/node-schema.ts';

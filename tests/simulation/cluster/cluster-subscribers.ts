@@ -1,8 +1,8 @@
 import type { ChangeEvent } from '#server/cluster/node-service.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { Random } from '../random.ts';
-import type { ClientPlace, ClusterWorld } from './cluster-world.ts';
-import { nextAbout } from './judges/changes-are-whole.ts';
+import type { ClientEndpoint, ClusterWorld } from './cluster-world.ts';
+import { nextAbout } from './checkers/changes-are-whole.ts';
 
 const subscribers = 3;
 const stayMsMax = 4_000;
@@ -12,7 +12,7 @@ const noticeMs = 100;
 /** A client that follows changes. It goes on elsewhere after its last one. */
 interface Subscriber {
   topics: ReadonlySet<EntityId> | null;
-  /** It has heard of everything up to here. Null: it has not heard of anything yet. */
+  /** It has received everything up to here. Null: it has not received anything yet. */
   seen: LogIndex | null;
 }
 
@@ -29,7 +29,7 @@ export class ClusterSubscribers {
   }
 
   begin(): void {
-    if (this.#world.weather.threads === 0) return;
+    if (this.#world.profile.threads === 0) return;
     for (let nth = 0; nth < subscribers; nth += 1) {
       const subscriber: Subscriber = { topics: null, seen: null };
       this.#all.push(subscriber);
@@ -37,7 +37,7 @@ export class ClusterSubscribers {
     }
   }
 
-  /** From now on, nobody leaves a place that still answers. */
+  /** From now on, nobody leaves an endpoint that still answers. */
   end(): void {
     this.#isOver = true;
   }
@@ -50,22 +50,22 @@ export class ClusterSubscribers {
   async #live(subscriber: Subscriber): Promise<void> {
     for (;;) {
       if (this.#random.chance(0.2) && !this.#isOver) this.#beginAnew(subscriber);
-      const place = this.#random.pick(this.#world.places);
-      if (place.isUp && place.service !== null) await this.#follow(subscriber, place);
+      const endpoint = this.#random.pick(this.#world.endpoints);
+      if (endpoint.isUp && endpoint.service !== null) await this.#follow(subscriber, endpoint);
       await this.#pause(noticeMs);
     }
   }
 
-  async #follow(subscriber: Subscriber, place: ClientPlace): Promise<void> {
+  async #follow(subscriber: Subscriber, endpoint: ClientEndpoint): Promise<void> {
     const world = this.#world;
-    const { life } = place;
+    const { life } = endpoint;
     const leaveUs = world.nowUs + 1_000 * this.#random.between(1, stayMsMax);
     const end = new AbortController();
     let isOpen = true;
     let lastUs = 0;
-    const hear = (event: ChangeEvent): void => {
+    const receive = (event: ChangeEvent): void => {
       lastUs = Math.max(lastUs + 1, world.nowUs + this.#random.between(50, 600));
-      world.plan(lastUs - world.nowUs, { node: null, label: 'subscriber is told' }, () => {
+      world.plan(lastUs - world.nowUs, { node: null, label: 'subscriber receives' }, () => {
         if (!isOpen) return;
         if (event.kind === 'gone') {
           world.count('subscriptions gone');
@@ -75,39 +75,39 @@ export class ClusterSubscribers {
         }
         const { index } = event.commit;
         const { seen: after, topics } = subscriber;
-        world.told.changesTold.push({ node: place.id, topics, after, index, effects: event.effects });
-        world.count('changes told');
+        world.observed.changesObserved.push({ node: endpoint.id, topics, after, index, effects: event.effects });
+        world.count('changes observed');
         subscriber.seen = index;
       });
     };
-    world.planAt(place, this.#random.between(50, 600), 'client subscribes', () => {
+    world.planAt(endpoint, this.#random.between(50, 600), 'client subscribes', () => {
       const { seen, topics } = subscriber;
       const fromCommit = seen === null ? null : ((seen + 1) as LogIndex);
-      this.#send(place, { fromCommit, topics, signal: end.signal }, hear).catch((error: unknown) => {
+      this.#send(endpoint, { fromCommit, topics, signal: end.signal }, receive).catch((error: unknown) => {
         world.plan(1, { node: null, label: 'a subscription fails' }, () => {
           throw error;
         });
       });
     });
-    const isThere = (): boolean => isOpen && place.isUp && place.life === life;
+    const isThere = (): boolean => isOpen && endpoint.isUp && endpoint.life === life;
     while (isThere() && (this.#isOver || world.nowUs < leaveUs)) await this.#pause(noticeMs);
     isOpen = false;
-    world.planAt(place, 1, 'subscription ends', () => end.abort());
+    world.planAt(endpoint, 1, 'subscription ends', () => end.abort());
   }
 
   async #send(
-    place: ClientPlace,
-    options: Parameters<NonNullable<ClientPlace['service']>['changes']>[0],
-    hear: (event: ChangeEvent) => void,
+    endpoint: ClientEndpoint,
+    options: Parameters<NonNullable<ClientEndpoint['service']>['changes']>[0],
+    receive: (event: ChangeEvent) => void,
   ): Promise<void> {
-    const { service } = place;
+    const { service } = endpoint;
     if (service === null) return;
     for await (const event of service.changes(options)) {
-      hear(event);
+      receive(event);
       // A slow client.
       if (this.#random.chance(0.1))
         await new Promise<void>((resolve) => {
-          this.#world.planAt(place, this.#random.between(1, 50_000), 'turn of a subscription', resolve);
+          this.#world.planAt(endpoint, this.#random.between(1, 50_000), 'turn of a subscription', resolve);
         });
     }
   }

@@ -8,15 +8,15 @@ import type { NodeId } from '#server/graph/identifiers.ts';
 import { callsBetween, readViewEvents, type ThreadPort } from '#server/node/thread-calls.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { clusterId, limitsOf, timingsOf, type ClusterNode } from './cluster-node.ts';
-import type { ClusterWeather } from './cluster-weather.ts';
-import type { NodeView } from './judges/cluster-hearing.ts';
+import type { ClusterProfile } from './cluster-profile.ts';
+import type { NodeView } from './checkers/cluster-observation.ts';
 import type { LinksWorld } from './simulated-links.ts';
 
 export interface ClusterThreadOptions {
   readonly node: ClusterNode;
   /** From 0. */
-  readonly place: number;
-  readonly weather: ClusterWeather;
+  readonly slot: number;
+  readonly profile: ClusterProfile;
   readonly declarations: Declarations;
   readonly log: Log;
   readonly onAnswer: LinksWorld['onAnswer'];
@@ -47,7 +47,7 @@ export class ClusterThread {
 
   constructor(options: ClusterThreadOptions) {
     this.node = options.node;
-    this.id = `${options.node.id}/${options.place + 1}` as NodeId;
+    this.id = `${options.node.id}/${options.slot + 1}` as NodeId;
     this.#options = options;
   }
 
@@ -66,7 +66,7 @@ export class ClusterThread {
   }
 
   start({ answered, carry, clock }: ThreadParts): void {
-    const { declarations, log, node, onAnswer, onAssertion, onHung, onRestart, place, weather } = this.#options;
+    const { declarations, log, node, onAnswer, onAssertion, onHung, onRestart, slot, profile } = this.#options;
     this.life += 1;
     this.#opened = null;
     const { life } = this;
@@ -84,21 +84,21 @@ export class ClusterThread {
     this.#running = { ofNode: node.life, stop };
     const request = async (...asked: Parameters<MemberCalls['request']>): Promise<Payload> => {
       const payload = await member.request(...asked);
-      const [from, on, question] = asked;
-      onAnswer({ from, channel: on, request: question, payload });
+      const [from, on, asking] = asked;
+      onAnswer({ from, channel: on, request: asking, payload });
       return payload;
     };
     openRemoteReadView({
       member: new Proxy(member, { get: (all, name) => (name === 'request' ? request : Reflect.get(all, name)) }),
       self: this.id,
-      config: { limits: limitsOf(weather), timings: timingsOf(weather) },
+      config: { limits: limitsOf(profile), timings: timingsOf(profile) },
       clusterId,
       declarations,
-      cacheBytesMax: weather.cacheBytesMax,
+      cacheBytesMax: profile.cacheBytesMax,
       log,
       clock,
       tracing: null,
-      answered: { all: answered, place },
+      answered: { all: answered, slot },
       listen: (readView) => {
         const restarted = (mark: SnapshotMark): void => {
           onRestart();

@@ -13,18 +13,18 @@ import { Timeline } from '../timeline.ts';
 import { ClusterNetwork } from './cluster-network.ts';
 import { ClusterNode } from './cluster-node.ts';
 import { ClusterThread, sharedBy } from './cluster-thread.ts';
-import type { ClusterWeather } from './cluster-weather.ts';
+import type { ClusterProfile } from './cluster-profile.ts';
 import { drainMicrotasks } from './drain-microtasks.ts';
 import type {
-  ChangeTold,
-  ClusterHearing,
-  ClusterJudge,
+  ObservedChange,
+  ClusterObservation,
+  ClusterChecker,
   Fill,
-  MutationTold,
-  ReadTold,
-  StatusTold,
-} from './judges/cluster-hearing.ts';
-import { CommittedGraph } from './judges/committed-graph.ts';
+  ObservedMutation,
+  ObservedRead,
+  ObservedStatus,
+} from './checkers/cluster-observation.ts';
+import { CommittedGraph } from './checkers/committed-graph.ts';
 import { simulatedClock } from './simulated-clock.ts';
 import { SimulatedDatabase } from './simulated-database.ts';
 import { SimulatedLinks, type LinksWorld } from './simulated-links.ts';
@@ -33,30 +33,30 @@ import { SimulatedStore, type DatabaseMood } from './simulated-store.ts';
 const sweepEveryUnsaid = 400;
 
 export interface ClusterWorldOptions {
-  readonly weather: ClusterWeather;
+  readonly profile: ClusterProfile;
   readonly random: Random;
-  readonly judges: readonly ClusterJudge[];
+  readonly checkers: readonly ClusterChecker[];
   readonly declarations: Declarations;
   readonly trace?: ((line: string) => void) | undefined;
-  /** One in this many hearings is a sweep, which checks everything. */
+  /** One in this many checks is a sweep, which checks everything. */
   readonly sweepEvery?: number | undefined;
 }
 
 /** Everything that clients sent and received in one event. */
-interface Told {
+interface Observed {
   mutationsAsked: { readonly key: string; readonly hash: string }[];
-  mutationsTold: MutationTold[];
-  readsTold: ReadTold[];
-  statusesTold: StatusTold[];
-  changesTold: ChangeTold[];
+  mutationsObserved: ObservedMutation[];
+  readsObserved: ObservedRead[];
+  statusesObserved: ObservedStatus[];
+  changesObserved: ObservedChange[];
 }
 
 /** What clients can ask: a node, or one of its threads. */
-export type ClientPlace = ClusterNode | ClusterThread;
+export type ClientEndpoint = ClusterNode | ClusterThread;
 
-/** Clock, network, disks, database and nodes of one run. After each event promises settle and judges run. */
+/** Clock, network, disks, database and nodes of one run. After each event promises settle and checkers run. */
 export class ClusterWorld {
-  readonly weather: ClusterWeather;
+  readonly profile: ClusterProfile;
   readonly declarations: Declarations;
   readonly nodes: readonly ClusterNode[];
   /** Those of the first node, then those of the next one. */
@@ -66,47 +66,47 @@ export class ClusterWorld {
   /** The state of the database connection, for all nodes or for one. */
   readonly moods = new Map<'all' | NodeId, DatabaseMood>();
   readonly graph = new CommittedGraph();
-  told = nothingTold();
+  observed = nothingObserved();
   /** The highest commit index that was acknowledged to any client. */
   acknowledgedIndex = 0 as LogIndex;
   /** The highest commit index that each node has acknowledged, and the threads of each node together. */
   readonly answeredIndexes = new Map<string, LogIndex>();
   /** The idempotency keys of all acknowledged commits. */
   readonly settledKeys = new Set<string>();
-  hearings = 0;
+  checks = 0;
   isCalm = false;
   #ended: Violation | null = null;
   readonly seen: Record<string, number> = {};
   readonly #random: Random;
-  readonly #judges: readonly ClusterJudge[];
+  readonly #checkers: readonly ClusterChecker[];
   readonly #timeline = new Timeline();
   readonly #trace: ((line: string) => void) | undefined;
   readonly #sweepEvery: number;
   #committed: AppliedEntry[] = [];
   #fills: Fill[] = [];
   readonly #applied = new Map<NodeId, string>();
-  #allPlaces: readonly ClientPlace[] | null = null;
+  #allEndpoints: readonly ClientEndpoint[] | null = null;
   /** For each node that runs: the latest commits that its threads have answered with. */
   readonly #answered = new Map<ClusterNode, Float64Array>();
 
   constructor(options: ClusterWorldOptions) {
-    const { weather, random } = options;
-    this.weather = weather;
+    const { profile, random } = options;
+    this.profile = profile;
     this.declarations = options.declarations;
     this.database = new SimulatedDatabase(options.declarations);
     this.#random = random.fork();
-    this.#judges = options.judges;
+    this.#checkers = options.checkers;
     this.#trace = options.trace;
     this.#sweepEvery = options.sweepEvery ?? sweepEveryUnsaid;
-    this.network = new ClusterNetwork({ weather, random: random.fork(), nowUs: () => this.nowUs });
-    const ids = Array.from({ length: weather.nodes }, (_, at) => `n${at + 1}` as NodeId);
+    this.network = new ClusterNetwork({ profile, random: random.fork(), nowUs: () => this.nowUs });
+    const ids = Array.from({ length: profile.nodes }, (_, at) => `n${at + 1}` as NodeId);
     this.nodes = ids.map((id, at) => this.#makeNode(id, at, ids, random));
     this.threads = this.nodes.flatMap((node) =>
-      Array.from({ length: weather.threads }, (_, place) => this.#makeThread(node, place)),
+      Array.from({ length: profile.threads }, (_, slot) => this.#makeThread(node, slot)),
     );
     this.nodes.forEach((node, at) => {
       node.start();
-      this.#tickFrom(at, node, Math.round(weather.tickMs * 1000 * 1.02 ** (2 * this.#random.next() - 1)));
+      this.#tickFrom(at, node, Math.round(profile.tickMs * 1000 * 1.02 ** (2 * this.#random.next() - 1)));
     });
     drainMicrotasks();
   }
@@ -133,8 +133,8 @@ export class ClusterWorld {
   }
 
   /** Runs in the node's current process. Never runs if that process has ended. */
-  planAt(place: ClientPlace, delayUs: number, label: string, run: () => void): void {
-    this.#planIn(place, place.life, { delayUs, label, run });
+  planAt(endpoint: ClientEndpoint, delayUs: number, label: string, run: () => void): void {
+    this.#planIn(endpoint, endpoint.life, { delayUs, label, run });
   }
 
   threadsOf(node: ClusterNode): readonly ClusterThread[] {
@@ -143,26 +143,28 @@ export class ClusterWorld {
 
   /** Runs only in that process of the node: an ended process must not act through its successor. */
   #planIn(
-    place: ClientPlace,
+    endpoint: ClientEndpoint,
     life: number,
     what: { readonly delayUs: number; readonly label: string; readonly run: () => void },
   ): void {
     const { delayUs, label, run } = what;
-    this.plan(delayUs, { node: this.places.indexOf(place), label }, () => {
-      if (place.isUp && place.life === life) run();
+    this.plan(delayUs, { node: this.endpoints.indexOf(endpoint), label }, () => {
+      if (endpoint.isUp && endpoint.life === life) run();
     });
   }
 
-  /** Runs the next event with all its promises, then the judges. */
+  /** Runs the next event with all its promises, then the checkers. */
   step(): void {
     const event = this.#timeline.next();
     if (event === null) return;
     event.run();
     drainMicrotasks();
     if (this.#ended !== null) throw this.#ended;
-    const place = event.node === null ? null : (this.places[event.node] ?? null);
-    this.#trace?.(`${(this.nowUs / 1000).toFixed(3)} ms: ${event.label}${place === null ? '' : ` at ${place.id}`}`);
-    this.#hear(place);
+    const endpoint = event.node === null ? null : (this.endpoints[event.node] ?? null);
+    this.#trace?.(
+      `${(this.nowUs / 1000).toFixed(3)} ms: ${event.label}${endpoint === null ? '' : ` at ${endpoint.id}`}`,
+    );
+    this.#check(endpoint);
   }
 
   leader(): ClusterNode | undefined {
@@ -208,21 +210,21 @@ export class ClusterWorld {
   }
 
   /** With all its threads, if it is a node. */
-  pause(place: ClientPlace): void {
-    if (!place.isUp || place.isPaused) return;
-    if (place instanceof ClusterNode) {
+  pause(endpoint: ClientEndpoint): void {
+    if (!endpoint.isUp || endpoint.isPaused) return;
+    if (endpoint instanceof ClusterNode) {
       this.count('pauses');
-      for (const thread of this.threadsOf(place)) this.pause(thread);
+      for (const thread of this.threadsOf(endpoint)) this.pause(thread);
     }
-    place.isPaused = true;
-    this.#timeline.pause(this.places.indexOf(place));
+    endpoint.isPaused = true;
+    this.#timeline.pause(this.endpoints.indexOf(endpoint));
   }
 
-  resume(place: ClientPlace): void {
-    if (place instanceof ClusterNode) for (const thread of this.threadsOf(place)) this.resume(thread);
-    if (!place.isPaused) return;
-    place.isPaused = false;
-    this.#timeline.resume(this.places.indexOf(place), (waited) => waited);
+  resume(endpoint: ClientEndpoint): void {
+    if (endpoint instanceof ClusterNode) for (const thread of this.threadsOf(endpoint)) this.resume(thread);
+    if (!endpoint.isPaused) return;
+    endpoint.isPaused = false;
+    this.#timeline.resume(this.endpoints.indexOf(endpoint), (waited) => waited);
   }
 
   /** The node starts it again. */
@@ -240,45 +242,45 @@ export class ClusterWorld {
   }
 
   /** Checks all properties that must hold at the end. */
-  judgeEnd(): void {
-    const hearing = this.#hearing(this.#running(), true);
-    for (const judge of this.#judges) judge.hear(hearing);
-    for (const judge of this.#judges) judge.atEnd?.(hearing);
+  checkEnd(): void {
+    const observation = this.#observation(this.#running(), true);
+    for (const checker of this.#checkers) checker.check(observation);
+    for (const checker of this.#checkers) checker.atEnd?.(observation);
   }
 
   /** Everything that serves clients. */
-  get places(): readonly ClientPlace[] {
-    return this.threads.length === 0 ? this.nodes : (this.#allPlaces ??= [...this.nodes, ...this.threads]);
+  get endpoints(): readonly ClientEndpoint[] {
+    return this.threads.length === 0 ? this.nodes : (this.#allEndpoints ??= [...this.nodes, ...this.threads]);
   }
 
-  #running(): readonly ClientPlace[] {
-    return this.places.filter((place) => place.isUp);
+  #running(): readonly ClientEndpoint[] {
+    return this.endpoints.filter((endpoint) => endpoint.isUp);
   }
 
-  #hear(node: ClientPlace | null): void {
+  #check(node: ClientEndpoint | null): void {
     if (!this.#hasNews(node)) return;
-    this.hearings += 1;
-    const isSweep = this.hearings % this.#sweepEvery === 0;
+    this.checks += 1;
+    const isSweep = this.checks % this.#sweepEvery === 0;
     const touched = isSweep ? this.#running() : node?.isUp === true ? [node] : [];
-    const hearing = this.#hearing(touched, isSweep);
-    for (const judge of this.#judges) judge.hear(hearing);
+    const observation = this.#observation(touched, isSweep);
+    for (const checker of this.#checkers) checker.check(observation);
     this.#acknowledge();
     this.#committed = [];
     this.#fills = [];
-    this.told = nothingTold();
-    this.database.heard();
+    this.observed = nothingObserved();
+    this.database.onChecked();
     this.#timeline.digest = (Math.imul(this.#timeline.digest, 33) + this.graph.index) | 0;
   }
 
-  /** Whether anything changed that a judge reads. */
-  #hasNews(node: ClientPlace | null): boolean {
-    const told = Object.values(this.told).reduce((sum, facts) => sum + facts.length, 0);
-    const facts = told + this.#committed.length + this.#fills.length;
+  /** Whether anything changed that a checker reads. */
+  #hasNews(node: ClientEndpoint | null): boolean {
+    const observed = Object.values(this.observed).reduce((sum, facts) => sum + facts.length, 0);
+    const facts = observed + this.#committed.length + this.#fills.length;
     const moved = node !== null && this.#hasApplied(node);
     return moved || facts > 0 || this.database.hasNews;
   }
 
-  #hasApplied(node: ClientPlace): boolean {
+  #hasApplied(node: ClientEndpoint): boolean {
     const { view } = node;
     if (view === null) return false;
     const raftStatus = `${view.life} ${view.appliedIndex}`;
@@ -287,7 +289,7 @@ export class ClusterWorld {
     return true;
   }
 
-  #hearing(touched: readonly ClientPlace[], isSweep: boolean): ClusterHearing {
+  #observation(touched: readonly ClientEndpoint[], isSweep: boolean): ClusterObservation {
     return {
       declarations: this.declarations,
       graph: this.graph,
@@ -296,13 +298,13 @@ export class ClusterWorld {
       fills: [...this.#fills, ...this.database.reads],
       database: this.database,
       databaseWrites: this.database.writes,
-      ...this.told,
+      ...this.observed,
       isSweep,
     };
   }
 
   #acknowledge(): void {
-    for (const { answer, key, node } of this.told.mutationsTold) {
+    for (const { answer, key, node } of this.observed.mutationsObserved) {
       const index = answer.kind === 'done' || answer.kind === 'refused' ? answer.index : null;
       if (index === null) continue;
       this.settledKeys.add(key);
@@ -312,7 +314,7 @@ export class ClusterWorld {
     }
   }
 
-  /** State machine safety, which the other judges rely on: two nodes commit the same entry at each index. */
+  /** State machine safety, which the other checkers rely on: two nodes commit the same entry at each index. */
   #onCommitted(id: NodeId, entries: readonly Entry[]): void {
     for (const { index, term, kind, data } of entries) {
       this.#trace?.(`    ${id} commits ${index} of term ${term}: ${kind}`);
@@ -331,7 +333,7 @@ export class ClusterWorld {
     const node: ClusterNode = new ClusterNode({
       id,
       founders: ids,
-      weather: this.weather,
+      profile: this.profile,
       declarations: this.declarations,
       disk: this.#makeDisk(at, random.fork()),
       random: random.fork().next,
@@ -344,15 +346,15 @@ export class ClusterWorld {
             nowUs: () => this.nowUs,
             plan,
             calendarOffsetMs: () => node.calendarOffsetMs,
-            lookUs: () => (this.isCalm ? 0 : this.weather.lookUs),
-            turnUs: () => this.#random.between(1, this.isCalm ? 1 : this.weather.turnUsMax),
+            lookUs: () => (this.isCalm ? 0 : this.profile.lookUs),
+            macrotaskUs: () => this.#random.between(1, this.isCalm ? 1 : this.profile.macrotaskUsMax),
           }),
           links: new SimulatedLinks(id, this.#linksWorldOf(node, ids)),
           store: new SimulatedStore({
             node: id,
             database: this.database,
             random: storeRandom,
-            weather: this.weather,
+            profile: this.profile,
             mood: () => this.moods.get('all') ?? this.moods.get(id) ?? 'well',
             planAtDatabase: (delayUs, run) => this.plan(delayUs, { node: null, label: 'database' }, run),
             plan: (delayUs, run) => plan(delayUs, 'answer of the database', run),
@@ -367,7 +369,7 @@ export class ClusterWorld {
         else this.plan(1, { node: null, label: `${id}: disk failed` }, () => this.crash(node, 'process'));
       },
       onStarted: () => {
-        this.#answered.set(node, new Float64Array(this.weather.threads));
+        this.#answered.set(node, new Float64Array(this.profile.threads));
         for (const thread of this.threadsOf(node)) this.#startThread(thread);
       },
       log: this.#logOf(id),
@@ -375,13 +377,13 @@ export class ClusterWorld {
     return node;
   }
 
-  #makeThread(node: ClusterNode, place: number): ClusterThread {
+  #makeThread(node: ClusterNode, slot: number): ClusterThread {
     const thread: ClusterThread = new ClusterThread({
       node,
-      place,
-      weather: this.weather,
+      slot,
+      profile: this.profile,
       declarations: this.declarations,
-      log: this.#logOf(`${node.id}/${place + 1}` as NodeId),
+      log: this.#logOf(`${node.id}/${slot + 1}` as NodeId),
       onAnswer: (answer) => this.#onAnswer(answer),
       onHung: () => {
         this.count('hung threads');
@@ -407,7 +409,7 @@ export class ClusterWorld {
       const plan = (delay: number, label: string, run: () => void): void =>
         this.#planIn(thread, life, { delayUs: delay, label, run });
       thread.start({
-        answered: this.#answered.get(node) ?? new Float64Array(this.weather.threads),
+        answered: this.#answered.get(node) ?? new Float64Array(this.profile.threads),
         carry: (to, deliver) => {
           const longest = this.isCalm ? 50 : this.#random.chance(0.003) ? 300_000 : 500;
           const arrival = Math.max(this.nowUs + this.#random.between(5, longest), arrivals[to] + 1);
@@ -421,8 +423,8 @@ export class ClusterWorld {
           nowUs: () => this.nowUs,
           plan,
           calendarOffsetMs: () => node.calendarOffsetMs,
-          lookUs: () => (this.isCalm ? 0 : this.weather.lookUs),
-          turnUs: () => this.#random.between(1, this.isCalm ? 1 : this.weather.turnUsMax),
+          lookUs: () => (this.isCalm ? 0 : this.profile.lookUs),
+          macrotaskUs: () => this.#random.between(1, this.isCalm ? 1 : this.profile.macrotaskUsMax),
         }),
       });
     });
@@ -457,11 +459,11 @@ export class ClusterWorld {
   }
 
   #makeDisk(at: number, random: Random): SimulatedDisk {
-    const [least, most] = this.weather.diskUs;
+    const [least, most] = this.profile.diskUs;
     return new SimulatedDisk({
       random: random.next,
       schedule: (step) => {
-        const slow = !this.isCalm && random.chance(0.02) ? this.weather.slowDiskFactor : 1;
+        const slow = !this.isCalm && random.chance(0.02) ? this.profile.slowDiskFactor : 1;
         this.plan(
           random.between(least, this.isCalm ? Math.min(most, 500) : most) * slow,
           { node: at, label: 'disk' },
@@ -497,8 +499,8 @@ export class ClusterWorld {
   }
 }
 
-function nothingTold(): Told {
-  return { mutationsAsked: [], mutationsTold: [], readsTold: [], statusesTold: [], changesTold: [] };
+function nothingObserved(): Observed {
+  return { mutationsAsked: [], mutationsObserved: [], readsObserved: [], statusesObserved: [], changesObserved: [] };
 }
 
 function isMarked(entity: Entity | null): boolean {

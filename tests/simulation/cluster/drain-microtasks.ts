@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 
 /**
  * Settles all promises that are ready. In a simulation each event, including its promises, must be complete before the
- * next one begins and judges run. Node itself does this only between two macrotasks, which would cost one macrotask per
+ * next one begins and checkers run. Node itself does this only between two macrotasks, which would cost one macrotask per
  * event. V8 ignores the call inside a promise, so call it from a macrotask, see `inMacrotask`.
  */
 export const drainMicrotasks: () => void = makeDrain();

@@ -1,15 +1,15 @@
-// Goal: outdated mutants are noticed. Method: search for each expression in its file, and for each judge in the list of
-// judges.
+// Goal: outdated mutants are noticed. Method: search for each expression in its file, and for each checker in the list of
+// checkers.
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import path from 'node:path';
 import { expect, test } from 'vitest';
 import { mutate } from '#tests/simulation/plant-mutant.ts';
-import { allClusterJudges } from './judges/all-cluster-judges.ts';
+import { allClusterCheckers } from './checkers/all-cluster-checkers.ts';
 import { clusterMutants } from './mutants.ts';
 
 const root = path.resolve(import.meta.dirname, '../../..');
-const properties = new Set(['assertion', 'liveness', ...allClusterJudges().map(({ property }) => property)]);
+const properties = new Set(['assertion', 'liveness', ...allClusterCheckers().map(({ property }) => property)]);
 
 test.each(clusterMutants.map((mutant) => [mutant.name, mutant] as const))('%s can be planted', (_name, mutant) => {
   expect([...properties]).toContain(mutant.checker);

@@ -8,7 +8,7 @@ import { takeoverMutants } from './mutants/takeovers.ts';
 import { threadMutants } from './mutants/threads.ts';
 import { writePathMutants } from './mutants/write-path.ts';
 
-/** Bugs planted in the server. Each names the judge that must catch it, chosen before its first run. */
+/** Bugs planted in the server. Each names the checker that must catch it, chosen before its first run. */
 export const clusterMutants: readonly Mutant[] = [
   ...readPathMutants,
   ...writePathMutants,

@@ -7,16 +7,16 @@ import { ClusterFaults } from './cluster-faults.ts';
 import { ClusterOperator } from './cluster-operator.ts';
 import { ClusterSubscribers } from './cluster-subscribers.ts';
 import type { ClusterNode } from './cluster-node.ts';
-import type { ClusterWeather } from './cluster-weather.ts';
+import type { ClusterProfile } from './cluster-profile.ts';
 import { ClusterWorld } from './cluster-world.ts';
-import { drawClusterWeather } from './draw-cluster-weather.ts';
+import { drawClusterProfile } from './draw-cluster-profile.ts';
 import { inMacrotask } from './drain-microtasks.ts';
-import { allClusterJudges } from './judges/all-cluster-judges.ts';
+import { allClusterCheckers } from './checkers/all-cluster-checkers.ts';
 
 export interface ClusterSeedResult {
   readonly seed: number;
   readonly events: number;
-  /** Number of events that the judges checked. */
+  /** Number of events that the checkers checked. */
   readonly checks: number;
   /** Number of values from caches, fills, answers and the database that were compared with the log. */
   readonly values: number;
@@ -25,7 +25,7 @@ export interface ClusterSeedResult {
   readonly faults: number;
   /** How often each kind of event happened, see `cluster-coverage.ts`. */
   readonly seen: Readonly<Record<string, number>>;
-  readonly weather: ClusterWeather;
+  readonly profile: ClusterProfile;
   /** Equal in every run of this seed with the same code. */
   readonly digest: number;
 }
@@ -46,10 +46,10 @@ const livenessMs = 40_000;
 export function runClusterSeed(seed: number, options: ClusterSeedOptions): Promise<ClusterSeedResult> {
   return inMacrotask(() => {
     const random = new Random(seed);
-    const weather = drawClusterWeather(seed, random);
+    const profile = drawClusterProfile(seed, random);
     let run: Run | null = null;
     try {
-      run = new Run(weather, random, options);
+      run = new Run(profile, random, options);
       run.storm();
       run.mendMajority();
       run.mendAll();
@@ -68,8 +68,8 @@ class Run {
   readonly #subscribers: ClusterSubscribers;
   readonly #random: Random;
 
-  constructor(weather: ClusterWeather, random: Random, { declarations, trace, sweepEvery }: ClusterSeedOptions) {
-    this.world = new ClusterWorld({ weather, random, judges: allClusterJudges(), declarations, trace, sweepEvery });
+  constructor(profile: ClusterProfile, random: Random, { declarations, trace, sweepEvery }: ClusterSeedOptions) {
+    this.world = new ClusterWorld({ profile, random, checkers: allClusterCheckers(), declarations, trace, sweepEvery });
     this.#clients = new ClusterClients(this.world, random.fork());
     this.#faults = new ClusterFaults(this.world, random.fork());
     this.#random = random.fork();
@@ -83,7 +83,7 @@ class Run {
     this.#faults.begin();
     this.#operator.begin();
     this.#subscribers.begin();
-    const endUs = world.weather.stormSeconds * 1_000_000;
+    const endUs = world.profile.stormSeconds * 1_000_000;
     while (world.nowUs < endUs) world.step();
     this.#faults.end();
   }
@@ -93,8 +93,8 @@ class Run {
    * healed.
    */
   mendMajority(): void {
-    const { nodes, network, weather } = this.world;
-    const majority = weather.operatorPauseMs > 0 ? nodes.length : Math.floor(nodes.length / 2) + 1;
+    const { nodes, network, profile } = this.world;
+    const majority = profile.operatorPauseMs > 0 ? nodes.length : Math.floor(nodes.length / 2) + 1;
     const mended = this.#random.shuffled(nodes).slice(0, majority);
     this.world.isCalm = true;
     network.isCalm = true;
@@ -118,7 +118,7 @@ class Run {
     this.#until('all are members again', () => this.#operator.isQuiet);
     this.#untilServed('everybody serves');
     this.#clients.end();
-    // Without clients, an unfinished deletion may be the only work left. If it never ends, a judge reports it.
+    // Without clients, an unfinished deletion may be the only work left. If it never ends, a checker reports it.
     this.#within(() => this.#clients.isQuiet && !world.isDeleting);
     this.#until('everybody agrees', () => {
       const end = world.graph.index;
@@ -128,17 +128,17 @@ class Run {
         leader.driver.status().lastIndex === end &&
         world.database.mark?.index === end &&
         this.#clients.isQuiet &&
-        world.places.every((place) => place.view?.appliedIndex === end)
+        world.endpoints.every((endpoint) => endpoint.view?.appliedIndex === end)
       );
     });
     this.#subscribers.end();
     this.#until('subscribers have heard of everything', () => this.#subscribers.isUpToDate);
-    world.judgeEnd();
-    this.#clients.judgeHistory();
+    world.checkEnd();
+    this.#clients.checkHistory();
   }
 
   result(seed: number): ClusterSeedResult {
-    const { events, hearings, digest, seen, nowUs, weather } = this.world;
+    const { events, checks, digest, seen, nowUs, profile } = this.world;
     const { mutations } = this.#clients;
     const { faults } = this.#faults;
     const counts = { ...seen, 'locks broken': this.world.database.locksBroken };
@@ -146,13 +146,13 @@ class Run {
     return {
       seed,
       events,
-      checks: hearings,
+      checks: checks,
       values,
       simulatedMs: nowUs / 1000,
       mutations,
       faults,
       seen: counts,
-      weather,
+      profile,
       digest,
     };
   }

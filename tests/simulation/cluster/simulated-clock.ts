@@ -13,11 +13,11 @@ export interface SimulatedClockOptions {
   /** Simulated cost of reading the monotonic clock. */
   readonly lookUs: () => number;
   /** Delay until the event loop runs the next macrotask. */
-  readonly turnUs: () => number;
+  readonly macrotaskUs: () => number;
 }
 
-export function simulatedClock({ nowUs, plan, calendarOffsetMs, lookUs, turnUs }: SimulatedClockOptions): Clock {
-  let lastTurnUs = 0;
+export function simulatedClock({ nowUs, plan, calendarOffsetMs, lookUs, macrotaskUs }: SimulatedClockOptions): Clock {
+  let lastMacrotaskUs = 0;
   let lookedUs = 0;
   return {
     nowMs: () => firstDayMs + Math.floor(nowUs() / 1000) + calendarOffsetMs(),
@@ -33,8 +33,8 @@ export function simulatedClock({ nowUs, plan, calendarOffsetMs, lookUs, turnUs }
     },
     // In the order in which they were requested.
     soon: (run) => {
-      lastTurnUs = Math.max(nowUs() + turnUs(), lastTurnUs + 1);
-      plan(lastTurnUs - nowUs(), 'macrotask', run);
+      lastMacrotaskUs = Math.max(nowUs() + macrotaskUs(), lastMacrotaskUs + 1);
+      plan(lastMacrotaskUs - nowUs(), 'macrotask', run);
     },
   };
 }

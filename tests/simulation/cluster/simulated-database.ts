@@ -7,8 +7,8 @@ import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
 import type { PagedTable, TableRow } from '#server/graph/query/table-page.ts';
 import { rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
-import { CommittedGraph } from './judges/committed-graph.ts';
-import type { DatabaseView, DatabaseWrite, Fill } from './judges/cluster-hearing.ts';
+import { CommittedGraph } from './checkers/committed-graph.ts';
+import type { DatabaseView, DatabaseWrite, Fill } from './checkers/cluster-observation.ts';
 
 interface Transaction {
   readonly mark: MaterializedMark;
@@ -38,10 +38,10 @@ interface MarkWrite {
  */
 export class SimulatedDatabase implements DatabaseView {
   mark: MaterializedMark | null = null;
-  /** Since the last hearing. */
+  /** Since the last check. */
   writes: DatabaseWrite[] = [];
   reads: Fill[] = [];
-  #markHeard: MaterializedMark | null = null;
+  #markChecked: MaterializedMark | null = null;
   /** The highest index that it ever had. If the database loses data, the log must still have it. */
   highest: LogIndex = beginning;
   readonly #transactions: Transaction[] = [];
@@ -58,15 +58,15 @@ export class SimulatedDatabase implements DatabaseView {
     this.#declarations = declarations;
   }
 
-  /** Whether it was written, read, claimed or reset since the last hearing. */
+  /** Whether it was written, read, claimed or reset since the last check. */
   get hasNews(): boolean {
-    return this.mark !== this.#markHeard || this.writes.length + this.reads.length > 0;
+    return this.mark !== this.#markChecked || this.writes.length + this.reads.length > 0;
   }
 
-  heard(): void {
+  onChecked(): void {
     this.writes = [];
     this.reads = [];
-    this.#markHeard = this.mark;
+    this.#markChecked = this.mark;
   }
 
   connect(node: NodeId): DatabaseSession {

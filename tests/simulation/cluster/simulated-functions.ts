@@ -1,7 +1,7 @@
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 
-/** An app with one function, which changes the name of a user as `update-entity` does. It runs in the turn of the leader, without a thread. */
+/** An app with one function, which changes the name of a user as `update-entity` does. It runs in the tick of the leader, without a thread. */
 export const simulatedFunctions: AppFunctions = {
   loading: null,
   has: (name) => name === 'rename',

@@ -56,12 +56,12 @@ export class SimulatedLinks implements Links {
         if (other === null) return;
         other.answer(this.self, channel, payload).then(
           (answer) => {
-            const told = { from: to, channel, request: payload, payload: answer };
-            this.#world.onAnswer(told);
+            const observed = { from: to, channel, request: payload, payload: answer };
+            this.#world.onAnswer(observed);
             other.#reply(this.self, channel, () => {
               // An ended process receives nothing, even if another one runs in its place.
               if (this.#world.of(this.self) !== this) return;
-              this.#world.onAnswer(told);
+              this.#world.onAnswer(observed);
               resolve(answer);
             });
           },

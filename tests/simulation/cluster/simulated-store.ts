@@ -2,7 +2,7 @@ import type { Random } from '../random.ts';
 import { StoreError } from '#server/graph/store-port.ts';
 import type { GraphStore, MaterializedMark, StoreAnswer, StoreRead } from '#server/graph/store-port.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import type { ClusterWeather } from './cluster-weather.ts';
+import type { ClusterProfile } from './cluster-profile.ts';
 import type { DatabaseSession, SimulatedDatabase } from './simulated-database.ts';
 
 /** The state of the database connection, for all nodes or for one. */
@@ -12,7 +12,7 @@ export interface SimulatedStoreOptions {
   readonly node: NodeId;
   readonly database: SimulatedDatabase;
   readonly random: Random;
-  readonly weather: ClusterWeather;
+  readonly profile: ClusterProfile;
   readonly mood: () => DatabaseMood;
   /** Runs in the simulation, even if the process ends: a statement that was sent to the database still runs there. */
   readonly planAtDatabase: (delayUs: number, run: () => void) => void;
@@ -55,7 +55,7 @@ export class SimulatedStore implements GraphStore {
     this.statements += 1;
     const { database } = this.#options;
     return this.#call(() => database.read(request)).then((answer) => {
-      // Judge the value on arrival too, because the cache receives it now.
+      // Check the value on arrival too, because the cache receives it now.
       database.reads.push({ from: 'database', asOfIndex: answer.asOfIndex, keys: request.keys, values: answer.values });
       return answer;
     });
@@ -69,7 +69,7 @@ export class SimulatedStore implements GraphStore {
   }
 
   #call<Result>(run: (session: DatabaseSession) => Result): Promise<Result> {
-    const { database, random, mood, node, plan, planAtDatabase, weather } = this.#options;
+    const { database, random, mood, node, plan, planAtDatabase, profile } = this.#options;
     const state = mood();
     if (state === 'away') return this.#refused(plan, 'connection refused');
     // If the server has closed the connection, a new one is opened.
@@ -80,13 +80,13 @@ export class SimulatedStore implements GraphStore {
         if (this.#session === session) this.#session = null;
         reject(new StoreError('unavailable', reason));
       };
-      const [least, most] = weather.databaseUs;
+      const [least, most] = profile.databaseUs;
       const isHanging = state === 'hangs';
-      if (isHanging) plan(weather.databaseTimeoutMs * 1000, () => fail('no answer in time'));
-      const isLostOnTheWayBack = random.chance(weather.lostAnswerProbability);
+      if (isHanging) plan(profile.databaseTimeoutMs * 1000, () => fail('no answer in time'));
+      const isLostOnTheWayBack = random.chance(profile.lostAnswerProbability);
       const backUs = random.between(least, most);
       planAtDatabase(
-        isHanging ? random.between(1, 3 * weather.databaseTimeoutMs * 1000) : random.between(least, most),
+        isHanging ? random.between(1, 3 * profile.databaseTimeoutMs * 1000) : random.between(least, most),
         () => {
           const outcome = session.isAlive
             ? attempt(() => run(session))

@@ -9,7 +9,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import type { Random } from '#tests/simulation/random.ts';
-import type { MutationTold, ReadTold } from '#tests/simulation/cluster/judges/cluster-hearing.ts';
+import type { ObservedMutation, ObservedRead } from '#tests/simulation/cluster/checkers/cluster-observation.ts';
 import { lookThrough, refusalTold } from '../load/client-calls.ts';
 import type { VersionedInput, VersionedOutput } from './linearizability-models.ts';
 import type { Operation as HistoryOperation } from './operation.ts';
@@ -25,8 +25,8 @@ const readMs = 5_000;
 
 export class JudgedClients {
   readonly asked: { readonly key: string; readonly hash: string }[] = [];
-  readonly told: MutationTold[] = [];
-  readonly reads: ReadTold[] = [];
+  readonly told: ObservedMutation[] = [];
+  readonly reads: ObservedRead[] = [];
   /** The names of users who are never deleted. */
   readonly names: NameOperation[] = [];
   readonly failures: string[] = [];
@@ -142,11 +142,11 @@ export class JudgedClients {
     return null;
   }
 
-  async #sendCopy(node: InstafaceNode, command: Command, key: string): Promise<MutationTold['answer']> {
+  async #sendCopy(node: InstafaceNode, command: Command, key: string): Promise<ObservedMutation['answer']> {
     const hash = hashCommand(command);
     this.asked.push({ key, hash });
     const answer = await node.mutate({ command, idempotencyKey: key, requestId: 'judged', traceparent: null }).then(
-      ({ commit, results }): MutationTold['answer'] => ({ kind: 'done', index: commit.index, results }),
+      ({ commit, results }): ObservedMutation['answer'] => ({ kind: 'done', index: commit.index, results }),
       (error: unknown) => this.#refusal(error),
     );
     this.told.push({ key, hash, node: node.nodeId, answer });
@@ -155,7 +155,7 @@ export class JudgedClients {
     return answer;
   }
 
-  #refusal(error: unknown): MutationTold['answer'] {
+  #refusal(error: unknown): ObservedMutation['answer'] {
     if (!(error instanceof GraphError)) {
       this.failures.push(String(error));
       return { kind: 'unknown' };
@@ -201,7 +201,7 @@ async function lookAgain(
   node: InstafaceNode,
   keys: readonly CacheKey[],
   options: { readonly consistency: Consistency; readonly atLeast: LogIndex },
-): Promise<Pick<ReadTold, 'index' | 'values' | 'found'> | null> {
+): Promise<Pick<ObservedRead, 'index' | 'values' | 'found'> | null> {
   // One run is interrupted by other turns, the next one is not.
   const otherTurns = (run: number): Promise<void> | null =>
     run % 2 === 0 ? new Promise((resolve) => setImmediate(resolve)) : null;

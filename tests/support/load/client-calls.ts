@@ -4,7 +4,7 @@ import type { CacheKey, CacheValue, StoreResult } from '#server/graph/cache-key.
 import type { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import type { MutationTold, ReadTold } from '#tests/simulation/cluster/judges/cluster-hearing.ts';
+import type { ObservedMutation, ObservedRead } from '#tests/simulation/cluster/checkers/cluster-observation.ts';
 
 export interface LookThrough {
   readonly keys: readonly CacheKey[];
@@ -23,7 +23,7 @@ export interface LookThrough {
 export async function lookThrough(
   node: Pick<NodeService, 'openRead'>,
   { keys, query = null, options, runsMax, otherTurns }: LookThrough,
-): Promise<Pick<ReadTold, 'index' | 'values' | 'found'> | null> {
+): Promise<Pick<ObservedRead, 'index' | 'values' | 'found'> | null> {
   let session: ReadSession | null = null;
   try {
     session = await node.openRead(options);
@@ -51,7 +51,7 @@ export async function lookThrough(
 }
 
 /** Converts an error that a healthy node may return for a mutation to what the client then knows about the outcome. */
-export function refusalTold({ code, details }: GraphError): MutationTold['answer'] {
+export function refusalTold({ code, details }: GraphError): ObservedMutation['answer'] {
   const { commit } = details;
   if (typeof commit === 'object' && commit !== null && 'index' in commit && typeof commit.index === 'number')
     return { kind: 'refused', code, index: commit.index as LogIndex };

@@ -4,7 +4,7 @@ import { mutant } from '#tests/simulation/mutant.ts';
 const queue = 'server/cluster/leader/leader-queue.ts';
 const deduplicator = 'server/cluster/leader/deduplicator.ts';
 const status = 'server/cluster/leader/deduplicator.ts';
-const statusJudge = 'status tells what is in the log';
+const statusChecker = 'status matches what is in the log';
 const github = 'https://github.com';
 
 /** Bugs in what the key memory, the table of keys, the queue and deletions report about one mutation, across changes of leader. */
@@ -18,7 +18,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
     replace: '',
   }),
   mutant({
-    name: 'copy of a deletion that is under way is told that it is done',
+    name: 'copy of a deletion that is under way is answered as done',
     checker: 'acknowledged is kept',
     source: `${github}/pravega/pravega/issues/1672 (a transaction that is committing at a failover taken for committed)`,
     file: queue,
@@ -126,7 +126,7 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'status knows of no refusals',
-    checker: statusJudge,
+    checker: statusChecker,
     source: 'Stripe API, Idempotent requests (the first result is kept whether it succeeded or failed)',
     file: status,
     find: "return { status: 'REFUSED', recorded };",
@@ -134,15 +134,15 @@ export const copiesAndAnswersMutants: readonly Mutant[] = [
   }),
   mutant({
     name: 'status of a key that is not in memory is unknown',
-    checker: statusJudge,
+    checker: statusChecker,
     source: `${github}/redpanda-data/redpanda/issues/24468 (a transaction that is not found is taken for aborted)`,
     file: status,
-    find: 'let verdict = deduplicator.check(key);',
-    replace: "let verdict = deduplicator.check(key);\n    if (verdict === 'ask-table') return unknown;",
+    find: 'let decision = deduplicator.check(key);',
+    replace: "let decision = deduplicator.check(key);\n    if (decision === 'ask-table') return unknown;",
   }),
   mutant({
     name: 'deletion that is under way is said to be committed',
-    checker: statusJudge,
+    checker: statusChecker,
     source: `${github}/pravega/pravega/issues/1672 (a transaction that is committing at a failover taken for committed)`,
     file: status,
     find: "case 'pending':\n      return unknown;",

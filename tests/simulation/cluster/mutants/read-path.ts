@@ -168,8 +168,8 @@ export const readPathMutants: readonly Mutant[] = [
       // The edit above is harmless without this one: with its own `asOfIndex`, the value is brought up to date where it is cached.
       {
         file: 'server/cache/single-flight.ts',
-        find: 'asOfIndexes[place] = asOfIndex;',
-        replace: 'asOfIndexes[place] = asOfIndex < min ? min : asOfIndex;',
+        find: 'asOfIndexes[position] = asOfIndex;',
+        replace: 'asOfIndexes[position] = asOfIndex < min ? min : asOfIndex;',
       },
     ],
   },

@@ -34,7 +34,7 @@ export const readsBetweenPartsMutants: readonly Mutant[] = [
       {
         file: 'server/cluster/leader/fill-answers.ts',
         find: 'keys.map((key) => pinned.valueOf(key)).filter(',
-        replace: 'keys.map((key, place) => early[place] ?? pinned.valueOf(key)).filter(',
+        replace: 'keys.map((key, position) => early[position] ?? pinned.valueOf(key)).filter(',
       },
     ],
   },

@@ -33,7 +33,7 @@ export const takeoverMutants: readonly Mutant[] = [
     replace: 'index <= this.#options.raft.status().lastIndex; index++',
   }),
   mutant({
-    name: 'part that counts entries is not told of a snapshot',
+    name: 'part that counts entries is not notified of a snapshot',
     checker: 'assertion',
     source: `${github}/atomix/atomix/pull/417 (a snapshot that was replicated is installed in some parts, and not in others)`,
     file: 'server/cluster/instaface-node.ts',
@@ -57,7 +57,7 @@ export const takeoverMutants: readonly Mutant[] = [
     replace: 'retention.onCompact(payload.materialized);',
   }),
   mutant({
-    name: 'what the database has is not told to those who count',
+    name: 'what the database has is not reported to those who count',
     checker: 'liveness',
     source: `${github}/camunda/camunda/issues/4409 (parts are not told, and progress ends where a bound is reached)`,
     file: 'server/cluster/node-parts.ts',

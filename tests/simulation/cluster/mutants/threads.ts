@@ -9,8 +9,8 @@ export const threadMutants: readonly Mutant[] = [
     checker: 'reads are of one moment',
     source: 'the first version of the gateway threads (77 of 2,400 reads lacked the own write of their client)',
     file: 'server/cluster/read-view/read-session.ts',
-    find: 'latest = Math.max(latest, all[place] ?? 0);',
-    replace: 'latest = Math.max(latest, all[this.#answeredBy.place] ?? 0);',
+    find: 'latest = Math.max(latest, all[slot] ?? 0);',
+    replace: 'latest = Math.max(latest, all[this.#answeredBy.slot] ?? 0);',
   }),
   mutant({
     name: 'thread that comes back after its log was compacted keeps its old values',

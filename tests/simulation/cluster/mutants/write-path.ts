@@ -21,16 +21,16 @@ export const writePathMutants: readonly Mutant[] = [
     checker: 'exactly once',
     source: thesisClients,
     file: queue,
-    find: 'const verdict = this.#preparation.verdictAtAppend(pending);',
-    replace: "const verdict: string = 'new';",
+    find: 'const decision = this.#preparation.checkAtAppend(pending);',
+    replace: "const decision: string = 'new';",
   }),
   mutant({
     name: 'keys that memory does not reach back to are new',
     checker: 'exactly once',
     source: thesisClients,
     file: 'server/cluster/leader/idempotency-key.ts',
-    find: "if (stamped === null || memory.futureKeys.mayHold(key, stamped)) return 'ask-table';",
-    replace: "if (stamped === null) return 'new';",
+    find: "if (madeAt === null || memory.futureKeys.mayHold(key, madeAt)) return 'ask-table';",
+    replace: "if (madeAt === null) return 'new';",
   }),
   mutant({
     name: 'recent keys kept over a snapshot',
@@ -86,12 +86,12 @@ export const writePathMutants: readonly Mutant[] = [
     replace: 'if (date !== fastest)',
   }),
   mutant({
-    name: 'keys of fast clients decided by their stamp',
+    name: 'keys of fast clients decided by their timestamp',
     checker: 'exactly once',
     source: 'RFC 9562, 6.1 (clocks that make UUIDs may be altered)',
     file: 'server/cluster/leader/idempotency-key.ts',
-    find: 'stamped === null || memory.futureKeys.mayHold(key, stamped)',
-    replace: 'stamped === null',
+    find: 'madeAt === null || memory.futureKeys.mayHold(key, madeAt)',
+    replace: 'madeAt === null',
   }),
   mutant({
     name: 'unanswered forward counts as not done',
@@ -150,9 +150,9 @@ export const writePathMutants: readonly Mutant[] = [
       },
       {
         file: batch,
-        find: "if (evaluation.outcome.kind !== 'refused') this.#places = places;",
+        find: "if (evaluation.outcome.kind !== 'refused') this.#ids = ids;",
         replace:
-          "if (evaluation.outcome.kind === 'refused') throw new GraphError(evaluation.outcome.code, evaluation.outcome.message); this.#places = places;",
+          "if (evaluation.outcome.kind === 'refused') throw new GraphError(evaluation.outcome.code, evaluation.outcome.message); this.#ids = ids;",
       },
     ],
   },
