@@ -1,6 +1,5 @@
 import type { CacheKey } from '#server/graph/cache-key.ts';
-import { idsPerEntryMax } from '#server/graph/identifiers.ts';
-import type { AssociationType, EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import type { CacheRecords } from './cache-records.ts';
 import { marks } from './record-table.ts';
 

@@ -16,7 +16,7 @@ import type { Clock } from './clock.ts';
 import type { LeaderTools, LeaderTask } from './leader/background-work.ts';
 import type { AddressBook } from './membership/address-book.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
-import { AppliedProgress } from './read-view/applied-progress.ts';
+import type { AppliedProgress } from './read-view/applied-progress.ts';
 
 /** The consensus under a node: a RaftDriver in production. */
 export interface RaftMember extends RaftNode {

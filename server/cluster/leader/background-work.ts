@@ -7,8 +7,10 @@ import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Clock } from '../clock.ts';
 import type { RaftStatusWatch } from '../raft-status.ts';
-import { retryMs } from '../read-view/fills.ts';
 import type { EntryHead } from './log-clock.ts';
+
+/** The pause before a node tries its own work again. */
+export const retryMs = 500;
 
 /** Work that reads and sends commands as a client would: jobs, and the tasks of modules. */
 export interface LeaderTask {

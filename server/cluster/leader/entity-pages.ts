@@ -8,11 +8,10 @@ import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { NodeCore } from '../node-core.ts';
-import type { Fills } from '../read-view/fills.ts';
-import { fetchMsMax } from '../read-view/fills.ts';
+import { type Fills, fetchMsMax } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
 import type { SchemaWatch } from '../read-view/schema-watch.ts';
-import { BackgroundWork } from './background-work.ts';
+import type { BackgroundWork } from './background-work.ts';
 import type { StoreReads } from './store-reads.ts';
 
 export interface EntityPagesOptions extends Pick<NodeCore, 'cache' | 'clock'> {

@@ -18,7 +18,7 @@
  * time moves only when keys are really deleted, so a client whose clock is hours slow is still served.
  */
 import type { LogIndex, TimeMs } from '#server/graph/identifiers.ts';
-import { RecentKeys } from './recent-keys.ts';
+import type { RecentKeys } from './recent-keys.ts';
 
 /** A UUIDv7 can be checked by its timestamp, without the table, if the clocks of the client and the leader differ by at most this. */
 export const clockSkewMsMax = 60_000;

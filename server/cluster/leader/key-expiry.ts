@@ -1,7 +1,7 @@
 import type { TimeMs, NodeId } from '#server/graph/identifiers.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import type { KeyedEntry } from '#server/graph/payload/log-payload.ts';
-import { KeyMemory } from './key-memory.ts';
+import type { KeyMemory } from './key-memory.ts';
 import type { EntryHead } from './log-clock.ts';
 
 /** Each expiry entry forgets the idempotency keys of at least this much log time. */

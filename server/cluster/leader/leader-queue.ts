@@ -20,7 +20,7 @@ import type { NodeCore } from '../node-core.ts';
 import type { CommandAnswer } from '../protocol/forward-protocol.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
 import type { Leadership } from '../raft-status.ts';
-import { BackgroundWork } from './background-work.ts';
+import type { BackgroundWork } from './background-work.ts';
 import { EntriesInFlight, type EntryInFlight } from './entries-in-flight.ts';
 import type { EntryHead } from './log-clock.ts';
 import type { LogRetention } from './log-retention.ts';

@@ -1,8 +1,7 @@
 /** Messages on the `forward` channel: commands on their way to the leader, and requests about their outcome. */
 import * as is from '#consensus/collections/checks.ts';
-import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
+import { type Command, type CommandRequest, isOperationKind } from '#server/graph/evaluation/command.ts';
 import { errorCodes, GraphError, type ErrorCode } from '#server/graph/errors.ts';
-import { isOperationKind } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';

@@ -5,8 +5,7 @@ import type { MemberAddress } from '#consensus/core/types.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { MembershipChange, NodeReport } from '../node-service.ts';
 import { readMemberAddress } from '../membership/address-book.ts';
-import type { EventHead } from './event-protocol.ts';
-import { isEventHead } from './event-protocol.ts';
+import { type EventHead, isEventHead } from './event-protocol.ts';
 
 /** A message: a node's report about itself. */
 export interface ReportMessage {

@@ -68,8 +68,6 @@ interface Part {
 
 /** The longest that a node waits for values that it needs for its own work, or for one round of a command. */
 export const fetchMsMax = 10_000;
-/** The pause before a node tries its own work again. */
-export const retryMs = 500;
 /** How often a fetch is tried in all, when its leader is lost and another one is found. */
 const attemptsMax = 3;
 /** The longest that one request for keys waits for the leader. The callers of a fill also have deadlines. */

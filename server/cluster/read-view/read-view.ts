@@ -10,7 +10,7 @@ import type { InstafaceNodeOptions } from '../node-core.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
 import type { NodeService } from '../node-service.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
-import { AppliedProgress } from './applied-progress.ts';
+import type { AppliedProgress } from './applied-progress.ts';
 import { Applier, isReadByParts, type OnEntry } from './applier.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Fills, type LinksToLeader } from './fills.ts';

@@ -17,11 +17,11 @@ import {
   type StoredSchema,
 } from '#server/graph/stored-schema.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
+import { retryMs } from '../leader/background-work.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { StoredTypes } from '../node-service.ts';
 import { Signal } from '../signal.ts';
-import type { Fills } from './fills.ts';
-import { retryMs, loadAndWait, fetchMsMax } from './fills.ts';
+import { type Fills, loadAndWait, fetchMsMax } from './fills.ts';
 import { PinnedValues } from './pinned-values.ts';
 
 /** The part of `SchemaWatch` that the evaluation of commands needs. */

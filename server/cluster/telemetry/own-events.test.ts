@@ -80,8 +80,8 @@ function message(kind: Message['kind'], to: NodeId, term = 3): Message {
 }
 
 function append(to: NodeId, count: number): Message {
-  const entries = Array.from({ length: count }, () => ({}) as Entry);
-  return { kind: 'append-request', from: self, to, term: 3 as Term, entries: entries as readonly Entry[] } as Message;
+  const entries: readonly Entry[] = Array.from({ length: count }, () => ({}) as Entry);
+  return { kind: 'append-request', from: self, to, term: 3 as Term, entries: entries } as Message;
 }
 
 function applied(index: number): AppliedEntry {

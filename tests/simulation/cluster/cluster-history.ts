@@ -1,6 +1,5 @@
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { checkByKey } from '#tests/support/judges/linearizability.ts';
-import type { Verdict } from '#tests/support/judges/linearizability.ts';
+import { checkByKey, type Verdict } from '#tests/support/judges/linearizability.ts';
 import type { Operation } from '#tests/support/judges/operation.ts';
 import { edgeModel, versionedModel } from '#tests/support/judges/linearizability-models.ts';
 import type {

@@ -1,6 +1,5 @@
 import { Violation } from '#tests/simulation/consensus/evidence.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
-import { idsPerEntryMax } from '#server/graph/identifiers.ts';
+import { type EntityId, idsPerEntryMax } from '#server/graph/identifiers.ts';
 import type { ClusterObservation, ClusterChecker } from './cluster-observation.ts';
 
 /**

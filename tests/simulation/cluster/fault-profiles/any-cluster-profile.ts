@@ -1,7 +1,6 @@
 import { smallDeletionEdgesMax } from '#server/graph/limits.ts';
 import type { Random } from '#tests/simulation/random.ts';
-import { clusterFaultKinds, noClusterFaults } from '../cluster-profile.ts';
-import type { ClusterFaultKind, ClusterProfile } from '../cluster-profile.ts';
+import { clusterFaultKinds, noClusterFaults, type ClusterFaultKind, type ClusterProfile } from '../cluster-profile.ts';
 
 /** Faults that combine several conditions, and those of threads. */
 const others: ReadonlySet<ClusterFaultKind> = new Set([

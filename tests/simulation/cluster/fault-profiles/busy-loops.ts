@@ -1,6 +1,5 @@
 import type { Random } from '#tests/simulation/random.ts';
-import { noClusterFaults } from '../cluster-profile.ts';
-import type { ClusterProfile } from '../cluster-profile.ts';
+import { noClusterFaults, type ClusterProfile } from '../cluster-profile.ts';
 
 /**
  * Event loops that take tens or hundreds of milliseconds to run planned work. Committed entries are applied much later,

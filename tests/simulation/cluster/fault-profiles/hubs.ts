@@ -1,7 +1,6 @@
 import { deletionStepEffectsMax, smallDeletionEdgesMax } from '#server/graph/limits.ts';
 import type { Random } from '#tests/simulation/random.ts';
-import { noClusterFaults } from '../cluster-profile.ts';
-import type { ClusterProfile } from '../cluster-profile.ts';
+import { noClusterFaults, type ClusterProfile } from '../cluster-profile.ts';
 
 /** Each has an inverse and a count. */
 const stepEdgesMax = Math.floor(deletionStepEffectsMax / 3);

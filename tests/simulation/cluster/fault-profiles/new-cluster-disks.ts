@@ -1,6 +1,5 @@
 import type { Random } from '#tests/simulation/random.ts';
-import { noClusterFaults } from '../cluster-profile.ts';
-import type { ClusterProfile } from '../cluster-profile.ts';
+import { noClusterFaults, type ClusterProfile } from '../cluster-profile.ts';
 
 /**
  * Members are removed, emptied and added again with the product's own commands, while leaders fail and other members

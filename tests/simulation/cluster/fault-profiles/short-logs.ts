@@ -1,6 +1,5 @@
 import type { Random } from '#tests/simulation/random.ts';
-import { noClusterFaults } from '../cluster-profile.ts';
-import type { ClusterProfile } from '../cluster-profile.ts';
+import { noClusterFaults, type ClusterProfile } from '../cluster-profile.ts';
 
 /**
  * Logs and memories with only a few entries, and a database that is hardly behind. Nodes that were down get a snapshot,

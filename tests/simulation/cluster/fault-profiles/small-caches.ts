@@ -1,6 +1,5 @@
 import type { Random } from '#tests/simulation/random.ts';
-import { noClusterFaults } from '../cluster-profile.ts';
-import type { ClusterProfile } from '../cluster-profile.ts';
+import { noClusterFaults, type ClusterProfile } from '../cluster-profile.ts';
 
 /**
  * Small caches with many reads. Values are fetched all the time over slow connections that stall, while they change and

@@ -1,6 +1,5 @@
 import type { Random } from '#tests/simulation/random.ts';
-import { noClusterFaults } from '../cluster-profile.ts';
-import type { ClusterProfile } from '../cluster-profile.ts';
+import { noClusterFaults, type ClusterProfile } from '../cluster-profile.ts';
 
 /**
  * Single connections stall repeatedly, so that data on one connection overtakes data on another. A value may arrive

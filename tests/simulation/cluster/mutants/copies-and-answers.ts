@@ -1,5 +1,4 @@
-import type { Mutant } from '#tests/simulation/mutant.ts';
-import { mutant } from '#tests/simulation/mutant.ts';
+import { type Mutant, mutant } from '#tests/simulation/mutant.ts';
 
 const queue = 'server/cluster/leader/leader-queue.ts';
 const deduplicator = 'server/cluster/leader/deduplicator.ts';

@@ -1,5 +1,4 @@
-import type { Mutant } from '#tests/simulation/mutant.ts';
-import { mutant } from '#tests/simulation/mutant.ts';
+import { type Mutant, mutant } from '#tests/simulation/mutant.ts';
 
 const database = 'tests/simulation/cluster/simulated-database.ts';
 
