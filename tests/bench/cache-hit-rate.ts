@@ -79,11 +79,11 @@ function itemsOf(random: () => number): Item[] {
     // Few people have many friends. A page shows 20, and the cached part of a list is as long as the longest query for
     // it.
     const length = Math.min(200, Math.ceil(10 / (random() + 0.02)));
-    const edges = Array.from({ length }, (_, place) => ({
+    const edges = Array.from({ length }, (_, nth) => ({
       from,
       type: 'friend',
       to: (1 + Math.floor(random() * people)) as EntityId,
-      time: 1_700_000_000_000 - place,
+      time: 1_700_000_000_000 - nth,
       properties: {},
       version: 1 as LogIndex,
     }));
@@ -106,7 +106,7 @@ function itemsOf(random: () => number): Item[] {
 }
 
 const itemsPerPerson = 3 + othersPerPerson;
-const placeOfKind = { list: 0, entity: 1, association: 2, count: 2 + othersPerPerson };
+const slotOfKind = { list: 0, entity: 1, association: 2, count: 2 + othersPerPerson };
 
 /** The items in the order in which they are read. */
 function traceOf(random: () => number): Uint32Array {
@@ -117,7 +117,7 @@ function traceOf(random: () => number): Uint32Array {
     let left = random() * total;
     const kind = mix.find((row) => (left -= row.percent) < 0)?.kind ?? 'list';
     const other = kind === 'association' ? Math.floor(random() * othersPerPerson) : 0;
-    return person * itemsPerPerson + placeOfKind[kind] + other;
+    return person * itemsPerPerson + slotOfKind[kind] + other;
   });
 }
 
@@ -195,8 +195,8 @@ function frequenciesOf(trace: Uint32Array, items: number): Uint32Array {
 /** Over the second half. */
 function hitRate(trace: Uint32Array, read: (item: number) => boolean): number {
   let hits = 0;
-  trace.forEach((item, place) => {
-    if (read(item) && place >= trace.length / 2) hits += 1;
+  trace.forEach((item, nth) => {
+    if (read(item) && nth >= trace.length / 2) hits += 1;
   });
   return hits / (trace.length / 2);
 }

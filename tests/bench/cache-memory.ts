@@ -61,7 +61,7 @@ function tailRow(memory: () => number): BenchRow {
   const tail = new Tail(horizon);
   const before = memory();
   for (let index = 1 as LogIndex; index <= million / likesPerEntry; index = (index + 1) as LogIndex) {
-    const records = Array.from({ length: likesPerEntry }, (_, place) => likeRecord(index, place));
+    const records = Array.from({ length: likesPerEntry }, (_, nth) => likeRecord(index, nth));
     const payload = { kind: 'mutations', time: index, leader: 'n1' as never, records } as const;
     tail.append(logged({ index, term: 1 as never, payload }));
   }
@@ -70,8 +70,8 @@ function tailRow(memory: () => number): BenchRow {
   return { name: 'a like in the tail', measured, unit: 'bytes', target: atMost({ goal: 200, bound: 250 }), note };
 }
 
-function likeRecord(index: LogIndex, place: number): CommandRecord {
-  const from = id(place * 977);
+function likeRecord(index: LogIndex, nth: number): CommandRecord {
+  const from = id(nth * 977);
   const to = id(index);
   const put = (association: Pick<Association, 'from' | 'type' | 'to'>): Effect => ({
     kind: 'association-put',
@@ -85,7 +85,7 @@ function likeRecord(index: LogIndex, place: number): CommandRecord {
       put({ from, type: 'likes', to }),
       put({ from: to, type: 'likedby', to: from }),
       { kind: 'count-put', from, type: 'likes', count: index },
-      { kind: 'count-put', from: to, type: 'likedby', count: place },
+      { kind: 'count-put', from: to, type: 'likedby', count: nth },
     ],
   };
 }
@@ -105,9 +105,9 @@ function fillEdges(cache: GraphCache): void {
   const people = (2 * million) / friendsPerPerson;
   for (let number = 0; number < people; number++) {
     const from = id(number);
-    const edges = Array.from({ length: friendsPerPerson }, (_, place) => {
-      const version = (2 ** 21 + place) as LogIndex;
-      return { from, type: 'friend', to: id(number + place), time: 1.7e12 - place, properties: {}, version };
+    const edges = Array.from({ length: friendsPerPerson }, (_, nth) => {
+      const version = (2 ** 21 + nth) as LogIndex;
+      return { from, type: 'friend', to: id(number + nth), time: 1.7e12 - nth, properties: {}, version };
     });
     const key = { kind: 'list', from, type: 'friend', length: friendsPerPerson } as const;
     cache.fill(key, { kind: 'list', prefix: { edges, complete: true } }, horizon);

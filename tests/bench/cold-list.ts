@@ -67,8 +67,8 @@ export async function run(): Promise<readonly BenchRow[]> {
 async function writePeople(url: string): Promise<readonly string[]> {
   const ids = await writeBatch(
     url,
-    Array.from({ length: friends + 1 }, (_, place) => ({
-      createEntity: { type: 'User', properties: { handle: `p${place}`, name: `Person ${place}` } },
+    Array.from({ length: friends + 1 }, (_, position) => ({
+      createEntity: { type: 'User', properties: { handle: `p${position}`, name: `Person ${position}` } },
     })),
   );
   const [center = '', ...others] = ids;

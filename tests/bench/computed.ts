@@ -165,8 +165,8 @@ class Library {
   }
 
   #add(type: 'Review' | 'Note', among = tools): Promise<unknown> {
-    const place = 10 * ((this.#requests * 7_919) % among);
-    const tool = (Math.floor(place / 1_000) + 1) * idsPerEntryMax + idsPerEntryMax / 2 + (place % 1_000);
+    const offset = 10 * ((this.#requests * 7_919) % among);
+    const tool = (Math.floor(offset / 1_000) + 1) * idsPerEntryMax + idsPerEntryMax / 2 + (offset % 1_000);
     const query = `mutation ($input: Create${type}Input!) { create${type}(input: $input) { commit { index } } }`;
     return this.#send(query, {
       input: { tool: encodeGlobalId('Tool', tool as EntityId), stars: 1 + (this.#requests % 5) },

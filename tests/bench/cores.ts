@@ -3,7 +3,7 @@ import { withWatchedCluster, type WatchedCluster } from '#tests/support/cluster/
 import { elapse } from '#tests/support/elapse.ts';
 import { circleQuery, writeCircle } from '#tests/support/graphs/circle-of-people.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import { costOf, measureLoad, type LoadFigures } from '#tests/support/load/measured-load.ts';
+import { costOf, measureLoad, type LoadStats } from '#tests/support/load/measured-load.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { minutesOf, secondsOf } from './support/parameters.ts';
 import { atMost, zero, type BenchRow, type Target } from './support/row.ts';
@@ -18,7 +18,7 @@ const write = 'mutation ($input: UpdateUserInput!) { updateUser(input: $input) {
 
 /**
  * Three nodes with gateway threads and without: reads and writes, and then the heaviest queries beside small reads. How long does the thread
- * of the consensus stand still, and does a leader lose its office? The last case takes BENCH_MINUTES, and begins with empty caches.
+ * of the consensus stand still, and does a leader lose its leadership? The last case takes BENCH_MINUTES, and begins with empty caches.
  */
 export async function run(): Promise<readonly BenchRow[]> {
   const rows: BenchRow[] = [];
@@ -38,7 +38,7 @@ async function measure(cluster: WatchedCluster, threads: number): Promise<readon
   const ids = await writeCircle(leader.url);
   const posts = new KeepAlivePost();
   let sent = 0;
-  const load = (text: string, variablesOf: (id: string) => object): Promise<LoadFigures> =>
+  const load = (text: string, variablesOf: (id: string) => object): Promise<LoadStats> =>
     measureLoad({
       inFlight: clients,
       warmUpMs: 1_000,
@@ -59,7 +59,7 @@ async function measure(cluster: WatchedCluster, threads: number): Promise<readon
     const isLast = threads === threadCounts.at(-1);
     if (isLast) await restart(cluster);
     const heavy = await beHeavy(cluster, ids, isLast ? minutesOf(10) * 60 : secondsOf(4) * 5);
-    const costRow = (what: string, figures: LoadFigures, target: Target): BenchRow => ({
+    const costRow = (what: string, figures: LoadStats, target: Target): BenchRow => ({
       name: `${name}: processor time of ${what}`,
       measured: figures.cpuMicros.get('node') ?? Number.NaN,
       unit: 'µs',
@@ -110,15 +110,15 @@ async function beHeavy(cluster: WatchedCluster, ids: readonly string[], seconds:
   let answered = 0;
   const readMs: number[] = [];
   const heavy = Array.from({ length: heavyClients }, async (_, client) => {
-    for (let turn = client; !over.signal.aborted; turn += heavyClients) {
-      const { errors } = await ask(url, circleQuery, { id: ids[(turn * 31) % ids.length] }, { timeoutMs });
+    for (let round = client; !over.signal.aborted; round += heavyClients) {
+      const { errors } = await ask(url, circleQuery, { id: ids[(round * 31) % ids.length] }, { timeoutMs });
       if (errors === undefined) answered += 1;
     }
   });
   const small = (async () => {
-    for (let turn = 0; !over.signal.aborted; turn += 1) {
+    for (let round = 0; !over.signal.aborted; round += 1) {
       const startMs = performance.now();
-      await ask(url, read, { id: ids[turn % ids.length] }, { timeoutMs, headers: { connection: 'close' } });
+      await ask(url, read, { id: ids[round % ids.length] }, { timeoutMs, headers: { connection: 'close' } });
       readMs.push(performance.now() - startMs);
     }
   })();

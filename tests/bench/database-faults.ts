@@ -9,10 +9,10 @@ import { elapse } from '#tests/support/elapse.ts';
 import { cpuSeconds, residentMegabytes } from '#tests/support/load/process-usage.ts';
 import {
   createAuthor,
-  judge,
+  checkJournal,
   readJournal,
   RecordingClient,
-  type Verdict,
+  type JournalCheck,
 } from '#tests/support/load/recording-client.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
@@ -82,8 +82,8 @@ async function underLoad(
       await client.stop();
     }
     await caughtUp(cluster);
-    const verdicts: Verdict[] = [];
-    for (const node of cluster.nodes) verdicts.push(await judge(node.url, author, readJournal(journal)));
+    const checks: JournalCheck[] = [];
+    for (const node of cluster.nodes) checks.push(await checkJournal(node.url, author, readJournal(journal)));
     const halves = await antiJoins(url);
     const half: BenchRow = {
       name: `${name}: kinds of contradiction in the database`,
@@ -92,7 +92,7 @@ async function underLoad(
       target: zero,
       note: halves.join('; '),
     };
-    return [...rows, ...lostAndDoubled(name, verdicts), half];
+    return [...rows, ...lostAndDoubled(name, checks), half];
   } finally {
     await cluster.stop();
   }

@@ -75,7 +75,7 @@ async function measure(measurement: Measurement): Promise<readonly BenchRow[]> {
   try {
     await users.start();
     const { acknowledgedAtMs } = users;
-    const { gapsMs, verdicts } = await breakLeaderAgainAndAgain(cluster, { rounds, inFlight, fault, acknowledgedAtMs });
+    const { gapsMs, checks } = await breakLeaderAgainAndAgain(cluster, { rounds, inFlight, fault, acknowledgedAtMs });
     await users.stop();
     const name = `${measurement.name}, ${fault}`;
     const middle = median(gapsMs);
@@ -96,7 +96,7 @@ async function measure(measurement: Measurement): Promise<readonly BenchRow[]> {
         target: p99Target,
         note,
       },
-      ...lostAndDoubled(name, verdicts),
+      ...lostAndDoubled(name, checks),
     ];
   } finally {
     await cluster.stop();
@@ -105,7 +105,7 @@ async function measure(measurement: Measurement): Promise<readonly BenchRow[]> {
 
 const usersAtOnce = 16;
 const authorsCount = 400;
-/** After so many statuses, another user takes the place of this one, and begins at another node. */
+/** After so many statuses, another user replaces this one, and begins at another node. */
 const statusesEach = 50;
 const post = 'mutation ($input: PostStatusInput!) { postStatus(input: $input) { status { id } } }';
 
@@ -124,7 +124,7 @@ class Users {
     const authors: string[] = [];
     while (authors.length < authorsCount)
       authors.push(await createUser(this.#urls, { handle: `author.${authors.length}`, name: 'An author' }));
-    this.#posting = Array.from({ length: usersAtOnce }, (_, place) => this.#post(authors, place));
+    this.#posting = Array.from({ length: usersAtOnce }, (_, slot) => this.#post(authors, slot));
   }
 
   async stop(): Promise<void> {
@@ -132,12 +132,12 @@ class Users {
     await Promise.all(this.#posting);
   }
 
-  async #post(authors: readonly string[], place: number): Promise<void> {
-    for (let user = place; !this.#isStopped; user += 1) {
+  async #post(authors: readonly string[], slot: number): Promise<void> {
+    for (let user = slot; !this.#isStopped; user += 1) {
       const first = user % this.#urls.length;
       const client = connect([...this.#urls.slice(first), ...this.#urls.slice(0, first)]);
       for (let nth = 0; nth < statusesEach && !this.#isStopped; nth += 1) {
-        const author = authors[(place + nth * usersAtOnce + user) % authors.length];
+        const author = authors[(slot + nth * usersAtOnce + user) % authors.length];
         await client.mutate(post, { input: { author, text: 'What there was to say' } });
         this.acknowledgedAtMs.push(performance.now());
       }

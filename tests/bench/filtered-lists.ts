@@ -17,11 +17,11 @@ import { atMost, type BenchRow, type Target } from './support/row.ts';
 const photos = 1_000_000;
 const photosPerEntry = 2_000;
 const people = 10_000;
-const turns = 60;
+const rounds = 60;
 const ratioGoal = 3;
 /** For questions that take several steps: other conditions or entities are looked at first. */
 const stepsRatioGoal = 12;
-const aggregateTurns = 5;
+const aggregateRounds = 5;
 /** The default deadline of a query. */
 const aggregateMsGoal = 5_000;
 const log = { info: () => {}, warn: () => {} };
@@ -158,7 +158,7 @@ async function measure(name: string, store: GraphStore): Promise<readonly BenchR
     [plain, ...pages.map(([, query]) => query)].map((query) => [query, []]),
   );
   const statements = new Map<StoreQuery, number>();
-  for (let turn = 0; turn < turns; turn += 1)
+  for (let round = 0; round < rounds; round += 1)
     for (const [query, times] of timesMs) {
       const [startMs, before] = [performance.now(), store.statements];
       const { results } = await store.read({ keys: [], queries: [query], mutations: [], isShort: true });
@@ -209,7 +209,7 @@ async function measureAggregates(
   const rows: BenchRow[] = [];
   for (const [what, queries, sqliteMs, serverMs] of sums) {
     const timesMs: number[] = [];
-    for (let turn = 0; turn < aggregateTurns; turn += 1) {
+    for (let round = 0; round < aggregateRounds; round += 1) {
       const startMs = performance.now();
       const { results } = await store.read({ keys: [], queries, mutations: [] });
       timesMs.push(performance.now() - startMs);

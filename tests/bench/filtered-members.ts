@@ -16,7 +16,7 @@ import { atMost, type BenchRow } from './support/row.ts';
 
 const members = 100_000;
 const membersPerEntry = 2_000;
-const turns = 60;
+const rounds = 60;
 /** With conditions, an additional statement first counts the members that meet them. */
 const target = atMost({ goal: 5, bound: 6.6 });
 const log = { info: () => {}, warn: () => {} };
@@ -101,7 +101,7 @@ async function measure(name: string, store: GraphStore): Promise<readonly BenchR
     'with a frequent role, by the time since when': page([is('GUEST')]),
   };
   const timesMs = new Map<StoreQuery, number[]>([plain, ...Object.values(pages)].map((query) => [query, []]));
-  for (let turn = 0; turn < turns; turn += 1)
+  for (let round = 0; round < rounds; round += 1)
     for (const [query, times] of timesMs) {
       const startMs = performance.now();
       const { results } = await store.read({ keys: [], queries: [query], mutations: [] });

@@ -5,7 +5,7 @@ import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { withWatchedCluster, type WatchedCluster } from '#tests/support/cluster/watched-cluster.ts';
 import { elapse } from '#tests/support/elapse.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import { costOf, measureLoad, type LoadFigures } from '#tests/support/load/measured-load.ts';
+import { costOf, measureLoad, type LoadStats } from '#tests/support/load/measured-load.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { roundsOf, secondsOf } from './support/parameters.ts';
 import { atMost, zero, type BenchRow } from './support/row.ts';
@@ -14,17 +14,17 @@ const timeoutMs = 60_000;
 const clients = 32;
 const schema = `
 type Plain @entity { text: String! }
-type Judged @entity { text: String! }
+type Triggered @entity { text: String! }
 extend type Mutation { add(text: String!): Plain!  loop: Boolean }`;
 const functions = `
 export const add = ({ text }, graph) => graph.createPlain({ text });
-export const Judged = (now) => { if (now?.text === '') throw new Error('a text is not empty'); };
+export const Triggered = (now) => { if (now?.text === '') throw new Error('a text is not empty'); };
 export const loop = () => { for (;;); };`;
 const plainField = 'createPlain(input: { text: $text }) { commit { index } }';
 const kinds = [
   {
     name: 'checks its entity',
-    field: 'createJudged(input: { text: $text }) { commit { index } }',
+    field: 'createTriggered(input: { text: $text }) { commit { index } }',
     target: atMost({ goal: 65, bound: 130 }),
   },
   { name: 'makes its entity', field: 'add(text: $text) { id }', target: atMost({ goal: 120, bound: 240 }) },
@@ -45,15 +45,15 @@ export async function run(): Promise<readonly BenchRow[]> {
   }
 }
 
-/** The kinds take turns, so that other work on the machine slows all of them. */
+/** The kinds alternate, so that other work on the machine slows all of them. */
 async function compare(cluster: WatchedCluster): Promise<readonly BenchRow[]> {
   const leader = await cluster.leader();
   const posts = new KeepAlivePost();
   const fields = [plainField, ...kinds.map(({ field }) => field)];
-  const figures = fields.map((): LoadFigures[] => []);
+  const figures = fields.map((): LoadStats[] => []);
   try {
     for (let round = 0; round < roundsOf(4); round++)
-      for (const [place, field] of fields.entries()) {
+      for (const [nth, field] of fields.entries()) {
         const body = JSON.stringify({ query: `mutation ($text: String!) { ${field} }`, variables: { text: 'A text' } });
         const load = await measureLoad({
           inFlight: clients,
@@ -62,15 +62,15 @@ async function compare(cluster: WatchedCluster): Promise<readonly BenchRow[]> {
           pids: new Map([['leader', leader.pid ?? 0]]),
           send: () => posts.send(`${leader.url}/graphql`, body, timeoutMs),
         });
-        figures[place]?.push(load);
+        figures[nth]?.push(load);
       }
   } finally {
     posts.close();
   }
   const [plain = [], ...others] = figures;
-  const micros = (load: LoadFigures | undefined): number => load?.cpuMicros.get('leader') ?? Number.NaN;
-  return kinds.map(({ name, target }, place) => {
-    const own = others[place] ?? [];
+  const micros = (load: LoadStats | undefined): number => load?.cpuMicros.get('leader') ?? Number.NaN;
+  return kinds.map(({ name, target }, nth) => {
+    const own = others[nth] ?? [];
     const last = own.at(-1);
     return {
       name: `processor time of the leader that a function adds to a mutation if it ${name}`,

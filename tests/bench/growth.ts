@@ -59,8 +59,8 @@ async function grow(factor: number): Promise<Grown> {
     const before = await termOf(cluster);
     const summary = await importEdges({ file, urls: cluster.urls, onProgress: () => undefined });
     const leaderChanges = (await termOf(cluster)) - before;
-    const dice = new Faker({ locale: [en, base], seed: factor });
-    const anybody = (): string => `${dice.number.int(size.people - 1)}`;
+    const random = new Faker({ locale: [en, base], seed: factor });
+    const anybody = (): string => `${random.number.int(size.people - 1)}`;
     const [url = ''] = (await cluster.followers()).map((node) => node.url);
     const ask = async (
       query: string,
@@ -127,7 +127,7 @@ function rowsOf(size: Grown, smallest: Grown): readonly BenchRow[] {
   const row = (name: string, measured: number, unit: string, target: Target): BenchRow => {
     return { name: `${of}: ${name}`, measured, unit, target };
   };
-  const near = (goal: number, room: number): Target => atMost({ goal, bound: goal * room });
+  const near = (goal: number, margin: number): Target => atMost({ goal, bound: goal * margin });
   const goals = goalsOf(size.factor);
   const restart = atMost({ goal: smallest.restartSeconds * restartGrowthGoal, bound: restartSecondsBound });
   return [

@@ -45,7 +45,7 @@ async function measure(cluster: WatchedCluster, rounds: number): Promise<readonl
       target: atMost({ goal: 40, bound: 80 }),
       note: `longest ${Math.max(...result.transfersMs).toFixed(0)} ms`,
     },
-    ...lostAndDoubled('hand-over', result.verdicts),
+    ...lostAndDoubled('hand-over', result.checks),
   ];
 }
 

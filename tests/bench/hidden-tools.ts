@@ -54,7 +54,7 @@ async function measure(database: string, databaseUrl: string | null): Promise<re
   const cluster = await startForgetfulCluster({
     nodes: 1,
     ...(databaseUrl === null ? {} : { databaseUrl }),
-    place: ({ folder }) => {
+    overrides: ({ folder }) => {
       const schema = `${folder}.graphql`;
       writeFileSync(schema, types);
       return { env: { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0' } };

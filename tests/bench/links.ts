@@ -2,7 +2,7 @@
 // processor time.
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
+import { setImmediate as nextTick, setTimeout as pause } from 'node:timers/promises';
 import type { NodeId } from '#consensus/core/types.ts';
 import { openLinks, type TcpLinks } from '#consensus/transport/tcp-links.ts';
 import { atLeast, type BenchRow } from './support/row.ts';
@@ -53,7 +53,7 @@ async function messagesPerSecond(links: TcpLinks, peer: ChildProcess): Promise<n
   const startMs = performance.now();
   for (let sent = 0; sent < messageCount;) {
     for (let count = 0; count < 200 && links.send(there, 'raft', messageOf(sent)); count += 1) sent += 1;
-    await nextTurn();
+    await nextTick();
   }
   while ((await ask(peer, {})).received - before < messageCount) await pause(1);
   return (messageCount / (performance.now() - startMs)) * 1_000;

@@ -23,7 +23,7 @@ const boundMs = 60_000;
 const query =
   'query ($id: ID!) @live(throttle: 10) { user(id: $id) { statuses(first: 1) { totalCount nodes { id } } } }';
 
-interface Heard {
+interface Received {
   /** By status, when the new answer with it arrived, in milliseconds of this machine's clock. */
   readonly atMs: Map<string, number>;
   answers: number;
@@ -58,20 +58,20 @@ async function measure(cluster: TestCluster): Promise<readonly BenchRow[]> {
     outsider,
     seconds,
   });
-  const heard: Heard = { atMs: new Map(), answers: 0 };
-  const clients = await follow(follower.url, authors, heard);
+  const received: Received = { atMs: new Map(), answers: 0 };
+  const clients = await follow(follower.url, authors, received);
   const posts = new KeepAlivePost();
   const writer = new PacedWriter({ posts, urls: cluster.urls, author: authors, perSecond });
   try {
     writer.start();
     await elapse(warmUpMs);
-    heard.atMs.clear();
+    received.atMs.clear();
     const before = writer.acknowledged.size;
     await elapse(seconds * 1_000);
     const rate = (writer.acknowledged.size - before) / seconds;
     await writer.stop(boundMs);
     // Of two statuses in quick succession, the answer may hold only the second.
-    const delaysMs = [...heard.atMs].flatMap(([id, atMs]) => {
+    const delaysMs = [...received.atMs].flatMap(([id, atMs]) => {
       const acknowledgedAtMs = writer.acknowledged.get(id);
       return acknowledgedAtMs === undefined ? [] : [atMs - acknowledgedAtMs];
     });
@@ -84,7 +84,7 @@ async function measure(cluster: TestCluster): Promise<readonly BenchRow[]> {
 }
 
 /** Follows each author by a live query, and resolves when all have their first answer. */
-async function follow(url: string, authors: readonly string[], heard: Heard): Promise<readonly Client[]> {
+async function follow(url: string, authors: readonly string[], received: Received): Promise<readonly Client[]> {
   const clients: Client[] = [];
   type Answer = { user: { statuses: { nodes: readonly { id: string }[] } } };
   for (let from = 0; from < authors.length; from += queriesPerSocket) {
@@ -95,9 +95,9 @@ async function follow(url: string, authors: readonly string[], heard: Heard): Pr
         { query, variables: { id } },
         {
           next: ({ data }) => {
-            heard.answers += 1;
+            received.answers += 1;
             const id = data?.user.statuses.nodes[0]?.id;
-            if (id !== undefined) heard.atMs.set(id, performance.timeOrigin + performance.now());
+            if (id !== undefined) received.atMs.set(id, performance.timeOrigin + performance.now());
           },
           error: (error) => {
             throw new Error('a live query failed', { cause: error });
@@ -106,7 +106,7 @@ async function follow(url: string, authors: readonly string[], heard: Heard): Pr
         },
       );
   }
-  await waitFor('every live query to be answered', () => heard.answers >= authors.length, boundMs);
+  await waitFor('every live query to be answered', () => received.answers >= authors.length, boundMs);
   return clients;
 }
 

@@ -22,7 +22,7 @@ import { roundsOf } from './support/parameters.ts';
 import { atMost, zero, type BenchRow } from './support/row.ts';
 
 const requestTimeoutMs = 30_000;
-const countsPerTurn = 1_000;
+const countsPerRound = 1_000;
 const pageLength = 20;
 const lastPage = longListLength / pageLength;
 const walkLength = 1_000;
@@ -48,7 +48,7 @@ async function measure(database: string, databaseUrl: string | null): Promise<re
   const cluster = await startForgetfulCluster({
     nodes: 1,
     ...(databaseUrl === null ? {} : { databaseUrl }),
-    place: ({ folder }) => ({ env: { INSTAFACE_TEST_STATEMENTS: join(folder, 'statements') } }),
+    overrides: ({ folder }) => ({ env: { INSTAFACE_TEST_STATEMENTS: join(folder, 'statements') } }),
   });
   const posts = new KeepAlivePost();
   try {
@@ -106,7 +106,7 @@ class LongList {
     try {
       const times = async (url: string): Promise<readonly number[]> => {
         const timesMs: number[] = [];
-        for (let nth = 0; nth < countsPerTurn; nth += 1) timesMs.push(await this.#timed(url, body));
+        for (let nth = 0; nth < countsPerRound; nth += 1) timesMs.push(await this.#timed(url, body));
         return timesMs;
       };
       // The first rounds warm up both processes.
@@ -114,7 +114,7 @@ class LongList {
       await times(constant.url);
       const ofNode: number[] = [];
       const ofConstant: number[] = [];
-      for (let turn = 0; turn < roundsOf(20); turn += 1) {
+      for (let round = 0; round < roundsOf(20); round += 1) {
         ofNode.push(...(await times(this.#url)));
         ofConstant.push(...(await times(constant.url)));
       }
@@ -139,8 +139,8 @@ class LongList {
     for (const owner of owners) await askForData(this.#cluster.urls[0] ?? '', known, { id: owner });
     const firstMs: number[] = [];
     const lastMs: number[] = [];
-    for (const [turn, owner] of owners.entries()) {
-      const page = lastPage - owners.length + 1 + turn;
+    for (const [round, owner] of owners.entries()) {
+      const page = lastPage - owners.length + 1 + round;
       const { cursor } = friendAt((page - 1) * pageLength - 1);
       firstMs.push(await this.#coldPage({ id: owner, after: null }));
       lastMs.push(await this.#coldPage({ id: this.#person, after: cursor }));
@@ -174,7 +174,8 @@ class LongList {
     } while (after !== null);
     const distinct = new Set(seen);
     let missing = 0;
-    for (let place = 0; place < longListLength; place += 1) if (!distinct.has(friendAt(place).id)) missing += 1;
+    for (let position = 0; position < longListLength; position += 1)
+      if (!distinct.has(friendAt(position).id)) missing += 1;
     const doubled = seen.length - distinct.size;
     return {
       name: `friends left out or shown twice by a walk over all pages while friends are added`,
@@ -185,7 +186,7 @@ class LongList {
     };
   }
 
-  /** Reads one page after the other without pauses, alternating between the list's beginning and a place within it. */
+  /** Reads one page after the other without pauses, alternating between the list's beginning and a position within it. */
   async whileFriendsAreAdded(act: () => Promise<readonly BenchRow[]>): Promise<readonly BenchRow[]> {
     const client = connect(this.#cluster.urls, { timeoutMs: requestTimeoutMs, patienceMs: requestTimeoutMs });
     const mutation = 'mutation ($input: BatchInput!) { batch(input: $input) { commit { index } } }';

@@ -6,14 +6,14 @@ import { connect } from '#server/client/client.ts';
 import { untilMaterialized } from '#server/files/transfer/wait-for-cluster.ts';
 import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import { costOf, type LoadFigures } from '#tests/support/load/measured-load.ts';
+import { costOf, type LoadStats } from '#tests/support/load/measured-load.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
 import { onEachDatabase } from './support/on-each-database.ts';
 import { roundsOf, secondsOf } from './support/parameters.ts';
-import { postStatuses, type WritePlace } from './support/post-statuses.ts';
+import { postStatuses, type WriteTarget } from './support/post-statuses.ts';
 import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const inFlight = 64;
@@ -39,27 +39,27 @@ async function measure(
     const nodePids = cluster.nodes.map(
       (node) => [node === leader ? 'leader' : node.options.id, node.pid ?? 0] as const,
     );
-    const ours: WritePlace = {
+    const ours: WriteTarget = {
       urls: followers.map(({ url }) => url),
       author: await createAuthor(leader.url),
       pids: new Map([...nodePids, ...databasePids]),
     };
-    const baseline: WritePlace | null = mercurius && {
+    const baseline: WriteTarget | null = mercurius && {
       urls: [mercurius.url],
       author: await createAuthor(mercurius.url),
       pids: new Map([['mercurius', mercurius.pid], ...databasePids]),
     };
     const load = { posts, inFlight, measureMs: secondsOf(5) * 1_000 };
-    const turns: LoadFigures[] = [];
-    const baselineTurns: LoadFigures[] = [];
+    const loads: LoadStats[] = [];
+    const baselineRounds: LoadStats[] = [];
     const behindMs: number[] = [];
     for (let round = 0; round < roundsOf(3); round += 1) {
-      turns.push(await postStatuses(ours, load));
+      loads.push(await postStatuses(ours, load));
       // Finish the remaining work first, so that it does not slow down the other system.
       behindMs.push(await materializedMs(leader.url, cluster));
-      if (baseline !== null) baselineTurns.push(await postStatuses(baseline, load));
+      if (baseline !== null) baselineRounds.push(await postStatuses(baseline, load));
     }
-    return rowsOf(database, { turns, baselineTurns, behindMs });
+    return rowsOf(database, { loads, baselineRounds, behindMs });
   } finally {
     posts.close();
     mercurius?.stop();
@@ -70,32 +70,32 @@ async function measure(
 function rowsOf(
   database: string,
   measured: {
-    readonly turns: readonly LoadFigures[];
-    readonly baselineTurns: readonly LoadFigures[];
+    readonly loads: readonly LoadStats[];
+    readonly baselineRounds: readonly LoadStats[];
     readonly behindMs: readonly number[];
   },
 ): readonly BenchRow[] {
-  const { turns, baselineTurns, behindMs } = measured;
-  const perSecond = median(turns.map((turn) => turn.perSecond));
-  const p99Ms = median(turns.map((turn) => turn.p99Ms));
+  const { loads, baselineRounds, behindMs } = measured;
+  const perSecond = median(loads.map((each) => each.perSecond));
+  const p99Ms = median(loads.map((each) => each.p99Ms));
   const rows: BenchRow[] = [
     {
       name: `mutations, ${inFlight} in flight, ${database}`,
       measured: perSecond,
       unit: '/s',
       target: atLeast({ goal: 5_000, bound: 2_500 }),
-      note: `${lastCost(turns)}; materialized ${median(behindMs).toFixed(0)} ms after the last one`,
+      note: `${lastCost(loads)}; materialized ${median(behindMs).toFixed(0)} ms after the last one`,
     },
     {
       name: `their latency, p99, ${database}`,
       measured: p99Ms,
       unit: 'ms',
       target: atMost({ goal: 60, bound: 190 }),
-      note: `median ${median(turns.map((turn) => turn.medianMs)).toFixed(1)} ms`,
+      note: `median ${median(loads.map((each) => each.medianMs)).toFixed(1)} ms`,
     },
   ];
-  if (baselineTurns.length === 0) return rows;
-  const ratio = median(turns.map((turn, round) => turn.perSecond / (baselineTurns[round]?.perSecond ?? 0)));
+  if (baselineRounds.length === 0) return rows;
+  const ratio = median(loads.map((each, round) => each.perSecond / (baselineRounds[round]?.perSecond ?? 0)));
   return [
     ...rows,
     {
@@ -103,13 +103,13 @@ function rowsOf(
       measured: ratio,
       unit: '×',
       target: atLeast({ goal: 1.3, bound: 0.5 }),
-      note: `${median(baselineTurns.map((turn) => turn.perSecond)).toFixed(0)}/s, p99 ${median(baselineTurns.map((turn) => turn.p99Ms)).toFixed(1)} ms; ${lastCost(baselineTurns)}`,
+      note: `${median(baselineRounds.map((each) => each.perSecond)).toFixed(0)}/s, p99 ${median(baselineRounds.map((each) => each.p99Ms)).toFixed(1)} ms; ${lastCost(baselineRounds)}`,
     },
   ];
 }
 
-function lastCost(turns: readonly LoadFigures[]): string {
-  const last = turns.at(-1);
+function lastCost(loads: readonly LoadStats[]): string {
+  const last = loads.at(-1);
   return last === undefined ? '' : costOf(last);
 }
 

@@ -1,4 +1,4 @@
-// Measures the start of one node, and that of an embedded graph. Compiled program and sources take turns, since only ratios within a run
+// Measures the start of one node, and that of an embedded graph. Compiled program and sources alternate, since only ratios within a run
 // can be compared. The lowest processor time of all rounds counts, because on a busy machine everything else includes waiting.
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -95,18 +95,18 @@ async function startOf(program: string, idleMs: number): Promise<Start> {
 /** Starts two graphs in memory one after the other, in a separate process. Returns the processor time of each in milliseconds. */
 function embeddedStarts(): { readonly first: number; readonly second: number } {
   const program = `
-    const told = {};
+    const cpuMs = {};
     let before = 0;
     for (const which of ['first', 'second']) {
       const { start } = await import(${JSON.stringify(pathToFileURL(join(root, 'dist', 'library.js')).href)});
       const graph = await start({ memory: true });
       await graph.execute('{ users { totalCount } }');
       const { user, system } = process.cpuUsage();
-      told[which] = (user + system) / 1_000 - before;
-      before += told[which];
+      cpuMs[which] = (user + system) / 1_000 - before;
+      before += cpuMs[which];
       await graph.stop();
     }
-    process.stdout.write(JSON.stringify(told));`;
+    process.stdout.write(JSON.stringify(cpuMs));`;
   const words = ['--input-type=module', '--eval', program];
   return JSON.parse(execFileSync(process.execPath, words, { cwd: tmpdir(), encoding: 'utf8' }));
 }

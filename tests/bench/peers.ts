@@ -5,7 +5,7 @@ import { startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { untilPreloaded } from '#tests/support/cluster/preloading.ts';
 import { pin, pinningMissing } from '#tests/support/load/cores.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import { costOf, measureLoad, type LoadFigures } from '#tests/support/load/measured-load.ts';
+import { costOf, measureLoad, type LoadStats } from '#tests/support/load/measured-load.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
@@ -88,10 +88,10 @@ async function measure(database: DatabaseService): Promise<readonly BenchRow[]> 
     await untilPreloaded(node.url);
     const rows: BenchRow[] = [];
     for (const kind of kinds) {
-      const turns: (readonly [LoadFigures, LoadFigures])[] = [];
+      const pairs: (readonly [LoadStats, LoadStats])[] = [];
       for (let round = 0; round < roundsOf(3); round += 1)
-        turns.push([await load(ours, kind.request, posts), await load(theirs, kind.request, posts)]);
-      rows.push(rowOf(kind, turns));
+        pairs.push([await load(ours, kind.request, posts), await load(theirs, kind.request, posts)]);
+      rows.push(rowOf(kind, pairs));
     }
     return rows;
   } finally {
@@ -101,7 +101,7 @@ async function measure(database: DatabaseService): Promise<readonly BenchRow[]> 
   }
 }
 
-async function load({ url, pids, graph, rest }: Server, request: Request, posts: KeepAlivePost): Promise<LoadFigures> {
+async function load({ url, pids, graph, rest }: Server, request: Request, posts: KeepAlivePost): Promise<LoadStats> {
   // Another seed each time, since people do not ask the same in the same order again.
   const { random, draw } = drawer(performance.now());
   const figures = await measureLoad({
@@ -120,15 +120,15 @@ async function load({ url, pids, graph, rest }: Server, request: Request, posts:
 
 function rowOf(
   { name, target }: (typeof kinds)[number],
-  turns: readonly (readonly [LoadFigures, LoadFigures])[],
+  pairs: readonly (readonly [LoadStats, LoadStats])[],
 ): BenchRow {
-  const ratio = median(turns.map(([ours, theirs]) => ours.perSecond / theirs.perSecond));
-  const describe = (figures: readonly LoadFigures[]): string => {
+  const ratio = median(pairs.map(([ours, theirs]) => ours.perSecond / theirs.perSecond));
+  const describe = (figures: readonly LoadStats[]): string => {
     const last = figures.at(-1);
     const rate = median(figures.map(({ perSecond }) => perSecond)).toFixed(0);
     return `${rate}/s (${last === undefined ? '' : costOf(last)})`;
   };
-  const note = `${describe(turns.map(([ours]) => ours))} against ${describe(turns.map(([, theirs]) => theirs))}`;
+  const note = `${describe(pairs.map(([ours]) => ours))} against ${describe(pairs.map(([, theirs]) => theirs))}`;
   return {
     name: `${name}, against mercurius`,
     measured: ratio,

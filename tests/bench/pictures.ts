@@ -14,7 +14,7 @@ import { atMost, type BenchRow } from './support/row.ts';
 const pictureBytes = 200_000;
 const picturesMeasured = 60;
 const statusesMeasured = 600;
-const turns = 5;
+const rounds = 5;
 /** Base64 has four bytes for three. */
 const logTarget = atMost({ goal: 1.4, bound: 1.4 });
 const post = 'mutation ($input: PostStatusInput!) { postStatus(input: $input) { commit { index } } }';
@@ -80,14 +80,14 @@ function logBytes({ folder }: NodeProcess): number {
   }, 0);
 }
 
-/** One client writes statuses, in turns alone and while another one sends pictures without a pause. */
+/** One client writes statuses, alternately alone and while another one sends pictures without a pause. */
 async function writesBeside(cluster: TestCluster, write: () => Promise<unknown>): Promise<readonly BenchRow[]> {
   const [, other] = await cluster.followers();
   const sender = connect([other?.url ?? '']);
   const [alone, beside]: [number[], number[]] = [[], []];
   let pictures = 0;
-  const periodMs = (secondsOf(20) * 1_000) / turns / 2;
-  for (let turn = 0; turn < turns; turn += 1) {
+  const periodMs = (secondsOf(20) * 1_000) / rounds / 2;
+  for (let round = 0; round < rounds; round += 1) {
     await timed(write, { periodMs, times: alone });
     const turned = { isOver: false };
     const sending = (async () => {
@@ -97,7 +97,7 @@ async function writesBeside(cluster: TestCluster, write: () => Promise<unknown>)
     turned.isOver = true;
     await sending;
   }
-  const perSecond = (pictures * 1_000) / periodMs / turns;
+  const perSecond = (pictures * 1_000) / periodMs / rounds;
   return (
     [
       ['median', 0.5, atMost({ goal: 10, bound: 4 })],

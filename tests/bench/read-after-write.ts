@@ -31,9 +31,9 @@ export async function run(): Promise<readonly BenchRow[]> {
     const { urls } = cluster;
     const ids: string[] = [];
     for (let nth = 0; nth < people; nth += 1) ids.push(await createUser(urls, { handle: `raw.${nth}`, name: 'New' }));
-    const send = async <Data>(place: number, query: string, variables: object): Promise<Answer<Data>> => {
+    const send = async <Data>(position: number, query: string, variables: object): Promise<Answer<Data>> => {
       const answer = await posts.send(
-        `${urls[place % urls.length]}/graphql`,
+        `${urls[position % urls.length]}/graphql`,
         JSON.stringify({ query, variables }),
         requestTimeoutMs,
       );
@@ -54,22 +54,22 @@ export async function run(): Promise<readonly BenchRow[]> {
     };
     // Each client has its own people, which no other client changes. So the last written value must be read.
     const worker = async (own: number): Promise<void> => {
-      for (let turn = own; begun < pairs; turn += inFlight) {
+      for (let round = own; begun < pairs; round += inFlight) {
         begun += 1;
-        const id = ids[turn % people] ?? '';
-        const name = `Name ${turn}`;
+        const id = ids[round % people] ?? '';
+        const name = `Name ${round}`;
         const written = await send<{ readonly updateUser: { readonly commit: { readonly index: string } } }>(
-          turn,
+          round,
           update,
           { input: { id, name } },
         );
         const { index } = written.data.updateUser.commit;
         const look = await timed(atLeastMs, () =>
-          send<{ readonly user: { readonly name: string } }>(turn + 1, readAtLeast, { id, index }),
+          send<{ readonly user: { readonly name: string } }>(round + 1, readAtLeast, { id, index }),
         );
         if (look.data.user.name !== name) stale += 1;
         waitsMs.push(look.extensions.instaface.ms.wait);
-        await timed(plainMs, () => send(turn + 1, readPlainly, { id }));
+        await timed(plainMs, () => send(round + 1, readPlainly, { id }));
       }
     };
     await Promise.all(Array.from({ length: inFlight }, (_, own) => worker(own)));

@@ -72,9 +72,9 @@ async function read({ posts, urls, id, forMs }: Reading): Promise<readonly numbe
   const body = JSON.stringify({ query, variables: { id } });
   const latenciesMs: number[] = [];
   const endMs = performance.now() + forMs;
-  for (let turn = 0; performance.now() < endMs; turn += 1) {
+  for (let round = 0; performance.now() < endMs; round += 1) {
     const sentMs = performance.now();
-    const answer = await posts.send(`${urls[turn % urls.length]}/graphql`, body, requestTimeoutMs);
+    const answer = await posts.send(`${urls[round % urls.length]}/graphql`, body, requestTimeoutMs);
     latenciesMs.push(performance.now() - sentMs);
     if (typeof answer !== 'object' || answer === null || 'errors' in answer) throw new Error(JSON.stringify(answer));
     await elapse(betweenReadsMs);

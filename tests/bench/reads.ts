@@ -7,14 +7,20 @@ import { residentMegabytes } from '#tests/support/load/process-usage.ts';
 import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { startConstantAnswer } from './support/constant-answer.ts';
 import { startMercurius } from './mercurius/start-mercurius.ts';
-import { bodyOf, createNeighbourhood, microsecondsInTurns, reads, requestTimeoutMs } from './support/neighbourhood.ts';
-import type { Place, Read } from './support/neighbourhood.ts';
+import {
+  bodyOf,
+  createNeighbourhood,
+  microsecondsAlternating,
+  reads,
+  requestTimeoutMs,
+} from './support/neighbourhood.ts';
+import type { ReadTarget, Read } from './support/neighbourhood.ts';
 import { roundsOf } from './support/parameters.ts';
 import { atMost, type BenchRow, type Target } from './support/row.ts';
 
-const requestsPerTurn = 2_000;
+const requestsPerRound = 2_000;
 /** One request costs mercurius as much time as dozens cost a node. */
-const baselineRequestsPerTurn = 200;
+const baselineRequestsPerRound = 200;
 
 export async function run(): Promise<readonly BenchRow[]> {
   const cluster = await startCluster({ nodes: 1 });
@@ -24,17 +30,17 @@ export async function run(): Promise<readonly BenchRow[]> {
   try {
     const [node] = cluster.nodes;
     if (node === undefined) throw new Error('a cluster of no nodes');
-    const ours: Place = {
+    const ours: ReadTarget = {
       url: `${node.url}/graphql`,
       pids: [node.pid ?? 0],
-      requestsPerTurn,
+      requestsPerRound,
       id: await createNeighbourhood(node.url),
     };
     const databasePid = isMissing(database) ? null : database.pid();
-    const baseline: Place | null = mercurius && {
+    const baseline: ReadTarget | null = mercurius && {
       url: `${mercurius.url}/graphql`,
       pids: [mercurius.pid, ...(databasePid === null ? [] : [databasePid])],
-      requestsPerTurn: baselineRequestsPerTurn,
+      requestsPerRound: baselineRequestsPerRound,
       id: await createNeighbourhood(mercurius.url),
     };
     const rows: BenchRow[] = [];
@@ -43,12 +49,12 @@ export async function run(): Promise<readonly BenchRow[]> {
       if (answer.includes('"errors"')) throw new Error(`${read.name}: ${answer}`);
       const constant = await startConstantAnswer(cluster.folder, answer);
       try {
-        const places = {
+        const targets = {
           ours,
           baseline,
-          constant: { url: constant.url, pids: [constant.pid], requestsPerTurn, id: ours.id },
+          constant: { url: constant.url, pids: [constant.pid], requestsPerRound, id: ours.id },
         };
-        rows.push(...(await compare(read, places, { posts, bytes: Buffer.byteLength(answer) })));
+        rows.push(...(await compare(read, targets, { posts, bytes: Buffer.byteLength(answer) })));
       } finally {
         constant.stop();
       }
@@ -64,12 +70,16 @@ export async function run(): Promise<readonly BenchRow[]> {
 
 async function compare(
   read: Read,
-  { ours, baseline, constant }: { readonly ours: Place; readonly baseline: Place | null; readonly constant: Place },
+  {
+    ours,
+    baseline,
+    constant,
+  }: { readonly ours: ReadTarget; readonly baseline: ReadTarget | null; readonly constant: ReadTarget },
   { posts, bytes }: { readonly posts: KeepAlivePost; readonly bytes: number },
 ): Promise<readonly BenchRow[]> {
-  const places = [ours, constant, ...(baseline === null ? [] : [baseline])];
-  const asked = [{ place: ours, posts, isNew: true }, ...places.map((place) => ({ place, posts }))];
-  const [executed = 0, kept = 0, ofConstant = 0, ofBaseline] = await microsecondsInTurns(read, asked, roundsOf(8));
+  const targets = [ours, constant, ...(baseline === null ? [] : [baseline])];
+  const asked = [{ target: ours, posts, isNew: true }, ...targets.map((target) => ({ target, posts }))];
+  const [executed = 0, kept = 0, ofConstant = 0, ofBaseline] = await microsecondsAlternating(read, asked, roundsOf(8));
   const memory = ours.pids.map((pid) => residentMegabytes(pid).toFixed(0)).join(' + ');
   const theirs =
     ofBaseline === undefined

@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import {
   createAuthor,
-  judge,
+  checkJournal,
   readJournal,
   RecordingClient,
-  type Verdict,
+  type JournalCheck,
 } from '#tests/support/load/recording-client.ts';
 import { restartOneAfterTheOther } from '#tests/support/scenarios/rolling-restarts.ts';
 import { median, quantile } from '#tests/support/load/statistics.ts';
@@ -46,8 +46,8 @@ async function measure(cluster: TestCluster, rounds: number): Promise<readonly B
   }
   const perSecond = (times.length * 1_000) / (performance.now() - startedAtMs);
   const { keys, acknowledged } = readJournal(journal);
-  const verdicts: Verdict[] = [];
-  for (const url of cluster.urls) verdicts.push(await judge(url, author, readJournal(journal)));
+  const checks: JournalCheck[] = [];
+  for (const url of cluster.urls) checks.push(await checkJournal(url, author, readJournal(journal)));
   const { gapsMs, calmGapsMs, restartsMs } = restarts;
   const gap = quantile(gapsMs, 0.99);
   const failed = keys.size - acknowledged;
@@ -69,7 +69,7 @@ async function measure(cluster: TestCluster, rounds: number): Promise<readonly B
       target: zero,
       note: `${Math.round(perSecond)}/s; ${client.failedAttempts.length} sent again: ${firstReasons(client.failedAttempts)}`,
     },
-    ...lostAndDoubled('rolling restarts', verdicts),
+    ...lostAndDoubled('rolling restarts', checks),
   ];
 }
 

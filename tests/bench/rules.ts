@@ -1,15 +1,21 @@
 // The cost of access rules: the processor time of a node for the reads of a person to whom the rules apply, compared
-// with an operator, to whom they do not apply. Both send the same requests to the same node in turns, and get the same
+// with an operator, to whom they do not apply. Both send the same requests to the same node alternately, and get the same
 // answers.
 import { writeFileSync } from 'node:fs';
 import { startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import { bodyOf, createNeighbourhood, microsecondsInTurns, reads, requestTimeoutMs } from './support/neighbourhood.ts';
-import type { Place, Read } from './support/neighbourhood.ts';
+import {
+  bodyOf,
+  createNeighbourhood,
+  microsecondsAlternating,
+  reads,
+  requestTimeoutMs,
+} from './support/neighbourhood.ts';
+import type { ReadTarget, Read } from './support/neighbourhood.ts';
 import { roundsOf } from './support/parameters.ts';
 import { atMost, type BenchRow, type Target } from './support/row.ts';
 
-const requestsPerTurn = 2_000;
+const requestsPerRound = 2_000;
 const tokens = { operator: 'operator-of-this-benchmark', reader: 'reader-of-this-benchmark' };
 
 interface Rules {
@@ -42,7 +48,7 @@ export async function run(): Promise<readonly BenchRow[]> {
 async function measure({ name, types, target }: Rules): Promise<readonly BenchRow[]> {
   const cluster = await startCluster({
     nodes: 1,
-    place: ({ folder }) => {
+    overrides: ({ folder }) => {
       const files = { schema: `${folder}.graphql`, tokens: `${folder}.tokens` };
       writeFileSync(files.schema, types);
       writeFileSync(files.tokens, `operate ${tokens.operator}\nread ${tokens.reader} bench.reader\n`, { mode: 0o600 });
@@ -56,12 +62,12 @@ async function measure({ name, types, target }: Rules): Promise<readonly BenchRo
     const [node] = cluster.nodes;
     if (node === undefined) throw new Error('a cluster of no nodes');
     const id = await createNeighbourhood(node.url, tokens.operator);
-    const place = { url: `${node.url}/graphql`, pids: [node.pid ?? 0], requestsPerTurn, id };
+    const server = { url: `${node.url}/graphql`, pids: [node.pid ?? 0], requestsPerRound, id };
     const rows: BenchRow[] = [];
     for (const read of reads) {
-      await checkSame(read, clients, place);
-      const asked = clients.map((posts) => ({ place, posts, isNew: true }));
-      const [without = 0, bounded = 0] = await microsecondsInTurns(read, asked, roundsOf(8));
+      await checkSame(read, clients, server);
+      const asked = clients.map((posts) => ({ target: server, posts, isNew: true }));
+      const [without = 0, bounded = 0] = await microsecondsAlternating(read, asked, roundsOf(8));
       rows.push({
         name: `${name}: ${read.name}, processor time with rules against without`,
         measured: bounded / without,
@@ -77,8 +83,8 @@ async function measure({ name, types, target }: Rules): Promise<readonly BenchRo
   }
 }
 
-async function checkSame(read: Read, clients: readonly KeepAlivePost[], place: Place): Promise<void> {
-  const sent = clients.map((posts) => posts.send(place.url, bodyOf(read, place), requestTimeoutMs));
+async function checkSame(read: Read, clients: readonly KeepAlivePost[], target: ReadTarget): Promise<void> {
+  const sent = clients.map((posts) => posts.send(target.url, bodyOf(read, target), requestTimeoutMs));
   const [whole, seen] = (await Promise.all(sent)).map((answer) =>
     JSON.stringify((answer as { readonly data?: unknown }).data),
   );

@@ -37,16 +37,16 @@ const pause = atMost({ goal: 30, bound: 100 });
 const rate = atLeast({ goal: 30, bound: 100 });
 
 test.each([
-  { target: pause, measured: 30, verdict: '(goal at most 30: met; bound 100: kept)', exitCode: 0 },
-  { target: pause, measured: 100, verdict: '(goal at most 30: MISSED; bound 100: kept)', exitCode: 0 },
-  { target: pause, measured: 101, verdict: '(goal at most 30: MISSED; bound 100: BROKEN)', exitCode: 1 },
-  { target: pause, measured: Number.NaN, verdict: '(goal at most 30: MISSED; bound 100: BROKEN)', exitCode: 1 },
-  { target: rate, measured: 100, verdict: '(goal at least 30: met; bound 100: kept)', exitCode: 0 },
-  { target: rate, measured: 99, verdict: '(goal at least 30: met; bound 100: BROKEN)', exitCode: 1 },
-  { target: rate, measured: 29, verdict: '(goal at least 30: MISSED; bound 100: BROKEN)', exitCode: 1 },
-])('$measured is reported as $verdict', ({ target, measured, verdict, exitCode }) => {
+  { target: pause, measured: 30, result: '(goal at most 30: met; bound 100: kept)', exitCode: 0 },
+  { target: pause, measured: 100, result: '(goal at most 30: MISSED; bound 100: kept)', exitCode: 0 },
+  { target: pause, measured: 101, result: '(goal at most 30: MISSED; bound 100: BROKEN)', exitCode: 1 },
+  { target: pause, measured: Number.NaN, result: '(goal at most 30: MISSED; bound 100: BROKEN)', exitCode: 1 },
+  { target: rate, measured: 100, result: '(goal at least 30: met; bound 100: kept)', exitCode: 0 },
+  { target: rate, measured: 99, result: '(goal at least 30: met; bound 100: BROKEN)', exitCode: 1 },
+  { target: rate, measured: 29, result: '(goal at least 30: MISSED; bound 100: BROKEN)', exitCode: 1 },
+])('$measured is reported as $result', ({ target, measured, result, exitCode }) => {
   const row: BenchRow = { name: 'a figure', measured, unit: 'ms', target };
-  expect(lineOf('some', row)).toBe(`some: a figure: ${measured} ms ${verdict}`);
+  expect(lineOf('some', row)).toBe(`some: a figure: ${measured} ms ${result}`);
   expect(summaryOf([row]).exitCode).toBe(exitCode);
   expect(JSON.parse(jsonOf('some', row))).toMatchObject({ goal: 30, bound: 100, ok: exitCode === 0 });
 });

@@ -11,7 +11,7 @@ import { engineAt, openStore } from '#server/store/open-store.ts';
 import { entityWords } from '#server/store/schema-indexes.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { median } from '#tests/support/load/statistics.ts';
-import { claimOf } from '#tests/support/services/store-places.ts';
+import { claimOf } from '#tests/support/services/test-databases.ts';
 import { onEachDatabase } from './support/on-each-database.ts';
 import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
@@ -23,7 +23,7 @@ const people = 1_000_000;
 const written = 40_000;
 const peoplePerEntry = 2_000;
 const rowsPerStatement = 5_000;
-const turns = 15;
+const rounds = 15;
 const log = { info: () => {}, warn: () => {} };
 const text = { kind: 'String', list: false, required: true, defaultValue: undefined, isSearched: true } as const;
 const searched: readonly SearchedType[] = [
@@ -76,7 +76,7 @@ async function withStore<Result>(
 
 /** A third of all people is called Maria. There are 17,576 surnames. */
 function nameOf(person: number): string {
-  const syllable = (place: number): string => syllables[Math.floor((person * 7_919) / 26 ** place) % 26] ?? '';
+  const syllable = (digit: number): string => syllables[Math.floor((person * 7_919) / 26 ** digit) % 26] ?? '';
   const first = person % 3 === 0 ? 'maria' : `${syllable(1)}${syllable(3)}a`;
   return `${first} ${syllable(0)}${syllable(1)}${syllable(2)}`;
 }
@@ -159,7 +159,7 @@ async function measure(name: string, store: GraphStore): Promise<readonly BenchR
 async function timed(store: GraphStore, queries: readonly (StoreQuery | FindQuery)[]): Promise<[number, number[]]> {
   const times: number[] = [];
   let found: number[] = [];
-  for (let turn = 0; turn < turns; turn += 1) {
+  for (let round = 0; round < rounds; round += 1) {
     const startMs = performance.now();
     const { results } = await store.read({ keys: [], queries, mutations: [] });
     times.push(performance.now() - startMs);

@@ -119,7 +119,7 @@ async function startAndStop(folder: string, command = ['npm', 'start', '--']): P
   await waitFor('ready', () => lines.includes('ready'), startBoundMs);
   const readyS = (performance.now() - startedAtMs) / 1000;
   await waitFor('the bot', () => lines.some((line) => line.startsWith('The bot')), startBoundMs);
-  const urls = Array.from({ length: nodes }, (_, place) => `http://127.0.0.1:${port + place}`);
+  const urls = Array.from({ length: nodes }, (_, position) => `http://127.0.0.1:${port + position}`);
   const answers = await Promise.all(
     urls.flatMap((url) => [`${url}/`, `${url}/graphql`, `${url}/health/ready`]).map(answersHtmlOrJson),
   );
@@ -127,8 +127,8 @@ async function startAndStop(folder: string, command = ['npm', 'start', '--']): P
     urls[1] ?? '',
     '{ users(first: 1000) { nodes { id } } }',
   );
-  const pids = urls.map((_, place) =>
-    Number(readFileSync(join(folder, '.instaface', `n${place + 1}`, 'node.pid'), 'utf8')),
+  const pids = urls.map((_, position) =>
+    Number(readFileSync(join(folder, '.instaface', `n${position + 1}`, 'node.pid'), 'utf8')),
   );
   // Without a pid, the signal would go to this process's own group.
   if (child.pid === undefined) throw new Error('npm start has no process');

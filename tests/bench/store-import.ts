@@ -38,8 +38,8 @@ async function measure(name: string, url: string, entries: readonly AppliedEntry
     await store.claim(claim);
     const start = performance.now();
     const cpu = process.cpuUsage();
-    for (const [place, entry] of entries.entries()) {
-      await store.materialize({ ...claim, after: place as LogIndex, entries: [entry] });
+    for (const [nth, entry] of entries.entries()) {
+      await store.materialize({ ...claim, after: nth as LogIndex, entries: [entry] });
     }
     const seconds = (performance.now() - start) / 1_000;
     const used = process.cpuUsage(cpu);

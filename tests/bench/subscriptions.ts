@@ -8,7 +8,7 @@ import { PacedWriter, postedBy } from '#tests/support/load/paced-writer.ts';
 import { residentMegabytes } from '#tests/support/load/process-usage.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
 import { quantile } from '#tests/support/load/statistics.ts';
-import { missedBy, outOfOrder } from '#tests/support/cluster/told-whole.ts';
+import { missedBy, outOfOrder } from '#tests/support/cluster/received-events.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { echoP99 } from './support/echo-p99.ts';
 import { secondsOf } from './support/parameters.ts';
@@ -55,17 +55,17 @@ async function manySockets(cluster: TestCluster): Promise<readonly BenchRow[]> {
   const author = await createAuthor(node.url);
   const fromCommit = await postOne(node.url, author);
   const beforeMb = residentMegabytes(pid);
-  let told = 0;
-  const onTold = (): void => void (told += 1);
+  let eventCount = 0;
+  const onEvent = (): void => void (eventCount += 1);
   const sockets: WebSocket[] = [];
   try {
     for (let nth = 0; nth < socketCount; nth += 1)
-      sockets.push(await openSubscriptions(node.url, { author, fromCommit, onTold }));
+      sockets.push(await openSubscriptions(node.url, { author, fromCommit, onEvent }));
     const count = socketCount * subscriptionsPerSocket;
-    await waitFor('all subscriptions to have begun', () => told >= count, boundMs);
+    await waitFor('all subscriptions to have begun', () => eventCount >= count, boundMs);
     const begunMb = residentMegabytes(pid);
     await postOne(node.url, author);
-    await waitFor('each subscription to be told', () => told >= 2 * count, boundMs).catch(() => {});
+    await waitFor('each subscription to receive the event', () => eventCount >= 2 * count, boundMs).catch(() => {});
     const afterMb = Math.max(begunMb, residentMegabytes(pid));
     return [
       {
@@ -76,8 +76,8 @@ async function manySockets(cluster: TestCluster): Promise<readonly BenchRow[]> {
         note: `before: ${beforeMb.toFixed(0)} MB`,
       },
       {
-        name: 'subscriptions that were not told of a commit, or twice',
-        measured: Math.abs(2 * count - told),
+        name: 'subscriptions that received a commit never, or twice',
+        measured: Math.abs(2 * count - eventCount),
         unit: 'subscriptions',
         target: zero,
       },
@@ -100,16 +100,16 @@ async function postOne(url: string, author: string): Promise<string> {
  */
 async function openSubscriptions(
   url: string,
-  options: { readonly author: string; readonly fromCommit: string; readonly onTold: () => void },
+  options: { readonly author: string; readonly fromCommit: string; readonly onEvent: () => void },
 ): Promise<WebSocket> {
-  const { author, fromCommit, onTold } = options;
+  const { author, fromCommit, onEvent } = options;
   const socket = new WebSocket(`${url.replace('http', 'ws')}/graphql`, 'graphql-transport-ws');
   await once(socket, 'open');
   socket.send(JSON.stringify({ type: 'connection_init' }));
   await once(socket, 'message');
   socket.on('message', (data: Buffer) => {
     const { type, payload } = JSON.parse(data.toString()) as { type: string; payload?: { data?: unknown } };
-    if (type === 'next' && payload?.data) onTold();
+    if (type === 'next' && payload?.data) onEvent();
   });
   const query = `subscription ($from: [ID!]!, $fromCommit: LogIndex) {
     associationsChanged(from: $from, types: ["posted"], fromCommit: $fromCommit) { to commit { index } } }`;
@@ -123,9 +123,9 @@ async function manyMutations(cluster: TestCluster): Promise<readonly BenchRow[]>
   const seconds = secondsOf(60);
   const author = await createAuthor((await cluster.leader()).url);
   const { urls } = cluster;
-  const followers = Array.from({ length: watchers }, (_, place) =>
+  const followers = Array.from({ length: watchers }, (_, position) =>
     followByWebSocket({
-      urls: urls.map((_url, turn) => urls[(place + turn) % urls.length] ?? ''),
+      urls: urls.map((_url, step) => urls[(position + step) % urls.length] ?? ''),
       from: author,
       type: 'posted',
     }),
@@ -141,9 +141,9 @@ async function manyMutations(cluster: TestCluster): Promise<readonly BenchRow[]>
     for (let nth = 0; nth < failovers; nth += 1) await failOver(cluster);
     await writer.stop(boundMs);
     const written = writer.acknowledged;
-    const heardAll = (): boolean => followers.every((follower) => missedBy(follower, written.keys()).length === 0);
-    await waitFor('everything to be heard', heardAll, boundMs).catch(() => {});
-    const steady = steadyFigures({ followers, written, fromMs, toMs });
+    const receivedAll = (): boolean => followers.every((follower) => missedBy(follower, written.keys()).length === 0);
+    await waitFor('everything to be received', receivedAll, boundMs).catch(() => {});
+    const steady = steadyStats({ followers, written, fromMs, toMs });
     const echoP99Ms = await echoP99({
       watchers,
       bytes: Math.max(...followers.map(({ resultBytes }) => resultBytes())),
@@ -152,7 +152,7 @@ async function manyMutations(cluster: TestCluster): Promise<readonly BenchRow[]>
     });
     return [
       ...latencyRows(steady, echoP99Ms),
-      ...judgedRows({ followers, writer, posted: await postedBy(urls[0] ?? '', author) }),
+      ...checkedRows({ followers, writer, posted: await postedBy(urls[0] ?? '', author) }),
     ];
   } finally {
     posts.close();
@@ -176,12 +176,12 @@ interface Steady {
    * Measured from the leader's evaluation, which is earlier than the commit by the time for writing to the disks of a
    * majority.
    */
-  readonly evaluatedToHeardMs: readonly number[];
+  readonly evaluatedToReceivedMs: readonly number[];
   /** Measured from the answer to the author, which is later than the commit by the time for its way back. */
-  readonly acknowledgedToHeardMs: readonly number[];
+  readonly acknowledgedToReceivedMs: readonly number[];
 }
 
-function steadyFigures(options: {
+function steadyStats(options: {
   readonly followers: readonly Follower[];
   readonly written: ReadonlyMap<string, number>;
   readonly fromMs: number;
@@ -189,17 +189,19 @@ function steadyFigures(options: {
 }): Steady {
   const { followers, written, fromMs, toMs } = options;
   const within = (atMs: number): boolean => atMs >= fromMs && atMs < toMs;
-  const heard = followers.flatMap((follower) => follower.heard.filter(({ committedAtMs }) => within(committedAtMs)));
+  const received = followers.flatMap((follower) =>
+    follower.received.filter(({ committedAtMs }) => within(committedAtMs)),
+  );
   return {
     perSecond: [...written.values()].filter(within).length / ((toMs - fromMs) / 1_000),
-    evaluatedToHeardMs: heard.map(({ committedAtMs, heardAtMs }) => heardAtMs - committedAtMs),
-    acknowledgedToHeardMs: heard.map(({ to, heardAtMs }) => heardAtMs - (written.get(to) ?? Number.NaN)),
+    evaluatedToReceivedMs: received.map(({ committedAtMs, receivedAtMs }) => receivedAtMs - committedAtMs),
+    acknowledgedToReceivedMs: received.map(({ to, receivedAtMs }) => receivedAtMs - (written.get(to) ?? Number.NaN)),
   };
 }
 
 function latencyRows(steady: Steady, echoP99Ms: number): readonly BenchRow[] {
-  const { evaluatedToHeardMs, acknowledgedToHeardMs } = steady;
-  const p99Ms = quantile(evaluatedToHeardMs, 0.99);
+  const { evaluatedToReceivedMs, acknowledgedToReceivedMs } = steady;
+  const p99Ms = quantile(evaluatedToReceivedMs, 0.99);
   const ratio = p99Ms / echoP99Ms;
   return [
     {
@@ -217,21 +219,21 @@ function latencyRows(steady: Steady, echoP99Ms: number): readonly BenchRow[] {
     },
     {
       name: 'commit to receipt, p50',
-      measured: quantile(evaluatedToHeardMs, 0.5),
+      measured: quantile(evaluatedToReceivedMs, 0.5),
       unit: 'ms',
       target: atMost({ goal: 7, bound: 13 }),
     },
     {
       name: 'acknowledgement to receipt, p99',
-      measured: quantile(acknowledgedToHeardMs, 0.99),
+      measured: quantile(acknowledgedToReceivedMs, 0.99),
       unit: 'ms',
       target: atMost({ goal: 11, bound: 33 }),
-      note: `p50 ${quantile(acknowledgedToHeardMs, 0.5).toFixed(1)} ms; below 0: the subscriber knew first`,
+      note: `p50 ${quantile(acknowledgedToReceivedMs, 0.5).toFixed(1)} ms; below 0: the subscriber knew first`,
     },
   ];
 }
 
-function judgedRows(options: {
+function checkedRows(options: {
   readonly followers: readonly Follower[];
   readonly writer: PacedWriter;
   readonly posted: number;
@@ -245,12 +247,12 @@ function judgedRows(options: {
   };
   return [
     none(
-      `acknowledged and not told to a subscriber, across ${failovers} failovers`,
+      `acknowledged and not sent to a subscriber, across ${failovers} failovers`,
       sum((follower) => missedBy(follower, written.keys()).length),
       `${written.size} mutations, ${writer.retries} sent again, ${sum(({ connections }) => connections())} connections`,
     ),
     none(
-      'told out of order',
+      'sent out of order',
       sum((follower) => outOfOrder(follower).length),
     ),
     none(

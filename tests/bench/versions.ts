@@ -1,17 +1,17 @@
 /**
  * Compares the mutations of this version with those of another one: BENCH_AGAINST is a folder with a built checkout of it, such as
- * `git worktree add --detach ../other 59018cc && cd ../other && npm ci && npm run build`. Both clusters get the load by turns, because
+ * `git worktree add --detach ../other 59018cc && cd ../other && npm ci && npm run build`. Both clusters get the load alternately, because
  * the speed of a shared machine changes from minute to minute. The other cluster is stopped in the meantime, so that it takes no processor time.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import type { LoadFigures } from '#tests/support/load/measured-load.ts';
+import type { LoadStats } from '#tests/support/load/measured-load.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { roundsOf, secondsOf } from './support/parameters.ts';
-import { postStatuses, type WritePlace } from './support/post-statuses.ts';
+import { postStatuses, type WriteTarget } from './support/post-statuses.ts';
 import { atLeast, type BenchRow } from './support/row.ts';
 
 const inFlight = 64;
@@ -20,8 +20,8 @@ const warmUpRounds = 2;
 
 interface Side {
   readonly cluster: TestCluster;
-  readonly place: WritePlace;
-  readonly turns: LoadFigures[];
+  readonly destination: WriteTarget;
+  readonly loads: LoadStats[];
 }
 
 export async function run(): Promise<readonly BenchRow[]> {
@@ -40,12 +40,12 @@ export async function run(): Promise<readonly BenchRow[]> {
         for (const each of sides)
           for (const node of each.cluster.nodes) node.signal(each === side ? 'SIGCONT' : 'SIGSTOP');
         // Older versions count the time in which they were stopped against their database, and refuse writes until it has answered.
-        await createAuthor(side.place.urls[0] ?? '');
-        const turn = await postStatuses(side.place, load);
-        if (round >= 0) side.turns.push(turn);
+        await createAuthor(side.destination.urls[0] ?? '');
+        const stats = await postStatuses(side.destination, load);
+        if (round >= 0) side.loads.push(stats);
       }
     }
-    return rowsOf(before.turns, now.turns);
+    return rowsOf(before.loads, now.loads);
   } finally {
     posts.close();
     for (const { cluster } of sides) await cluster.stop();
@@ -62,17 +62,17 @@ async function start(program?: string): Promise<Side> {
   const cluster = await startCluster(program === undefined ? {} : { program });
   const leader = await cluster.leader();
   const followers = await cluster.followers();
-  const place = {
+  const destination = {
     urls: followers.map(({ url }) => url),
     author: await createAuthor(leader.url),
     pids: new Map(cluster.nodes.map((node) => [node.options.id, node.pid ?? 0] as const)),
   };
-  return { cluster, place, turns: [] };
+  return { cluster, destination, loads: [] };
 }
 
-function rowsOf(before: readonly LoadFigures[], now: readonly LoadFigures[]): readonly BenchRow[] {
-  const row = (name: string, figureOf: (turn: LoadFigures) => number, unit: string, isCost: boolean): BenchRow => {
-    const pairs = now.map((turn, round) => [figureOf(turn), figureOf(before[round] ?? turn)] as const);
+function rowsOf(before: readonly LoadStats[], now: readonly LoadStats[]): readonly BenchRow[] {
+  const row = (name: string, valueOf: (stats: LoadStats) => number, unit: string, isCost: boolean): BenchRow => {
+    const pairs = now.map((stats, round) => [valueOf(stats), valueOf(before[round] ?? stats)] as const);
     const ratio = median(pairs.map(([ours, theirs]) => (isCost ? theirs / ours : ours / theirs)));
     const [ours, theirs] = [0, 1].map((side) => median(pairs.map((pair) => pair[side] ?? 0)).toFixed(0));
     return {
@@ -90,6 +90,6 @@ function rowsOf(before: readonly LoadFigures[], now: readonly LoadFigures[]): re
 }
 
 /** The processor time that all nodes together spend on one mutation. */
-function nodesMicros({ cpuMicros }: LoadFigures): number {
+function nodesMicros({ cpuMicros }: LoadStats): number {
   return [...cpuMicros].reduce((sum, [name, micros]) => (name === 'client' ? sum : sum + micros), 0);
 }

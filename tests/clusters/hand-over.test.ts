@@ -1,8 +1,8 @@
 // Goal: leadership moves again and again under load, and no mutation fails, is lost or takes effect twice. Method: three real nodes in one
 // process, and writers that send each mutation once, through every node. `npm run bench -- hand-over` measures how long it takes.
 import { expect, onTestFinished, test } from 'vitest';
-import { InProcessCluster } from '../support/cluster/in-process-cluster.ts';
-import { Writers } from '../support/load/writers.ts';
+import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
+import { Writers } from '#tests/support/load/writers.ts';
 
 const handOvers = 30;
 
@@ -23,5 +23,5 @@ test(`${handOvers} leadership transfers fail no mutation`, async () => {
     await writers.progress(5);
   }
   await writers.stop();
-  for (const node of cluster.running) await writers.judge(node);
+  for (const node of cluster.running) await writers.check(node);
 });

@@ -13,7 +13,7 @@ const testBoundMs = 180_000;
 const changeBoundMs = 60_000;
 
 async function join(cluster: InProcessCluster, name: string, { voter }: { readonly voter: boolean }): Promise<void> {
-  const place = await cluster.place(name);
+  const place = await cluster.reserveAddress(name);
   const added = cluster.node('n1').changeMembers({ kind: 'add', id: name as NodeId, ...place, voter });
   await Promise.all([cluster.startNode(name), added]);
 }
@@ -51,7 +51,7 @@ test('ten learners serve requests, and commits wait only for the five voters', {
   await writers.progress();
   await writers.stop();
   expect(cluster.running).toHaveLength(voters.length + learners.length);
-  for (const node of cluster.running) await writers.judge(node);
+  for (const node of cluster.running) await writers.check(node);
 });
 
 test(

@@ -3,10 +3,10 @@
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { createUser } from '../support/graphs/graph-operations.ts';
-import { InProcessCluster, type ClusterOptions } from '../support/cluster/in-process-cluster.ts';
-import { waitFor } from '../support/wait.ts';
-import { Writers } from '../support/load/writers.ts';
+import { createUser } from '#tests/support/graphs/graph-operations.ts';
+import { InProcessCluster, type ClusterOptions } from '#tests/support/cluster/in-process-cluster.ts';
+import { waitFor } from '#tests/support/wait.ts';
+import { Writers } from '#tests/support/load/writers.ts';
 
 const id = (name: string): NodeId => name as NodeId;
 
@@ -52,13 +52,13 @@ describe('a cluster under load', () => {
   test('grows from three to five nodes, and a new node that knows one member finds the others', async () => {
     const cluster = await startCluster();
     const writers = await Writers.start(cluster);
-    const fourth = await cluster.place('n4');
+    const fourth = await cluster.reserveAddress('n4');
     const started = cluster.startNode('n4');
     await waitFor('n4 to say what it waits for', () => cluster.waitsFor('n4')?.includes('waits to be added') === true);
     await cluster.node('n2').changeMembers({ kind: 'add', id: id('n4'), ...fourth, voter: true });
     await started;
     // This node is added first, and started afterwards.
-    const fifth = await cluster.place('n5');
+    const fifth = await cluster.reserveAddress('n5');
     const added = cluster.node('n4').changeMembers({ kind: 'add', id: id('n5'), ...fifth, voter: true });
     await cluster.startNode('n5', ['n2']);
     await added;
@@ -68,7 +68,7 @@ describe('a cluster under load', () => {
     }
     await writers.progress();
     await writers.stop();
-    for (const node of cluster.running) await writers.judge(node);
+    for (const node of cluster.running) await writers.check(node);
     const urls = cluster
       .node('n1')
       .clusterState()
@@ -78,7 +78,7 @@ describe('a cluster under load', () => {
 
   test('continues to add a node if the leader changes before the node has caught up', async () => {
     const cluster = await startCluster();
-    const place = await cluster.place('n4');
+    const place = await cluster.reserveAddress('n4');
     const leader = await cluster.leader();
     const successor = other(cluster.running, leader);
     const askedOfFollower = other(
@@ -105,7 +105,7 @@ describe('a cluster under load', () => {
     await cluster.stopNode(leader.nodeId);
     await writers.progress();
     await writers.stop();
-    for (const node of cluster.running) await writers.judge(node);
+    for (const node of cluster.running) await writers.check(node);
   });
 
   test('takes back a node that lost its disk, after it was removed and added under the same id', async () => {
@@ -120,23 +120,23 @@ describe('a cluster under load', () => {
     await waitFor(`${name} to wait`, () => cluster.waitsFor(name)?.includes('removed first') === true);
     const leader = await cluster.leader();
     await leader.changeMembers({ kind: 'remove', id: name });
-    const place = cluster.placeOf(name);
+    const place = cluster.addressOf(name);
     await leader.changeMembers({ kind: 'add', id: name, ...place, voter: true });
     const node = await back;
     expect(membersAt(leader)).toBe('n1, n2, n3');
     await writers.progress();
     await writers.stop();
-    await writers.judge(node);
+    await writers.check(node);
     // Its data is on its disk: it restarts like any other node.
     await cluster.stopNode(name);
     const again = await cluster.startNode(name);
     await waitFor('the node to follow', () => again.health().leader !== null);
-    await writers.judge(again);
+    await writers.check(again);
   });
 
   test('finds a later member after all nodes were restarted with their original lists of members', async () => {
     const cluster = await startCluster();
-    const place = await cluster.place('n4');
+    const place = await cluster.reserveAddress('n4');
     const [asked] = cluster.running;
     if (asked === undefined) throw new Error('no node runs');
     const started = cluster.startNode('n4', ['n1']);
@@ -173,7 +173,7 @@ describe('a membership change is refused:', () => {
 
   test('an address that is taken', async () => {
     const cluster = await shared();
-    const { peer } = cluster.placeOf('n1');
+    const { peer } = cluster.addressOf('n1');
     const change = { ...newcomer, peer };
     await expect(cluster.node('n3').changeMembers(change)).rejects.toMatchObject({ code: 'CONFLICT' });
   });

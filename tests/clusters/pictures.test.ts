@@ -45,7 +45,7 @@ test('a picture is on every node while something refers to it', { timeout: bound
   const firstIndex = (): number =>
     leader.clusterState().members.find(({ report }) => report.id === leader.nodeId)?.report.firstIndex ?? 0;
   await waitFor('the log to be shortened', () => firstIndex() > 5, boundMs / 2);
-  const place = await cluster.place('n4');
+  const place = await cluster.reserveAddress('n4');
   const added = leader.changeMembers({ kind: 'add', id: 'n4' as NodeId, ...place, voter: true });
   const [joined] = await Promise.all([cluster.startNode('n4'), added]);
   expect(await has(joined, face)).toBe(true);

@@ -15,7 +15,7 @@ import { restore } from '#server/node/backup.ts';
 import { backUpStore, markAt, restoreStore } from '#server/store/backup-store.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { countPut, entryWith, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
 
 const options = { timeoutMs: 10_000, log: { info: () => {}, warn: () => {} } };
 const folder = mkdtempSync(join(tmpdir(), 'instaface-backup-'));

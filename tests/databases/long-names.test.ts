@@ -5,7 +5,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
-import { claimOf, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
 
 const database = await sharedDatabase();
 

@@ -16,7 +16,7 @@ import { recover, type RecoverOptions } from '#server/node/recover.ts';
 import { backUpStore, markAt } from '#server/store/backup-store.ts';
 import { openRecoveredStore } from '#server/store/recovered-store.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
 
 const options = { timeoutMs: 10_000, log: { info: () => {}, warn: () => {} } };
 const root = mkdtempSync(join(tmpdir(), 'instaface-recover-'));

@@ -22,7 +22,7 @@ import { searchedTypes, type FindQuery } from '#server/graph/query/word-search.t
 import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
 import { MemoryEngine } from '#server/store/sqlite/sqlite-engine.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryPrivateStore, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryPrivateStore, withStore } from '#tests/support/services/test-databases.ts';
 
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`STORE_SEED=${seed}`);

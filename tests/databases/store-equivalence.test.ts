@@ -12,7 +12,7 @@ import { pagedTables, type PagedTable, type TableRow } from '#server/graph/query
 import { tablePage } from '#server/graph/testing/table-rows.ts';
 import type { NaiveGraph } from '#tests/support/graphs/naive-graph.ts';
 import { entriesOf, graphChange, handleOf } from '#tests/support/graphs/random-entries.ts';
-import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
 
 const claim = claimOf(1);
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);

@@ -19,7 +19,7 @@ import type { GraphStore } from '#server/graph/store-port.ts';
 import { indexedAnswer } from '#server/graph/testing/scanned-answers.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const seed = Number(process.env['STORE_SEED'] ?? Date.now() % 2 ** 31);

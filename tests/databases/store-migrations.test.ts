@@ -8,7 +8,7 @@ import type { Statement } from '#server/store/engine.ts';
 import type { Migration } from '#server/store/migrations.ts';
 import { engineAt, openStore } from '#server/store/open-store.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const log = { info: () => undefined, warn: () => undefined };

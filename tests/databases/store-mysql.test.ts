@@ -8,7 +8,7 @@ import { storeProbe } from '#server/store/open-store.ts';
 import { FrozenCommitProxy } from '#tests/support/cluster/frozen-commit-proxy.ts';
 import { describeWithService, isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { entryWith, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
 
 const database = await privateDatabase();
 const first = claimOf(1);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryPrivateStore, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryPrivateStore, withStore } from '#tests/support/services/test-databases.ts';
 
 /** So many people that a search which examines only the first 10,000 misses some. */
 const people = 12_000;

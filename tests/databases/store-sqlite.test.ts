@@ -12,7 +12,7 @@ import { sqliteUrlOf } from '#server/config/service-url.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { FileHolders } from '#server/store/sqlite/file-holders.ts';
 import { entryWith, expiryEntry, friendPut } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'instaface-sqlite-'));

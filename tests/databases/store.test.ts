@@ -8,7 +8,7 @@ import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphStore, StoreRead } from '#server/graph/store-port.ts';
 import { countPut, entryWith, expiryEntry, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
-import { claimOf, describeEveryStore, withStore } from '#tests/support/services/store-places.ts';
+import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
 
 const first = claimOf(1);
 const indexesWanted = 8;

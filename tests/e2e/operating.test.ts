@@ -11,7 +11,7 @@ import { buildImage, composeNodes, root } from '#tests/support/services/compose-
 import { dockerMissing } from '#tests/support/services/docker-engine.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
-import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { askUntilAnswered } from '#tests/support/cluster/cluster-process.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -99,7 +99,7 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
       await client.stop();
     }
     for (const url of urls)
-      expect(await judge(url, author, readJournal(journal))).toMatchObject({ lost: [], doubled: [] });
+      expect(await checkJournal(url, author, readJournal(journal))).toMatchObject({ lost: [], doubled: [] });
   }
 
   const expectWritableAndNothingLost = (): Promise<void> => whileWriting('true');
@@ -124,7 +124,7 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
 
   test('the cluster starts', slow, async () => {
     await run(nextBlock('Start'));
-    // The bot edits statuses and deletes people, which the judge would take for lost writes.
+    // The bot edits statuses and deletes people, which the checker would take for lost writes.
     await run('docker compose stop bot');
     author = await createAuthor(urls[0] ?? '');
     await expectWritableAndNothingLost();

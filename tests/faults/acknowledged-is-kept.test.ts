@@ -2,9 +2,9 @@
 // each key before it sends, and each answer when it arrives. Afterwards every node is asked for every key.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startCluster } from '#tests/support/cluster/cluster-process.ts';
-import { killEverythingAndJudge } from '#tests/support/scenarios/kill-everything.ts';
+import { killEverythingAndCheck } from '#tests/support/scenarios/kill-everything.ts';
 import { breakLeaderAgainAndAgain, type FaultRun } from '#tests/support/scenarios/leader-faults.ts';
-import type { Verdict } from '#tests/support/load/recording-client.ts';
+import type { JournalCheck } from '#tests/support/load/recording-client.ts';
 import { sharedDatabase } from '#tests/support/services/services.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 
@@ -32,24 +32,24 @@ describe.each(databases)('over %s', (kind) => {
     } finally {
       await cluster.stop();
     }
-    expectNothingLost(result.verdicts);
+    expectNothingLost(result.checks);
     expect(Math.max(...result.gapsMs)).toBeLessThan(10_000);
   });
 
   test('all nodes are killed at once under load', { timeout: 180_000 }, async () => {
-    expectNothingLost(await killEverythingAndJudge(database()));
+    expectNothingLost(await killEverythingAndCheck(database()));
   });
 });
 
 describe('on a disk that loses unsynced data when the process is killed', () => {
   test('nothing is lost', { timeout: 180_000 }, async () => {
-    expectNothingLost(await killEverythingAndJudge({ env: { INSTAFACE_TEST_DISK: 'drop-unsynced' } }));
+    expectNothingLost(await killEverythingAndCheck({ env: { INSTAFACE_TEST_DISK: 'drop-unsynced' } }));
   });
 
   test('without fdatasync the same run loses mutations, so the check can fail', { timeout: 180_000 }, async () => {
     const env = { INSTAFACE_TEST_DISK: 'drop-unsynced,skip-fdatasync' };
-    const failed = await killEverythingAndJudge({ env }).then(
-      (verdicts) => verdicts.some(({ lost }) => lost.length > 0),
+    const failed = await killEverythingAndCheck({ env }).then(
+      (checks) => checks.some(({ lost }) => lost.length > 0),
       // The nodes may not even start again, if the beginning of their logs is missing.
       () => true,
     );
@@ -57,10 +57,10 @@ describe('on a disk that loses unsynced data when the process is killed', () => 
   });
 });
 
-function expectNothingLost(verdicts: readonly Verdict[]): void {
-  expect(verdicts).toHaveLength(3);
-  for (const verdict of verdicts) {
-    expect(verdict.acknowledged).toBeGreaterThanOrEqual(300);
-    expect(verdict).toMatchObject({ lost: [], doubled: [] });
+function expectNothingLost(checks: readonly JournalCheck[]): void {
+  expect(checks).toHaveLength(3);
+  for (const check of checks) {
+    expect(check.acknowledged).toBeGreaterThanOrEqual(300);
+    expect(check).toMatchObject({ lost: [], doubled: [] });
   }
 }

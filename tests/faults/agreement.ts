@@ -95,7 +95,7 @@ interface CountRow {
 }
 
 function countDifferences(edges: readonly AssociationRow[], counts: readonly CountRow[]): string[] {
-  const listed = tallyBy(edges, ({ from_id, type }) => `${from_id} ${type}`);
+  const listed = countBy(edges, ({ from_id, type }) => `${from_id} ${type}`);
   const said = new Map(counts.map(({ from_id, type, count }) => [`${from_id} ${type}`, count]));
   return differencesOf(listed, said, 'the list of');
 }
@@ -106,14 +106,14 @@ interface TypeCountRow {
 }
 
 function typeCountDifferences(entities: readonly EntityRow[], counts: readonly TypeCountRow[]): string[] {
-  const listed = tallyBy(entities, ({ type }) => type);
+  const listed = countBy(entities, ({ type }) => type);
   return differencesOf(listed, new Map(counts.map(({ type, count }) => [type, count])), 'entities of type');
 }
 
-function tallyBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): ReadonlyMap<string, number> {
-  const tally = new Map<string, number>();
-  for (const item of items) tally.set(keyOf(item), (tally.get(keyOf(item)) ?? 0) + 1);
-  return tally;
+function countBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): ReadonlyMap<string, number> {
+  const counted = new Map<string, number>();
+  for (const item of items) counted.set(keyOf(item), (counted.get(keyOf(item)) ?? 0) + 1);
+  return counted;
 }
 
 function differencesOf(listed: ReadonlyMap<string, number>, said: ReadonlyMap<string, number>, what: string): string[] {

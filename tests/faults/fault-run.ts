@@ -5,10 +5,10 @@ import { runBot } from '#bot/bot.ts';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import {
   createAuthor,
-  judge,
+  checkJournal,
   readJournal,
   RecordingClient,
-  type Verdict,
+  type JournalCheck,
 } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { Random } from '../simulation/random.ts';
@@ -31,7 +31,7 @@ export interface FaultRunOptions {
   readonly net: PrivateNet | null;
   /** Null: the nodes use the machine's disk. */
   readonly disks: SmallDisks | null;
-  /** Permanent disk faults of every node, to test the judges. */
+  /** Permanent disk faults of every node, to test the checkers. */
   readonly diskFaults: readonly string[];
   /** Only these kinds of faults. */
   readonly kinds: readonly FaultKind[];
@@ -44,7 +44,7 @@ export interface FaultRunOptions {
 export interface FaultRunReport {
   readonly faults: number;
   readonly notInjected: number;
-  readonly verdicts: readonly Verdict[];
+  readonly checks: readonly JournalCheck[];
   readonly agreement: Agreement;
   readonly history: readonly RegisterOperation[];
   /** Measurements of a soak run, otherwise empty. */
@@ -67,7 +67,7 @@ export async function runFaults(options: FaultRunOptions): Promise<FaultRunRepor
   const exits = new NodeExits();
   const cluster = await startCluster({
     nodes: options.nodes,
-    place: ({ id, folder }) => {
+    overrides: ({ id, folder }) => {
       options.disks?.mount(id, folder);
       // A killed process loses unsynced data, as in a power loss.
       const disk = ['drop-unsynced', ...options.diskFaults, `slow-sync=${slowFile(folder)}`].join(',');
@@ -75,13 +75,13 @@ export async function runFaults(options: FaultRunOptions): Promise<FaultRunRepor
       if (options.net === null) return { env };
       return { env, host: options.net.address(id), under: ['ip', 'netns', 'exec', id] };
     },
-    unplace: () => options.disks?.unmountAll(),
+    cleanUp: () => options.disks?.unmountAll(),
     onExit: (id, exit) => exits.add(id, exit),
   });
   const stage: Stage = { cluster, net: options.net, disks: options.disks, keptDown: new Set() };
   exits.watch(stage, options.say);
   try {
-    return await withClients(cluster, options, (clients) => breakAndJudge(stage, { options, exits, clients }));
+    return await withClients(cluster, options, (clients) => breakAndCheck(stage, { options, exits, clients }));
   } finally {
     exits.stop();
     await cluster.stop();
@@ -113,7 +113,7 @@ async function withClients<Result>(
     signal: stopBot.signal,
     onProgress: () => (met = true),
   });
-  // The bot edits and deletes people that exist when it starts, so the entities to be judged are created later.
+  // The bot edits and deletes people that exist when it starts, so the entities to be checked are created later.
   await waitFor('the bot to have begun', () => met, healedBoundMs);
   const author = await createAuthor((await cluster.leader()).url);
   const journal = join(cluster.folder, 'journal.jsonl');
@@ -149,7 +149,7 @@ interface Run {
   readonly clients: Clients;
 }
 
-async function breakAndJudge(stage: Stage, { options, exits, clients }: Run): Promise<FaultRunReport> {
+async function breakAndCheck(stage: Stage, { options, exits, clients }: Run): Promise<FaultRunReport> {
   const loop: FaultLoopOptions = {
     ...options,
     random: new Random(options.seed),
@@ -170,14 +170,14 @@ async function breakAndJudge(stage: Stage, { options, exits, clients }: Run): Pr
   );
   const bot = await clients.stop();
   await stage.cluster.waitUntilReady(healedBoundMs);
-  options.say('all faults are healed; judging the run');
-  const verdicts: Verdict[] = [];
+  options.say('all faults are healed; checking the run');
+  const checks: JournalCheck[] = [];
   for (const node of stage.cluster.nodes) {
-    verdicts.push(await judge(node.url, clients.author, readJournal(clients.journal)));
+    checks.push(await checkJournal(node.url, clients.author, readJournal(clients.journal)));
   }
   return {
     ...counts,
-    verdicts,
+    checks,
     agreement: await compareNodes(stage.cluster, join(stage.cluster.folder, 'graph.db')),
     history: clients.registers.history,
     unexplainedExits: exits.unexplained,
@@ -188,7 +188,7 @@ async function breakAndJudge(stage: Stage, { options, exits, clients }: Run): Pr
 }
 
 function longestSilence(timesMs: readonly number[]): number {
-  return timesMs.reduce((longest, atMs, place) => Math.max(longest, atMs - (timesMs[place - 1] ?? atMs)), 0);
+  return timesMs.reduce((longest, atMs, nth) => Math.max(longest, atMs - (timesMs[nth - 1] ?? atMs)), 0);
 }
 
 export function kindsPossible(options: {

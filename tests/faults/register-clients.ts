@@ -72,27 +72,27 @@ export class RegisterClients {
   }
 
   async #client(nth: number, random: Random): Promise<void> {
-    for (let turn = nth; !this.#stop.signal.aborted; turn += 1) {
-      await this.#operate(random.pick(this.#registers), turn, random);
+    for (let sequence = nth; !this.#stop.signal.aborted; sequence += 1) {
+      await this.#operate(random.pick(this.#registers), sequence, random);
       await pause(this.#options.pauseMs);
     }
   }
 
-  async #operate(register: string, turn: number, random: Random): Promise<void> {
+  async #operate(register: string, sequence: number, random: Random): Promise<void> {
     const drawn = random.next();
     const seen = this.#lastSeen.get(register);
-    if (drawn < 0.45 || (drawn < 0.6 && seen === undefined)) return this.#read(register, turn);
+    if (drawn < 0.45 || (drawn < 0.6 && seen === undefined)) return this.#read(register, sequence);
     this.#values += 1;
     const value = `value ${this.#values}`;
-    if (drawn < 0.6 && seen !== undefined) await this.#change(register, { seen, value, turn });
-    else await this.#write(register, { input: { kind: 'write', value }, variables: { name: value }, turn });
+    if (drawn < 0.6 && seen !== undefined) await this.#change(register, { seen, value, sequence });
+    else await this.#write(register, { input: { kind: 'write', value }, variables: { name: value }, sequence });
   }
 
-  #change(register: string, { seen, value, turn }: { seen: Seen; value: string; turn: number }): Promise<void> {
+  #change(register: string, { seen, value, sequence }: { seen: Seen; value: string; sequence: number }): Promise<void> {
     return this.#write(register, {
       input: { kind: 'change', expected: seen.value, value },
       variables: { name: value, ifVersion: seen.version },
-      turn,
+      sequence,
     });
   }
 
@@ -105,12 +105,12 @@ export class RegisterClients {
     write: {
       readonly input: RegisterInput;
       readonly variables: Readonly<Record<string, string>>;
-      readonly turn: number;
+      readonly sequence: number;
     },
   ): Promise<void> {
     const input = { id: register, ...write.variables, idempotencyKey: uuidv7() };
     const invoke = performance.now();
-    for (let attempt = write.turn; ; attempt += 1) {
+    for (let attempt = write.sequence; ; attempt += 1) {
       const outcome = await this.#send(attempt, update, { input });
       const output = outcome === null ? null : writeOutput(outcome);
       if (output !== null) return this.#record({ register, input: write.input, output, invoke });
@@ -120,8 +120,8 @@ export class RegisterClients {
   }
 
   /** A read without an answer is not recorded, and the next attempt is a new read. */
-  async #read(register: string, turn: number): Promise<void> {
-    for (let attempt = turn; !this.#stop.signal.aborted; attempt += 1) {
+  async #read(register: string, sequence: number): Promise<void> {
+    for (let attempt = sequence; !this.#stop.signal.aborted; attempt += 1) {
       const invoke = performance.now();
       const outcome = await this.#send(attempt, look, { id: register });
       const user = outcome?.data?.['user'] as { readonly name: string; readonly version: string } | null | undefined;

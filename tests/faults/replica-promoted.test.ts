@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { askForData, startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { privateDatabaseServer } from '#tests/support/services/private-database.ts';
 import { ChangingCluster } from '#tests/support/scenarios/replace-nodes.ts';
-import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -71,8 +71,8 @@ test(
       await waitFor('writes to continue', () => client.acknowledgedAtMs.length > acknowledged + count, stepMsMax);
     };
     const materialized = async (server: DatabaseService): Promise<number> => {
-      const [row] = await run(server, 'select log_index as place from instaface.materialized');
-      return (row as { readonly place: number } | undefined)?.place ?? 0;
+      const [row] = await run(server, 'select log_index as logIndex from instaface.materialized');
+      return (row as { readonly logIndex: number } | undefined)?.logIndex ?? 0;
     };
 
     await progress();
@@ -101,7 +101,7 @@ test(
     );
     expect(Number(state.commitIndex)).toBeGreaterThan(lost);
     const written = readJournal(journal);
-    for (const url of urls) expect(await judge(url, author, written)).toMatchObject({ lost: [], doubled: [] });
+    for (const url of urls) expect(await checkJournal(url, author, written)).toMatchObject({ lost: [], doubled: [] });
     const [row] = await run(replica, `select count(*) as statuses from instaface.entity where type = 'Status'`);
     expect((row as { readonly statuses: number }).statuses).toBeGreaterThanOrEqual(written.acknowledged);
   },

@@ -1,4 +1,4 @@
-// `npm run test:faults` runs five real nodes under load and with faults, then judges the results. Options: --minutes M
+// `npm run test:faults` runs five real nodes under load and with faults, then checks the results. Options: --minutes M
 // or --seconds S (default 3 minutes), --seed S, --nodes N, --every SECONDS, --kinds kill,pause,…, --soak, --json. A
 // seed always gives the same faults, but the outcome may differ because processes and networks are real.
 import { writeFileSync } from 'node:fs';
@@ -7,7 +7,7 @@ import { handleStopSignals } from '#server/node/stop-signals.ts';
 import { faultKinds, type FaultKind } from './fault-kinds.ts';
 import { kindsPossible, runFaults } from './fault-run.ts';
 import { isIsolated, isolationMissing, prepareIsolation, runIsolated } from './isolation.ts';
-import { judgeRun } from './judge-run.ts';
+import { checkRun } from './check-run.ts';
 import { PrivateNet } from './private-net.ts';
 import { SmallDisks } from './small-disks.ts';
 
@@ -19,7 +19,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     nodes: { type: 'string', default: '5' },
     kinds: { type: 'string' },
-    /** `skip-fdatasync`: disks that do not sync, to show that the judges detect it. */
+    /** `skip-fdatasync`: disks that do not sync, to show that the checkers detect it. */
     disk: { type: 'string' },
     /** A file that receives the history of the run, to investigate a failure. */
     history: { type: 'string' },
@@ -29,7 +29,7 @@ const { values } = parseArgs({
     'no-isolation': { type: 'boolean', default: false },
   },
 });
-/** The exit code of a run that was stopped before it could be judged. */
+/** The exit code of a run that was stopped before it could be checked. */
 const stopped = 130;
 const warmUpMsMax = 900_000;
 
@@ -69,11 +69,11 @@ async function main(withoutIsolation: string | null): Promise<number> {
   });
   if (report === null) return stopped;
   if (values.history !== undefined) writeFileSync(values.history, JSON.stringify(report.history));
-  const judged = judgeRun(report);
-  if (values.json) process.stdout.write(`${JSON.stringify({ seed, ...judged })}\n`);
-  else process.stdout.write(`${judged.lines.join('\n')}\n`);
-  if (judged.failures.length > 0) say(`FAILED, seed ${seed}: ${judged.failures.join('; ')}`);
-  return judged.failures.length === 0 ? 0 : 1;
+  const checked = checkRun(report);
+  if (values.json) process.stdout.write(`${JSON.stringify({ seed, ...checked })}\n`);
+  else process.stdout.write(`${checked.lines.join('\n')}\n`);
+  if (checked.failures.length > 0) say(`FAILED, seed ${seed}: ${checked.failures.join('; ')}`);
+  return checked.failures.length === 0 ? 0 : 1;
 }
 
 function readKinds(text: string): readonly FaultKind[] {

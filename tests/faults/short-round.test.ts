@@ -1,11 +1,11 @@
 // Goal: faults of every kind that this machine supports cause no lost, duplicated or reordered mutations. Method: the
-// same command that is used for long runs, for some seconds. It prints its seed and judges the run itself.
+// same command that is used for long runs, for some seconds. It prints its seed and checks the run itself.
 import { spawn } from 'node:child_process';
 import { expect, test } from 'vitest';
 
 const seconds = 24;
 
-test('a short round of faults passes every judge', { timeout: 300_000 }, async () => {
+test('a short round of faults passes every check', { timeout: 300_000 }, async () => {
   const program = ['--disable-warning=ExperimentalWarning', 'tests/faults/run.ts'];
   const child = spawn(process.execPath, [...program, '--seconds', String(seconds), '--every', '3']);
   let output = '';

@@ -51,7 +51,7 @@ const gentle: ReadonlySet<FaultKind> = new Set([
   'net-loss',
 ]);
 const sampleEveryMs = 5_000;
-const stopPatienceMs = 10_000;
+const stopTimeoutMs = 10_000;
 const readyBoundMs = 60_000;
 const printed = 'node.log';
 
@@ -91,7 +91,7 @@ async function restartAll(stage: Stage, { signal, say }: FaultLoopOptions): Prom
     const { id } = node.options;
     say(`restarting ${id}`);
     stage.keptDown.add(id);
-    await node.stop(stopPatienceMs);
+    await node.stop(stopTimeoutMs);
     stage.keptDown.delete(id);
     node.start();
     await waitFor(

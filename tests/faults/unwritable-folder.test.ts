@@ -79,7 +79,7 @@ test.runIf(mayMount)(
     const writeMany = (): Promise<unknown> =>
       Promise.allSettled(Array.from({ length: 50 }, () => people.renameLast(url)));
     const isFull = async (): Promise<boolean> => (await writeMany(), up.output.includes('the disk is full'));
-    await waitFor('a node to end for want of room', isFull, endMsMax);
+    await waitFor('a node to end for want of space', isFull, endMsMax);
     up.signal('SIGTERM');
     await up.ended;
     const refused = await new CommandProcess((await upArguments(data)).args).ended;

@@ -34,9 +34,9 @@ const signUp = (handle: string): string => `signUp(input: { handle: "${handle}",
 /** A person signs up at one node, and changes their account at each. */
 async function changeAccountAtEach(urls: readonly string[], handle: string): Promise<void> {
   let { token } = await begin(urls[0] ?? '', signUp(handle));
-  for (const [place, url] of urls.entries()) {
+  for (const [nth, url] of urls.entries()) {
     await waitFor('the session to arrive', async () => (await codeOf(url, me, token)) === 'done', stepMsMax);
-    const [present, ended] = [`${password}${'!'.repeat(place)}`, token];
+    const [present, ended] = [`${password}${'!'.repeat(nth)}`, token];
     ({ token } = await begin(url, `changePassword(password: "${present}", next: "${present}!")`, token));
     expect(await codeOf(url, me, ended)).toBe('UNAUTHENTICATED');
   }

@@ -19,7 +19,7 @@ import {
   silentMisses,
   untilSearchIsBuilt,
 } from '#tests/support/scenarios/search-during-upgrade.ts';
-import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const stepMsMax = 60_000;
@@ -77,7 +77,7 @@ test('nodes of the former release are replaced one by one under load, and nothin
   await client.stop();
   for (const url of urls) await untilSearchIsBuilt(url);
   const written = readJournal(journal);
-  for (const url of urls) expect(await judge(url, author, written)).toMatchObject({ lost: [], doubled: [] });
+  for (const url of urls) expect(await checkJournal(url, author, written)).toMatchObject({ lost: [], doubled: [] });
   const { users, entities } = await readContents(urls[1] ?? '', fixture);
   const names = users.nodes.map((user) => JSON.stringify(user));
   for (const user of fixture.contents.users.nodes) expect(names).toContain(JSON.stringify(user));

@@ -31,7 +31,7 @@ beforeAll(async () => {
   cluster = await withPreload(setClock, () =>
     startCluster({
       env: { INSTAFACE_RETAINED_ENTRIES: '0' },
-      place: ({ id, folder }) => {
+      overrides: ({ id, folder }) => {
         const file = `${folder}.clock`;
         files.set(id, file);
         writeFileSync(file, '0');

@@ -76,8 +76,8 @@ async function fuzzCluster(
     onProgress: ofRequests.take,
   });
   const ofFrames = sampled(pid);
-  const place = { host: '127.0.0.1', port: peerPort, clusterId: await clusterId(node.url), secret };
-  const framed = await fuzzFrames({ place, seed, count: frames, onProgress: ofFrames.take });
+  const peerTarget = { host: '127.0.0.1', port: peerPort, clusterId: await clusterId(node.url), secret };
+  const framed = await fuzzFrames({ peerTarget, seed, count: frames, onProgress: ofFrames.take });
   const after = await graphOf(node.url);
   const writing = await fuzzRequests({ port, originals, seed: seed + 1, count: writers, token: tokens.write });
   return {
@@ -97,7 +97,7 @@ interface Samples {
 
 function sampled(pid: number): Samples {
   const samples: number[] = [];
-  const at = (place: number): number => samples[Math.min(samples.length - 1, Math.floor(place * samples.length))] ?? 0;
+  const at = (share: number): number => samples[Math.min(samples.length - 1, Math.floor(share * samples.length))] ?? 0;
   return { take: () => samples.push(residentMegabytes(pid)), figures: () => [at(0.2), at(1)] };
 }
 

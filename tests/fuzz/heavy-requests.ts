@@ -56,16 +56,16 @@ const afterAll =
 
 async function send(cluster: WatchedCluster, { name, query, variables, code }: HeavyRequest): Promise<HeavyResult> {
   const leader = await cluster.leader();
-  const patient = { timeoutMs: 120_000 };
+  const longTimeouts = { timeoutMs: 120_000 };
   const beganAtMs = Date.now();
   const findings: string[] = [];
   for (const { url } of [...(await cluster.followers()).slice(0, 1), leader]) {
-    const [error] = (await ask(url, query, variables, patient)).errors ?? [];
+    const [error] = (await ask(url, query, variables, longTimeouts)).errors ?? [];
     if (error?.extensions?.['code'] !== code)
       findings.push(error?.message ?? `it is answered, and not refused with ${code}`);
   }
   // The database then has what the request wrote, and each node has noted its stalls.
-  for (const url of cluster.urls) await ask(url, afterAll, {}, patient);
+  for (const url of cluster.urls) await ask(url, afterAll, {}, longTimeouts);
   return { name, findings, stallMs: cluster.longestStallMs(beganAtMs) };
 }
 
@@ -118,7 +118,7 @@ function ofLargeInputs(): readonly HeavyRequest[] {
   const beyond = 'TOO_LARGE';
   const members = (count: number) => Object.fromEntries(times(count, (nth) => [`k${nth}`, 1]));
   const alternatives = times(49, (nth) => ({
-    nick: { in: times(100, (place) => `${'é'.repeat(60)}${nth}.${place}`) },
+    nick: { in: times(100, (position) => `${'é'.repeat(60)}${nth}.${position}`) },
   }));
   return [
     {

@@ -15,7 +15,7 @@ import { mutated } from './mutator.ts';
 /** Not a member: nodes trust the terms in a member's messages, and Raft does not protect a cluster against its own members. */
 const self = 'n9' as NodeId;
 const target = 'n1' as NodeId;
-const framesPerTurn = 32;
+const framesPerBatch = 32;
 const strangersAtOnce = 16;
 const openBoundMs = 10_000;
 const quietMs = 20;
@@ -83,7 +83,7 @@ const memberFrames: readonly Buffer[] = [
   frameOf({ kind: 'ping', channel: 'monitor', correlation: 3 }, Buffer.alloc(0)),
 ];
 
-export interface PeerPlace {
+export interface PeerTarget {
   readonly host: string;
   readonly port: number;
   readonly clusterId: string;
@@ -104,38 +104,38 @@ export interface FrameFuzz {
  * messages.
  */
 export async function fuzzFrames(options: {
-  readonly place: PeerPlace;
+  readonly peerTarget: PeerTarget;
   readonly seed: number;
   readonly count: number;
   readonly onProgress?: () => void;
 }): Promise<FrameFuzz> {
-  const { place, seed, count, onProgress = () => {} } = options;
+  const { peerTarget, seed, count, onProgress = () => {} } = options;
   const random = new Random(seed);
   const strangers = Math.ceil(count / 50);
   const frames = Math.ceil(count / 2);
   const bodies = count - strangers - frames;
   const findings: string[] = [];
-  await fuzzAsStranger({ place, count: strangers, random, findings });
+  await fuzzAsStranger({ peerTarget, count: strangers, random, findings });
   onProgress();
-  const refused = await fuzzAsPeer({ place, count: frames, random, findings, onProgress });
+  const refused = await fuzzAsPeer({ peerTarget, count: frames, random, findings, onProgress });
   fuzzBodies({ count: bodies, random, findings });
   return { strangers, frames, bodies, refused, findings };
 }
 
 interface Share {
-  readonly place: PeerPlace;
+  readonly peerTarget: PeerTarget;
   readonly count: number;
   readonly random: Random;
   readonly findings: string[];
 }
 
-async function fuzzAsStranger({ place, count, random, findings }: Share): Promise<void> {
+async function fuzzAsStranger({ peerTarget, count, random, findings }: Share): Promise<void> {
   let begun = 0;
   const work = async (): Promise<void> => {
     while (begun < count) {
       begun += 1;
       const nonce = createHash('sha256').update(String(begun)).digest();
-      const hello = new DiallerHandshake(settingsOf({ ...place, secret: 'a guess' }, nonce), target).start();
+      const hello = new DiallerHandshake(settingsOf({ ...peerTarget, secret: 'a guess' }, nonce), target).start();
       const truly = [
         frameOf({ kind: hello.kind, channel: 'raft', correlation: 0 }, hello.body),
         frameOf({ kind: 'proof', channel: 'raft', correlation: 0 }, nonce),
@@ -146,9 +146,9 @@ async function fuzzAsStranger({ place, count, random, findings }: Share): Promis
           nth === 0 && random.below(2) === 0 ? each : mutated(each, truly.concat(memberFrames), random),
         ),
       );
-      const heard = await strangerHears(place, bytes);
-      if (heard.includes('welcome')) findings.push(`a stranger was let in with ${bytes.toString('hex')}`);
-      if (heard.includes('unreachable')) findings.push('the node no longer takes connections');
+      const received = await strangerReceives(peerTarget, bytes);
+      if (received.includes('welcome')) findings.push(`a stranger was let in with ${bytes.toString('hex')}`);
+      if (received.includes('unreachable')) findings.push('the node no longer takes connections');
       if (findings.length > 10) return;
     }
   };
@@ -156,21 +156,21 @@ async function fuzzAsStranger({ place, count, random, findings }: Share): Promis
 }
 
 /** Returns the kinds of the frames that the node sent back, until it was quiet or closed the connection. */
-function strangerHears(place: PeerPlace, bytes: Buffer): Promise<readonly string[]> {
+function strangerReceives(peerTarget: PeerTarget, bytes: Buffer): Promise<readonly string[]> {
   return new Promise((resolve) => {
-    const heard: string[] = [];
-    const reader = new FrameReader({ frameBytesMax: 65_536, onFrame: ({ kind }) => heard.push(kind) });
-    const socket = connect({ host: place.host, port: place.port, allowHalfOpen: true });
+    const received: string[] = [];
+    const reader = new FrameReader({ frameBytesMax: 65_536, onFrame: ({ kind }) => received.push(kind) });
+    const socket = connect({ host: peerTarget.host, port: peerTarget.port, allowHalfOpen: true });
     let isConnected = false;
     const end = (): void => {
-      clearTimeout(patience);
+      clearTimeout(deadline);
       clearTimeout(quiet);
-      if (!isConnected) heard.push('unreachable');
-      resolve(heard);
+      if (!isConnected) received.push('unreachable');
+      resolve(received);
       // Closes with a reset, so that the local port is free again at once.
       socket.resetAndDestroy();
     };
-    const patience = setTimeout(end, openBoundMs);
+    const deadline = setTimeout(end, openBoundMs);
     // After a truncated frame the node waits for the rest, for longer than a fuzzer can.
     let quiet: NodeJS.Timeout | undefined;
     socket.on('connect', () => {
@@ -185,22 +185,22 @@ function strangerHears(place: PeerPlace, bytes: Buffer): Promise<readonly string
 }
 
 async function fuzzAsPeer(share: Share & { readonly onProgress: () => void }): Promise<number> {
-  const { place, count, random, findings, onProgress } = share;
+  const { peerTarget, count, random, findings, onProgress } = share;
   let refused = 0;
-  let peer = await openAsPeer(place);
-  for (let sent = 0; sent < count && findings.length === 0; sent += framesPerTurn) {
-    const frames = Array.from({ length: framesPerTurn }, () => mutatedFrame(random));
+  let peer = await openAsPeer(peerTarget);
+  for (let sent = 0; sent < count && findings.length === 0; sent += framesPerBatch) {
+    const frames = Array.from({ length: framesPerBatch }, () => mutatedFrame(random));
     if (peer.isClosed()) {
       refused += 1;
       try {
-        peer = await openAsPeer(place);
+        peer = await openAsPeer(peerTarget);
       } catch (error) {
         findings.push(`the node did not take its peer again: ${String(error)}`);
         return refused;
       }
     }
     await peer.write(Buffer.concat(frames));
-    if (sent % (framesPerTurn * Math.ceil(count / framesPerTurn / 100)) === 0) onProgress();
+    if (sent % (framesPerBatch * Math.ceil(count / framesPerBatch / 100)) === 0) onProgress();
   }
   peer.close();
   return refused;
@@ -223,15 +223,15 @@ interface OpenPeer {
   close(): void;
 }
 
-function openAsPeer(place: PeerPlace): Promise<OpenPeer> {
+function openAsPeer(peerTarget: PeerTarget): Promise<OpenPeer> {
   return new Promise((resolve, reject) => {
-    const socket: Socket = connect(place.port, place.host);
+    const socket: Socket = connect(peerTarget.port, peerTarget.host);
     const handshake = new DiallerHandshake(
-      settingsOf(place, createHash('sha256').update(String(Math.random())).digest()),
+      settingsOf(peerTarget, createHash('sha256').update(String(Math.random())).digest()),
       target,
     );
     let isOpen = false;
-    const patience = setTimeout(() => socket.destroy(new Error('no handshake in time')), openBoundMs);
+    const deadline = setTimeout(() => socket.destroy(new Error('no handshake in time')), openBoundMs);
     const send = (head: FrameHead['kind'], body: Buffer): void => {
       socket.write(frameOf({ kind: head, channel: 'raft', correlation: 0 }, body));
     };
@@ -241,7 +241,7 @@ function openAsPeer(place: PeerPlace): Promise<OpenPeer> {
       if (step.send !== null) send(step.send.kind, step.send.body);
       if (step.peer === null) return;
       isOpen = true;
-      clearTimeout(patience);
+      clearTimeout(deadline);
       resolve({
         isClosed: () => socket.destroyed || socket.readableEnded,
         write: (bytes) =>
@@ -263,21 +263,21 @@ function openAsPeer(place: PeerPlace): Promise<OpenPeer> {
     });
     socket.on('error', reject);
     socket.on('close', () => {
-      clearTimeout(patience);
+      clearTimeout(deadline);
       reject(new Error('the node closed the connection'));
     });
   });
 }
 
 function settingsOf(
-  { clusterId, secret }: PeerPlace,
+  { clusterId, secret }: PeerTarget,
   nonce: Buffer,
 ): ConstructorParameters<typeof DiallerHandshake>[0] {
   return { self, clusterId, secret, nonce, channelBinding: Buffer.alloc(0) };
 }
 
 /** Checks that only complete messages reach Raft, whatever was sent. */
-function fuzzBodies({ count, random, findings }: Omit<Share, 'place'>): void {
+function fuzzBodies({ count, random, findings }: Omit<Share, 'peerTarget'>): void {
   for (let nth = 0; nth < count && findings.length === 0; nth += 1) {
     const bytes = mutated(random.pick(raftBodies), raftBodies, random);
     const payload = payloadOf(bytes);

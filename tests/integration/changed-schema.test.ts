@@ -65,9 +65,9 @@ class StoredGraph {
   async check(schema: string) {
     const path = join(this.folder, 'next.graphql');
     writeFileSync(path, schema);
-    const place =
+    const source =
       this.#graph === null ? { data: join(this.folder, 'data'), urls: null } : { data: null, urls: [this.#graph.url] };
-    const { text, usable } = await checkCommand({ flags: { schema: path, social: '0' }, ...place, json: true });
+    const { text, usable } = await checkCommand({ flags: { schema: path, social: '0' }, ...source, json: true });
     return {
       usable,
       findings: (JSON.parse(text) as { findings: readonly { code: string; subject: string; message: string }[] })
@@ -153,9 +153,9 @@ test('`check` finds the same in a running cluster as in a stopped one', { timeou
   const running = [];
   for (const [schema] of forgotten) running.push(await graph.check(schema));
   await graph.stop();
-  for (const [place, [schema, ...found]] of forgotten.entries()) {
+  for (const [source, [schema, ...found]] of forgotten.entries()) {
     const stopped = await graph.check(schema);
-    expect(running[place]).toEqual(stopped);
+    expect(running[source]).toEqual(stopped);
     expect(stopped.findings.map(({ code, subject }) => `${code} ${subject}`)).toEqual(
       expect.arrayContaining([...found]),
     );

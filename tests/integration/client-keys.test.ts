@@ -3,8 +3,8 @@ import { v7 } from 'uuid';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
-import { idOf } from '../support/graphs/graph-operations.ts';
-import { InProcessCluster } from '../support/cluster/in-process-cluster.ts';
+import { idOf } from '#tests/support/graphs/graph-operations.ts';
+import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 
 let cluster: InProcessCluster;
 beforeAll(async () => {
@@ -21,16 +21,16 @@ function post(node: InstafaceNode, idempotencyKey: string, client: string | null
   return node.mutate({ command, idempotencyKey, client, requestId: 'test', traceparent: null });
 }
 
-const told = (answer: MutationAnswer) => ({ id: idOf(answer), replayed: answer.commit.replayed });
+const outcomeOf = (answer: MutationAnswer) => ({ id: idOf(answer), replayed: answer.commit.replayed });
 
 test('two clients with the same key and command create one entity each, and a retry returns it', async () => {
   const [one, other, third] = cluster.running;
   if (one === undefined || other === undefined || third === undefined) throw new Error('three nodes are needed');
   const [ofAda, ofBob] = await Promise.all([post(one, 'order-1', 'ada'), post(other, 'order-1', 'bob')]);
-  expect([told(ofAda).replayed, told(ofBob).replayed]).toEqual([false, false]);
+  expect([outcomeOf(ofAda).replayed, outcomeOf(ofBob).replayed]).toEqual([false, false]);
   expect(idOf(ofAda)).not.toBe(idOf(ofBob));
-  expect(told(await post(third, 'order-1', 'ada'))).toEqual({ id: idOf(ofAda), replayed: true });
-  expect(told(await post(third, 'order-1', 'bob'))).toEqual({ id: idOf(ofBob), replayed: true });
+  expect(outcomeOf(await post(third, 'order-1', 'ada'))).toEqual({ id: idOf(ofAda), replayed: true });
+  expect(outcomeOf(await post(third, 'order-1', 'bob'))).toEqual({ id: idOf(ofBob), replayed: true });
   for (const [client, id] of [
     ['ada', idOf(ofAda)],
     ['bob', idOf(ofBob)],
@@ -46,10 +46,10 @@ test('a retry also finds a mutation that was recorded without a client, as earli
   const [one, other] = cluster.running;
   if (one === undefined || other === undefined) throw new Error('two nodes are needed');
   const before = await post(one, 'order-2', null);
-  expect(told(await post(other, 'order-2', 'ada'))).toEqual({ id: idOf(before), replayed: true });
+  expect(outcomeOf(await post(other, 'order-2', 'ada'))).toEqual({ id: idOf(before), replayed: true });
   // A retry through a node that does not pass on the client's name.
   const since = await post(one, 'order-3', 'ada');
-  expect(told(await post(other, 'order-3', null))).toEqual({ id: idOf(since), replayed: true });
+  expect(outcomeOf(await post(other, 'order-3', null))).toEqual({ id: idOf(since), replayed: true });
 });
 
 test('a UUID is the same key for all clients', async () => {
@@ -57,5 +57,5 @@ test('a UUID is the same key for all clients', async () => {
   if (one === undefined) throw new Error('a node is needed');
   const key = v7();
   const first = await post(one, key, 'ada');
-  expect(told(await post(one, key, 'bob'))).toEqual({ id: idOf(first), replayed: true });
+  expect(outcomeOf(await post(one, key, 'bob'))).toEqual({ id: idOf(first), replayed: true });
 });

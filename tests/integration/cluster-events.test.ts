@@ -3,18 +3,18 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import type { ClusterEvent, ClusterEventsOptions, EventPosition, FeedEvent } from '#server/cluster/node-service.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
-import { createUser } from '../support/graphs/graph-operations.ts';
-import { InProcessCluster } from '../support/cluster/in-process-cluster.ts';
-import { waitFor } from '../support/wait.ts';
+import { createUser } from '#tests/support/graphs/graph-operations.ts';
+import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
+import { waitFor } from '#tests/support/wait.ts';
 
 /** Long deadlines, so that a busy machine does not fail these tests. */
 const storyMsMax = 20_000;
 
-type Told = FeedEvent & { readonly kind: 'event' };
+type SentEvent = FeedEvent & { readonly kind: 'event' };
 
 /** Collects the events that one node delivers, from the first one until the test ends. */
 class Story {
-  readonly told: Told[] = [];
+  readonly received: SentEvent[] = [];
   isGone = false;
 
   constructor(node: InstafaceNode, options: Partial<ClusterEventsOptions> = {}) {
@@ -26,13 +26,13 @@ class Story {
 
   async #listen(stream: AsyncIterable<FeedEvent>): Promise<void> {
     for await (const each of stream) {
-      if (each.kind === 'event') this.told.push(each);
+      if (each.kind === 'event') this.received.push(each);
       else this.isGone = true;
     }
   }
 
   of(source: string): readonly ClusterEvent[] {
-    return this.told.map(({ event }) => event).filter((event) => event.source === source);
+    return this.received.map(({ event }) => event).filter((event) => event.source === source);
   }
 
   has(source: string, matches: (event: ClusterEvent) => boolean): boolean {
@@ -41,7 +41,7 @@ class Story {
 
   /** The last event of each process of each node. */
   positions(): readonly EventPosition[] {
-    const last = new Map(this.told.map(({ event }) => [`${event.source} ${event.incarnation}`, event]));
+    const last = new Map(this.received.map(({ event }) => [`${event.source} ${event.incarnation}`, event]));
     return [...last.values()].map(({ source, incarnation, sequence }) => ({ source, incarnation, sequence }));
   }
 }
@@ -53,7 +53,7 @@ function content({ details, ...event }: ClusterEvent): ClusterEvent {
 
 function expectGapless(story: Story): void {
   const last = new Map<string, number>();
-  for (const { event, previous } of story.told) {
+  for (const { event, previous } of story.received) {
     const process = `${event.source} ${event.incarnation}`;
     const before = last.get(process);
     if (before !== undefined) expect([process, event.sequence, previous]).toEqual([process, before + 1, before]);
@@ -164,7 +164,7 @@ describe('the events of the cluster', () => {
     );
     // No event is repeated or left out between the two nodes.
     for (const { source, incarnation, sequence } of after) {
-      const first = resumed.told.find(({ event }) => event.source === source && event.incarnation === incarnation);
+      const first = resumed.received.find(({ event }) => event.source === source && event.incarnation === incarnation);
       if (first !== undefined) expect([first.previous, first.event.sequence]).toEqual([sequence, sequence + 1]);
     }
     const next = resumed.of(nodeId).findLast(({ sequence }) => sequence === 1);
@@ -180,18 +180,18 @@ describe('the events of the cluster', () => {
     expectGapless(own);
     const gone = new Story(back, { after: [{ source: nodeId, incarnation: 'none', sequence: 3 }] });
     await waitFor('an end', () => gone.isGone);
-    expect(gone.told).toEqual([]);
+    expect(gone.received).toEqual([]);
   });
 
   test('can be filtered by kind, and each contains the number of the previous event of these kinds', async () => {
     const leader = await cluster.leader();
     const story = new Story(leader, { kinds: new Set(['ROLE', 'COMMIT']) });
     await waitFor('some commits', async () => {
-      await createUser(leader, `more-${story.told.length}-${performance.now()}`);
+      await createUser(leader, `more-${story.received.length}-${performance.now()}`);
       return story.of(leader.nodeId).length > 3;
     });
     const last = new Map<string, number>();
-    for (const { event, previous } of story.told) {
+    for (const { event, previous } of story.received) {
       expect(['ROLE', 'COMMIT']).toContain(event.details.kind);
       const process = `${event.source} ${event.incarnation}`;
       expect(previous).toBe(last.get(process) ?? null);

@@ -124,7 +124,7 @@ describe('a healthy cluster', () => {
         });
         expect(session.index()).toBeGreaterThan(0);
         seen.add(value);
-        // A read from memory never waits. This pause gives the log its turn.
+        // A read from memory never waits. This pause lets the log run.
         await new Promise(setImmediate);
       }
     });

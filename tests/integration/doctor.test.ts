@@ -109,9 +109,9 @@ test.each([
 });
 
 test.each([
-  ['room and speed', {}, []],
-  ['too little room', { freeBytes: gibibyte / 2 }, ['problem DISK_SPACE']],
-  ['hardly any room', { freeBytes: 1.5 * gibibyte }, ['warning DISK_SPACE']],
+  ['space and speed', {}, []],
+  ['too little space', { freeBytes: gibibyte / 2 }, ['problem DISK_SPACE']],
+  ['hardly any space', { freeBytes: 1.5 * gibibyte }, ['warning DISK_SPACE']],
   ['a slow disk', { syncMsP50: 30 }, ['warning DISK_SPEED']],
   ['a disk that stalls', { syncMsMax: 900 }, ['warning DISK_SPEED']],
 ])('a disk with %s', async (_what, changes, expected) => {

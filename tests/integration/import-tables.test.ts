@@ -37,7 +37,7 @@ async function newGraph() {
   const graph = await start({ schema, social: false, memory: true, port: 0 });
   onTestFinished(() => graph.stop());
   const notices: string[] = [];
-  const place = { urls: [graph.url], onProgress: () => {}, onNotice: (text: string) => void notices.push(text) };
+  const target = { urls: [graph.url], onProgress: () => {}, onNotice: (text: string) => void notices.push(text) };
   const newFile = (text = ''): string => {
     const file = join(folder, `${++files}.txt`);
     writeFileSync(file, text);
@@ -47,12 +47,12 @@ async function newGraph() {
     graph,
     notices,
     put: (text: string, options: Partial<FileImportOptions> = {}) =>
-      importFile({ ...place, file: newFile(text), ...options }),
+      importFile({ ...target, file: newFile(text), ...options }),
     dryRun: (text: string, options: Partial<FileImportOptions>) =>
-      tryImport({ ...place, file: newFile(text), ...options }),
+      tryImport({ ...target, file: newFile(text), ...options }),
     exported: async (table?: { readonly type: string } | { readonly edge: string }): Promise<string> => {
       const file = newFile();
-      await (table === undefined ? exportGraph({ ...place, file }) : exportTable({ ...place, file, ...table }));
+      await (table === undefined ? exportGraph({ ...target, file }) : exportTable({ ...target, file, ...table }));
       return readFileSync(file, 'utf8');
     },
   };

@@ -23,7 +23,7 @@ import { parseMysqlUrl } from '#server/store/mysql/mysql-address.ts';
 const root = join(import.meta.dirname, '..', '..');
 const folder = join(root, 'server', 'kubernetes');
 const compileBoundMs = 60_000;
-/** The same time as `stopPatienceMs` in server/node/main.ts. */
+/** The same time as `stopTimeoutMs` in server/node/main.ts. */
 const stopSecondsMax = 6;
 
 const kinds = {
@@ -160,17 +160,20 @@ describe('the manifests for Kubernetes', () => {
 function typeErrors(all: readonly Manifest[]): readonly string[] {
   // Inside the project, where packages are found.
   mkdirSync(join(root, '.cache'), { recursive: true });
-  const place = mkdtempSync(join(root, '.cache', 'kubernetes-'));
-  onTestFinished(() => rmSync(place, { recursive: true, force: true }));
+  const temporary = mkdtempSync(join(root, '.cache', 'kubernetes-'));
+  onTestFinished(() => rmSync(temporary, { recursive: true, force: true }));
   for (const [nth, { kind, value }] of all.entries()) {
     if (!isKnown(kind)) throw new Error(`there is no type here for ${kind}`);
     const text = `import type { I${kind} } from 'kubernetes-models/${modules[kind]}/${kind}';\nexport const manifest: I${kind} = ${JSON.stringify(value, null, 1)};\n`;
-    writeFileSync(join(place, `manifest-${nth}.ts`), text);
+    writeFileSync(join(temporary, `manifest-${nth}.ts`), text);
   }
   const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--target', 'es2024', '--types', ''];
-  const files = readdirSync(place).map((file) => join(place, file));
+  const files = readdirSync(temporary).map((file) => join(temporary, file));
   const tsc = join(root, 'node_modules', '.bin', 'tsc');
-  const { stdout, status } = spawnSync(tsc, ['--ignoreConfig', ...flags, ...files], { cwd: place, encoding: 'utf8' });
+  const { stdout, status } = spawnSync(tsc, ['--ignoreConfig', ...flags, ...files], {
+    cwd: temporary,
+    encoding: 'utf8',
+  });
   if (status === null) throw new Error('the compiler did not run');
   return stdout.split('\n').filter((line) => line.includes('error TS'));
 }
@@ -249,7 +252,7 @@ describe.each(manifests.filter(({ kind }) => kind === 'ConfigMap'))('a pod besid
   const { data } = value as { readonly data: { readonly url: string } };
   const set = manifests.find(({ kind }) => kind === 'StatefulSet')?.value as NodeSet;
 
-  test('runs a node that finds its database, its own address and the other founders', () => {
+  test('runs a node that finds its database, its own address and the other initial members', () => {
     const secrets = mkdtempSync(join(tmpdir(), 'instaface-secrets-'));
     onTestFinished(() => rmSync(secrets, { recursive: true, force: true }));
     writeFileSync(join(secrets, 'cluster-secret'), 'a secret of this test alone\n');

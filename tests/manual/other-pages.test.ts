@@ -41,10 +41,10 @@ test('the scripts, test files and benchmarks that the manual names exist', () =>
 });
 
 test('the headline figures of README.md are those of docs/performance.md', () => {
-  const figuresIn = (text: string): readonly string[] => text.match(/\d+(?:[.,]\d+)*/g) ?? [];
-  const headlines = figuresIn(/^\[Measured\][^]*?^## /m.exec(read('README.md'))?.[0] ?? '');
+  const statsIn = (text: string): readonly string[] => text.match(/\d+(?:[.,]\d+)*/g) ?? [];
+  const headlines = statsIn(/^\[Measured\][^]*?^## /m.exec(read('README.md'))?.[0] ?? '');
   expect(headlines).not.toEqual([]);
-  expect(figuresIn(read('docs/performance.md'))).toEqual(expect.arrayContaining([...headlines]));
+  expect(statsIn(read('docs/performance.md'))).toEqual(expect.arrayContaining([...headlines]));
 });
 
 describePage('docs/configuration.md', (page) => {

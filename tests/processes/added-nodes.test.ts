@@ -62,7 +62,7 @@ test('a node that was added is run like the others, until it is removed', async 
     await supervisor.waitUntilReady(readyMsMax);
     return stop;
   };
-  const place = planNewNode({ id: 'n4', dataFolder });
+  const planned = planNewNode({ id: 'n4', dataFolder });
   const healthOf = async (url: string): Promise<Health | null> => {
     const response = await fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(1_000) }).catch(() => null);
     return response === null ? null : { ready: response.ok, pid: pidIn(join(dataFolder, 'n4')) };
@@ -71,7 +71,7 @@ test('a node that was added is run like the others, until it is removed', async 
     waitFor(
       'n4 to be ready',
       async () => {
-        const health = await healthOf(place.publicUrl);
+        const health = await healthOf(planned.publicUrl);
         return health?.ready && health.pid !== formerPid ? health : null;
       },
       readyMsMax,
@@ -80,14 +80,14 @@ test('a node that was added is run like the others, until it is removed', async 
   let stop = await up();
   const target = { urls: [`http://127.0.0.1:${port}`], json: false };
   noteAdded(dataFolder, 'n4');
-  await addNode(target, { id: 'n4', peerUrl: place.peerUrl, publicUrl: place.publicUrl, voter: true });
+  await addNode(target, { id: 'n4', peerUrl: planned.peerUrl, publicUrl: planned.publicUrl, voter: true });
   const { pid } = await untilReady();
   if (pid === null) throw new Error('n4 left no word of its process');
   process.kill(pid, 'SIGKILL');
   await untilReady(pid);
 
   await stop();
-  expect(await healthOf(place.publicUrl)).toBeNull();
+  expect(await healthOf(planned.publicUrl)).toBeNull();
   // n2 can no longer take part. The other two and the added node are a majority of four.
   rmSync(join(dataFolder, 'n2', 'log'), { recursive: true });
   said.length = 0;
@@ -100,25 +100,25 @@ test('a node that was added is run like the others, until it is removed', async 
   await removeNode(target, 'n2');
   await removeNode(target, 'n4');
   noteRemoved(dataFolder, 'n4');
-  await waitFor('n4 to end', async () => (await healthOf(place.publicUrl)) === null, readyMsMax);
+  await waitFor('n4 to end', async () => (await healthOf(planned.publicUrl)) === null, readyMsMax);
   expect(said.filter((line) => line.startsWith('n4 '))).toEqual([
     expect.stringContaining('was added'),
     'n4 was removed; ending its process',
   ]);
 
-  // A founder that was removed ends as well, and the next start does not wait for it: it could never be ready.
-  const founder = `http://127.0.0.1:${port + 1}`;
+  // An initial member that was removed ends as well, and the next start does not wait for it: it could never be ready.
+  const initialMember = `http://127.0.0.1:${port + 1}`;
   noteRemoved(dataFolder, 'n2');
-  await waitFor('n2 to end', async () => (await healthOf(founder)) === null, readyMsMax);
+  await waitFor('n2 to end', async () => (await healthOf(initialMember)) === null, readyMsMax);
   await stop();
   stop = await up();
-  expect(await healthOf(founder)).toBeNull();
+  expect(await healthOf(initialMember)).toBeNull();
   expect(planAdded(plan).map(({ id }) => id)).toEqual([]);
   // It runs once it is added again with an empty folder.
   rmSync(join(dataFolder, 'n2'), { recursive: true });
   noteAdded(dataFolder, 'n2');
-  await addNode(target, { id: 'n2', peerUrl: `127.0.0.1:${peerPort + 1}`, publicUrl: founder, voter: true });
-  await waitFor('n2 to be ready', async () => (await healthOf(founder))?.ready === true, readyMsMax);
+  await addNode(target, { id: 'n2', peerUrl: `127.0.0.1:${peerPort + 1}`, publicUrl: initialMember, voter: true });
+  await waitFor('n2 to be ready', async () => (await healthOf(initialMember))?.ready === true, readyMsMax);
 
   // A node that lost its folder waits to be added, and the others do not wait for it.
   await stop();

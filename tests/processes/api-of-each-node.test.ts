@@ -85,12 +85,12 @@ test.each(Object.entries(ways))(
   'a cut-off node returns the 19 of 20 friends that it has in memory, by %s',
   async (_way, path) => {
     const leader = await cluster.leader();
-    const names = Array.from({ length: 20 }, (_, place) => `friend.${place}`);
+    const names = Array.from({ length: 20 }, (_, nth) => `friend.${nth}`);
     const users = ['middle', ...names].map((name) => ({
       createEntity: { type: 'User', properties: { name, handle: `${name}${path.length}` } },
     }));
-    const friendships = names.map((_, place) => ({
-      addAssociation: { from: '#0', type: 'friend', to: `#${place + 1}` },
+    const friendships = names.map((_, nth) => ({
+      addAssociation: { from: '#0', type: 'friend', to: `#${nth + 1}` },
     }));
     const { batch } = await askForData<{ batch: { ids: readonly (string | null)[]; commit: { index: string } } }>(
       leader.url,
@@ -148,12 +148,12 @@ test.each(Object.entries(ways))(
     const { data, errors } = (await response.json()) as Answer<{ user: { friends: { nodes: readonly unknown[] } } }>;
 
     const nodes = data?.user.friends.nodes ?? [];
-    const expected = friends.map((id, place) => (id === missing ? null : { id, name: names[place] }));
+    const expected = friends.map((id, nth) => (id === missing ? null : { id, name: names[nth] }));
     expect(nodes).toHaveLength(20);
     expect(nodes).toEqual(expect.arrayContaining(expected));
-    const place = nodes.indexOf(null);
+    const nth = nodes.indexOf(null);
     expect(errors?.map(({ path: at, extensions }) => [at, extensions?.['code']])).toEqual([
-      [['user', 'friends', 'nodes', place], 'NO_LEADER'],
+      [['user', 'friends', 'nodes', nth], 'NO_LEADER'],
     ]);
   },
 );

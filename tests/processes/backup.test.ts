@@ -43,9 +43,9 @@ test('a backup becomes a new cluster, with all that was acknowledged before', { 
   expect(readdirSync(folder)).toEqual(['backup.db']);
 
   const data = join(folder, 'copy');
-  const place = { data, urls: [], yes: true };
-  expect(await restoreCommand({ ...place, file })).toMatchObject({ replaced: null });
-  await recoverCommand({ ...place, members: ['n1', 'n2', 'n3'], json: true });
+  const command = { data, urls: [], yes: true };
+  expect(await restoreCommand({ ...command, file })).toMatchObject({ replaced: null });
+  await recoverCommand({ ...command, members: ['n1', 'n2', 'n3'], json: true });
   const copy = await startCluster({ data });
   onTestFinished(() => copy.stop());
   await createUser(copy.urls, { handle: 'new', name: 'New' });

@@ -35,7 +35,7 @@ test('every node shows the bot, and any node can change it', { timeout: testBoun
   const ended = runBot(options);
   try {
     for (const url of cluster.urls)
-      await waitFor(`${url} to have heard of it`, async () => Number((await ask(url))?.committed ?? 0) > 5);
+      await waitFor(`${url} to have received it`, async () => Number((await ask(url))?.committed ?? 0) > 5);
     const setBot = 'mutation { setBot(input: { rate: 0, mix: [{ action: JOIN, weight: 1 }] }) { settings { rate } } }';
     expect(await askForData(second, setBot)).toEqual({ setBot: { settings: { rate: 0 } } });
     const rested = await waitFor('it to rest', async () => {

@@ -12,7 +12,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.stop());
 
-interface Told {
+interface SentEvent {
   readonly source: string;
   readonly sequence: string;
   readonly previous: string | null;
@@ -26,23 +26,24 @@ const subscription = `subscription { clusterEvents(kinds: [ROLE, VOTE, LINK], af
   source incarnation sequence previous term ... on RoleEvent { role } ... on VoteEvent { granted } ... on LinkEvent { to connected } } }`;
 
 /** Collects the events that a node delivers. */
-function watch(url: string): readonly Told[] {
-  const told: Told[] = [];
+function watch(url: string): readonly SentEvent[] {
+  const received: SentEvent[] = [];
   const client = createClient({
     url: `${url.replace('http', 'ws')}/graphql`,
     webSocketImpl: WebSocket,
     retryAttempts: 0,
   });
   onTestFinished(() => client.dispose());
-  client.subscribe<{ clusterEvents: Told }>(
+  client.subscribe<{ clusterEvents: SentEvent }>(
     { query: subscription },
     {
-      next: ({ data }) => void (data && told.push(data.clusterEvents)),
-      error: (error) => void told.push({ source: `failed: ${JSON.stringify(error)}`, sequence: '0', previous: null }),
+      next: ({ data }) => void (data && received.push(data.clusterEvents)),
+      error: (error) =>
+        void received.push({ source: `failed: ${JSON.stringify(error)}`, sequence: '0', previous: null }),
       complete: () => undefined,
     },
   );
-  return told;
+  return received;
 }
 
 test('clients of every node see a leader unplugged and replaced, in the same order and without gaps', async () => {
@@ -51,17 +52,20 @@ test('clients of every node see a leader unplugged and replaced, in the same ord
   const stories = cluster.urls.map(watch);
   const setPlugged = 'mutation ($node: ID!, $plugged: Boolean!) { setPlugged(node: $node, plugged: $plugged) { id } }';
   await askForData(leader.url, setPlugged, { node: former, plugged: false });
-  const isUnplugged = ({ source, to, connected }: Told): boolean =>
+  const isUnplugged = ({ source, to, connected }: SentEvent): boolean =>
     source === former && to === former && connected === false;
-  const isNextLeader = ({ source, role }: Told): boolean => source !== former && role === 'LEADER';
+  const isNextLeader = ({ source, role }: SentEvent): boolean => source !== former && role === 'LEADER';
   await waitFor(
     'everybody to hear of it',
-    () => stories.every((told) => told.some(isUnplugged) && told.slice(told.findIndex(isUnplugged)).some(isNextLeader)),
+    () =>
+      stories.every(
+        (received) => received.some(isUnplugged) && received.slice(received.findIndex(isUnplugged)).some(isNextLeader),
+      ),
     20_000,
   );
-  for (const told of stories) {
+  for (const received of stories) {
     const last = new Map<string, string>();
-    for (const { source, sequence, previous } of told) {
+    for (const { source, sequence, previous } of received) {
       expect([source, previous]).toEqual([source, last.get(source) ?? null]);
       expect(Number(sequence)).toBeGreaterThan(Number(previous));
       last.set(source, sequence);
@@ -70,7 +74,7 @@ test('clients of every node see a leader unplugged and replaced, in the same ord
   }
   // All nodes report the same events of each source, as far as each has reported any.
   for (const { options } of cluster.nodes) {
-    const [first = [], ...others] = stories.map((told) => told.filter(({ source }) => source === options.id));
+    const [first = [], ...others] = stories.map((received) => received.filter(({ source }) => source === options.id));
     for (const other of others) {
       const length = Math.min(first.length, other.length);
       expect(other.slice(0, length)).toEqual(first.slice(0, length));

@@ -8,7 +8,7 @@ import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { ask, askForData, startCluster, TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { followByWebSocket } from '#tests/support/cluster/followers.ts';
 import { copyProgram, type ProgramCopy } from '#tests/support/stored-data/program-copy.ts';
-import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -37,9 +37,9 @@ interface Made {
   readonly entity: { readonly id: string };
 }
 
-function url(place: number): string {
+function url(nth: number): string {
   const { urls } = cluster;
-  return urls[place % urls.length] ?? '';
+  return urls[nth % urls.length] ?? '';
 }
 
 const inputs = { createEntity: 'CreateEntityInput', addAssociation: 'AssociationInput', deleteEntity: 'DeleteInput' };
@@ -69,8 +69,8 @@ function read<Data>(at: number, selection: string): Promise<Data> {
   return askForData<Data>(url(at), `query @read(consistency: LINEARIZABLE) { ${selection} }`);
 }
 
-async function photo(at: number, place: number): Promise<string> {
-  const properties = { caption: `photo ${place}`, url: `https://photos.example/${place}`, width: 640 };
+async function photo(at: number, nth: number): Promise<string> {
+  const properties = { caption: `photo ${nth}`, url: `https://photos.example/${nth}`, width: 640 };
   const { entity } = await write<Made>(at, 'createEntity', { type: 'Photo', properties }, 'entity { id }');
   return entity.id;
 }
@@ -94,17 +94,17 @@ test('a rolling restart with the new type loses nothing under load', async () =>
   }
   await client.stop();
   const written = readJournal(journal);
-  for (const each of urls) expect(await judge(each, author, written)).toMatchObject({ lost: [], doubled: [] });
+  for (const each of urls) expect(await checkJournal(each, author, written)).toMatchObject({ lost: [], doubled: [] });
 }, 120_000);
 
 test('its entities can be created, found by key, linked, paged, and counted from both ends', async () => {
   [ann, bob] = [await createAuthor(url(0)), await createAuthor(url(1))];
   const ids: string[] = [];
-  for (let place = 0; place < 5; place += 1) {
-    const id = await photo(place, place);
+  for (let nth = 0; nth < 5; nth += 1) {
+    const id = await photo(nth, nth);
     ids.push(id);
-    await write(place + 1, 'addAssociation', { from: ann, type: 'owns', to: id }, 'commit { index }');
-    await write(place + 2, 'addAssociation', { from: id, type: 'tags', to: bob }, 'commit { index }');
+    await write(nth + 1, 'addAssociation', { from: ann, type: 'owns', to: id }, 'commit { index }');
+    await write(nth + 2, 'addAssociation', { from: id, type: 'tags', to: bob }, 'commit { index }');
   }
   for (let at = 0; at < cluster.urls.length; at += 1) {
     const { entity } = await read<{ entity: unknown }>(
@@ -139,7 +139,7 @@ test('its entities can be created, found by key, linked, paged, and counted from
     );
     expect([first.node.photos.totalCount, first.node.photos.pageInfo.hasNextPage]).toEqual([5, true]);
     expect([...first.node.photos.nodes, ...rest.node.photos.nodes].map((node) => node.url)).toEqual(
-      [4, 3, 2, 1, 0].map((place) => `https://photos.example/${place}`),
+      [4, 3, 2, 1, 0].map((nth) => `https://photos.example/${nth}`),
     );
     // The inverse of `tags` exists although no field declares it.
     expect(rest.associations).toEqual({ totalCount: 5, edges: [{ node: { id: ids[4] } }, { node: { id: ids[3] } }] });
@@ -181,10 +181,10 @@ test('clients can subscribe to its lists, and deleting an entity also deletes it
   onTestFinished(() => follower.stop());
   const id = await photo(0, 9);
   await write(1, 'addAssociation', { from: id, type: 'ownedby', to: ann }, 'commit { index }');
-  await waitFor('the new photo to be told of', () => follower.heard.some(({ to }) => to === id));
-  const told = follower.heard.length;
+  await waitFor('the new photo to be received', () => follower.received.some(({ to }) => to === id));
+  const countBefore = follower.received.length;
   await write(2, 'deleteEntity', { id }, 'commit { index }');
-  await waitFor('its end to be told of', () => follower.heard.slice(told).some(({ to }) => to === id));
+  await waitFor('its end to be received', () => follower.received.slice(countBefore).some(({ to }) => to === id));
   for (let at = 0; at < cluster.urls.length; at += 1) {
     expect(
       await read(
@@ -213,7 +213,7 @@ test('the tests that read the schema pass with the new type', { timeout: 240_000
   expect(stdout).toMatch(/Tests .*\d{3} passed/);
 });
 
-test('a node refuses to start with contradictory types, and reports the place', { timeout: 120_000 }, () => {
+test('a node refuses to start with contradictory types, and reports the location', { timeout: 120_000 }, () => {
   const contradiction = copyProgram({
     'albums.graphql': `type Album @entity { shownTo: [User!]! @association(type: "shownto", inverse: "sees") }
 extend type User { sees: [Album!]! @association(type: "sees", inverse: "shown") }

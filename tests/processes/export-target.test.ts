@@ -39,7 +39,7 @@ afterAll(async () => {
 });
 
 function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-place-'));
+  const folder = mkdtempSync(join(tmpdir(), 'instaface-target-'));
   folders.push(folder);
   return folder;
 }

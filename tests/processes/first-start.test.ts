@@ -9,25 +9,27 @@ import { waitFor } from '#tests/support/wait.ts';
 
 const startMsMax = 60_000;
 
-/** Starts two founders that have no data yet. */
-async function startFounders(options: (id: string) => Partial<NodeProcessOptions>): Promise<readonly NodeProcess[]> {
+/** Starts two initial members that have no data yet. */
+async function startInitialMembers(
+  options: (id: string) => Partial<NodeProcessOptions>,
+): Promise<readonly NodeProcess[]> {
   const dataFolder = mkdtempSync(join(tmpdir(), 'instaface-first-'));
   const [port1 = 0, port2 = 0, peerPort1 = 0, peerPort2 = 0] = await freePorts(4);
-  const places = [
+  const members = [
     { id: 'n1', port: port1, peerPort: peerPort1 },
     { id: 'n2', port: port2, peerPort: peerPort2 },
   ];
-  const nodes = places.map(
-    (place) =>
+  const nodes = members.map(
+    (member) =>
       new NodeProcess({
-        ...place,
-        peers: places.map(({ id, peerPort }) => `${id}=127.0.0.1:${peerPort}`).join(','),
-        publicUrls: places.map(({ id, port }) => `${id}=http://127.0.0.1:${port}`).join(','),
+        ...member,
+        peers: members.map(({ id, peerPort }) => `${id}=127.0.0.1:${peerPort}`).join(','),
+        publicUrls: members.map(({ id, port }) => `${id}=http://127.0.0.1:${port}`).join(','),
         dataFolder,
         databaseUrl: `sqlite:${join(dataFolder, 'graph.db')}`,
         redisUrl: null,
         secret: 'a secret of this test alone',
-        ...options(place.id),
+        ...options(member.id),
       }),
   );
   onTestFinished(async () => {
@@ -38,14 +40,19 @@ async function startFounders(options: (id: string) => Partial<NodeProcessOptions
   return nodes;
 }
 
-test('founders with different secrets report this as their reason to wait', { timeout: 2 * startMsMax }, async () => {
-  for (const node of await startFounders((id) => ({ secret: `the secret of ${id} alone` })))
-    await waitFor(
-      `the reason of ${node.options.id}`,
-      async () => /waiting for .*; no link to n\d: WRONG_SECRET/.test(String((await node.health(1_000))?.['reasons'])),
-      startMsMax,
-    );
-});
+test(
+  'initial members with different secrets report this as their reason to wait',
+  { timeout: 2 * startMsMax },
+  async () => {
+    for (const node of await startInitialMembers((id) => ({ secret: `the secret of ${id} alone` })))
+      await waitFor(
+        `the reason of ${node.options.id}`,
+        async () =>
+          /waiting for .*; no link to n\d: WRONG_SECRET/.test(String((await node.health(1_000))?.['reasons'])),
+        startMsMax,
+      );
+  },
+);
 
 test(
   'every log line, from the very first one, names the node and its cluster',
@@ -53,7 +60,7 @@ test(
   async () => {
     const [closed = 0] = await freePorts(1);
     const redisUrl = `redis://127.0.0.1:${closed}`;
-    const [node] = await startFounders(() => ({ redisUrl, env: { INSTAFACE_CLUSTER: 'ours' } }));
+    const [node] = await startInitialMembers(() => ({ redisUrl, env: { INSTAFACE_CLUSTER: 'ours' } }));
     const lines = await waitFor(
       'a line about Redis',
       () => {

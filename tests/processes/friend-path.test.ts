@@ -28,8 +28,8 @@ async function people(
   count: number,
   pairs: readonly (readonly [number, number])[],
 ): Promise<readonly string[]> {
-  const users = Array.from({ length: count }, (_, place) => ({
-    createEntity: { type: 'User', properties: { name: `P${place}`, handle: `p${place}` } },
+  const users = Array.from({ length: count }, (_, nth) => ({
+    createEntity: { type: 'User', properties: { name: `P${nth}`, handle: `p${nth}` } },
   }));
   const friendships = pairs.map(([from, to]) => ({
     addAssociation: { from: `#${from}`, type: 'friend', to: `#${to}` },

@@ -24,8 +24,8 @@ test.runIf(isLinux)(
   'a node whose output cannot be written starts, serves and stops properly',
   async () => {
     const exits: NodeExit[] = [];
-    const place = () => ({ under: outputTo('/dev/full') });
-    const cluster = await startCluster({ nodes: 1, place, onExit: (_id, exit) => exits.push(exit) });
+    const overrides = () => ({ under: outputTo('/dev/full') });
+    const cluster = await startCluster({ nodes: 1, overrides, onExit: (_id, exit) => exits.push(exit) });
     onTestFinished(() => cluster.stop());
     const [node] = cluster.nodes;
     if (node === undefined) throw new Error('a node is needed');
@@ -44,14 +44,14 @@ test.runIf(mayMount)(
     const exits: NodeExit[] = [];
     const cluster = await startCluster({
       nodes: 1,
-      place: (placed) => {
-        folder = placed.folder;
+      overrides: (planned) => {
+        folder = planned.folder;
         output = `${folder}.output`;
         mountSmall(folder);
         // As by default: log and database on one disk.
         return { under: outputTo(output), env: { DATABASE_URL: `sqlite:${join(folder, 'graph.db')}` } };
       },
-      unplace: () => void execFileSync('umount', ['--lazy', folder], { stdio: 'pipe' }),
+      cleanUp: () => void execFileSync('umount', ['--lazy', folder], { stdio: 'pipe' }),
       onExit: (_id, exit) => exits.push(exit),
     });
     onTestFinished(() => cluster.stop());

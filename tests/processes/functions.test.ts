@@ -1,4 +1,4 @@
-// Goal: the functions of the tool library keep their promises while the leader is killed: no tool is lent twice, every owner is told, with the same key each
+// Goal: the functions of the tool library keep their promises while the leader is killed: no tool is lent twice, every owner is notified, with the same key each
 // time, and work at set times goes on. Method: neighbours who borrow from 16 clients on three real nodes, and a mail service that records what it gets.
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -110,15 +110,15 @@ test('neighbours borrow tools while the leader is killed', { timeout: 120_000 },
   expect(new Map(held)).toEqual(lent);
 
   const open = '{ jobs(where: { function: { eq: "tellOwner" } }) { totalCount } }';
-  const areAllTold = async (): Promise<boolean> =>
+  const areAllNotified = async (): Promise<boolean> =>
     (await graph.query<{ jobs: { totalCount: number } }>(open)).jobs.totalCount === 0;
-  await waitFor('all owners to be told', areAllTold, 60_000);
-  const told = Map.groupBy(mail.messages, ({ text }) => text);
-  told.delete('tick');
-  expect([...told.keys()].toSorted()).toEqual(
+  await waitFor('all owners to be notified', areAllNotified, 60_000);
+  const byText = Map.groupBy(mail.messages, ({ text }) => text);
+  byText.delete('tick');
+  expect([...byText.keys()].toSorted()).toEqual(
     loans.nodes.map(({ borrower, tool }) => `${borrower.handle} has borrowed ${tool.name}.`).toSorted(),
   );
-  for (const messages of told.values()) expect(new Set(messages.map(({ key }) => key)).size).toBe(1);
+  for (const messages of byText.values()) expect(new Set(messages.map(({ key }) => key)).size).toBe(1);
   const isTicking = (): boolean => mail.messages.slice(killedAt).some(({ text }) => text === 'tick');
   await waitFor('the next leader to do what is due', isTicking, 30_000);
 });
@@ -160,7 +160,7 @@ test('all nodes say that only one of them has the functions', { timeout: 120_000
   writeFileSync(file, 'export const Status = () => {};');
   const cluster = await startCluster({
     nodes: 2,
-    place: ({ nth }) => ({ env: nth === 1 ? { INSTAFACE_FUNCTIONS: file } : {} }),
+    overrides: ({ nth }) => ({ env: nth === 1 ? { INSTAFACE_FUNCTIONS: file } : {} }),
   });
   onTestFinished(() => cluster.stop());
   for (const node of cluster.nodes)

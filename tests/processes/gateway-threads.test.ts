@@ -32,11 +32,11 @@ const elsewhere = { headers: { connection: 'close' } };
 
 test('what a client has written is there on every connection, whichever thread answers', async () => {
   const id = await createUser('ada');
-  for (let turn = 0; turn < 60; turn += 1) {
-    const url = cluster.urls[turn % 3] ?? '';
-    await askForData(url, rename, { input: { id, name: `Ada ${turn}` } });
+  for (let round = 0; round < 60; round += 1) {
+    const url = cluster.urls[round % 3] ?? '';
+    await askForData(url, rename, { input: { id, name: `Ada ${round}` } });
     const seen = await Promise.all(Array.from({ length: 4 }, () => ask(url, look, { id }, elsewhere)));
-    expect(seen.map(({ data }) => data)).toEqual(Array.from({ length: 4 }, () => ({ user: { name: `Ada ${turn}` } })));
+    expect(seen.map(({ data }) => data)).toEqual(Array.from({ length: 4 }, () => ({ user: { name: `Ada ${round}` } })));
   }
 });
 
@@ -99,14 +99,14 @@ test('a thread that hangs or takes all memory is replaced, and the node says so;
   ]);
 
   const term = (await node.health(1_000))?.['term'];
-  for (const [code, told] of [
+  for (const [code, text] of [
     ['for (;;);', 'did not answer for 10 s'],
     ['const all = []; for (;;) all.push(new Array(1_000_000).fill(1.5));', 'had used up its memory'],
   ] as const) {
     await runInOneThread(node.folder, code);
     await waitFor(
-      `the node to say that a thread ${told}`,
-      async () => JSON.stringify((await node.health(500))?.['degraded']).includes(told),
+      `the node to say that a thread ${text}`,
+      async () => JSON.stringify((await node.health(500))?.['degraded']).includes(text),
       30_000,
     );
     await waitFor('all threads to answer', async () => {

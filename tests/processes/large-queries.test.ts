@@ -1,4 +1,4 @@
-// Goal: no query costs a leader its office, and no follower's query stops the leader. Method: real processes whose caches hold almost nothing
+// Goal: no query costs a leader its leadership, and no follower's query stops the leader. Method: real processes whose caches hold almost nothing
 // of the graph, and a query that needs tens of thousands of values. No node may stand still for as long as an election takes.
 import { expect, test } from 'vitest';
 import { timingSettings } from '#server/config/number-settings.ts';

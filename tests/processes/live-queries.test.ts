@@ -54,7 +54,7 @@ test('every client of a live query ends up with the current answer', { timeout: 
     const { data } = await ask(cluster.urls[draw(3)] ?? '', text, variables).catch(() => ({ data: null }));
     return (Object.values(data ?? {})[0] ?? null) as Awaited<ReturnType<Send>>;
   };
-  const judge = async (): Promise<void> => {
+  const checkAnswers = async (): Promise<void> => {
     const headers = { 'instaface-at-least': String(graph.commit) };
     for (const { url, query, last } of followed) {
       const isPresent = async (): Promise<boolean> => {
@@ -69,7 +69,7 @@ test('every client of a live query ends up with the current answer', { timeout: 
     for (let nth = 0; nth < changesPerRound; nth++) await graph.next(send);
   };
   await change();
-  await judge();
+  await checkAnswers();
   const leader = await cluster.leader();
   const changing = change();
   leader.signal('SIGKILL');
@@ -78,5 +78,5 @@ test('every client of a live query ends up with the current answer', { timeout: 
   leader.start();
   await cluster.waitUntilReady();
   await change();
-  await judge();
+  await checkAnswers();
 });

@@ -9,7 +9,7 @@ import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import type { ClusterStatus } from '#server/command-line/status-table.ts';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
-import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** On a machine that is busy with other tests. */
@@ -125,8 +125,8 @@ test('nothing is lost while members are added, removed and given a new disk unde
     rest.map(({ options }) => `${options.id} votes`).toSorted(),
   );
   for (const node of rest) {
-    const verdict = await judge(node.url, author, readJournal(journal));
-    expect(verdict.acknowledged).toBeGreaterThan(150);
-    expect([verdict.lost, verdict.doubled]).toEqual([[], []]);
+    const check = await checkJournal(node.url, author, readJournal(journal));
+    expect(check.acknowledged).toBeGreaterThan(150);
+    expect([check.lost, check.doubled]).toEqual([[], []]);
   }
 }, 180_000);

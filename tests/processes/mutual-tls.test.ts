@@ -20,7 +20,7 @@ import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const testBoundMs = 120_000;
-const stopPatienceMs = 10_000;
+const stopTimeoutMs = 10_000;
 
 const tlsOf = ({ cert, key, ca }: CertificateFiles) => ({
   INSTAFACE_TLS_CERT_FILE: cert,
@@ -52,7 +52,7 @@ describe.skipIf(!hasOpenssl())('nodes with certificates (made with openssl)', ()
       const withoutSecret = { INSTAFACE_CLUSTER_SECRET: '' };
       const cluster = await startCluster({
         env: withoutSecret,
-        place: ({ id }) => ({ env: { ...withoutSecret, ...tlsOf(issue(id)) } }),
+        overrides: ({ id }) => ({ env: { ...withoutSecret, ...tlsOf(issue(id)) } }),
       });
       onTestFinished(() => cluster.stop());
       const leader = await cluster.leader();
@@ -63,7 +63,7 @@ describe.skipIf(!hasOpenssl())('nodes with certificates (made with openssl)', ()
           `mutation { createUser(input: { handle: "${handle}", name: "N", idempotencyKey: "${handle}" }) { user { id } } }`,
         );
       await create('before');
-      await leader.stop(stopPatienceMs);
+      await leader.stop(stopTimeoutMs);
       await create('after');
       leader.start();
       await cluster.waitUntilReady();
@@ -99,7 +99,7 @@ describe.skipIf(!hasOpenssl())('nodes with certificates (made with openssl)', ()
           await waitFor(`${what} to be refused`, () => said().includes('cannot be reached'), 30_000);
           expect((await stranger.health(1_000))?.ready ?? false, what).toBe(false);
         } finally {
-          await stranger.stop(stopPatienceMs);
+          await stranger.stop(stopTimeoutMs);
         }
       }
       await create('at.last');

@@ -2,19 +2,19 @@
 // Method: three node processes. Nodes are unplugged, links are cut and leaders are changed many times through one of them, since the news
 // of the change races with the answer.
 import { expect, onTestFinished, test } from 'vitest';
-import { askUntilAnswered, startCluster } from '../support/cluster/cluster-process.ts';
+import { askUntilAnswered, startCluster } from '#tests/support/cluster/cluster-process.ts';
 
 const testBoundMs = 60_000;
-const turns = 200;
+const rounds = 200;
 const transfers = 12;
 
-const turn = `mutation ($node: ID!, $to: ID!, $on: Boolean!) {
+const toggle = `mutation ($node: ID!, $to: ID!, $on: Boolean!) {
   setPlugged(node: $node, plugged: $on) { plugged }
   setLink(from: $node, to: $to, connected: $on) { links { from to connected } }
 }`;
 const transfer = 'mutation ($to: ID!) { transferLeadership(to: $to) { term leader { id } } }';
 
-interface Turned {
+interface Toggled {
   readonly setPlugged: { readonly plugged: boolean };
   readonly setLink: { readonly links: readonly { from: string; to: string; connected: boolean }[] };
 }
@@ -29,11 +29,11 @@ test('the answer to a command shows the cluster after the command', { timeout: t
   onTestFinished(() => cluster.stop());
   const { url, options } = await cluster.leader();
   const [node = ''] = (await cluster.followers()).map((follower) => follower.options.id);
-  for (let i = 0; i < turns; i += 1) {
+  for (let i = 0; i < rounds; i += 1) {
     const on = i % 2 === 1;
-    const { setPlugged, setLink } = await askUntilAnswered<Turned>(url, turn, { node, to: options.id, on });
+    const { setPlugged, setLink } = await askUntilAnswered<Toggled>(url, toggle, { node, to: options.id, on });
     const link = setLink.links.find(({ from, to }) => from === node && to === options.id);
-    expect([setPlugged.plugged, link?.connected], `turn ${i}`).toEqual([on, on]);
+    expect([setPlugged.plugged, link?.connected], `round ${i}`).toEqual([on, on]);
   }
 
   await cluster.waitUntilReady();

@@ -19,7 +19,7 @@ const boundMs = 120_000;
 
 let app: string;
 let url: string;
-let place: string;
+let appFolder: string;
 let running: { readonly up: ChildProcess; readonly ended: Promise<unknown> } | null = null;
 
 beforeAll(async () => {
@@ -27,7 +27,7 @@ beforeAll(async () => {
   writeFileSync(join(app, 'instaface.graphql'), photos?.text ?? '');
   const [port, peerPort] = await freePorts(2);
   url = `http://127.0.0.1:${port}`;
-  place = `--nodes 1 --port ${port} --peer-port ${peerPort} --no-bot`;
+  appFolder = `--nodes 1 --port ${port} --peer-port ${peerPort} --no-bot`;
 });
 afterEach(stop);
 afterAll(() => rmSync(app, { recursive: true, force: true }));
@@ -35,7 +35,7 @@ afterAll(() => rmSync(app, { recursive: true, force: true }));
 /** The command of the page, from the folder of the app. */
 async function up(options: string): Promise<string> {
   const command = (start?.text ?? '').trim().replace('../instaface', root);
-  const process = spawn('bash', ['-c', `exec ${command} ${place} ${options}`], { cwd: app, stdio: 'pipe' });
+  const process = spawn('bash', ['-c', `exec ${command} ${appFolder} ${options}`], { cwd: app, stdio: 'pipe' });
   let output = '';
   for (const stream of [process.stdout, process.stderr])
     stream.on('data', (text: Buffer) => (output += text.toString()));

@@ -7,7 +7,7 @@ import { addNode, removeNode, status } from '#server/command-line/cluster-comman
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
 import type { ClusterStatus } from '#server/command-line/status-table.ts';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
-import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** On a machine that is busy with other tests. */
@@ -84,7 +84,7 @@ test('a node that may have forgotten its vote stays in quarantine until it is re
   await more();
   await client.stop();
   for (const node of cluster.nodes) {
-    const verdict = await judge(node.url, author, readJournal(journal));
-    expect([verdict.lost, verdict.doubled]).toEqual([[], []]);
+    const check = await checkJournal(node.url, author, readJournal(journal));
+    expect([check.lost, check.doubled]).toEqual([[], []]);
   }
 }, 180_000);

@@ -15,9 +15,9 @@ const env = { ...fixture.env, INSTAFACE_ACCOUNTS: '1' };
 async function fromBackup(): Promise<TestCluster> {
   const data = mkdtempSync(join(tmpdir(), 'instaface-restored-'));
   try {
-    const place = { data, urls: [], yes: true };
-    await restoreCommand({ ...place, file: fixture.backup });
-    await recoverCommand({ ...place, members: ['n1'], json: true });
+    const command = { data, urls: [], yes: true };
+    await restoreCommand({ ...command, file: fixture.backup });
+    await recoverCommand({ ...command, members: ['n1'], json: true });
     return await startCluster({ nodes: 1, data, env });
   } finally {
     rmSync(data, { recursive: true, force: true });

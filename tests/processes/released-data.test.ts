@@ -11,7 +11,7 @@ import { ask, askForData, askUntilAnswered, startCluster } from '#tests/support/
 import type { TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import {
   fixtureNames,
-  joinedPlace,
+  joinedNodeOptions,
   readContents,
   readFixture,
   untilLeavingIsDeleted,
@@ -89,7 +89,7 @@ describe.each(fixtureNames)('the data of %s', (name) => {
     if (first === undefined) throw new Error('a cluster has a node');
     const id = 'n4';
     const [port = 0, peerPort = 0] = await freePorts(2);
-    const node = new NodeProcess({ ...first.options, ...joinedPlace(first.options, { id, port, peerPort }) });
+    const node = new NodeProcess({ ...first.options, ...joinedNodeOptions(first.options, { id, port, peerPort }) });
     onTestFinished(() => node.stop(10_000));
     const target = { urls: cluster.urls, json: false };
     await removeNode(target, id);

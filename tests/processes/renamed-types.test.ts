@@ -31,7 +31,7 @@ let cluster: TestCluster;
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'renamed-'));
   cluster = await startCluster({
-    place: ({ id }) => {
+    overrides: ({ id }) => {
       writeFileSync(join(folder, `${id}.graphql`), before);
       return { env: { INSTAFACE_SCHEMA: join(folder, `${id}.graphql`) } };
     },

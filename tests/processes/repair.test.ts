@@ -80,7 +80,7 @@ test('operators see that a node repairs its log, until the log is complete', asy
   await waitFor('the end of the repair', async () => (await damaged.health(500))?.['degraded']?.toString() === '');
   expect(damaged.lastLines(10_000)).toContain('the log is complete again');
   for (const { url } of cluster.nodes) {
-    await waitFor(`${url} to have heard of it`, async () => {
+    await waitFor(`${url} to have received it`, async () => {
       const { cluster: seen } = await askForData<Repairing>(url, repairingQuery);
       return seen.nodes.every(({ repairing }) => !repairing);
     });

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { followByServerSentEvents, followByWebSocket } from '#tests/support/cluster/followers.ts';
-import { createAuthor, judge, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
-import { missedBy, outOfOrder } from '#tests/support/cluster/told-whole.ts';
+import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { missedBy, outOfOrder } from '#tests/support/cluster/received-events.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 let cluster: TestCluster;
@@ -21,20 +21,20 @@ test('subscribers get every change in order, despite lost connections and two ki
   const journal = join(cluster.folder, 'journal.jsonl');
   const { urls } = cluster;
   const writer = new RecordingClient({ urls, author, journal, inFlight: 4, requestTimeoutMs: 3_000, pauseMs: 5 });
-  const followers = urls.flatMap((_, place) => {
-    const options = { urls: [...urls.slice(place), ...urls.slice(0, place)], from: author, type: 'posted' };
+  const followers = urls.flatMap((_, nth) => {
+    const options = { urls: [...urls.slice(nth), ...urls.slice(0, nth)], from: author, type: 'posted' };
     return [followByWebSocket(options), followByServerSentEvents(options)];
   });
   onTestFinished(async () => void (await Promise.all(followers.map((follower) => follower.stop()))));
   writer.start();
   const progress = async (): Promise<void> => {
     const acknowledged = writer.acknowledgedAtMs.length + 50;
-    const heard = followers.map((follower) => follower.heard.length + 20);
+    const received = followers.map((follower) => follower.received.length + 20);
     await waitFor(
-      'writes to be acknowledged and heard of',
+      'writes to be acknowledged and received',
       () =>
         writer.acknowledgedAtMs.length >= acknowledged &&
-        followers.every((follower, place) => follower.heard.length >= (heard[place] ?? 0)),
+        followers.every((follower, nth) => follower.received.length >= (received[nth] ?? 0)),
       caughtUpMsMax,
     );
   };
@@ -53,14 +53,14 @@ test('subscribers get every change in order, despite lost connections and two ki
   await writer.stop();
 
   const written = readJournal(journal);
-  expect(await judge(urls[0] ?? '', author, written)).toMatchObject({ lost: [], doubled: [] });
+  expect(await checkJournal(urls[0] ?? '', author, written)).toMatchObject({ lost: [], doubled: [] });
   const acknowledged = [...written.keys.values()].filter((id) => id !== null);
   // Each follower lost its connection once, and each kill broke the connections of two.
   const connections = followers.map((follower) => follower.connections());
   expect(Math.min(...connections)).toBeGreaterThanOrEqual(2);
   expect(connections.reduce((sum, count) => sum + count, 0)).toBeGreaterThanOrEqual(2 * followers.length + 2 * 2);
   for (const follower of followers) {
-    await waitFor(`${follower.name} to have heard of everything`, () => missedBy(follower, acknowledged).length === 0);
+    await waitFor(`${follower.name} to have received everything`, () => missedBy(follower, acknowledged).length === 0);
     expect([follower.name, follower.failures]).toEqual([follower.name, []]);
     expect(outOfOrder(follower)).toEqual([]);
   }

@@ -20,7 +20,7 @@ import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const testBoundMs = 120_000;
-const stopPatienceMs = 10_000;
+const stopTimeoutMs = 10_000;
 /** How long a changed file of tokens may take to count. Nodes check the file every few seconds. */
 const renewalBoundMs = 30_000;
 const run = promisify(execFile);
@@ -54,10 +54,10 @@ function connectWith(cluster: TestCluster, token: string): Promise<void> {
 }
 
 test('tokens, keys and the secret of the cluster stay out of logs', { timeout: testBoundMs }, async () => {
-  const place = folder();
+  const temporary = folder();
   const file = (name: string, text: string): string => {
-    writeFileSync(join(place, name), text, { mode: 0o600 });
-    return join(place, name);
+    writeFileSync(join(temporary, name), text, { mode: 0o600 });
+    return join(temporary, name);
   };
   const [token, jwtSecret, clusterSecret] = [secretOf('token'), secretOf('jwt'), secretOf('cluster')];
   const [issuer, audience] = ['https://issuer.example', 'instaface'];
@@ -114,13 +114,13 @@ test('tokens, keys and the secret of the cluster stay out of logs', { timeout: t
     await waitFor('the other token to count', async () => (await codeOf(wrong)) === undefined, renewalBoundMs);
     expect([await codeOf(token), await codeOf(signed)]).toEqual(['UNAUTHENTICATED', undefined]);
   }
-  await Promise.all(cluster.nodes.map((node) => node.stop(stopPatienceMs)));
+  await Promise.all(cluster.nodes.map((node) => node.stop(stopTimeoutMs)));
   const secrets = { token, jwtSecret, clusterSecret, signed, forged, wrong };
   for (const node of cluster.nodes) expect(namesIn(logOf(node), secrets)).toEqual([]);
 });
 
 test('passwords of services stay out of logs and of what commands print', { timeout: testBoundMs }, async () => {
-  const place = folder();
+  const temporary = folder();
   const [port = 0, peerPort = 0, closed = 0] = await freePorts(3);
   const secrets = { database: secretOf('database'), redis: secretOf('redis'), cluster: secretOf('cluster') };
   const databaseUrl = `mysql://instaface:${secrets.database}@127.0.0.1:${closed}/instaface`;
@@ -133,7 +133,7 @@ test('passwords of services stay out of logs and of what commands print', { time
       peerPort,
       peers: `${id}=127.0.0.1:${peerPort}`,
       publicUrls: `${id}=http://127.0.0.1:${port}`,
-      dataFolder: place,
+      dataFolder: temporary,
       databaseUrl,
       redisUrl: redis,
       secret: secrets.cluster,
@@ -145,7 +145,7 @@ test('passwords of services stay out of logs and of what commands print', { time
       const seen = readFileSync(`/proc/${node.pid}/cmdline`, 'utf8');
       expect(namesIn(seen, secrets)).toEqual([]);
     } finally {
-      await node.stop(stopPatienceMs);
+      await node.stop(stopTimeoutMs);
     }
     expect(namesIn(logOf(node), secrets)).toEqual([]);
   }
@@ -155,7 +155,7 @@ test('passwords of services stay out of logs and of what commands print', { time
     REDIS_URL: redisUrl,
     INSTAFACE_CLUSTER_SECRET: secrets.cluster,
   };
-  const own = ['--id', 'n3', '--port', `${port}`, '--peer-port', `${peerPort}`, '--data', join(place, 'n3')];
+  const own = ['--id', 'n3', '--port', `${port}`, '--peer-port', `${peerPort}`, '--data', join(temporary, 'n3')];
   for (const args of [['config'], ['doctor', ...own]]) {
     const printed = await run(process.execPath, [ownProgram, ...args], { env }).catch(
       (error: unknown) => error as Printed,

@@ -14,7 +14,7 @@ import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const testBoundMs = 90_000;
-const stopPatienceMs = 10_000;
+const stopTimeoutMs = 10_000;
 const password = 'Bearer-what-the-receiver-wants';
 
 /** The parts of a span that this test checks. */
@@ -162,7 +162,7 @@ test('a mutation at a follower is one trace that includes the leader', { timeout
   expect(failed.isError).toBe(true);
   expect(failed.attributes['error.type']).toBe('BAD_INPUT');
   expect(failed.parentSpanId).toBe(undefined);
-  await Promise.all(cluster.nodes.map((node) => node.stop(stopPatienceMs)));
+  await Promise.all(cluster.nodes.map((node) => node.stop(stopTimeoutMs)));
   expect(spans.some(({ traceId }) => traceId === digits('c', 32))).toBe(false);
   for (const node of cluster.nodes) expect(logOf(node)).not.toContain(password);
 });
@@ -177,7 +177,7 @@ test('an unreachable receiver of traces only causes a line in the log', { timeou
   const { errors } = await ask(node.url, '{ __typename }');
   expect(errors).toBe(undefined);
   await waitFor('the line', () => logOf(node).includes('TRACES_LOST'), 30_000);
-  await node.stop(stopPatienceMs);
+  await node.stop(stopTimeoutMs);
   expect(logOf(node)).toContain('"stopped"');
 });
 

@@ -21,9 +21,9 @@ test('the demo graph and the bot of `up` need no INSTAFACE_TOKEN', { timeout: 2 
   const tokenFile = join(folder, 'tokens');
   writeFileSync(tokenFile, `operate ${token}\n`, { mode: 0o600 });
   const [port, peerPort] = await freePorts(2);
-  const place = ['--port', String(port), '--peer-port', String(peerPort), '--data', join(folder, 'data')];
+  const where = ['--port', String(port), '--peer-port', String(peerPort), '--data', join(folder, 'data')];
   const { INSTAFACE_TOKEN: _none, ...env } = process.env;
-  const up = spawn(process.execPath, [ownProgram, 'up', '--nodes', '1', ...place], {
+  const up = spawn(process.execPath, [ownProgram, 'up', '--nodes', '1', ...where], {
     env: { ...env, INSTAFACE_TOKEN_FILE: tokenFile },
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -62,8 +62,8 @@ test('commands operate a cluster of `up --accounts` by its folder', { timeout: 4
   const [port, peerPort] = await freePorts(2);
   const { INSTAFACE_TOKEN: _none, ...env } = process.env;
   const flags = ['--accounts', '--no-social', '--data', 'data'];
-  const place = ['--nodes', '1', '--port', String(port), '--peer-port', String(peerPort)];
-  const up = spawn(process.execPath, [ownProgram, 'up', ...flags, ...place], { cwd: app, env });
+  const where = ['--nodes', '1', '--port', String(port), '--peer-port', String(peerPort)];
+  const up = spawn(process.execPath, [ownProgram, 'up', ...flags, ...where], { cwd: app, env });
   let output = '';
   for (const stream of [up.stdout, up.stderr]) stream.on('data', (text: Buffer) => (output += text.toString()));
   const ended = new Promise((resolve) => up.once('close', resolve));

@@ -43,12 +43,16 @@ export async function play(playing: Playing): Promise<void> {
   const first = await attempt(playing, all);
   if (first === null) return;
   process.stdout.write(`PRODUCT_SEED=${playing.seed} has failed, and is being shrunk\n`);
-  const { played, report } = await shrink(first, (places) => attempt(playing, places), AbortSignal.timeout(shrinkMs));
+  const { played, report } = await shrink(
+    first,
+    (positions) => attempt(playing, positions),
+    AbortSignal.timeout(shrinkMs),
+  );
   throw new Error(`PRODUCT_SEED=${playing.seed} PRODUCT_STEPS=${played.join()}\n${report}`);
 }
 
-/** Plays the steps at these places of the run. Returns null if nothing is wrong. */
-async function attempt({ seed, seen, setup: given }: Playing, places: readonly number[]) {
+/** Plays the steps at these positions of the run. Returns null if nothing is wrong. */
+async function attempt({ seed, seen, setup: given }: Playing, positions: readonly number[]) {
   const saw = (kind: string): void => void seen.set(kind, (seen.get(kind) ?? 0) + 1);
   const draws = new Draws(seed, 0);
   const [app, setup] = [drawApp(draws), { ...drawSetup(draws), ...given }];
@@ -58,9 +62,9 @@ async function attempt({ seed, seen, setup: given }: Playing, places: readonly n
   try {
     await run.site.newCluster();
     await run.sendPictures();
-    for (const place of places) {
-      played.push(place);
-      await playStep(run, new Draws(seed, place), place, saw);
+    for (const position of positions) {
+      played.push(position);
+      await playStep(run, new Draws(seed, position), position, saw);
     }
     await checkLive(run);
     await run.audit();
@@ -76,13 +80,13 @@ async function attempt({ seed, seen, setup: given }: Playing, places: readonly n
   }
 }
 
-async function playStep(run: Run, draws: Draws, place: number, saw: (kind: string) => void): Promise<void> {
-  const handle = handles.slice(0, -1)[place - 1];
+async function playStep(run: Run, draws: Draws, position: number, saw: (kind: string) => void): Promise<void> {
+  const handle = handles.slice(0, -1)[position - 1];
   if (handle !== undefined) return join(run, draws, handle);
-  if (place <= firstSteps)
+  if (position <= firstSteps)
     return sendTyped(run, draws, run.operator, run.changes(draws, 'operator').one(run.graph, { act: 'create' }));
   const name = draws.pickByWeight([...steps.keys()], weights) ?? '';
-  run.trace.push(`— ${place}: ${name}`);
+  run.trace.push(`— ${position}: ${name}`);
   try {
     await steps.get(name)?.play(run, draws);
     saw(name);

@@ -4,7 +4,7 @@ import type * as timeSlices from '#server/gateway/context/time-slices.ts';
 import { shortOrLong } from '#tests/support/long-form.ts';
 import { allKinds, play } from './play.ts';
 
-// Time slices also end at random places, so that answers are interrupted although the graphs are small.
+// Time slices also end at random points, so that answers are interrupted although the graphs are small.
 vi.mock('#server/gateway/context/time-slices.ts', async (original) => {
   const slices = await original<typeof timeSlices>();
   return { ...slices, isSliceOver: () => slices.isSliceOver() || Math.random() < 0.01 };

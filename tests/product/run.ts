@@ -221,7 +221,7 @@ export class Run {
         this.site.ids.set(idOf(tag), id);
     };
     if ('id' in value && 'tag' in value) learn(value.tag, value.id);
-    if ('ids' in value && Array.isArray(value.ids)) value.ids.forEach((id, place) => learn(created[place], id));
+    if ('ids' in value && Array.isArray(value.ids)) value.ids.forEach((id, nth) => learn(created[nth], id));
     for (const member of Object.values(value)) this.#learnIdsOf(member, created);
   }
 }

@@ -17,11 +17,11 @@ const slowFiles = [
  */
 export class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return (await super.sort(files)).toSorted((a, b) => placeOf(a) - placeOf(b));
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 }
 
-function placeOf({ moduleId }: TestSpecification): number {
-  const place = slowFiles.findIndex((part) => moduleId.includes(part));
-  return place === -1 ? slowFiles.length : place;
+function rankOf({ moduleId }: TestSpecification): number {
+  const rank = slowFiles.findIndex((part) => moduleId.includes(part));
+  return rank === -1 ? slowFiles.length : rank;
 }

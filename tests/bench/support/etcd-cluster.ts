@@ -9,20 +9,20 @@ const timings = ['--election-timeout', '350', '--heartbeat-interval', '70'];
 
 export async function startEtcd(program: string): Promise<WrittenCluster> {
   const origins = (await freePorts(6)).map((port) => `http://127.0.0.1:${port}`);
-  const places = [0, 1, 2].map((nth) => ({
+  const nodes = [0, 1, 2].map((nth) => ({
     name: `e${nth + 1}`,
     url: origins[nth] ?? '',
     peer: origins[3 + nth] ?? '',
   }));
-  const founders = places.map(({ name, peer }) => `${name}=${peer}`).join(',');
-  const members = places.map(({ name, url, peer }) => {
+  const initialMembers = nodes.map(({ name, peer }) => `${name}=${peer}`).join(',');
+  const members = nodes.map(({ name, url, peer }) => {
     const addresses = {
       'listen-client-urls': url,
       'advertise-client-urls': url,
       'listen-peer-urls': peer,
       'initial-advertise-peer-urls': peer,
     };
-    const flags = Object.entries({ name, ...addresses, 'initial-cluster': founders }).map(
+    const flags = Object.entries({ name, ...addresses, 'initial-cluster': initialMembers }).map(
       ([flag, value]) => `--${flag}=${value}`,
     );
     const command = (folder: string) => [program, '--data-dir', folder, ...flags, ...timings];

@@ -42,16 +42,16 @@ export const reads: readonly Read[] = [
   },
 ];
 
-export interface Place {
+export interface ReadTarget {
   readonly url: string;
   /** The processes whose time is counted. */
   readonly pids: readonly number[];
-  readonly requestsPerTurn: number;
+  readonly requestsPerRound: number;
   /** The person who is read. */
   readonly id: string;
 }
 
-export const bodyOf = ({ query }: Read, { id }: Place): string => JSON.stringify({ query, variables: { id } });
+export const bodyOf = ({ query }: Read, { id }: ReadTarget): string => JSON.stringify({ query, variables: { id } });
 
 interface Load {
   readonly posts: KeepAlivePost;
@@ -60,7 +60,7 @@ interface Load {
 
 /** Processor time of one request in the answering processes, including a node's heartbeats and timers. */
 export async function cpuMicroseconds(
-  { url, pids, requestsPerTurn: requests }: Omit<Place, 'id'>,
+  { url, pids, requestsPerRound: requests }: Omit<ReadTarget, 'id'>,
   { posts, nextBody }: Load,
 ): Promise<number> {
   const used = (): number => pids.reduce((sum, pid) => sum + scheduledSeconds(pid), 0);
@@ -111,30 +111,30 @@ async function createUser(client: Client, user: { readonly handle: string; reado
   return (await client.mutate<Created>(create, { input: user })).createUser.user.id;
 }
 
-const warmUpTurns = 3;
+const warmUpRounds = 3;
 
 /**
- * The processor time of one request at each place, in microseconds. This is the median of several rounds in which the
- * places alternate.
+ * The processor time of one request at each target, in microseconds. This is the median of several rounds in which the
+ * targets alternate.
  */
-export async function microsecondsInTurns(
+export async function microsecondsAlternating(
   read: Read,
   asked: readonly {
-    readonly place: Place;
+    readonly target: ReadTarget;
     readonly posts: KeepAlivePost;
     /** Each request differs from all others, so that no answer is kept. */
     readonly isNew?: boolean;
   }[],
   rounds: number,
 ): Promise<readonly number[]> {
-  const turns = asked.map((): number[] => []);
+  const samples = asked.map((): number[] => []);
   let requests = 0;
-  for (let round = -warmUpTurns; round < rounds; round += 1)
-    for (const [nth, { place, posts, isNew = false }] of asked.entries()) {
-      const body = bodyOf(read, place);
+  for (let round = -warmUpRounds; round < rounds; round += 1)
+    for (const [nth, { target, posts, isNew = false }] of asked.entries()) {
+      const body = bodyOf(read, target);
       const newBody = (): string => body.replace('{"id"', `{"request":${(requests += 1)},"id"`);
-      const micros = await cpuMicroseconds(place, { posts, nextBody: isNew ? newBody : () => body });
-      if (round >= 0) turns[nth]?.push(micros);
+      const micros = await cpuMicroseconds(target, { posts, nextBody: isNew ? newBody : () => body });
+      if (round >= 0) samples[nth]?.push(micros);
     }
-  return turns.map(median);
+  return samples.map(median);
 }

@@ -15,7 +15,7 @@ const operationsPerBatch = 500;
 const batchesAtOnce = 4;
 const rowsPerStatement = 1_000;
 
-/** Who is read and written, by their places in the graph. */
+/** Who is read and written, by their positions in the graph. */
 export interface PeopleGraph {
   readonly people: readonly string[];
   readonly statuses: readonly string[];
@@ -29,7 +29,7 @@ interface Plan {
   readonly likes: readonly (readonly [number, number])[];
 }
 
-/** Places in the graph for one request. `friendship` and `like` existed at the beginning. */
+/** Positions in the graph for one request. `friendship` and `like` existed at the beginning. */
 export interface Drawn {
   readonly person: number;
   readonly other: number;
@@ -38,7 +38,7 @@ export interface Drawn {
   readonly like: readonly [number, number];
 }
 
-/** Draws places by Zipf's law. The popular ones are spread over the whole graph, differently for each `stride`, a prime. */
+/** Draws positions by Zipf's law. The popular ones are spread over the whole graph, differently for each `stride`, a prime. */
 function zipfOf(count: number, exponent: number, stride: number): (random: () => number) => number {
   const ranks = new ZipfRanks(count, exponent);
   return (random) => (ranks.draw(random) * stride) % count;

@@ -1,13 +1,13 @@
 import { newKey } from '#server/cluster/read-view/mutation-forwarder.ts';
 import type { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
-import { measureLoad, type LoadFigures } from '#tests/support/load/measured-load.ts';
+import { measureLoad, type LoadStats } from '#tests/support/load/measured-load.ts';
 
 const warmUpMs = 3_000;
 const requestTimeoutMs = 10_000;
 const post = 'mutation ($input: PostStatusInput!) { postStatus(input: $input) { status { id } } }';
 
 /** The URLs for new statuses, and the processes whose time is counted, by name. */
-export interface WritePlace {
+export interface WriteTarget {
   readonly urls: readonly string[];
   readonly author: string;
   readonly pids: ReadonlyMap<string, number>;
@@ -15,9 +15,9 @@ export interface WritePlace {
 
 /** Sends complete mutations, each with its own key. Stops at the first failure, since none is expected. */
 export function postStatuses(
-  { urls, author, pids }: WritePlace,
+  { urls, author, pids }: WriteTarget,
   options: { readonly posts: KeepAlivePost; readonly inFlight: number; readonly measureMs: number },
-): Promise<LoadFigures> {
+): Promise<LoadStats> {
   const { posts, inFlight, measureMs } = options;
   return measureLoad({
     inFlight,

@@ -11,7 +11,7 @@ interface Limits {
   /** What the figure should be. A goal is never lowered, and missing it fails nothing. */
   readonly goal: number;
   /**
-   * Beyond this, the figure is a regression. It is the measured figure with room for noise: at most a quarter for memory, a half for ratios,
+   * Beyond this, the figure is a regression. It is the measured figure with a margin for noise: at most a quarter for memory, a half for ratios,
    * a factor of two for times and rates, and of three for a p99. So it may be stricter than the goal.
    */
   readonly bound: number;

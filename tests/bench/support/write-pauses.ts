@@ -6,7 +6,7 @@ import { waitFor } from '#tests/support/wait.ts';
 
 const clients = 16;
 /** A client then sends the same write to the next node. */
-const patienceMs = 250;
+const timeoutMs = 250;
 const retryMs = 5;
 const calmMs = 2_000;
 /** The writes after a kill by which a round ends. */
@@ -31,7 +31,7 @@ export async function writeOnce(cluster: WrittenCluster, posts: KeepAlivePost, c
   const { urls, bodyOf, isAcknowledged } = cluster;
   const body = bodyOf(++written);
   for (let attempt = 0; attempt < 1_000; attempt++) {
-    const answer = await posts.send(urls[(client + attempt) % urls.length] ?? '', body, patienceMs).catch(() => null);
+    const answer = await posts.send(urls[(client + attempt) % urls.length] ?? '', body, timeoutMs).catch(() => null);
     if (typeof answer === 'object' && answer !== null && isAcknowledged(answer)) return;
     await elapse(retryMs);
   }

@@ -3,7 +3,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
 export interface Cable {
   readonly url: string;
-  /** While it is cut, nothing passes in either direction, and no side is told. */
+  /** While it is cut, nothing passes in either direction, and no side is notified. */
   readonly cut: (isCut: boolean) => void;
   readonly close: () => void;
 }

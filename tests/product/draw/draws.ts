@@ -6,7 +6,7 @@ export class Draws extends Random {
   readonly #name: string;
   #tags = 0;
 
-  /** `nth` is the place of the step in its whole run. */
+  /** `nth` is the position of the step in its whole run. */
   constructor(seed: number, nth: number) {
     super(seed * 2 ** 20 + nth);
     this.#name = `t${nth}`;

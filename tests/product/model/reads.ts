@@ -129,8 +129,8 @@ export class View {
     const itemOf = (entity: Entity): object | null =>
       isReadByEdges({ select }) ? { node: this.select(entity, select) } : this.select(entity, select);
     if (order === undefined) return { ...counted, unordered: listed.map(itemOf) };
-    const place = (entity: Entity): number => placeOf(this.#value(entity, order.by)) * (order.isDescending ? -1 : 1);
-    const sorted = listed.toSorted((a, b) => place(a) - place(b) || (a.tag < b.tag ? -1 : 1));
+    const orderOf = (entity: Entity): number => rankOf(this.#value(entity, order.by)) * (order.isDescending ? -1 : 1);
+    const sorted = listed.toSorted((a, b) => orderOf(a) - orderOf(b) || (a.tag < b.tag ? -1 : 1));
     return {
       ...counted,
       items: sorted.slice(0, order.first).map(itemOf),
@@ -192,11 +192,11 @@ function compares(own: Value, operator: Operator, value: Value): boolean {
   if (operator === 'eq' || own === null) return operator === 'eq' && own === value;
   if (operator === 'startsWith') return String(own).startsWith(String(value));
   if (operator === 'contains') return String(own).includes(String(value));
-  return placeOf(own) < placeOf(value) === (operator === 'lt');
+  return rankOf(own) < rankOf(value) === (operator === 'lt');
 }
 
 /** Missing values come first. No number is negative. */
-function placeOf(value: Value): number {
+function rankOf(value: Value): number {
   if (typeof value !== 'string') return value ?? -1;
   return shades.includes(value) ? shades.indexOf(value) : Date.parse(value);
 }

@@ -158,9 +158,8 @@ export function genericOperations(app: App, { act, links, tag, type, values }: C
   return isOnlyLinks ? ofLinks : [ofEntity[act], ...ofLinks];
 }
 
-/** Entities that the operations create have no ids yet. They are named by the place of their operation, as `#0`. */
-export function withPlaces(operations: readonly Operation[]): Operation[] {
-  const replace = (text: string, { creates = '' }: Operation, place: number) =>
-    text.replaceAll(idOf(creates), `#${place}`);
+/** Entities that the operations create have no ids yet. They are named by the position of their operation, as `#0`. */
+export function withPositions(operations: readonly Operation[]): Operation[] {
+  const replace = (text: string, { creates = '' }: Operation, nth: number) => text.replaceAll(idOf(creates), `#${nth}`);
   return JSON.parse(operations.reduce(replace, JSON.stringify(operations)));
 }

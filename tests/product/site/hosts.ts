@@ -14,7 +14,7 @@ import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-export interface Place {
+export interface HostSetup {
   /** Has the files of the app, and the data in `.instaface`. */
   readonly folder: string;
   /** The port of each node for clients. The ports for the other nodes follow the last one. */
@@ -37,17 +37,17 @@ const idOf = (nth: number): string => `n${nth + 1}`;
 
 /** Nodes in the process of the test, which is fastest and lets their database lag. */
 export class InProcessHost implements Host {
-  readonly #place: Place;
+  readonly #setup: HostSetup;
   readonly #lagMs: number;
   readonly #nodes = new Map<number, StartedNode>();
 
-  constructor(place: Place, lagMs: number) {
-    this.#place = place;
+  constructor(setup: HostSetup, lagMs: number) {
+    this.#setup = setup;
     this.#lagMs = lagMs;
   }
 
   async start(): Promise<void> {
-    await Promise.all(this.#place.ports.map((_, nth) => this.#start(nth)));
+    await Promise.all(this.#setup.ports.map((_, nth) => this.#start(nth)));
   }
 
   async stop(): Promise<void> {
@@ -63,13 +63,13 @@ export class InProcessHost implements Host {
   }
 
   async #start(nth: number): Promise<void> {
-    const { env, folder, onError, ports } = this.#place;
+    const { env, folder, onError, ports } = this.#setup;
     const peerPorts = ports.map((port) => port + ports.length);
     const flags = {
       id: idOf(nth),
       port: String(ports[nth]),
       peerPort: String(peerPorts[nth]),
-      peers: peerPorts.map((port, place) => `${idOf(place)}=127.0.0.1:${port}`).join(','),
+      peers: peerPorts.map((port, setup) => `${idOf(setup)}=127.0.0.1:${port}`).join(','),
       data: join(folder, '.instaface', idOf(nth)),
       schema: join(folder, 'instaface.graphql'),
     };
@@ -103,14 +103,14 @@ function lagging(store: GraphStore, lagMs: number): GraphStore {
 /** One node that a program has started with `start()`. */
 export class EmbeddedHost implements Host {
   graph: Graph | undefined;
-  readonly #place: Place;
+  readonly #setup: HostSetup;
 
-  constructor(place: Place) {
-    this.#place = place;
+  constructor(setup: HostSetup) {
+    this.#setup = setup;
   }
 
   async start(): Promise<void> {
-    const { env, folder, onError, ports } = this.#place;
+    const { env, folder, onError, ports } = this.#setup;
     const [schema, data] = [join(folder, 'instaface.graphql'), join(folder, '.instaface')];
     this.graph = await start({ schema, data, env, port: ports[0], log: onError, logLevel: 'error' });
     this.graph.closed.catch((error: unknown) => onError(`the graph has ended: ${String(error)}`));
@@ -128,21 +128,21 @@ export class EmbeddedHost implements Host {
 
 /** `instaface up`, with a process for each node. */
 export class UpHost implements Host {
-  readonly #place: Place;
+  readonly #setup: HostSetup;
   readonly #program: string;
   #up: ChildProcess | undefined;
   /** The process of each node. It changes only if the test ends it. */
   #pids: readonly number[] = [];
 
-  constructor(place: Place, program: string) {
-    this.#place = place;
+  constructor(setup: HostSetup, program: string) {
+    this.#setup = setup;
     this.#program = program;
   }
 
   async start(): Promise<void> {
-    const { env, folder, ports } = this.#place;
+    const { env, folder, ports } = this.#setup;
     const [port = 0] = ports;
-    const places = ['--nodes', ports.length, '--port', port, '--peer-port', port + ports.length].map(String);
+    const positions = ['--nodes', ports.length, '--port', port, '--peer-port', port + ports.length].map(String);
     const schema = [
       env['INSTAFACE_ACCOUNTS'] === '1' && '--accounts',
       env['INSTAFACE_SOCIAL'] === '0' && '--no-social',
@@ -154,7 +154,7 @@ export class UpHost implements Host {
       '--no-demo',
       '--no-bot',
       '--no-watch',
-      ...places,
+      ...positions,
       ...schema.filter((flag) => flag !== false),
     ];
     const up = spawn(process.execPath, args, { cwd: folder, env: { ...process.env, ...env } });
@@ -189,7 +189,7 @@ export class UpHost implements Host {
   #checkAlive(nth: number): number {
     const pid = this.#pidOf(nth);
     if (pid !== this.#pids[nth])
-      this.#place.onError(`${idOf(nth)} has ended: ${this.#read(nth, 'node.log').slice(-4_000)}`);
+      this.#setup.onError(`${idOf(nth)} has ended: ${this.#read(nth, 'node.log').slice(-4_000)}`);
     return pid;
   }
 
@@ -201,6 +201,6 @@ export class UpHost implements Host {
   }
 
   #read(nth: number, file: string): string {
-    return readFileSync(join(this.#place.folder, '.instaface', idOf(nth), file), 'utf8');
+    return readFileSync(join(this.#setup.folder, '.instaface', idOf(nth), file), 'utf8');
   }
 }

@@ -40,7 +40,7 @@ export type Way = keyof typeof transports | 'start()';
 
 const secret = '6f1d0c9b7a5e43d28b90e7c4a1f35d62';
 /** For whatever must happen. It is long, because the machine may be busy. */
-export const patienceMs = 60_000;
+export const waitMsMax = 60_000;
 
 /** On a very busy machine, any function may run out of time. Nothing is changed then. */
 function isOutOfTime(message: string): boolean {
@@ -105,10 +105,10 @@ export class Site {
       // One function has this mistake on purpose.
       if (!isOutOfTime(line) && !line.includes("reading 'here'")) this.errors.push(line);
     };
-    const place = { folder, ports, env, onError };
+    const hosting = { folder, ports, env, onError };
     this.urls = ports.map((port) => `http://127.0.0.1:${port}`);
-    if (typeof host === 'object') this.#host = new UpHost(place, host.program);
-    else this.#host = host === 'start()' ? new EmbeddedHost(place) : new InProcessHost(place, lagMs);
+    if (typeof host === 'object') this.#host = new UpHost(hosting, host.program);
+    else this.#host = host === 'start()' ? new EmbeddedHost(hosting) : new InProcessHost(hosting, lagMs);
     await this.#host.start();
     await this.#leader();
   }
@@ -171,7 +171,7 @@ export class Site {
         throw new Error(JSON.stringify(result.errors));
       return result;
     };
-    const result = await waitFor('a final answer', attempt, patienceMs);
+    const result = await waitFor('a final answer', attempt, waitMsMax);
     this.#atLeast = Math.max(this.#atLeast, Number(reportOf(result).index ?? 0));
     return result;
   }
@@ -190,12 +190,12 @@ export class Site {
     const { host } = this.setup;
     const isOfUp = typeof host === 'object';
     // Beside `up`, a command finds the nodes and gets its rights by itself.
-    const places = isOfUp ? ['--data', '.instaface'] : ['--url', this.urls.join(',')];
+    const flags = isOfUp ? ['--data', '.instaface'] : ['--url', this.urls.join(',')];
     const token = isOfUp ? '' : (this.operator.token ?? '');
     const env = { ...process.env, DATABASE_URL: this.#database, INSTAFACE_TOKEN: token };
     const { promise, resolve } = Promise.withResolvers<string | null>();
-    const options = { cwd: this.folder, env, timeout: patienceMs };
-    execFile(process.execPath, [isOfUp ? host.program : ownProgram, ...args, ...places], options, (error) =>
+    const options = { cwd: this.folder, env, timeout: waitMsMax };
+    execFile(process.execPath, [isOfUp ? host.program : ownProgram, ...args, ...flags], options, (error) =>
       resolve(error?.message ?? null),
     );
     const failure = await promise;
@@ -214,14 +214,14 @@ export class Site {
     return graph.execute(query, variables, actor === 'operator' ? {} : { subject: actor.handle });
   }
 
-  /** The place of the leader, once all nodes are ready. */
+  /** The position of the leader, once all nodes are ready. */
   async #leader(): Promise<number> {
     const find = async (): Promise<number | null> => {
       const healths = await Promise.all(this.urls.map((url) => healthAt(url, 1_000)));
       const nth = healths.findIndex((health) => health?.['role'] === 'LEADER');
       return nth >= 0 && healths.every((health) => health?.ready) ? nth : null;
     };
-    return waitFor('all nodes to be ready', find, patienceMs);
+    return waitFor('all nodes to be ready', find, waitMsMax);
   }
 }
 

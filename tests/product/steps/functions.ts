@@ -10,9 +10,9 @@ import { idOf, type View } from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
 import { write, writeInFunction } from '../model/writes.ts';
 import { sorted, type Run } from '../run.ts';
-import { mutationRequest, typedOperation, withPlaces } from '../site/documents.ts';
+import { mutationRequest, typedOperation, withPositions } from '../site/documents.ts';
 import { uncapitalized } from '../site/names.ts';
-import { patienceMs } from '../site/site.ts';
+import { waitMsMax } from '../site/site.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 export const functionSteps = {
@@ -83,7 +83,7 @@ export const functionSteps = {
 } satisfies Steps;
 
 function callsOf(run: Run, changes: readonly Change[]): unknown {
-  return withPlaces(changes.map((change) => typedOperation(run.app, change)));
+  return withPositions(changes.map((change) => typedOperation(run.app, change)));
 }
 
 /** One job makes a change, which must take effect once whatever happens. Others beside it must not be disturbed. */
@@ -102,7 +102,7 @@ async function runJobs(run: Run, draws: Draws, trouble: 'none' | 'throws' | 'exi
     const { data } = await site.ask(site.operator, { query: '{ jobs { totalCount } }' });
     return JSON.stringify(data) === '{"jobs":{"totalCount":0}}';
   };
-  await waitFor('the jobs to be done', isDone, patienceMs);
+  await waitFor('the jobs to be done', isDone, waitMsMax);
   const lines = readFileSync(join(site.folder, 'jobs.log'), 'utf8').trim().split('\n');
   const attempts = Map.groupBy(
     lines.map((line): { name: string; errors: string[] } => JSON.parse(line)),

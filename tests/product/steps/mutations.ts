@@ -15,7 +15,7 @@ import {
   mutationRequest,
   selectionText,
   typedOperation,
-  withPlaces,
+  withPositions,
 } from '../site/documents.ts';
 import type { Operation } from '../site/documents.ts';
 import { plural, uncapitalized } from '../site/names.ts';
@@ -188,7 +188,7 @@ export async function sendBatch(
   operationsOf: typeof genericOperations = (app, change) => [typedOperation(app, change)],
 ): Promise<void> {
   const { actor } = client();
-  const operations = withPlaces(changes.flatMap((change) => operationsOf(run.app, change)));
+  const operations = withPositions(changes.flatMap((change) => operationsOf(run.app, change)));
   // It has no effect for a person.
   const allowIncomplete = actor !== 'operator' && draws.chance(0.8);
   const input = { operations: operations.map(({ name, input: own }) => ({ [name]: own })), allowIncomplete };

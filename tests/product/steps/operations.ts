@@ -10,7 +10,7 @@ import type { Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import { pictureFile, type Run } from '../run.ts';
 import { schemaOf } from '../site/app-files.ts';
-import { patienceMs } from '../site/site.ts';
+import { waitMsMax } from '../site/site.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { changeSomething, sendBatch, sendTyped } from './mutations.ts';
 import { checkSession, signIn } from './people.ts';
@@ -159,6 +159,6 @@ async function deleteCrowd(run: Run, draws: Draws): Promise<void> {
         .catchUp()
         .then(() => run.audit())
         .then(() => true),
-    patienceMs,
+    waitMsMax,
   );
 }

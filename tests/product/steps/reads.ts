@@ -12,7 +12,7 @@ import { write } from '../model/writes.ts';
 import { itOf, type Client, type Run } from '../run.ts';
 import { afterList, filterOf, mutationRequest, queryRequest, typedOperation } from '../site/documents.ts';
 import { plural, uncapitalized } from '../site/names.ts';
-import { patienceMs } from '../site/site.ts';
+import { waitMsMax } from '../site/site.ts';
 import { changeSomething, sendTyped } from './mutations.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -170,7 +170,7 @@ export async function checkLive(run: Run): Promise<void> {
       if (last !== undefined) run.compare(last, client(), (view) => view.answer(query));
       return last !== undefined;
     };
-    await waitFor(`the live query ${queryRequest(run.app, query).query}`, isCurrent, patienceMs / 3);
+    await waitFor(`the live query ${queryRequest(run.app, query).query}`, isCurrent, waitMsMax / 3);
   }
 }
 
@@ -224,13 +224,13 @@ async function resume(run: Run, draws: Draws): Promise<void> {
   const watched = site.watch(client(), { query });
   const isOver = (): boolean =>
     watched.results.some((result) => result.errors || JSON.stringify(result).includes('"Mark"'));
-  await waitFor('the last event', isOver, patienceMs).finally(() => watched.stop());
+  await waitFor('the last event', isOver, waitMsMax).finally(() => watched.stop());
   deepStrictEqual(
     watched.results.flatMap(({ errors = [] }) => errors),
     [],
   );
   const events = watched.results.slice(0, -1).map((result) => itOf(result) as { entityId: string; kind: string });
-  const heard = events.map(({ entityId, kind }) => `${kind} ${entityId}`);
+  const received = events.map(({ entityId, kind }) => `${kind} ${entityId}`);
   const visible = run.graph
     .all()
     .filter((entity) => run.graph.may(actor, 'read', entity))
@@ -250,7 +250,7 @@ async function resume(run: Run, draws: Draws): Promise<void> {
     for (const { tag } of [...removed, ...put]) run.saw(kindOf(tag));
     return [...removed, ...put].map(({ tag }) => site.translate(`${kindOf(tag)} ${idOf(tag)}`));
   });
-  // Computed properties cause further changes. An entity whose removal is heard may have been added or changed before it.
+  // Computed properties cause further changes. An entity whose removal is received may have been added or changed before it.
   const gone = [...new Set(graphs.flatMap((graph) => graph.all().map(({ tag }) => tag)))].filter((tag) =>
     expected.includes(site.translate(`REMOVED ${idOf(tag)}`)),
   );
@@ -259,7 +259,7 @@ async function resume(run: Run, draws: Draws): Promise<void> {
     ...gone.filter((tag) => !graphs[0]?.entities.has(tag)).map((tag) => `ADDED ${idOf(tag)}`),
   ].map((event) => site.translate(event));
   const isRight =
-    expected.every((event) => heard.includes(event)) &&
-    heard.every((event) => [...expected, ...possible].includes(event));
-  ok(isRight, `heard ${heard.join(', ')}, and expected ${expected.join(', ')}`);
+    expected.every((event) => received.includes(event)) &&
+    received.every((event) => [...expected, ...possible].includes(event));
+  ok(isRight, `received ${received.join(', ')}, and expected ${expected.join(', ')}`);
 }

@@ -16,13 +16,13 @@ export interface StartClusterOptions {
   /** The `instaface.ts` of another version. Default: this version. */
   readonly program?: string;
   /** Where each node runs, if not on loopback. Called once per node before any is started. */
-  readonly place?: (node: NodePlace) => PlacedNode;
-  /** Removes what `place` created, after the nodes have ended and before their folder is removed. */
-  readonly unplace?: () => void;
+  readonly overrides?: (node: PlannedNode) => NodeOverrides;
+  /** Removes what `overrides` created, after the nodes have ended and before their folder is removed. */
+  readonly cleanUp?: () => void;
   readonly onExit?: (id: string, exit: NodeExit) => void;
 }
 
-export interface NodePlace {
+export interface PlannedNode {
   readonly id: string;
   /** Starts at 1. */
   readonly nth: number;
@@ -30,11 +30,11 @@ export interface NodePlace {
   readonly folder: string;
 }
 
-export type PlacedNode = Pick<NodeProcessOptions, 'host' | 'under' | 'env'>;
+export type NodeOverrides = Pick<NodeProcessOptions, 'host' | 'under' | 'env'>;
 export type NodeExit = Parameters<NonNullable<NodeProcessOptions['onExit']>>[0];
 
 const readyBoundMs = 60_000;
-const stopPatienceMs = 10_000;
+const stopTimeoutMs = 10_000;
 
 export interface Answer<Data> {
   readonly data: Data | null;
@@ -53,12 +53,12 @@ export class TestCluster {
   readonly folder: string;
   readonly nodes: readonly NodeProcess[];
 
-  readonly #unplace: () => void;
+  readonly #cleanUp: () => void;
 
-  constructor(folder: string, nodes: readonly NodeProcess[], unplace: () => void = () => {}) {
+  constructor(folder: string, nodes: readonly NodeProcess[], cleanUp: () => void = () => {}) {
     this.folder = folder;
     this.nodes = nodes;
-    this.#unplace = unplace;
+    this.#cleanUp = cleanUp;
   }
 
   get urls(): readonly string[] {
@@ -107,10 +107,10 @@ export class TestCluster {
     await Promise.all(
       this.nodes.map(async (node) => {
         node.signal('SIGCONT');
-        await node.stop(stopPatienceMs);
+        await node.stop(stopTimeoutMs);
       }),
     );
-    this.#unplace();
+    this.#cleanUp();
     rmSync(this.folder, { recursive: true, force: true });
   }
 }
@@ -129,32 +129,36 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<T
   const folder = mkdtempSync(join(tmpdir(), 'instaface-'));
   if (options.data !== undefined) cpSync(options.data, folder, { recursive: true });
   const ports = await freePorts(count * 2);
-  const places = Array.from({ length: count }, (_, place) => ({
-    id: `n${place + 1}`,
-    port: ports[place] ?? 0,
-    peerPort: ports[count + place] ?? 0,
+  const members = Array.from({ length: count }, (_, index) => ({
+    id: `n${index + 1}`,
+    port: ports[index] ?? 0,
+    peerPort: ports[count + index] ?? 0,
   }));
-  const placed = new Map(
-    places.map(({ id }, at) => [id, options.place?.({ id, nth: at + 1, folder: join(folder, id) }) ?? {}]),
+  const overridden = new Map(
+    members.map(({ id }, at) => [id, options.overrides?.({ id, nth: at + 1, folder: join(folder, id) }) ?? {}]),
   );
-  const host = (id: string): string => placed.get(id)?.host ?? '127.0.0.1';
-  const nodes = places.map(
-    (place) =>
+  const host = (id: string): string => overridden.get(id)?.host ?? '127.0.0.1';
+  const nodes = members.map(
+    (member) =>
       new NodeProcess({
-        ...place,
-        ...placed.get(place.id),
-        peers: places.map(({ id, peerPort }) => `${id}=${host(id)}:${peerPort}`).join(','),
-        publicUrls: places.map(({ id, port }) => `${id}=http://${host(id)}:${port}`).join(','),
+        ...member,
+        ...overridden.get(member.id),
+        peers: members.map(({ id, peerPort }) => `${id}=${host(id)}:${peerPort}`).join(','),
+        publicUrls: members.map(({ id, port }) => `${id}=http://${host(id)}:${port}`).join(','),
         dataFolder: folder,
         databaseUrl: options.databaseUrl ?? `sqlite:${join(folder, 'graph.db')}`,
         redisUrl: options.redisUrl ?? null,
         secret: 'a secret of this test alone, of some length',
         ...(options.program === undefined ? {} : { program: options.program }),
-        env: { INSTAFACE_GATEWAY_THREADS: gatewayThreadsOf(place.id), ...options.env, ...placed.get(place.id)?.env },
-        onExit: (exit) => options.onExit?.(place.id, exit),
+        env: {
+          INSTAFACE_GATEWAY_THREADS: gatewayThreadsOf(member.id),
+          ...options.env,
+          ...overridden.get(member.id)?.env,
+        },
+        onExit: (exit) => options.onExit?.(member.id, exit),
       }),
   );
-  const cluster = new TestCluster(folder, nodes, options.unplace);
+  const cluster = new TestCluster(folder, nodes, options.cleanUp);
   cluster.start();
   try {
     await cluster.waitUntilReady();
@@ -192,7 +196,7 @@ export async function askForData<Data>(...request: Parameters<typeof ask>): Prom
 const answeredMsMax = 60_000;
 
 /**
- * Like `askForData`, for judges: if there is no leader for a while, as can happen on a busy machine, it retries within
+ * Like `askForData`, for checkers: if there is no leader for a while, as can happen on a busy machine, it retries within
  * a time limit.
  */
 export function askUntilAnswered<Data>(...request: Parameters<typeof ask>): Promise<Data> {

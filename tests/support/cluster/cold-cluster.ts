@@ -2,7 +2,7 @@ import { askForData, startCluster, type StartClusterOptions, type TestCluster } 
 import { waitFor } from '../wait.ts';
 
 const compactedMsMax = 30_000;
-const stopPatienceMs = 10_000;
+const stopTimeoutMs = 10_000;
 
 /** A cluster that preloads nothing and keeps no log entries once they are in the database, so that a restart leaves the caches empty. */
 export function startForgetfulCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
@@ -21,7 +21,7 @@ export async function coolDown(
   meanwhile: () => Promise<void> = () => Promise.resolve(),
 ): Promise<void> {
   await waitFor('the logs to be compacted', () => isCompacted(cluster), compactedMsMax);
-  for (const node of cluster.nodes) await node.stop(stopPatienceMs);
+  for (const node of cluster.nodes) await node.stop(stopTimeoutMs);
   await meanwhile();
   cluster.start();
   await cluster.waitUntilReady();

@@ -6,7 +6,7 @@ import { createClient as createWsClient } from 'graphql-ws';
 import { WebSocket } from 'ws';
 
 /** One received change. After a reconnect, the changes of the last known commit are received again. */
-export interface Heard {
+export interface Received {
   readonly commit: number;
   readonly to: string;
   /**
@@ -14,12 +14,12 @@ export interface Heard {
    * when the change was received.
    */
   readonly committedAtMs: number;
-  readonly heardAtMs: number;
+  readonly receivedAtMs: number;
 }
 
 export interface Follower {
   readonly name: string;
-  readonly heard: readonly Heard[];
+  readonly received: readonly Received[];
   /** Errors of the subscription itself. There should be none. */
   readonly failures: readonly unknown[];
   /** The size of a received result without its protocol frame, or 0 if there was none. */
@@ -38,7 +38,7 @@ export interface FollowOptions {
   readonly type: string;
 }
 
-interface Told {
+interface SentEvent {
   readonly associationsChanged: {
     readonly to: string;
     readonly commit: { readonly index: string; readonly committedAt: string };
@@ -52,7 +52,7 @@ const retryAfterMs = 50;
 
 /** Shared by both kinds of clients: the next URL, and the received changes. */
 class Story {
-  readonly heard: Heard[] = [];
+  readonly received: Received[] = [];
   readonly failures: unknown[] = [];
   readonly payload: { readonly query: string; readonly variables: Record<string, unknown> };
   connections = 0;
@@ -61,7 +61,7 @@ class Story {
 
   constructor({ urls, from, type }: FollowOptions) {
     this.#urls = urls;
-    const last = (): string | null => this.heard.at(-1)?.commit.toString() ?? null;
+    const last = (): string | null => this.received.at(-1)?.commit.toString() ?? null;
     // The clients build a new request for each connection, so it contains the current position.
     const variables = {
       from: [from],
@@ -79,14 +79,19 @@ class Story {
   }
 
   readonly sink = {
-    next: (result: { readonly data?: Told | null | undefined; readonly errors?: unknown }): void => {
+    next: (result: { readonly data?: SentEvent | null | undefined; readonly errors?: unknown }): void => {
       const { data, errors } = result;
       if (errors !== undefined) this.failures.push(errors);
       if (!data) return;
       if (this.resultBytes === 0) this.resultBytes = Buffer.byteLength(JSON.stringify(result));
       const { to, commit } = data.associationsChanged;
-      const heardAtMs = performance.timeOrigin + performance.now();
-      this.heard.push({ commit: Number(commit.index), to, committedAtMs: Date.parse(commit.committedAt), heardAtMs });
+      const receivedAtMs = performance.timeOrigin + performance.now();
+      this.received.push({
+        commit: Number(commit.index),
+        to,
+        committedAtMs: Date.parse(commit.committedAt),
+        receivedAtMs,
+      });
     },
     error: (error: unknown): void => void this.failures.push(error),
     complete: (): void => {},
@@ -102,10 +107,10 @@ export function followByWebSocket(options: FollowOptions): Follower {
     retryWait: () => elapse(retryAfterMs),
     shouldRetry: () => true,
   });
-  client.subscribe<Told>(story.payload, story.sink);
+  client.subscribe<SentEvent>(story.payload, story.sink);
   return {
     name: `WebSocket, first at ${options.urls[0]}`,
-    heard: story.heard,
+    received: story.received,
     failures: story.failures,
     resultBytes: () => story.resultBytes,
     connections: () => story.connections,
@@ -129,10 +134,10 @@ export function followByServerSentEvents(options: FollowOptions): Follower {
       return fetch(url, { ...init, signal: signal ? AbortSignal.any([signal, lost.signal]) : lost.signal });
     },
   });
-  client.subscribe<Told>(story.payload, story.sink);
+  client.subscribe<SentEvent>(story.payload, story.sink);
   return {
     name: `server-sent events, first at ${options.urls[0]}`,
-    heard: story.heard,
+    received: story.received,
     failures: story.failures,
     resultBytes: () => story.resultBytes,
     connections: () => story.connections,

@@ -15,7 +15,7 @@ import { waitFor } from '../wait.ts';
 export const { declarations: ownDeclarations } = readNodeSchema();
 
 /** Tests of other things than deadlines must not fail on a busy machine. */
-const patient = { mutationDeadlineMs: 15_000, readDeadlineMs: 15_000 };
+const longTimeouts = { mutationDeadlineMs: 15_000, readDeadlineMs: 15_000 };
 
 export interface ClusterOptions {
   readonly databaseUrl?: string;
@@ -39,7 +39,7 @@ export class InProcessCluster {
   readonly folder: string;
   readonly #options: ClusterOptions;
   /** The ports of each node, including stopped ones. */
-  readonly #places = new Map<string, { readonly peerPort: number; readonly port: number }>();
+  readonly #ports = new Map<string, { readonly peerPort: number; readonly port: number }>();
   /** Why each node that is starting does not take part yet. */
   readonly #waiting = new Map<string, () => { readonly reason: string } | null>();
   readonly #starting = new Map<string, AbortController>();
@@ -51,8 +51,8 @@ export class InProcessCluster {
   private constructor(folder: string, ports: readonly number[], options: ClusterOptions) {
     this.folder = folder;
     this.#options = options;
-    this.ids.forEach((id, place) => {
-      this.#places.set(id, { peerPort: ports[place] ?? 0, port: ports[place + this.ids.length] ?? 0 });
+    this.ids.forEach((id, nth) => {
+      this.#ports.set(id, { peerPort: ports[nth] ?? 0, port: ports[nth + this.ids.length] ?? 0 });
     });
   }
 
@@ -66,15 +66,15 @@ export class InProcessCluster {
 
   readonly ids: readonly string[] = ['n1', 'n2', 'n3'];
 
-  /** Reserves addresses for a node that is not a founding member. After `startNode` it waits until it is added. */
-  async place(id: string): Promise<{ readonly peer: string; readonly publicUrl: string }> {
+  /** Reserves addresses for a node that is not an initial member. After `startNode` it waits until it is added. */
+  async reserveAddress(id: string): Promise<{ readonly peer: string; readonly publicUrl: string }> {
     const [peerPort = 0, port = 0] = await freePorts(2);
-    this.#places.set(id, { peerPort, port });
-    return this.placeOf(id);
+    this.#ports.set(id, { peerPort, port });
+    return this.addressOf(id);
   }
 
-  placeOf(id: string): { readonly peer: string; readonly publicUrl: string } {
-    const { peerPort, port } = this.#places.get(id) ?? { peerPort: 0, port: 0 };
+  addressOf(id: string): { readonly peer: string; readonly publicUrl: string } {
+    const { peerPort, port } = this.#ports.get(id) ?? { peerPort: 0, port: 0 };
     return { peer: `127.0.0.1:${peerPort}`, publicUrl: `http://127.0.0.1:${port}` };
   }
 
@@ -145,12 +145,12 @@ export class InProcessCluster {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#places.keys()].map((id) => this.stopNode(id)));
+    await Promise.all([...this.#ports.keys()].map((id) => this.stopNode(id)));
     await rm(this.folder, { recursive: true, force: true });
   }
 
   #config(id: string, others: readonly string[]): Config {
-    const portsOf = (node: string) => this.#places.get(node) ?? { peerPort: 0, port: 0 };
+    const portsOf = (node: string) => this.#ports.get(node) ?? { peerPort: 0, port: 0 };
     const peers = [...new Set([...others, id])].map((peer) => `${peer}=127.0.0.1:${portsOf(peer).peerPort}`).join(',');
     const config = readConfig({
       flags: {
@@ -168,7 +168,7 @@ export class InProcessCluster {
     return {
       ...config,
       limits: { ...config.limits, ...limits },
-      timings: { ...config.timings, ...patient, ...timings },
+      timings: { ...config.timings, ...longTimeouts, ...timings },
     };
   }
 

@@ -7,5 +7,5 @@ export function longestGap(
 ): number {
   const within = times.filter((atMs) => atMs >= window.fromMs && atMs <= window.endMs);
   const marks = [window.fromMs, ...within, window.endMs];
-  return marks.reduce((longest, atMs, place) => Math.max(longest, atMs - (marks[place - 1] ?? atMs)), 0);
+  return marks.reduce((longest, atMs, nth) => Math.max(longest, atMs - (marks[nth - 1] ?? atMs)), 0);
 }

@@ -26,8 +26,8 @@ export async function withWatchedCluster<Result>(
 ): Promise<Result> {
   const folder = mkdtempSync(join(tmpdir(), 'instaface-stalls-'));
   try {
-    const place = ({ id }: { readonly id: string }) => ({ env: { INSTAFACE_TEST_STALLS: join(folder, id) } });
-    const cluster = await withPreload(watch, () => startCluster({ place, env }), '--max-old-space-size=400');
+    const overrides = ({ id }: { readonly id: string }) => ({ env: { INSTAFACE_TEST_STALLS: join(folder, id) } });
+    const cluster = await withPreload(watch, () => startCluster({ overrides, env }), '--max-old-space-size=400');
     try {
       const stalls = (): readonly NodeStall[] => stallsIn(cluster, folder);
       const longestStallMs = (sinceMs: number): number =>

@@ -13,7 +13,7 @@ export const longListLength = 1_000_000;
 export const entriesNeeded = 1_000;
 
 const perEntry = 1_000;
-const firstPlace = 2_048;
+const firstPosition = 2_048;
 const firstTimeMs = 1_700_000_000_000;
 const entryMs = 60_000;
 /** Two hundred lists with a hundred friends each. Their owners are not among the person's oldest friends. */
@@ -58,8 +58,8 @@ export async function writeLongList(databaseUrl: string, person: EntityId): Prom
 }
 
 /** The nth friend, latest first. */
-export function friendAt(place: number): { readonly id: EntityId; readonly cursor: string } {
-  const number = longListLength - 1 - place;
+export function friendAt(position: number): { readonly id: EntityId; readonly cursor: string } {
+  const number = longListLength - 1 - position;
   const entry = Math.floor(number / perEntry);
   const to = idOf(entry, number % perEntry);
   return { id: to, cursor: encodeCursor({ time: firstTimeMs + entry * entryMs, to }) };
@@ -68,15 +68,15 @@ export function friendAt(place: number): { readonly id: EntityId; readonly curso
 /** People with a list of a hundred friends. */
 export function shortListOwners(): readonly string[] {
   const [first, end] = shortListEntries;
-  return Array.from({ length: end - first }, (_, place) => encodeGlobalId('User', idOf(first + place, 0)));
+  return Array.from({ length: end - first }, (_, position) => encodeGlobalId('User', idOf(first + position, 0)));
 }
 
-function idOf(entry: number, place: number): EntityId {
-  return ((entry + 1) * idsPerEntryMax + firstPlace + place) as EntityId;
+function idOf(entry: number, position: number): EntityId {
+  return ((entry + 1) * idsPerEntryMax + firstPosition + position) as EntityId;
 }
 
-function idAt(entry: string, place: string): string {
-  return `((${entry} + 1) * ${idsPerEntryMax} + ${firstPlace} + ${place})`;
+function idAt(entry: string, position: string): string {
+  return `((${entry} + 1) * ${idsPerEntryMax} + ${firstPosition} + ${position})`;
 }
 
 export async function runAll(databaseUrl: string, statements: readonly string[]): Promise<void> {

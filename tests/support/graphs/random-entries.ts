@@ -37,8 +37,8 @@ const entryMs = 1_000;
  */
 export function entriesOf(changes: readonly GraphChange[]): { entries: readonly AppliedEntry[]; graph: NaiveGraph } {
   const graph = new NaiveGraph();
-  const entries = changes.map((change, place) => {
-    const entry = entryOf(graph, change, (place + 1) as LogIndex);
+  const entries = changes.map((change, nth) => {
+    const entry = entryOf(graph, change, (nth + 1) as LogIndex);
     graph.apply(entry);
     return entry;
   });
@@ -83,9 +83,9 @@ function effectsOf(graph: NaiveGraph, change: GraphChange, index: LogIndex): rea
 }
 
 function createEffects({ one, other, time }: GraphChange, index: LogIndex): readonly Effect[] {
-  return Array.from({ length: 1 + time }, (_, place): readonly Effect[] => {
-    const id = (index * idsPerEntryMax + place) as EntityId;
-    const properties = { name: names[(one + place) % names.length] ?? '', age: other, handle: `h${id}` };
+  return Array.from({ length: 1 + time }, (_, nth): readonly Effect[] => {
+    const id = (index * idsPerEntryMax + nth) as EntityId;
+    const properties = { name: names[(one + nth) % names.length] ?? '', age: other, handle: `h${id}` };
     const dates = { createdAt: index, updatedAt: index, version: index, deletingKey: null };
     const type = other % 10 === 0 ? 'Status' : 'User';
     return [

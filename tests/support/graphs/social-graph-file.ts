@@ -17,14 +17,16 @@ export function writeSocialGraph(
   folder: string,
   size: { readonly people: number; readonly friendships: number },
 ): SocialGraphFile {
-  const dice = new Faker({ locale: [en, base], seed: 4039 });
+  const random = new Faker({ locale: [en, base], seed: 4039 });
   const ends: number[] = [0, 1];
   const seen = new Set(['0 1']);
   const each = Math.ceil(size.friendships / size.people);
   for (let person = 2; seen.size < size.friendships; person = person + 1 < size.people ? person + 1 : 2) {
     for (let nth = 0; nth < each && seen.size < size.friendships; nth += 1) {
-      const popular = dice.datatype.boolean();
-      const other = popular ? (ends[dice.number.int(ends.length - 1)] ?? 0) : dice.number.int(Math.max(1, person - 1));
+      const popular = random.datatype.boolean();
+      const other = popular
+        ? (ends[random.number.int(ends.length - 1)] ?? 0)
+        : random.number.int(Math.max(1, person - 1));
       const edge = `${Math.min(person, other)} ${Math.max(person, other)}`;
       if (other === person || seen.has(edge)) continue;
       seen.add(edge);

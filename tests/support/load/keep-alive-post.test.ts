@@ -1,4 +1,4 @@
-// Goal: a client used for measurements and judging never mixes up answers and never waits for ever. Method: a
+// Goal: a client used for measurements and checks never mixes up answers and never waits for ever. Method: a
 // `node:http` server that misbehaves.
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';

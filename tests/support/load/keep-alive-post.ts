@@ -113,8 +113,8 @@ class Host {
       },
       onClosed: () => {
         this.#connections.delete(connection);
-        const place = this.#idle.indexOf(connection);
-        if (place >= 0) this.#idle.splice(place, 1);
+        const nth = this.#idle.indexOf(connection);
+        if (nth >= 0) this.#idle.splice(nth, 1);
         this.#serve();
       },
     });

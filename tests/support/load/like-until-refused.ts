@@ -19,11 +19,11 @@ export async function likeUntilRefused(
   let isRefused = false;
   let last = '';
   const write = async (writer: number): Promise<void> => {
-    for (let turn = writer; !isRefused && performance.now() < endMs; turn += 1) {
-      const status = { createEntity: { type: 'Status', properties: { text: `liked ${turn}` } } };
+    for (let round = writer; !isRefused && performance.now() < endMs; round += 1) {
+      const status = { createEntity: { type: 'Status', properties: { text: `liked ${round}` } } };
       const operations = [status, ...users.map((from) => ({ addAssociation: { from, type: 'likes', to: '#0' } }))];
       const body = JSON.stringify({ query: like, variables: { input: { operations } } });
-      const answer = posts.send(`${urls[turn % urls.length]}/graphql`, body, requestTimeoutMs);
+      const answer = posts.send(`${urls[round % urls.length]}/graphql`, body, requestTimeoutMs);
       last = JSON.stringify(await answer.catch((error: unknown) => ({ errors: String(error) })));
       if (last.includes('DATABASE_BEHIND')) isRefused = true;
       else if (!last.includes('errors')) likes += users.length;

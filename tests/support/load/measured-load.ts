@@ -14,7 +14,7 @@ export interface MeasuredLoadOptions {
 }
 
 /** The requests answered within a period, and their cost. */
-export interface LoadFigures {
+export interface LoadStats {
   readonly requests: number;
   readonly perSecond: number;
   /** In milliseconds, measured by the client. */
@@ -27,7 +27,7 @@ export interface LoadFigures {
 }
 
 /** Runs clients without pauses. If one fails, the first failure is thrown after all have stopped. */
-export async function measureLoad(options: MeasuredLoadOptions): Promise<LoadFigures> {
+export async function measureLoad(options: MeasuredLoadOptions): Promise<LoadStats> {
   const { inFlight, warmUpMs, measureMs, pids, send } = options;
   const latenciesMs: number[] = [];
   const failures: unknown[] = [];
@@ -79,7 +79,7 @@ function usageOf(pids: ReadonlyMap<string, number>): Usage {
 }
 
 /** Processor time and memory as text, such as `n1 120 µs, client 80 µs; n1 140 MB`. */
-export function costOf({ cpuMicros, residentMb }: LoadFigures): string {
+export function costOf({ cpuMicros, residentMb }: LoadStats): string {
   const cpu = [...cpuMicros].map(([name, micros]) => `${name} ${micros.toFixed(0)} µs`).join(', ');
   const memory = [...residentMb].map(([name, megabytes]) => `${name} ${megabytes.toFixed(0)} MB`).join(', ');
   return `processor time a request: ${cpu}; resident: ${memory}`;

@@ -6,7 +6,7 @@ import type { KeepAlivePost } from './keep-alive-post.ts';
 export interface PacedWriterOptions {
   readonly posts: KeepAlivePost;
   readonly urls: readonly string[];
-  /** If there are several, they take turns. */
+  /** If there are several, they alternate. */
   readonly author: string | readonly string[];
   readonly perSecond: number;
 }
@@ -30,7 +30,7 @@ const paceMs = 1;
 export class PacedWriter {
   readonly #options: PacedWriterOptions;
   readonly #underWay = new Set<Promise<void>>();
-  #turn = 0;
+  #sentCount = 0;
   #begun = 0;
   #isStopped = false;
   #timer: NodeJS.Timeout | null = null;
@@ -75,7 +75,7 @@ export class PacedWriter {
     const author = typeof authors === 'string' ? authors : authors[this.#begun++ % authors.length];
     const body = JSON.stringify({ query: post, variables: { input: { author, text: key, idempotencyKey: key } } });
     while (!this.#isStopped) {
-      const url = urls[this.#turn++ % urls.length] ?? '';
+      const url = urls[this.#sentCount++ % urls.length] ?? '';
       const answer = await posts.send(`${url}/graphql`, body, requestTimeoutMs).catch(() => null);
       const id = (answer as Answer<Posted> | null)?.data?.postStatus?.status.id;
       if (id !== undefined) return void this.acknowledged.set(id, performance.timeOrigin + performance.now());

@@ -36,7 +36,7 @@ export class RecordingClient {
   readonly #options: RecordingClientOptions;
   readonly #file: number;
   #stopped = false;
-  #turn = 0;
+  #sentCount = 0;
   #avoided: string | null = null;
   readonly #workers: Promise<void>[] = [];
   readonly #posts = new KeepAlivePost();
@@ -109,7 +109,7 @@ export class RecordingClient {
 
   #nextUrl(): string {
     const urls = this.#options.urls.filter((url) => url !== this.#avoided);
-    return urls[this.#turn++ % urls.length] ?? '';
+    return urls[this.#sentCount++ % urls.length] ?? '';
   }
 }
 
@@ -152,7 +152,7 @@ export async function createUser(
   return data.createUser.user.id;
 }
 
-export interface Verdict {
+export interface JournalCheck {
   readonly sent: number;
   readonly acknowledged: number;
   /** Acknowledged statuses that are missing on some node or have a different id. */
@@ -172,7 +172,7 @@ interface StatusPage {
 }
 
 /** Reads every status of the author from one node, page by page, and compares them with the journal. */
-export async function judge(url: string, author: string, journal: Journal): Promise<Verdict> {
+export async function checkJournal(url: string, author: string, journal: Journal): Promise<JournalCheck> {
   const found = new Map<string, string[]>();
   let after: string | null = null;
   let totalCount = 0;

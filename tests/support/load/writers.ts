@@ -17,7 +17,7 @@ export class Writers {
   readonly acknowledged = new Map<EntityId, string>();
   readonly failures: unknown[] = [];
   #stopped = false;
-  #turn = 0;
+  #sentCount = 0;
 
   private constructor(author: EntityId, cluster: InProcessCluster) {
     this.#author = author;
@@ -54,7 +54,7 @@ export class Writers {
   }
 
   /** Checks that this node has exactly the acknowledged statuses. */
-  async judge(node: InstafaceNode): Promise<void> {
+  async check(node: InstafaceNode): Promise<void> {
     expect(this.failures).toEqual([]);
     const { value: texts } = await read(
       node,
@@ -82,7 +82,7 @@ export class Writers {
   async #work(): Promise<void> {
     while (!this.#stopped) {
       const among = this.#cluster.running.filter(({ nodeId }) => !this.#avoided.has(nodeId));
-      const node = among[this.#turn++ % among.length];
+      const node = among[this.#sentCount++ % among.length];
       if (node === undefined) throw new Error('no node is left to write to');
       const text = v7();
       this.#count(node, 1);

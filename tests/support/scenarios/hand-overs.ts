@@ -1,7 +1,13 @@
 import { join } from 'node:path';
 import { ask, type TestCluster } from '../cluster/cluster-process.ts';
 import { longestGap } from '../cluster/longest-gap.ts';
-import { createAuthor, judge, readJournal, RecordingClient, type Verdict } from '../load/recording-client.ts';
+import {
+  createAuthor,
+  checkJournal,
+  readJournal,
+  RecordingClient,
+  type JournalCheck,
+} from '../load/recording-client.ts';
 import { waitFor } from '../wait.ts';
 
 export interface HandOverRun {
@@ -17,7 +23,7 @@ export interface HandOverRun {
   /** Errors because of which requests were sent again. */
   readonly failedAttempts: readonly string[];
   readonly perSecond: number;
-  readonly verdicts: readonly Verdict[];
+  readonly checks: readonly JournalCheck[];
 }
 
 /** Long enough for the last answers of the old leader and the first of the new one. */
@@ -61,8 +67,8 @@ export async function handOverAgainAndAgain(
     await client.stop();
   }
   const perSecond = (times.length * 1_000) / (performance.now() - startedAtMs);
-  const verdicts: Verdict[] = [];
-  for (const node of cluster.nodes) verdicts.push(await judge(node.url, author, readJournal(journal)));
+  const checks: JournalCheck[] = [];
+  for (const node of cluster.nodes) checks.push(await checkJournal(node.url, author, readJournal(journal)));
   return {
     gapsMs,
     calmGapsMs,
@@ -70,6 +76,6 @@ export async function handOverAgainAndAgain(
     failedTransfers,
     failedAttempts: client.failedAttempts,
     perSecond,
-    verdicts,
+    checks,
   };
 }

@@ -1,13 +1,19 @@
 import { join } from 'node:path';
 import { startCluster, type StartClusterOptions, type TestCluster } from '../cluster/cluster-process.ts';
-import { createAuthor, judge, readJournal, RecordingClient, type Verdict } from '../load/recording-client.ts';
+import {
+  createAuthor,
+  checkJournal,
+  readJournal,
+  RecordingClient,
+  type JournalCheck,
+} from '../load/recording-client.ts';
 import { waitFor } from '../wait.ts';
 
 const inFlight = 16;
 const acknowledgedBeforeKill = 300;
 
 /** Kills all nodes during writes, restarts them, and asks every node for everything that was acknowledged. */
-export async function killEverythingAndJudge(options: StartClusterOptions): Promise<readonly Verdict[]> {
+export async function killEverythingAndCheck(options: StartClusterOptions): Promise<readonly JournalCheck[]> {
   const cluster = await startCluster(options);
   try {
     const author = await createAuthor(cluster.urls[0] ?? '');
@@ -19,9 +25,9 @@ export async function killEverythingAndJudge(options: StartClusterOptions): Prom
     await client.stop();
     cluster.start();
     await cluster.waitUntilReady();
-    const verdicts: Verdict[] = [];
-    for (const node of cluster.nodes) verdicts.push(await judge(node.url, author, readJournal(journal)));
-    return verdicts;
+    const checks: JournalCheck[] = [];
+    for (const node of cluster.nodes) checks.push(await checkJournal(node.url, author, readJournal(journal)));
+    return checks;
   } finally {
     await cluster.stop();
   }

@@ -2,7 +2,13 @@ import { join } from 'node:path';
 import { setPlugged } from '#server/command-line/cluster-commands.ts';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
 import type { TestCluster } from '../cluster/cluster-process.ts';
-import { createAuthor, judge, readJournal, RecordingClient, type Verdict } from '../load/recording-client.ts';
+import {
+  createAuthor,
+  checkJournal,
+  readJournal,
+  RecordingClient,
+  type JournalCheck,
+} from '../load/recording-client.ts';
 import { waitFor } from '../wait.ts';
 
 export interface FaultRun {
@@ -12,7 +18,7 @@ export interface FaultRun {
    */
   readonly gapsMs: readonly number[];
   /** The result of the final check of each node. */
-  readonly verdicts: readonly Verdict[];
+  readonly checks: readonly JournalCheck[];
 }
 
 export interface FaultRunOptions {
@@ -61,9 +67,9 @@ export async function breakLeaderAgainAndAgain(cluster: TestCluster, options: Fa
     await client.stop();
   }
   await cluster.waitUntilReady();
-  const verdicts: Verdict[] = [];
-  for (const node of cluster.nodes) verdicts.push(await judge(node.url, author, readJournal(journal)));
-  return { gapsMs, verdicts };
+  const checks: JournalCheck[] = [];
+  for (const node of cluster.nodes) checks.push(await checkJournal(node.url, author, readJournal(journal)));
+  return { gapsMs, checks };
 }
 
 async function breakNode(node: NodeProcess, fault: FaultRunOptions['fault']): Promise<number> {
@@ -97,11 +103,11 @@ async function gapAfter(acknowledgedAtMs: readonly number[], brokenAtMs: number)
       const times = [brokenAtMs, ...after];
       let longest = 0;
       let end = after[0] ?? brokenAtMs;
-      for (let place = 1; place < times.length; place += 1) {
-        const silence = (times[place] ?? 0) - (times[place - 1] ?? 0);
+      for (let nth = 1; nth < times.length; nth += 1) {
+        const silence = (times[nth] ?? 0) - (times[nth - 1] ?? 0);
         if (silence > longest) {
           longest = silence;
-          end = times[place] ?? 0;
+          end = times[nth] ?? 0;
         }
       }
       return end - brokenAtMs;

@@ -15,7 +15,7 @@ export interface RollingRestarts {
 }
 
 const afterMs = 250;
-const stopPatienceMs = 10_000;
+const stopTimeoutMs = 10_000;
 const readyBoundMs = 30_000;
 
 /**
@@ -32,7 +32,7 @@ export async function restartOneAfterTheOther(
   for (let round = 0; round < rounds; round += 1) {
     for (const node of cluster.nodes) {
       const fromMs = performance.now();
-      await node.stop(stopPatienceMs);
+      await node.stop(stopTimeoutMs);
       node.start();
       await waitFor(
         `${node.options.id} to be ready: ${node.lastLines(1)}`,

@@ -40,7 +40,7 @@ export class ComposeStack {
     this.project = project;
     this.folder = folder;
     this.urls = ports.map((port) => `http://127.0.0.1:${port}`);
-    const own = Object.fromEntries(ports.map((port, place) => [`NODE${place + 1}_PORT`, String(port)]));
+    const own = Object.fromEntries(ports.map((port, nth) => [`NODE${nth + 1}_PORT`, String(port)]));
     this.#env = { ...process.env, ...own, INSTAFACE_SECRETS: folder };
   }
 

@@ -37,7 +37,7 @@ export async function privateDatabaseServer(options: PrivateDatabaseOptions): Pr
     program,
     '--no-defaults',
     ...asRoot(),
-    ...placesIn(folder),
+    ...positionsIn(folder),
     `--socket=${join(folder, 'socket')}`,
     `--pid-file=${join(folder, 'pid')}`,
     `--port=${port}`,
@@ -85,14 +85,14 @@ function initialize(program: string, { isMariadb, folder }: { isMariadb: boolean
   const [command, args] = isMariadb
     ? ['mariadb-install-db', ['--no-defaults', '--auth-root-authentication-method=normal', '--skip-test-db']]
     : [program, ['--no-defaults', '--initialize-insecure']];
-  execFileSync(command, [...args, ...placesIn(folder), ...asRoot()], { stdio: 'pipe', timeout: 60_000 });
+  execFileSync(command, [...args, ...positionsIn(folder), ...asRoot()], { stdio: 'pipe', timeout: 60_000 });
 }
 
 /**
  * At its start a server deletes leftover files in its folder for temporary tables. In /tmp these could belong to other
  * servers.
  */
-function placesIn(folder: string): readonly string[] {
+function positionsIn(folder: string): readonly string[] {
   return [`--datadir=${join(folder, 'data')}`, `--tmpdir=${join(folder, 'tmp')}`];
 }
 

@@ -123,10 +123,10 @@ function endWithThisProcess(pid: number, folder: string): ChildProcess {
 
 /** The first of these programs that is installed, or null. With the argument `harmless` they only print information about themselves. */
 export function findProgram(names: readonly string[], harmless = '--version'): string | null {
-  const places = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin', '/usr/local/sbin'];
+  const folders = [...(process.env['PATH'] ?? '').split(':'), '/usr/sbin', '/usr/local/sbin'];
   for (const name of names) {
-    for (const place of places) {
-      const path = join(place, name);
+    for (const candidate of folders) {
+      const path = join(candidate, name);
       if (spawnSync(path, [harmless], { stdio: 'ignore' }).status === 0) return path;
     }
   }

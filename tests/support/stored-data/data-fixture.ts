@@ -67,12 +67,12 @@ export async function untilLeavingIsDeleted(url: string, { contents }: DataFixtu
   await waitFor('the deletion that was under way to end', isGone, 60_000);
 }
 
-/** The settings of a node that joined after the founding: it knows one other node, which tells it about the rest. */
-export function joinedPlace(
+/** The settings of a node that joined after the bootstrap: it knows one other node, which tells it about the rest. */
+export function joinedNodeOptions(
   known: Pick<NodeProcessOptions, 'id' | 'peerPort'>,
-  place: Pick<NodeProcessOptions, 'id' | 'port' | 'peerPort'>,
+  nth: Pick<NodeProcessOptions, 'id' | 'port' | 'peerPort'>,
 ): Pick<NodeProcessOptions, 'id' | 'port' | 'peerPort' | 'peers' | 'publicUrls'> {
-  const { id, port, peerPort } = place;
+  const { id, port, peerPort } = nth;
   const peers = `${known.id}=127.0.0.1:${known.peerPort},${id}=127.0.0.1:${peerPort}`;
   return { id, port, peerPort, peers, publicUrls: `${id}=http://127.0.0.1:${port}` };
 }

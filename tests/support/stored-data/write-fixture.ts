@@ -16,7 +16,7 @@ import { ask, askForData, startCluster, type TestCluster } from '../cluster/clus
 import { freePorts } from '../free-ports.ts';
 import { contentsQuery, photosQuery } from '../graphs/graph-contents.ts';
 import { waitFor } from '../wait.ts';
-import { joinedPlace, settingsOfApp } from './data-fixture.ts';
+import { joinedNodeOptions, settingsOfApp } from './data-fixture.ts';
 import { writeApp } from './fixture-app.ts';
 import { unpackProgram } from './program-copy.ts';
 
@@ -130,7 +130,7 @@ async function addLearner({ nodes, urls }: TestCluster): Promise<NodeProcess> {
   if (first === undefined) throw new Error('a cluster has a node');
   const id = 'n4';
   const [port = 0, peerPort = 0] = await freePorts(2);
-  const node = new NodeProcess({ ...first.options, ...joinedPlace(first.options, { id, port, peerPort }) });
+  const node = new NodeProcess({ ...first.options, ...joinedNodeOptions(first.options, { id, port, peerPort }) });
   node.start();
   await waitFor(`${id} to wait`, async () => (await node.health(1_000)) !== null, 30_000);
   await addNode({ urls, json: false }, { id, peerUrl: `127.0.0.1:${peerPort}`, publicUrl: node.url, voter: false });
@@ -144,11 +144,11 @@ async function addLeavingUser(url: string): Promise<string> {
   if (typeof id !== 'string') throw new Error('the user who leaves was not created');
   const batchLength = 300;
   for (let first = 0; first < statusesOfLeaving; first += batchLength) {
-    const places = Array.from({ length: batchLength }, (_, nth) => nth);
-    const statuses = places.map((nth) => ({
+    const positions = Array.from({ length: batchLength }, (_, nth) => nth);
+    const statuses = positions.map((nth) => ({
       createEntity: { type: 'Status', properties: { text: `${first + nth}` } },
     }));
-    const links = places.flatMap((nth) => [
+    const links = positions.flatMap((nth) => [
       { addAssociation: { from: id, type: 'posted', to: `#${nth}` } },
       { addAssociation: { from: id, type: 'likes', to: `#${nth}` } },
     ]);
@@ -179,7 +179,7 @@ async function killInDeletion(running: TestCluster, nodes: readonly NodeProcess[
   // The nodes are killed before they can answer.
   ask(leader.url, document, { input: { id, idempotencyKey: deletionKey } }).catch(() => undefined);
   const ends = performance.now() + 10_000;
-  // The request is sent in the first turn. After that, check in every turn.
+  // The request is sent in the first tick. After that, check in every tick.
   while (stepsIn(follower.folder) === 0) {
     if (performance.now() > ends) throw new Error('the deletion did not begin');
     await new Promise(setImmediate);

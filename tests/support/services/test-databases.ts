@@ -7,7 +7,7 @@ import type { NodeId, Term } from '#server/graph/identifiers.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
 import { describeWithService, privateDatabase, sharedDatabase } from './services.ts';
 
-export interface StorePlace {
+export interface TestDatabases {
   /** The URL of a database that does not exist yet. */
   freshUrl(): string;
 }
@@ -20,7 +20,7 @@ const searched = [{ type: 'User', properties: ['handle', 'name'].map((name) => (
 /** Runs the same suite with every supported database. */
 export async function describeEveryStore(
   name: string,
-  suite: (place: StorePlace) => void,
+  suite: (databases: TestDatabases) => void,
   findDatabase = sharedDatabase,
 ): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'instaface-store-'));
@@ -32,7 +32,7 @@ export async function describeEveryStore(
 }
 
 /** For a suite that queries thousands of rows right after it wrote them. On the shared server, such a query can reach its time limit. */
-export function describeEveryPrivateStore(name: string, suite: (place: StorePlace) => void): Promise<void> {
+export function describeEveryPrivateStore(name: string, suite: (databases: TestDatabases) => void): Promise<void> {
   return describeEveryStore(name, suite, privateDatabase);
 }
 

@@ -3,8 +3,8 @@ import { registerModel } from '#tests/support/judges/linearizability-models.ts';
 import type { FaultRunReport } from './fault-run.ts';
 import { initialValue, type RegisterOperation } from './register-clients.ts';
 
-import { describeSoak, soakFailures, type SoakFigures, soakFigures } from './judge-soak.ts';
-export interface JudgedRun {
+import { describeSoak, soakFailures, type SoakStats, soakStats } from './check-soak.ts';
+export interface CheckedRun {
   /** The report for people. */
   readonly lines: readonly string[];
   /** Empty if the run passed. */
@@ -16,17 +16,17 @@ export interface JudgedRun {
   readonly operations: number;
   readonly notLinearizable: number;
   /** Measurements of a soak run, otherwise null. */
-  readonly soak: SoakFigures | null;
+  readonly soak: SoakStats | null;
 }
 
-export function judgeRun(report: FaultRunReport): JudgedRun {
-  const { verdicts, agreement, history, bot } = report;
-  const lost = new Set(verdicts.flatMap((verdict) => verdict.lost)).size;
-  const doubled = new Set(verdicts.flatMap((verdict) => verdict.doubled)).size;
-  const acknowledged = verdicts[0]?.acknowledged ?? 0;
+export function checkRun(report: FaultRunReport): CheckedRun {
+  const { checks, agreement, history, bot } = report;
+  const lost = new Set(checks.flatMap((check) => check.lost)).size;
+  const doubled = new Set(checks.flatMap((check) => check.doubled)).size;
+  const acknowledged = checks[0]?.acknowledged ?? 0;
   const operations = history.filter(({ output }) => output !== null).length;
   const broken = brokenRegisters(history);
-  const soak = report.samples.length === 0 ? null : soakFigures(report.samples);
+  const soak = report.samples.length === 0 ? null : soakStats(report.samples);
   const failures = [
     ...(lost > 0 ? [`${lost} acknowledged mutations are lost`] : []),
     ...(doubled > 0 ? [`${doubled} mutations took effect twice`] : []),
@@ -42,7 +42,7 @@ export function judgeRun(report: FaultRunReport): JudgedRun {
   ];
   const lines = [
     `${report.faults} faults (${report.notInjected} could not be injected), ${report.explainedExits} ends of nodes with a broken disk`,
-    `${acknowledged} mutations acknowledged of ${verdicts[0]?.sent ?? 0} sent: ${lost} lost, ${doubled} doubled`,
+    `${acknowledged} mutations acknowledged of ${checks[0]?.sent ?? 0} sent: ${lost} lost, ${doubled} doubled`,
     `${operations} operations on registers answered, ${history.length - operations} not: ${broken.length} registers not linearizable`,
     `the bot: ${bot.committed} committed of ${bot.sent}, ${bot.unanswered} unanswered`,
     `${agreement.entities} entities and ${agreement.associations} associations: ${agreement.differences.length} differences between nodes, database, counts and inverses`,
@@ -65,10 +65,10 @@ export function judgeRun(report: FaultRunReport): JudgedRun {
 /** Describes each register whose history is not linearizable, or is too complex to check. */
 function brokenRegisters(history: readonly RegisterOperation[]): readonly string[] {
   return [...Map.groupBy(history, ({ register }) => register)].flatMap(([register, operations]) => {
-    const verdict = checkHistory(registerModel(initialValue), operations);
-    if (verdict.kind === 'linearizable') return [];
+    const check = checkHistory(registerModel(initialValue), operations);
+    if (check.kind === 'linearizable') return [];
     const why =
-      verdict.kind === 'undecided' ? 'could not be checked, because too many operations overlap' : verdict.explanation;
+      check.kind === 'undecided' ? 'could not be checked, because too many operations overlap' : check.explanation;
     return [`register ${register}: ${why}`];
   });
 }

@@ -1,7 +1,7 @@
 import { median } from '#tests/support/load/statistics.ts';
 import type { NodeSample } from './soak.ts';
 
-export interface SoakFigures {
+export interface SoakStats {
   /**
    * The greatest deviation of memory in percent. For each node, the median of each tenth of the run is compared with
    * that of its first tenth.
@@ -43,7 +43,7 @@ const samplesMin = 2 * parts;
  * A leader uses 35 MB and 15 descriptors more, because it has the database open, and leadership moves. So each node is
  * measured only while it follows, and the leaders together count as one more node.
  */
-export function soakFigures(samples: readonly NodeSample[]): SoakFigures {
+export function soakStats(samples: readonly NodeSample[]): SoakStats {
   const nodes = [...Map.groupBy(samples, ({ node, leads }) => (leads ? 'the leader' : node)).entries()].map(
     ([node, own]) => ({
       node,
@@ -72,7 +72,7 @@ export function soakFigures(samples: readonly NodeSample[]): SoakFigures {
   };
 }
 
-export function soakFailures(figures: SoakFigures): readonly string[] {
+export function soakFailures(figures: SoakStats): readonly string[] {
   const { memoryPercent, descriptorsGrown, logBytesMax, otherBytesGrown, samples } = figures;
   return [
     ...(samples < samplesMin ? [`${samples} samples are too few for a result`] : []),
@@ -89,7 +89,7 @@ export function describeSoak({
   descriptorsGrown,
   logBytesMax,
   otherBytesGrown,
-}: SoakFigures): readonly string[] {
+}: SoakStats): readonly string[] {
   const each = Object.entries(memoryMb).map(
     ([node, tenths]) => `${node} ${tenths.map((mb) => mb.toFixed(0)).join(' ')} MB`,
   );

@@ -1,7 +1,7 @@
 // Goal: a node that uses more and more resources is detected, and normal variation is not. Method: generated samples
 // for both cases.
 import { expect, test } from 'vitest';
-import { soakFailures, soakFigures } from './judge-soak.ts';
+import { soakFailures, soakStats } from './check-soak.ts';
 import type { NodeSample } from './soak.ts';
 
 const steps = 200;
@@ -20,7 +20,7 @@ function samples(of: (step: number) => Partial<NodeSample>): readonly NodeSample
 }
 
 const failuresOf = (of: (step: number) => Partial<NodeSample>): readonly string[] =>
-  soakFailures(soakFigures(samples(of)));
+  soakFailures(soakStats(samples(of)));
 
 test('memory and connections that vary do not count as growth', () => {
   expect(failuresOf((step) => ({ residentMb: 150 + (step % 7), descriptors: 40 + (step % 30) }))).toEqual([]);
@@ -32,7 +32,7 @@ test('growth on any single node is detected', () => {
   expect(failuresOf((step) => ({ logBytes: step * 1_000_000 }))).toEqual([expect.stringContaining('log')]);
   expect(failuresOf((step) => ({ otherBytes: step * 1_000 }))).toEqual([expect.stringContaining('outside the log')]);
   const two = [...samples(() => ({})), ...samples((step) => ({ node: 'n2', residentMb: 150 - step / 8 }))];
-  expect(soakFailures(soakFigures(two))).toEqual([expect.stringContaining('memory')]);
+  expect(soakFailures(soakStats(two))).toEqual([expect.stringContaining('memory')]);
 });
 
 test('a change of leadership does not count as growth, but a growing leader is detected', () => {
@@ -47,8 +47,8 @@ test('a change of leadership does not count as growth, but a growing leader is d
       ...(step < steps / 2 ? { residentMb: leaderMb(step), descriptors: 55 } : {}),
     })),
   ];
-  expect(soakFailures(soakFigures(both(() => 190)))).toEqual([]);
-  expect(soakFailures(soakFigures(both((step) => 190 + step / 4)))).toEqual([expect.stringContaining('memory')]);
+  expect(soakFailures(soakStats(both(() => 190)))).toEqual([]);
+  expect(soakFailures(soakStats(both((step) => 190 + step / 4)))).toEqual([expect.stringContaining('memory')]);
 });
 
 test('a temporary increase of memory is detected', () => {
@@ -56,5 +56,5 @@ test('a temporary increase of memory is detected', () => {
 });
 
 test('too few samples are a failure', () => {
-  expect(soakFailures(soakFigures(samples(() => ({})).slice(0, 10)))).toEqual([expect.stringContaining('too few')]);
+  expect(soakFailures(soakStats(samples(() => ({})).slice(0, 10)))).toEqual([expect.stringContaining('too few')]);
 });

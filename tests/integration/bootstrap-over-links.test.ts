@@ -21,7 +21,7 @@ interface Running {
   stop(): Promise<void>;
 }
 
-/** Starts the parts of a node that found a cluster: folder, links and founding, joined as in a real start. */
+/** Starts the parts of a node that bootstrap a cluster: folder, links and bootstrapper, joined as in a real start. */
 async function startNode(self: NodeId, root: string, ports: readonly number[]): Promise<Running> {
   const folder = join(root, self);
   const logFolder = join(folder, 'log');
@@ -35,7 +35,7 @@ async function startNode(self: NodeId, root: string, ports: readonly number[]): 
     warn: (fields: object): void => void warned.push('code' in fields ? String(fields.code) : ''),
   };
   const addressOf = (id: NodeId) => ({ host: '127.0.0.1', port: ports[members.indexOf(id)] ?? 0 });
-  const founding: Bootstrapper = new Bootstrapper({
+  const bootstrapper: Bootstrapper = new Bootstrapper({
     self,
     members,
     state: identity.state,
@@ -48,7 +48,7 @@ async function startNode(self: NodeId, root: string, ports: readonly number[]): 
   });
   const links = await openLinks({
     self,
-    clusterId: () => founding.clusterId(),
+    clusterId: () => bootstrapper.clusterId(),
     secret: 'the secret',
     listen: addressOf(self),
     peers: new Map(members.map((id) => [id, addressOf(id)])),
@@ -56,9 +56,9 @@ async function startNode(self: NodeId, root: string, ports: readonly number[]): 
   });
   links.onRequest('monitor', async (_from, payload) => {
     if (!isBootstrapRequest(payload)) throw new Error('nobody asks anything else here');
-    return founding.answer();
+    return bootstrapper.answer();
   });
-  const founded = founding.untilBootstrapped();
+  const founded = bootstrapper.untilBootstrapped();
   // If a test ends early, this promise rejects. Code that awaits it still gets the reason.
   founded.catch(() => {});
   const stop = async (): Promise<void> => {
@@ -70,7 +70,7 @@ async function startNode(self: NodeId, root: string, ports: readonly number[]): 
 }
 
 function newRoot(): string {
-  const root = mkdtempSync(join(tmpdir(), 'instaface-founding-'));
+  const root = mkdtempSync(join(tmpdir(), 'instaface-bootstrap-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   return root;
 }
@@ -80,10 +80,10 @@ it('three empty nodes found one cluster over their links, which then also carry 
   const ports = await freePorts(3);
   const nodes = await Promise.all(members.map((id) => startNode(id, root, ports)));
   expect(await Promise.all(nodes.map(({ founded }) => founded))).toEqual(['made by n1', 'made by n1', 'made by n1']);
-  const heard: string[] = [];
-  for (const { links } of nodes) links.onMessage('raft', (from) => heard.push(`${from}>${links.self}`));
+  const received: string[] = [];
+  for (const { links } of nodes) links.onMessage('raft', (from) => received.push(`${from}>${links.self}`));
   for (const { links } of nodes) for (const to of members) if (to !== links.self) links.send(to, 'raft', 1);
-  await waitFor('six messages', () => heard.length === 6);
+  await waitFor('six messages', () => received.length === 6);
   const again = await startAgain(nodes, root, ports);
   expect(await Promise.all(again.map(({ founded }) => founded))).toEqual(['made by n1', 'made by n1', 'made by n1']);
 });
