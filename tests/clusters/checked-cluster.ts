@@ -8,11 +8,11 @@ import { allClusterCheckers } from '../simulation/cluster/checkers/all-cluster-c
 import type { ClusterObservation, DatabaseWrite } from '../simulation/cluster/checkers/cluster-observation.ts';
 import { CommittedGraph } from '../simulation/cluster/checkers/committed-graph.ts';
 import { Random } from '../simulation/random.ts';
-import { InProcessCluster } from '../support/cluster/in-process-cluster.ts';
-import { JudgedClients } from '../support/judges/judged-clients.ts';
-import { checkByKey } from '../support/judges/linearizability.ts';
-import { versionedModel } from '../support/judges/linearizability-models.ts';
-import { waitFor } from '../support/wait.ts';
+import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
+import { ObservingClients } from '#tests/support/checkers/observing-clients.ts';
+import { checkByKey } from '#tests/support/checkers/linearizability.ts';
+import { versionedModel } from '#tests/support/checkers/linearizability-models.ts';
+import { waitFor } from '#tests/support/wait.ts';
 
 export interface CheckedRun {
   readonly entries: number;
@@ -62,7 +62,7 @@ export async function runChecked(options: {
   const witness = new Witness();
   const cluster = await InProcessCluster.start({ wrapStore: (store, node) => witness.wrap(store, node as NodeId) });
   try {
-    const clients = new JudgedClients(() => cluster.running);
+    const clients = new ObservingClients(() => cluster.running);
     await clients.start(random, users);
     const work = Promise.all(
       Array.from({ length: options.clients }, () => clients.client(random.fork(), options.steps)),
@@ -82,7 +82,7 @@ export async function runChecked(options: {
   }
 }
 
-function check(witness: Witness, clients: JudgedClients, cluster: InProcessCluster): CheckedRun {
+function check(witness: Witness, clients: ObservingClients, cluster: InProcessCluster): CheckedRun {
   const graph = new CommittedGraph();
   const entries = [...witness.entries.values()].toSorted((a, b) => a.index - b.index);
   for (const entry of entries) graph.append(entry);
@@ -108,7 +108,7 @@ function check(witness: Witness, clients: JudgedClients, cluster: InProcessClust
     for (const each of checkers) each.check({ ...base, ...what });
   };
   observe({ mutationsAsked: clients.asked, databaseWrites: witness.writes });
-  observe({ mutationsObserved: clients.told });
+  observe({ mutationsObserved: clients.mutations });
   for (const entry of entries) observe({ committed: [entry] });
   for (const read of clients.reads) observe({ readsObserved: [read] });
   const result = checkByKey(versionedModel({ value: '', version: null }), clients.names, {
@@ -117,7 +117,7 @@ function check(witness: Witness, clients: JudgedClients, cluster: InProcessClust
   if (result.kind !== 'linearizable') throw new Error(JSON.stringify(result, null, 2));
   return {
     entries: entries.length,
-    observed: clients.told.length,
+    observed: clients.mutations.length,
     reads: clients.reads.length,
     leaders: new Set(entries.map(({ term }) => term)).size,
     names: clients.names.length,

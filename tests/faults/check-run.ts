@@ -1,5 +1,5 @@
-import { checkHistory } from '#tests/support/judges/linearizability.ts';
-import { registerModel } from '#tests/support/judges/linearizability-models.ts';
+import { checkHistory } from '#tests/support/checkers/linearizability.ts';
+import { registerModel } from '#tests/support/checkers/linearizability-models.ts';
 import type { FaultRunReport } from './fault-run.ts';
 import { initialValue, type RegisterOperation } from './register-clients.ts';
 

@@ -3,8 +3,8 @@
 import { v7 as uuidv7 } from 'uuid';
 import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { createUser } from '#tests/support/load/recording-client.ts';
-import type { Operation } from '#tests/support/judges/operation.ts';
-import type { RegisterInput, RegisterOutput } from '#tests/support/judges/linearizability-models.ts';
+import type { Operation } from '#tests/support/checkers/operation.ts';
+import type { RegisterInput, RegisterOutput } from '#tests/support/checkers/linearizability-models.ts';
 import type { Random } from '../simulation/random.ts';
 
 /**

@@ -14,9 +14,9 @@ import {
   mutate,
   postStatus,
   read,
-} from '../support/graphs/graph-operations.ts';
-import { InProcessCluster } from '../support/cluster/in-process-cluster.ts';
-import { waitFor } from '../support/wait.ts';
+} from '#tests/support/graphs/graph-operations.ts';
+import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
+import { waitFor } from '#tests/support/wait.ts';
 
 async function firstFollower(cluster: InProcessCluster): Promise<InstafaceNode> {
   const [follower] = await cluster.followers();

@@ -17,8 +17,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { askUntilAnswered, startCluster, type TestCluster } from '../support/cluster/cluster-process.ts';
-import { waitFor } from '../support/wait.ts';
+import { askUntilAnswered, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { waitFor } from '#tests/support/wait.ts';
 
 const statuses = 40;
 const folders: string[] = [];

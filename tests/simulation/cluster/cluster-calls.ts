@@ -4,7 +4,7 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import type { Consistency, MutationStatusAnswer, NodeService } from '#server/cluster/node-service.ts';
-import { lookThrough, refusalTold } from '#tests/support/load/client-calls.ts';
+import { lookThrough, observedRefusal } from '#tests/support/load/client-calls.ts';
 import type { Random } from '../random.ts';
 import { sharedBy } from './cluster-thread.ts';
 import type { ClientEndpoint, ClusterWorld } from './cluster-world.ts';
@@ -141,7 +141,7 @@ export class ClusterCalls {
         query,
         options: { consistency, atLeast, deadlineMs: this.#world.profile.readDeadlineMs },
         runsMax,
-        otherTurns: () => (this.#random.chance(0.2) ? this.#turn(node) : null),
+        otherTicks: () => (this.#random.chance(0.2) ? this.#turn(node) : null),
       });
       if (answer === null) this.#world.count('reads that never stood still');
       else if (answer.found !== null) this.#world.count('sorted lists');
@@ -168,5 +168,5 @@ export class ClusterCalls {
 /** An error without one of the product's codes is a bug in the node, so it is a violation. */
 function refusalOf(error: unknown): ObservedMutation['answer'] {
   if (!(error instanceof GraphError)) throw error;
-  return refusalTold(error);
+  return observedRefusal(error);
 }

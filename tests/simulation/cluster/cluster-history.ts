@@ -1,13 +1,13 @@
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { checkByKey, type Verdict } from '#tests/support/judges/linearizability.ts';
-import type { Operation } from '#tests/support/judges/operation.ts';
-import { edgeModel, versionedModel } from '#tests/support/judges/linearizability-models.ts';
+import { checkByKey, type CheckResult } from '#tests/support/checkers/linearizability.ts';
+import type { Operation } from '#tests/support/checkers/operation.ts';
+import { edgeModel, versionedModel } from '#tests/support/checkers/linearizability-models.ts';
 import type {
   EdgeInput,
   EdgeOutput,
   VersionedInput,
   VersionedOutput,
-} from '#tests/support/judges/linearizability-models.ts';
+} from '#tests/support/checkers/linearizability-models.ts';
 import { Violation } from '../consensus/evidence.ts';
 
 interface Named extends Operation<VersionedInput, VersionedOutput> {
@@ -41,7 +41,7 @@ export function friendshipOf(one: EntityId, other: EntityId): string {
   return `${Math.min(one, other)} ${Math.max(one, other)}`;
 }
 
-function check(what: string, result: Verdict): void {
+function check(what: string, result: CheckResult): void {
   // An undecided check proves nothing. If this happens, shorten the run instead of ignoring it.
   if (result.kind === 'undecided')
     throw new Error(`${what} of ${result.key}: ${result.configurations} explanations tried`);

@@ -1,4 +1,4 @@
-// How clients use a node, in the simulation and in other tests, and what they record for the judges.
+// How clients use a node, in the simulation and in other tests, and what they record for the checkers.
 import type { NodeService, ReadOptions, ReadSession } from '#server/cluster/node-service.ts';
 import type { CacheKey, CacheValue, StoreResult } from '#server/graph/cache-key.ts';
 import type { GraphError } from '#server/graph/errors.ts';
@@ -12,8 +12,8 @@ export interface LookThrough {
   readonly query?: IndexedQuery | null;
   readonly options: ReadOptions;
   readonly runsMax: number;
-  /** Runs other turns of the event loop in between, as happens while GraphQL resolves. Null: none this time. */
-  readonly otherTurns: (run: number) => Promise<void> | null;
+  /** Runs other ticks of the event loop in between, as happens while GraphQL resolves. Null: none this time. */
+  readonly otherTicks: (run: number) => Promise<void> | null;
 }
 
 /**
@@ -22,7 +22,7 @@ export interface LookThrough {
  */
 export async function lookThrough(
   node: Pick<NodeService, 'openRead'>,
-  { keys, query = null, options, runsMax, otherTurns }: LookThrough,
+  { keys, query = null, options, runsMax, otherTicks }: LookThrough,
 ): Promise<Pick<ObservedRead, 'index' | 'values' | 'found'> | null> {
   let session: ReadSession | null = null;
   try {
@@ -36,8 +36,8 @@ export async function lookThrough(
         const value = lookUp(session, key);
         if (value === undefined) missing.push(key);
         else values.push({ key, value });
-        const turns = otherTurns(run);
-        if (turns !== null) await turns;
+        const ticks = otherTicks(run);
+        if (ticks !== null) await ticks;
       }
       const unanswered = query === null || result !== undefined ? [] : [query];
       if (missing.length + unanswered.length > 0) await session.fetch(missing, unanswered);
@@ -51,7 +51,7 @@ export async function lookThrough(
 }
 
 /** Converts an error that a healthy node may return for a mutation to what the client then knows about the outcome. */
-export function refusalTold({ code, details }: GraphError): ObservedMutation['answer'] {
+export function observedRefusal({ code, details }: GraphError): ObservedMutation['answer'] {
   const { commit } = details;
   if (typeof commit === 'object' && commit !== null && 'index' in commit && typeof commit.index === 'number')
     return { kind: 'refused', code, index: commit.index as LogIndex };

@@ -93,23 +93,23 @@ describe('hand-written histories', () => {
 });
 
 test('an explanation contains only the operations that contradict each other', () => {
-  const noise = Array.from({ length: 50 }, (_, place) => [
-    write(`n${place}`, place * 10, place * 10 + 3),
-    read(`n${place}`, place * 10 + 4, place * 10 + 6),
+  const noise = Array.from({ length: 50 }, (_, nth) => [
+    write(`n${nth}`, nth * 10, nth * 10 + 3),
+    read(`n${nth}`, nth * 10 + 4, nth * 10 + 6),
   ]).flat();
-  const verdict = checkHistory(register, [
+  const checked = checkHistory(register, [
     ...noise,
     write('last', 600, 601),
     read('n49', 602, 603),
     read('last', 604, 605),
   ]);
-  if (verdict.kind !== 'not-linearizable') throw new Error(verdict.kind);
-  expect(verdict.explanation).toContain(
+  if (checked.kind !== 'not-linearizable') throw new Error(checked.kind);
+  expect(checked.explanation).toContain(
     '602–603 {"kind":"read"} → {"kind":"value","value":"n49"} cannot have happened',
   );
-  expect(verdict.explanation).toContain('600–601 {"kind":"write","value":"last"}');
-  expect(verdict.explanation).not.toContain('604');
-  expect(verdict.explanation).not.toContain('"n10"} → {"kind":"written"}');
+  expect(checked.explanation).toContain('600–601 {"kind":"write","value":"last"}');
+  expect(checked.explanation).not.toContain('604');
+  expect(checked.explanation).not.toContain('"n10"} → {"kind":"written"}');
 });
 
 test('each key is checked separately, and the wrong one is named', () => {
@@ -125,7 +125,7 @@ test('each key is checked separately, and the wrong one is named', () => {
 });
 
 test('the result is undecided if there are more configurations than allowed', () => {
-  const writes = Array.from({ length: 12 }, (_, place) => write(`v${place}`, 1, 100));
+  const writes = Array.from({ length: 12 }, (_, nth) => write(`v${nth}`, 1, 100));
   const history = [...writes, read('v3', 2, 50), read('v7', 51, 99), read('v11', 101, 102)];
   expect(checkHistory(register, history, { configurationsMax: 10 }).kind).toBe('undecided');
   expect(checkHistory(register, history).kind).toBe('linearizable');
@@ -209,12 +209,12 @@ test('100,000 operations on 1,000 keys take seconds', () => {
     played(register, {
       random: random.fork(),
       operations: 100,
-      draw: (own, place): RegisterInput =>
+      draw: (own, nth): RegisterInput =>
         own.chance(0.5)
           ? { kind: 'read' }
           : own.chance(0.5)
-            ? { kind: 'write', value: `${place}` }
-            : { kind: 'change', value: `${place}`, expected: `${Math.max(0, place - own.between(1, 4))}` },
+            ? { kind: 'write', value: `${nth}` }
+            : { kind: 'change', value: `${nth}`, expected: `${Math.max(0, nth - own.between(1, 4))}` },
       answers: (own, state): RegisterOutput =>
         own.pick([{ kind: 'written' }, { kind: 'conflict' }, { kind: 'value', value: state }]),
       spoilt: 0,
@@ -242,19 +242,19 @@ interface Drawing<Input, Output> {
  */
 function compare<State, Input, Output>(model: Model<State, Input, Output>, drawing: Drawing<Input, Output>): void {
   const random = new Random(drawing.seed);
-  const verdicts = { linearizable: 0, 'not-linearizable': 0, undecided: 0 };
+  const results = { linearizable: 0, 'not-linearizable': 0, undecided: 0 };
   for (let nth = 0; nth < historiesPerSeed; nth++) {
     const operations = random.between(2, 6);
     const history = random.chance(0.5)
       ? played(model, { random, operations, draw: drawing.draw, answers: drawing.answers, spoilt: 0.05 })
       : Array.from({ length: operations }, () => drawn(random, drawing));
     const { kind } = checkHistory(model, history);
-    verdicts[kind] += 1;
+    results[kind] += 1;
     expect(kind, JSON.stringify(history)).toBe(isExplained(model, history) ? 'linearizable' : 'not-linearizable');
   }
   // Otherwise the comparison would be meaningless.
-  expect(verdicts.linearizable).toBeGreaterThan(historiesPerSeed / 20);
-  expect(verdicts['not-linearizable']).toBeGreaterThan(historiesPerSeed / 20);
+  expect(results.linearizable).toBeGreaterThan(historiesPerSeed / 20);
+  expect(results['not-linearizable']).toBeGreaterThan(historiesPerSeed / 20);
 }
 
 function drawn<Input, Output>(random: Random, { draw, answers }: Drawing<Input, Output>): Operation<Input, Output> {
@@ -277,7 +277,7 @@ function played<State, Input, Output>(
   play: {
     readonly random: Random;
     readonly operations: number;
-    readonly draw: (random: Random, place: number) => Input;
+    readonly draw: (random: Random, nth: number) => Input;
     /** Draws possible answers until one fits. */
     readonly answers: (random: Random, state: State) => Output;
     /** The probability that an answer is replaced by a wrong one. */
@@ -286,8 +286,8 @@ function played<State, Input, Output>(
 ): readonly Operation<Input, Output>[] {
   const { random, answers } = play;
   let { initial: state } = model;
-  return Array.from({ length: play.operations }, (_, place): Operation<Input, Output> => {
-    const input = play.draw(random, place);
+  return Array.from({ length: play.operations }, (_, nth): Operation<Input, Output> => {
+    const input = play.draw(random, nth);
     let output: Output | null = null;
     for (let tries = random.chance(0.9) ? answerTriesMax : 0; tries > 0 && output === null; tries--) {
       const answer = answers(random, state);
@@ -297,7 +297,7 @@ function played<State, Input, Output>(
       output = answer;
     }
     if (output !== null && random.chance(play.spoilt)) output = answers(random, state);
-    const at = place * 4;
+    const at = nth * 4;
     const end = output === null ? Infinity : at + 1 + random.below(10);
     return { input, output, invoke: at - random.below(10), return: end };
   });

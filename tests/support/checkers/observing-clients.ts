@@ -1,5 +1,5 @@
 // Clients of a real cluster. They befriend, rename, create and delete through any node, sometimes with several copies
-// of a command at once, and read through sessions. All answers are recorded for the judges of the simulated cluster.
+// of a command at once, and read through sessions. All answers are recorded for the checkers of the simulated cluster.
 import { v7 } from 'uuid';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { Consistency } from '#server/cluster/node-service.ts';
@@ -10,7 +10,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import type { Random } from '#tests/simulation/random.ts';
 import type { ObservedMutation, ObservedRead } from '#tests/simulation/cluster/checkers/cluster-observation.ts';
-import { lookThrough, refusalTold } from '../load/client-calls.ts';
+import { lookThrough, observedRefusal } from '../load/client-calls.ts';
 import type { VersionedInput, VersionedOutput } from './linearizability-models.ts';
 import type { Operation as HistoryOperation } from './operation.ts';
 
@@ -23,9 +23,9 @@ const copiesMax = 6;
 const runsMax = 40;
 const readMs = 5_000;
 
-export class JudgedClients {
+export class ObservingClients {
   readonly asked: { readonly key: string; readonly hash: string }[] = [];
-  readonly told: ObservedMutation[] = [];
+  readonly mutations: ObservedMutation[] = [];
   readonly reads: ObservedRead[] = [];
   /** The names of users who are never deleted. */
   readonly names: NameOperation[] = [];
@@ -145,11 +145,11 @@ export class JudgedClients {
   async #sendCopy(node: InstafaceNode, command: Command, key: string): Promise<ObservedMutation['answer']> {
     const hash = hashCommand(command);
     this.asked.push({ key, hash });
-    const answer = await node.mutate({ command, idempotencyKey: key, requestId: 'judged', traceparent: null }).then(
+    const answer = await node.mutate({ command, idempotencyKey: key, requestId: 'observed', traceparent: null }).then(
       ({ commit, results }): ObservedMutation['answer'] => ({ kind: 'done', index: commit.index, results }),
       (error: unknown) => this.#refusal(error),
     );
-    this.told.push({ key, hash, node: node.nodeId, answer });
+    this.mutations.push({ key, hash, node: node.nodeId, answer });
     if ((answer.kind === 'done' || answer.kind === 'refused') && answer.index !== null)
       this.#answered.set(node, Math.max(answer.index, this.#answered.get(node) ?? 0));
     return answer;
@@ -160,7 +160,7 @@ export class JudgedClients {
       this.failures.push(String(error));
       return { kind: 'unknown' };
     }
-    return refusalTold(error);
+    return observedRefusal(error);
   }
 
   async #look(random: Random, atLeast: number): Promise<void> {
@@ -202,11 +202,11 @@ async function lookAgain(
   keys: readonly CacheKey[],
   options: { readonly consistency: Consistency; readonly atLeast: LogIndex },
 ): Promise<Pick<ObservedRead, 'index' | 'values' | 'found'> | null> {
-  // One run is interrupted by other turns, the next one is not.
-  const otherTurns = (run: number): Promise<void> | null =>
+  // One run is interrupted by other ticks, the next one is not.
+  const otherTicks = (run: number): Promise<void> | null =>
     run % 2 === 0 ? new Promise((resolve) => setImmediate(resolve)) : null;
   try {
-    return await lookThrough(node, { keys, options: { ...options, deadlineMs: readMs }, runsMax, otherTurns });
+    return await lookThrough(node, { keys, options: { ...options, deadlineMs: readMs }, runsMax, otherTicks });
   } catch (error) {
     if (error instanceof GraphError) return null;
     throw error;

@@ -14,7 +14,7 @@
 import { explainedBy } from './linearizability-explanation.ts';
 import type { Model, Operation } from './operation.ts';
 
-export type Verdict =
+export type CheckResult =
   | { readonly kind: 'linearizable'; readonly configurations: number }
   | { readonly kind: 'not-linearizable'; readonly key: string; readonly explanation: string }
   /** The limit of configurations was exceeded, so the history could not be checked. */
@@ -37,14 +37,14 @@ export function checkByKey<State, Input, Output, Op extends Operation<Input, Out
   model: Model<State, Input, Output>,
   operations: readonly Op[],
   options: CheckOptions & { readonly keyOf: (operation: Op) => string },
-): Verdict {
+): CheckResult {
   let configurations = 0;
-  let undecided: Verdict | null = null;
+  let undecided: CheckResult | null = null;
   for (const [key, ofKey] of Map.groupBy(operations, options.keyOf)) {
-    const verdict = checkHistory(model, ofKey, { ...options, key });
-    if (verdict.kind === 'not-linearizable') return verdict;
-    if (verdict.kind === 'undecided') undecided = verdict;
-    configurations += verdict.configurations;
+    const checked = checkHistory(model, ofKey, { ...options, key });
+    if (checked.kind === 'not-linearizable') return checked;
+    if (checked.kind === 'undecided') undecided = checked;
+    configurations += checked.configurations;
   }
   return undecided ?? { kind: 'linearizable', configurations };
 }
@@ -53,7 +53,7 @@ export function checkHistory<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
   { configurationsMax = configurationsMaxDefault, key = '' }: CheckOptions & { readonly key?: string } = {},
-): Verdict {
+): CheckResult {
   const result = search(model, operations, configurationsMax);
   if (result.kind === 'explained') return { kind: 'linearizable', configurations: result.configurations };
   if (result.kind === 'gave-up') return { kind: 'undecided', key, configurations: result.configurations };

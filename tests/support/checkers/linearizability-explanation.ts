@@ -26,9 +26,9 @@ export function explainedBy<State, Input, Output>(
   const core = smallest(model, upTo(operations, operation), wrong);
   const certain = core.filter((each) => each.return !== Infinity || each.output !== null);
   const unknown = core.filter((each) => !certain.includes(each));
-  const lines = certain.sort((a, b) => a.invoke - b.invoke).map((each) => `  ${told(each)}`);
+  const lines = certain.sort((a, b) => a.invoke - b.invoke).map((each) => `  ${lineOf(each)}`);
   return [
-    `${told(operation)} cannot have happened: the state could only be ${states.map((state) => model.stateKey(state)).join(' or ')}`,
+    `${lineOf(operation)} cannot have happened: the state could only be ${states.map((state) => model.stateKey(state)).join(' or ')}`,
     'no order of these operations explains their answers:',
     ...lines.slice(-linesMax),
     ...(unknown.length === 0 ? [] : [`whatever of ${unknown.length} others took effect, and when, such as:`]),
@@ -36,7 +36,7 @@ export function explainedBy<State, Input, Output>(
   ].join('\n');
 }
 
-function told<Input, Output>({ input, output, invoke, return: end }: Operation<Input, Output>): string {
+function lineOf<Input, Output>({ input, output, invoke, return: end }: Operation<Input, Output>): string {
   return `${invoke}–${end} ${JSON.stringify(input)} → ${JSON.stringify(output)}`;
 }
 
@@ -61,17 +61,15 @@ function smallest<State, Input, Output>(
 ): Operation<Input, Output>[] {
   let core = [...operations];
   let tries = 0;
-  for (let stretch = Math.ceil(core.length / 2); stretch >= 1 && tries < triesMax; stretch = Math.floor(stretch / 2)) {
+  for (let length = Math.ceil(core.length / 2); length >= 1 && tries < triesMax; length = Math.floor(length / 2)) {
     for (let from = 0; from < core.length && tries < triesMax;) {
-      const part = new Set(
-        core.slice(from, from + stretch).filter((each) => each !== last && each.return !== Infinity),
-      );
+      const part = new Set(core.slice(from, from + length).filter((each) => each !== last && each.return !== Infinity));
       const without = core
         .filter((each) => !(part.has(each) && model.isRead(each.input, null)))
         .map((each) => (part.has(each) ? { ...each, return: Infinity, output: null } : each));
       tries += part.size > 0 ? 1 : 0;
       if (part.size > 0 && isWrong(without)) core = without;
-      else from += stretch;
+      else from += length;
     }
   }
   return core.filter((each) => each.return !== Infinity || !model.isRead(each.input, null));
