@@ -7,7 +7,7 @@ import { SlowFilesFirst } from './tests/support/slow-files-first.ts';
 const slow = isFullRun ? [] : ['tests/{clusters,databases,e2e,faults,manual,processes}/**'];
 const compose = 'tests/e2e/compose.test.ts';
 // Searches the whole heap, which takes many seconds in a process that has run other files.
-const heapSearch = 'server/gateway/http/left-clients.test.ts';
+const heapSearch = 'server/gateway/http/disconnected-clients.test.ts';
 const passed = passedFiles();
 const exclude = ['**/node_modules/**', '.cache/**', ...slow, ...passed];
 

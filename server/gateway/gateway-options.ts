@@ -18,7 +18,7 @@ export interface GatewayCounters {
   runs(count: number): void;
   subscriptionOpened(): void;
   subscriptionClosed(): void;
-  /** Connects the figures of the kept answers, which are only read on request. Called once. */
+  /** Connects the stats of the response cache, which are only read on request. Called once. */
   exposeResponseCache(read: () => ResponseCacheStats): void;
 }
 

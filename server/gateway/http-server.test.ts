@@ -136,8 +136,8 @@ describe('GraphQL over HTTP', () => {
 
   test('survives hostile documents', async () => {
     const deep = `{ cluster { nodes { ${'log(last: 1) { '.repeat(20)} index ${'} '.repeat(20)} } } }`;
-    const wide = `{ ${Array.from({ length: 3_000 }, (_, place) => `a${place}: __typename`).join(' ')} }`;
-    const exploding = `query { ...f0 } ${Array.from({ length: 20 }, (_, place) => `fragment f${place} on Query { a: cluster { id } ...f${place + 1} ...f${place + 1} }`).join(' ')} fragment f20 on Query { __typename }`;
+    const wide = `{ ${Array.from({ length: 3_000 }, (_, position) => `a${position}: __typename`).join(' ')} }`;
+    const exploding = `query { ...f0 } ${Array.from({ length: 20 }, (_, position) => `fragment f${position} on Query { a: cluster { id } ...f${position + 1} ...f${position + 1} }`).join(' ')} fragment f20 on Query { __typename }`;
     const nested = `{ user(handle: ${'['.repeat(9_000)}`;
     const cyclic = '{ ...a } fragment a on Query { ...b } fragment b on Query { ...a }';
     const tokens = `{ ${'a '.repeat(20_000)} }`;
@@ -230,7 +230,7 @@ describe('who may ask', () => {
     expect(allowed['access-control-allow-credentials']).toBe('true');
   });
 
-  test('a browser that asks first is told what a member may send', async () => {
+  test('a browser that asks first learns what a member may send', async () => {
     const preflight = (origin: string) =>
       gateway.fetch('/graphql', { method: 'OPTIONS', headers: { origin, 'access-control-request-method': 'POST' } });
     const allowed = await preflight('http://n2.example:4001');

@@ -52,8 +52,8 @@ export function openPublicPort(
   },
 ): Promise<PublicPort> {
   const { config, isShared = false, log, node, waiting } = options;
-  const patience = { keepAliveTimeout: config.timings.keepAliveMs };
-  return PublicPort.open({ listen: config.listen, isShared, log, patience }, waitingHandlers(node, waiting));
+  const timeouts = { keepAliveTimeout: config.timings.keepAliveMs };
+  return PublicPort.open({ listen: config.listen, isShared, log, timeouts }, waitingHandlers(node, waiting));
 }
 
 /** Reads the built web client into memory. If the folder does not exist, `/` answers that the client is not built. */

@@ -19,7 +19,7 @@ afterAll(async () => {
   expect(cluster.ends).toEqual([]);
 });
 
-test('kept answers are the same as new ones on the leader and on a follower', { timeout: boundMs }, async () => {
+test('cached responses are the same as new ones on the leader and on a follower', { timeout: boundMs }, async () => {
   const leader = await cluster.leader();
   const follower = cluster.running.find((node) => node !== leader) ?? leader;
   const nodes = [leader, follower].map((node) => new AnswerComparison(node, new ResponseCache(2 ** 24)));

@@ -14,12 +14,12 @@ interface LongWorkOptions {
 }
 
 /**
- * The work within one field that may outlast a time slice, such as judging 10,000 entities by the rules. While the slice has time left, each
+ * The work within one field that may outlast a time slice, such as authorizing 10,000 entities. While the slice has time left, each
  * method returns its value at once. Otherwise it returns a promise, and the work goes on in later slices.
  */
 export class LongWork {
   readonly #options: LongWorkOptions;
-  /** Bounded by the look-ups of a run. The operation has one place in the queue of the thread, however many of these wait. */
+  /** Bounded by the look-ups of a run. The operation has one entry in the queue of the thread, however many of these wait. */
   #tasks: (() => void)[] = [];
   #isPlanned = false;
   #isResuming = false;

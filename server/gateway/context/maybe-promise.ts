@@ -1,6 +1,6 @@
 /**
- * A value that may not be available yet. A value in memory is returned without a promise. So a run of a query without cache misses takes
- * place within one turn of the event loop, unless its answer is long.
+ * A value that may not be available yet. A value in memory is returned without a promise. So a run of a query without cache misses ends
+ * within one tick of the event loop, unless its answer is long.
  */
 export type MaybePromise<Value> = Value | Promise<Value>;
 

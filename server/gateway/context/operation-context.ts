@@ -29,7 +29,7 @@ export interface RequestDetails {
   readonly subject?: string | null;
   /** Undefined: it has not signed in. */
   readonly session?: Session | undefined;
-  /** The client, as the rules of the schema judge it. Undefined: no rules bind the client. */
+  /** The client, as the rules of the schema see it. Undefined: no rules bind the client. */
   readonly actor?: Actor | undefined;
   /** The owner of the client's idempotency keys. Without one, all such clients share their keys. */
   readonly owner?: string | null;
@@ -61,8 +61,8 @@ interface ContextOptions {
 /**
  * The context that all resolvers of one operation share, in all of its runs.
  *
- * An answer can be kept only if it depends on nothing but the graph. `declarations` never change, and the reader records what it reads.
- * Members that give access to anything else call `Reader.readsMore`, and the answer is then not kept.
+ * An answer can be cached only if it depends on nothing but the graph. `declarations` never change, and the reader records what it reads.
+ * Members that give access to anything else call `Reader.readsMore`, and the answer is then not cached.
  */
 export class OperationContext {
   readonly declarations: Declarations;
@@ -147,15 +147,18 @@ export class OperationContext {
     return this.#options.service.isPaired(type);
   }
 
-  /** Whether every entity has its value of a computed property. Until then reading it fails, and answers with errors are not kept. */
+  /** Whether every entity has its value of a computed property. Until then reading it fails, and answers with errors are not cached. */
   isComputed(computation: Computation): boolean {
     return this.#options.service.isComputed(computation);
   }
 
   /** Calls `act` only once per operation, however often the operation is run: for a mutation, or a request to another node. */
-  once<Value>({ path: place }: Pick<GraphQLResolveInfo, 'path'>, act: () => Promise<Value>): MaybePromise<Value> {
+  once<Value>(
+    { path: responsePath }: Pick<GraphQLResolveInfo, 'path'>,
+    act: () => Promise<Value>,
+  ): MaybePromise<Value> {
     this.#options.reader.readsMore();
-    const path = pathText(place);
+    const path = pathText(responsePath);
     const settled = this.#settled.get(path);
     if (settled?.kind === 'failed') throw settled.error;
     // The same path is the same field of the same document, so the value is of the same type.

@@ -137,7 +137,7 @@ export class Reader {
     }
   }
 
-  /** Notes what a kept part, or a value that was computed before, was read from. Null: that is not known. */
+  /** Notes what a cached part, or a value that was computed before, was read from. Null: that is not known. */
   noteRead(dependencies: Iterable<Dependency> | null): void {
     this.#dependencies?.addAll(dependencies);
   }

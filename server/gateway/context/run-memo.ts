@@ -1,5 +1,5 @@
 /**
- * Values that are computed once in each run of an operation, such as the verdicts of rules. A cached part of an answer must depend on everything
+ * Values that are computed once in each run of an operation, such as the decisions of rules. A cached part of an answer must depend on everything
  * that such a value was read from, also if it was computed before the part began. So the first part that uses it computes it again, which
  * repeats the same look-ups at the same log index, and the dependencies of these are kept for further parts.
  */

@@ -59,7 +59,7 @@ export class CompiledOperation {
   /** The number of objects that the answer may hold. */
   readonly cost: CostEstimate;
   readonly program: OperationProgram;
-  /** The operation without its deferred fragments, by the places of these fragments (`deferral.ts`). */
+  /** The operation without its deferred fragments, by the locations of these fragments (`deferral.ts`). */
   readonly firstParts = new Map<string, CompiledOperation>();
 
   constructor(document: CompiledDocument, definition: OperationDefinitionNode) {

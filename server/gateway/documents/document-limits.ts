@@ -97,7 +97,7 @@ function sizeOf(
 
 const nothing = { fields: 0, depth: 0, aliases: 0, longestAlias: 0, outermost: 0, breadth: 0 };
 
-/** Measures each fragment once. A fragment that contains itself counts as empty at that place; validation rejects it later. */
+/** Measures each fragment once. A fragment that contains itself counts as empty there; validation rejects it later. */
 function fragmentSize(
   name: string,
   fragments: ReadonlyMap<string, FragmentDefinitionNode>,

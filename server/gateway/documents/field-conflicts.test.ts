@@ -36,16 +36,16 @@ const { selections } = fc.letrec<{ selections: string; selection: string }>((tie
 }));
 
 it('accepts the same documents as the rule of graphql-js', () => {
-  const verdicts = { accepted: 0, refused: 0 };
+  const results = { accepted: 0, refused: 0 };
   const agrees = fc.property(selections, selections, (own, shared) => {
     const document = parse(`{ pet ${own} pet { ...f friend { ...f } } } fragment f on Pet ${shared}`);
     expect(validate(schema, document, validationRules)).toEqual([]);
     const isValid = validate(schema, document, [OverlappingFieldsCanBeMergedRule]).length === 0;
-    verdicts[isValid ? 'accepted' : 'refused'] += 1;
+    results[isValid ? 'accepted' : 'refused'] += 1;
     expect(fieldConflicts(schema, document, 50).length === 0).toBe(isValid);
   });
   fc.assert(agrees, { numRuns: 1_000 });
-  expect(Math.min(verdicts.accepted, verdicts.refused)).toBeGreaterThan(50);
+  expect(Math.min(results.accepted, results.refused)).toBeGreaterThan(50);
 });
 
 it('names two of many different fields, where they stand in the text', () => {

@@ -54,7 +54,7 @@ test('JSON with too many values is refused before it is parsed, whatever its tex
   expect(jsonTextError(`["\\"${many}"]`)).toBeNull();
 });
 
-test('a small variable has all its errors, and a large one the first, with its place', async () => {
+test('a small variable has all its errors, and a large one the first, with its path', async () => {
   const messages = async (where: unknown) =>
     (await gateway.execute(filtered, { where })).errors?.map(({ message }) => message);
   expect(await messages(members(3))).toHaveLength(3);

@@ -102,5 +102,5 @@ describe.each(routes)('on %s', (_name, path, accept) => {
 });
 
 function aliases(count: number): string {
-  return Array.from({ length: count }, (_, place) => `a${place}: __typename`).join(' ');
+  return Array.from({ length: count }, (_, position) => `a${position}: __typename`).join(' ');
 }

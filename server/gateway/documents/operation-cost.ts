@@ -33,7 +33,7 @@ const lengthArguments: ReadonlySet<string> = new Set(['first', 'last', 'count', 
 type Variables = Readonly<Record<string, unknown>>;
 type Estimate = number | ((variables: Variables) => number);
 
-interface Place {
+interface Scope {
   readonly schema: GraphQLSchema;
   readonly document: DocumentNode;
   readonly operation: OperationDefinitionNode;
@@ -42,9 +42,9 @@ interface Place {
 export type CostEstimate = (variables: Variables | null | undefined) => number;
 
 /** The estimated number of objects in an answer. The document must be valid; variables may have any value. */
-export function estimateCost(place: Place): CostEstimate {
-  const root = place.schema.getRootType(place.operation.operation);
-  const estimate = ofSelections(place, place.operation.selectionSet, root?.name ?? '', null);
+export function estimateCost(scope: Scope): CostEstimate {
+  const root = scope.schema.getRootType(scope.operation.operation);
+  const estimate = ofSelections(scope, scope.operation.selectionSet, root?.name ?? '', null);
   return (variables) => valueOf(estimate, variables ?? {});
 }
 
@@ -57,7 +57,7 @@ export function checkCost(cost: number, costMax: number): void {
 
 /** `pageLength`: the requested length of the connection that holds these fields. Fragments that exclude each other are both counted. */
 function ofSelections(
-  place: Place,
+  scope: Scope,
   { selections }: SelectionSetNode,
   typeName: string,
   pageLength: Estimate | null,
@@ -65,33 +65,33 @@ function ofSelections(
   let sum: Estimate = 0;
   for (const selection of selections) {
     if (selection.kind === Kind.FIELD) {
-      sum = plus(sum, ofField(place, selection, typeName, pageLength));
+      sum = plus(sum, ofField(scope, selection, typeName, pageLength));
       continue;
     }
     const fragment =
-      selection.kind === Kind.INLINE_FRAGMENT ? selection : fragmentOf(place.document, selection.name.value);
+      selection.kind === Kind.INLINE_FRAGMENT ? selection : fragmentOf(scope.document, selection.name.value);
     if (fragment === undefined) continue;
     const inner = fragment.typeCondition?.name.value ?? typeName;
-    sum = plus(sum, ofSelections(place, fragment.selectionSet, inner, pageLength));
+    sum = plus(sum, ofSelections(scope, fragment.selectionSet, inner, pageLength));
   }
   return sum;
 }
 
-function ofField(place: Place, node: FieldNode, typeName: string, pageLength: Estimate | null): Estimate {
-  const type = place.schema.getType(typeName);
+function ofField(scope: Scope, node: FieldNode, typeName: string, pageLength: Estimate | null): Estimate {
+  const type = scope.schema.getType(typeName);
   const field = isObjectType(type) || isInterfaceType(type) ? type.getFields()[node.name.value] : undefined;
   // Introspection is limited by a validation rule of graphql.
   if (field === undefined || node.selectionSet === undefined) return 0;
   const inner = getNamedType(field.type);
   if (!isCompositeType(inner)) return 0;
-  const asked = lengthOf(place, node, field);
+  const asked = lengthOf(scope, node, field);
   const isList = isListType(getNullableType(field.type));
-  const each = plus(1, ofSelections(place, node.selectionSet, inner.name, isList ? null : asked));
+  const each = plus(1, ofSelections(scope, node.selectionSet, inner.name, isList ? null : asked));
   return isList ? times(asked ?? pageLength ?? listLengthAssumed, each) : each;
 }
 
 /** The requested length of a list; null if no argument determines it. */
-function lengthOf({ operation }: Place, node: FieldNode, field: GraphQLField<unknown, unknown>): Estimate | null {
+function lengthOf({ operation }: Scope, node: FieldNode, field: GraphQLField<unknown, unknown>): Estimate | null {
   const argument = field.args.find(({ name }) => lengthArguments.has(name));
   if (argument === undefined) return null;
   const value = node.arguments?.find(({ name }) => name.value === argument.name)?.value;

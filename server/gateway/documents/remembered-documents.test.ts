@@ -14,11 +14,11 @@ it('gives a text back for its hash, and takes none under the hash of another', (
 
 it('forgets the one that was used longest ago, by number and by size', () => {
   const documents = new RememberedDocuments();
-  const texts = Array.from({ length: 1_001 }, (_, place) => `{ f${place} }`);
+  const texts = Array.from({ length: 1_001 }, (_, position) => `{ f${position} }`);
   for (const text of texts.slice(0, 1_000)) documents.add(hashOf(text), text);
   documents.get(hashOf('{ f0 }'));
   documents.add(hashOf('{ f1000 }'), '{ f1000 }');
-  expect([0, 1, 1_000].map((place) => documents.get(hashOf(`{ f${place} }`)) !== undefined)).toEqual([
+  expect([0, 1, 1_000].map((position) => documents.get(hashOf(`{ f${position} }`)) !== undefined)).toEqual([
     true,
     false,
     true,

@@ -10,9 +10,9 @@ export class SeenRequests {
 
   /** Whether this hash was asked before. If not, it is remembered now. */
   ask(hash: number): boolean {
-    const place = hash & (hashesMax - 1);
-    if (this.#hashes[place] === hash) return true;
-    this.#hashes[place] = hash;
+    const slot = hash & (hashesMax - 1);
+    if (this.#hashes[slot] === hash) return true;
+    this.#hashes[slot] = hash;
     return false;
   }
 }

@@ -44,12 +44,12 @@ interface AnswerPartsOptions {
 
 /**
  * The parts of one answer that are equal in other answers: an entity of a list, with lists of its own, as one selection set shows it. A person
- * is in the lists of many friends, so the JSON of such a part is kept once for all of them. In the data, a mark stands for it.
+ * is in the lists of many friends, so the JSON of such a part is cached once for all of them. In the data, a mark stands for it.
  */
 export class AnswerParts implements CachedParts {
   readonly #options: AnswerPartsOptions;
   readonly #texts: string[] = [];
-  /** A part within a part belongs to its text, and is not kept by itself. */
+  /** A part within a part belongs to its text, and is not cached by itself. */
   #isWithin = false;
 
   constructor(options: AnswerPartsOptions) {
@@ -59,7 +59,7 @@ export class AnswerParts implements CachedParts {
   complete(selection: number, { id }: Entity, run: ProgramRun, complete: () => unknown): unknown {
     const { responseCache, cacheScope, context, reader, session } = this.#options;
     const key = `${selection}${cacheScope} ${id}`;
-    // Also within another part: the search for missing values skips every kept part, so the answer must not need what is in one.
+    // Also within another part: the search for missing values skips every cached part, so the answer must not need what is in one.
     const cached = responseCache.findPart(key, session);
     const isAnswer = run instanceof AnswerRun;
     if (cached !== null) {
@@ -67,19 +67,19 @@ export class AnswerParts implements CachedParts {
       return isAnswer ? this.#mark(cached.data, run) : null;
     }
     if (!isAnswer || this.#isWithin || !responseCache.isRequestedAgain(key)) return complete();
-    const placed = run.placed.length;
-    let isJudged = true;
+    const unfinished = run.unfinished.length;
+    let isAuthorized = true;
     this.#isWithin = true;
     try {
       const { value, dependencies } = reader.readPart(() => {
         // The entity was read before the part began, and rules have then decided which of its properties the part shows.
-        if (!context.seesAll && isPromise(context.reader.entity(id))) isJudged = false;
+        if (!context.seesAll && isPromise(context.reader.entity(id))) isAuthorized = false;
         return complete();
       });
-      // Errors, and fields that are completed later, have their place in the whole answer. So does the mark of a field that is cut, which
+      // Errors, and fields that are completed later, have their paths in the whole answer. So does the mark of a field that is cut, which
       // is set once for all parts.
-      const isWhole = run.placed.length === placed && context.partial.length === 0;
-      if (dependencies === null || value === null || !isWhole || !isJudged) return value;
+      const isWhole = run.unfinished.length === unfinished && context.partial.length === 0;
+      if (dependencies === null || value === null || !isWhole || !isAuthorized) return value;
       // V8 keeps a text in the pieces that it was made of, which would have to be joined for each answer.
       const data = Buffer.from(this.textOf(value)).toString();
       const own = dependencyOnKey({ kind: 'entity', id });
@@ -90,12 +90,12 @@ export class AnswerParts implements CachedParts {
     }
   }
 
-  /** Whether the answer holds kept parts, so that it can be made again quickly. */
+  /** Whether the answer holds cached parts, so that it can be made again quickly. */
   get isUsed(): boolean {
     return this.#texts.length > 0;
   }
 
-  /** The data as JSON, with the parts in their places. */
+  /** The data as JSON, with the parts instead of their marks. */
   textOf(data: unknown): string {
     const text = JSON.stringify(data);
     if (this.#texts.length === 0) return text;

@@ -12,7 +12,9 @@ const errorCharactersMax = 512 * 1024;
 /** The errors that one answer can list: the first one, and of the others those that fit. */
 export function fittingErrors(errors: readonly GraphQLError[]): readonly GraphQLError[] {
   let length = 0;
-  return errors.filter((error, place) => (length += JSON.stringify(error).length) <= errorCharactersMax || place === 0);
+  return errors.filter(
+    (error, position) => (length += JSON.stringify(error).length) <= errorCharactersMax || position === 0,
+  );
 }
 
 /**

@@ -119,7 +119,7 @@ test('input objects that are written in the document are read as by graphql-js',
     const names = Object.keys(type.getFields());
     const variables = fc.record(Object.fromEntries(names.map((name) => [name, anything])), { requiredKeys: [] });
     const property = fc.property(variables, fc.subarray(names), fc.boolean(), (given, used, isLiteral) => {
-      const members = used.map((name, place) => `${name}: ${isLiteral && place === 0 ? 'null' : `$${name}`}`);
+      const members = used.map((name, position) => `${name}: ${isLiteral && position === 0 ? 'null' : `$${name}`}`);
       const { definitions } = parse(`{ ${field.name}(${field.args[0]?.name}: { ${members.join(', ')} }) }`);
       const node = (definitions[0] as OperationDefinitionNode).selectionSet.selections[0] as FieldNode;
       expect(resultOf(() => compileArguments(field, node)(given))).toEqual(

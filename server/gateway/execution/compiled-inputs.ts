@@ -253,12 +253,14 @@ const narrowSlotsMax = 8;
 /** Finds the slots that matter for an object with these members, in their order. A filter may declare hundreds, and have none. */
 function slotsOfWide(slots: readonly Slot[]): (names: readonly string[]) => readonly Slot[] {
   const isAlwaysRead = ({ fallback, isRequired }: Slot): boolean => isRequired || fallback !== undefined;
-  const always = slots.flatMap((slot, place) => (isAlwaysRead(slot) ? place : []));
-  const others = new Map(slots.flatMap((slot, place) => (isAlwaysRead(slot) ? [] : [[slot.name, place] as const])));
+  const always = slots.flatMap((slot, position) => (isAlwaysRead(slot) ? position : []));
+  const others = new Map(
+    slots.flatMap((slot, position) => (isAlwaysRead(slot) ? [] : [[slot.name, position] as const])),
+  );
   return (names) => {
-    const places = [...always];
-    for (const name of names) places.push(others.get(name) ?? -1);
-    return places.sort((a, b) => a - b).flatMap((place) => slots[place] ?? []);
+    const positions = [...always];
+    for (const name of names) positions.push(others.get(name) ?? -1);
+    return positions.sort((a, b) => a - b).flatMap((position) => slots[position] ?? []);
   };
 }
 

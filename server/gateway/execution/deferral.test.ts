@@ -32,7 +32,7 @@ function merge(into: Json, data: Json): void {
 }
 
 function merged(before: unknown, now: unknown): unknown {
-  if (Array.isArray(before) && Array.isArray(now)) return now.map((item, place) => merged(before[place], item));
+  if (Array.isArray(before) && Array.isArray(now)) return now.map((item, position) => merged(before[position], item));
   if (!isObject(before) || !isObject(now)) return now;
   merge(before, now);
   return before;
@@ -58,9 +58,9 @@ function together([first, ...later]: readonly IncrementalResult[]): unknown {
   const data = first?.data as Json;
   for (const { incremental = [] } of later)
     for (const { path, data: found } of incremental) {
-      let place: unknown = data;
-      for (const key of path) place = (place as Json)[key];
-      if (found !== null) merge(place as Json, found);
+      let target: unknown = data;
+      for (const key of path) target = (target as Json)[key];
+      if (found !== null) merge(target as Json, found);
     }
   return data;
 }
@@ -97,14 +97,14 @@ const query = `query ($id: ID!, $late: Boolean = true) { user(id: $id) { name fr
   fragment Said on User { handle statuses(first: 1) { nodes { text } } }`;
 
 describe('a deferred fragment', () => {
-  test('comes after the rest, with its label, at each place where it is', async () => {
+  test('comes after the rest, with its label, wherever it is', async () => {
     const [first, second, ...more] = await partsOf(query, { id: ada });
     expect(first?.data).toEqual({
       user: { name: 'ada', friends: { nodes: [{ handle: 'cid' }, { handle: 'bob' }] } },
     });
     expect(second?.incremental).toEqual(
-      ['cid', 'bob'].map((handle, place) => ({
-        path: ['user', 'friends', 'nodes', place],
+      ['cid', 'bob'].map((handle, position) => ({
+        path: ['user', 'friends', 'nodes', position],
         label: 'said',
         data: { handle, statuses: { nodes: [{ text: `${handle} on day 2` }] } },
       })),
@@ -157,7 +157,7 @@ describe('a deferred fragment', () => {
     expect(parts[1]?.incremental?.map(({ errors }) => codes(errors))).toEqual([['user.friends']]);
   });
 
-  test('is told under whatever name it was asked for', async () => {
+  test('is sent under whatever name it was asked for', async () => {
     const text = '{ user(handle: "ada") { id ... @defer { __proto__: name constructor: handle } } }';
     const [, second] = await partsOf(text);
     const data = second?.incremental?.[0]?.data ?? {};

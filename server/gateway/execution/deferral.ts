@@ -63,14 +63,14 @@ async function* partsOf(
   yield { ...begun, hasNext: true };
   const whole = await execute(shared);
   const { data, extensions } = whole;
-  const told = { ...(extensions === undefined ? {} : { extensions }), hasNext: false };
+  const sent = { ...(extensions === undefined ? {} : { extensions }), hasNext: false };
   // The values of root fields that do not read the graph, such as `cluster`, belong to no log index and may differ each time.
   const volatile = new Set(
     request.operation.rootFields.flatMap((field) => (field.readsGraph ? [] : field.responseKey)),
   );
   const isTrueYet = isObject(data) && holds(data, begun.data, volatile);
   const found = isTrueYet ? parts(data).filter((part) => Object.keys(part.data).length > 0) : parts(begun.data);
-  if (found.length === 0) return yield told;
+  if (found.length === 0) return yield sent;
   const errors = newErrors(whole, begun);
   const incremental = isTrueYet
     ? found.map((part) => ({ ...named(part), data: part.data, ...errorsAt(part, errors) }))
@@ -79,7 +79,7 @@ async function* partsOf(
         data: null,
         ...(nth > 0 ? {} : { errors: errors.length > 0 ? errors : [changed()] }),
       }));
-  yield { ...told, incremental };
+  yield { ...sent, incremental };
 }
 
 function named({ path, label }: DeferredPart) {
@@ -89,7 +89,7 @@ function named({ path, label }: DeferredPart) {
 function errorsAt({ path, data }: DeferredPart, errors: readonly GraphQLError[]) {
   const within = errors.filter(({ path: at = [] }) => {
     const key = at[path.length];
-    return path.every((each, place) => at[place] === each) && (key === undefined || Object.hasOwn(data, key));
+    return path.every((each, position) => at[position] === each) && (key === undefined || Object.hasOwn(data, key));
   });
   return within.length === 0 ? {} : { errors: within };
 }
@@ -108,14 +108,16 @@ function changed(): GraphQLError {
   return new GraphQLError(error.message, { extensions: { code: error.code } });
 }
 
-/** Whether the answer still contains all of `told`, unchanged. */
-function holds(answer: unknown, told: unknown, except: ReadonlySet<string> = new Set()): boolean {
-  if (Array.isArray(told))
+/** Whether the answer still contains all of `sent`, unchanged. */
+function holds(answer: unknown, sent: unknown, except: ReadonlySet<string> = new Set()): boolean {
+  if (Array.isArray(sent))
     return (
-      Array.isArray(answer) && answer.length === told.length && told.every((item, place) => holds(answer[place], item))
+      Array.isArray(answer) &&
+      answer.length === sent.length &&
+      sent.every((item, position) => holds(answer[position], item))
     );
-  if (!isObject(told)) return Object.is(answer, told);
-  return isObject(answer) && Object.keys(told).every((key) => except.has(key) || holds(answer[key], told[key]));
+  if (!isObject(sent)) return Object.is(answer, sent);
+  return isObject(answer) && Object.keys(sent).every((key) => except.has(key) || holds(answer[key], sent[key]));
 }
 
 /** `@defer(if:)` can create many variants of one operation, so only some of them stay compiled. */
@@ -173,7 +175,7 @@ function partsIn(
   const found: DeferredPart[] = [];
   const visit = (set: SelectionSetNode, value: unknown, path: readonly (string | number)[]): void => {
     if (Array.isArray(value)) {
-      for (const [place, item] of value.entries()) visit(set, item, [...path, place]);
+      for (const [position, item] of value.entries()) visit(set, item, [...path, position]);
       return;
     }
     if (!isObject(value)) return;

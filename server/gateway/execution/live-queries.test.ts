@@ -50,14 +50,14 @@ function follow(
 test('the whole answer comes at once, then after each commit that changed it, and after no other', async () => {
   const ada = await create('ada');
   const { answers, stop } = follow('query @live(throttle: 10) { user(handle: "ada") { name friends { totalCount } } }');
-  const told = (name: string, totalCount: number): unknown => ({ user: { name, friends: { totalCount } } });
-  await vi.waitFor(() => expect(answers).toEqual([told('ada', 0)]));
+  const answer = (name: string, totalCount: number): unknown => ({ user: { name, friends: { totalCount } } });
+  await vi.waitFor(() => expect(answers).toEqual([answer('ada', 0)]));
   const bob = await create('bob');
   await rename(bob, 'Robert');
   await rename(ada, 'Ada');
-  await vi.waitFor(() => expect(answers).toEqual([told('ada', 0), told('Ada', 0)]));
+  await vi.waitFor(() => expect(answers).toEqual([answer('ada', 0), answer('Ada', 0)]));
   await write(`befriend(input: { user: "${ada}", friend: "${bob}" }) { commit { index } }`);
-  await vi.waitFor(() => expect(answers).toEqual([told('ada', 0), told('Ada', 0), told('Ada', 1)]));
+  await vi.waitFor(() => expect(answers).toEqual([answer('ada', 0), answer('Ada', 0), answer('Ada', 1)]));
   await stop();
   await vi.waitFor(() => expect(gateway.service.followers).toBe(0));
 });
@@ -116,7 +116,7 @@ test('it works over server-sent events, and over other routes the query is answe
     expect((await gateway.post(query, {}, { accept })).json().data).toEqual({ user: { name: 'Ada' } });
 });
 
-test('a failure that passes is not told, and the query goes on after it', async () => {
+test('a failure that passes is not reported, and the query goes on after it', async () => {
   const ada = await create('ada');
   const { answers } = follow('query @live { user(handle: "ada") { name } }');
   await vi.waitFor(() => expect(answers).toHaveLength(1));

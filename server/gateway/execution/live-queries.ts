@@ -48,7 +48,7 @@ class LiveQuery {
   /** The dependencies of the last answer. Null: the query has not been executed yet. */
   #read: WhatWasRead | null = null;
   /** The digest of the last answer that the client got. */
-  #told = '';
+  #sentDigest = '';
   #madeAtMs = 0;
   #failures = 0;
 
@@ -91,8 +91,8 @@ class LiveQuery {
     this.#read = read;
     if (hasFailed && this.#failures < hiddenFailuresMax) return null;
     const digest = await inSlice(() => hash('sha1', JSON.stringify([result.data, result.errors])));
-    if (digest === this.#told) return null;
-    this.#told = digest;
+    if (digest === this.#sentDigest) return null;
+    this.#sentDigest = digest;
     return result;
   }
 

@@ -87,7 +87,7 @@ export class OperationEngine {
     });
   }
 
-  /** The client, as the rules of the schema judge it. Undefined: no rules bind the client. */
+  /** The client, as the rules of the schema see it. Undefined: no rules bind the client. */
   actorOf(client: Pick<KnownClient, 'role' | 'subject' | 'session'>): Actor | undefined {
     return this.#actors.of(client);
   }

@@ -1,5 +1,5 @@
 /** Goal: an answer belongs to exactly one log index, costs one fill per level, and is as complete as possible when something fails. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 import { describe, expect, test, vi } from 'vitest';
 import { GraphError } from '#server/graph/errors.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -60,7 +60,7 @@ describe('what a query costs', () => {
 
   test('the same, warm, is answered without a promise and without a fill', async () => {
     const { gateway, ada } = await circle(20, 5);
-    await nextTurn();
+    await nextTick();
     // However slow this machine is.
     using _clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
     const result = gateway.execute(friendsAndStatuses, { id: ada });
@@ -138,7 +138,7 @@ describe('other work of the node goes on', () => {
   /** The most entities that are read before the event loop goes round. Each takes `entityMs`, and nothing else takes any time. */
   async function mostAtOnce(gateway: TestGateway, ask: () => Promise<unknown>, entityMs: number): Promise<number> {
     let [read, readBefore, most] = [0, 0, 0];
-    await nextTurn();
+    await nextTick();
     const startMs = performance.now();
     using _clock = vi.spyOn(performance, 'now').mockImplementation(() => startMs + read * entityMs);
     const openRead = gateway.node.openRead.bind(gateway.node);
@@ -284,7 +284,7 @@ describe('partial answers', () => {
     expect(gateway.node.state.fills).toHaveLength(2);
   });
 
-  test('so many that they take several turns are still null with the first errors', async () => {
+  test('so many that they take several time slices are still null with the first errors', async () => {
     const gateway = new TestGateway();
     gateway.node.forget();
     gateway.node.state.beforeFill = () => {
@@ -322,7 +322,7 @@ describe('mutations', () => {
   const two = `mutation { a: createUser(input: { handle: "a", name: "A" }) { user { name friends { totalCount } } commit { index replayed } }
     b: createUser(input: { handle: "b", name: "B" }) { user { name } commit { index } } }`;
 
-  test('take place once and in order, however often the document is run, and are read at the last commit', async () => {
+  test('take effect once and in order, however often the document is run, and are read at the last commit', async () => {
     const gateway = new TestGateway();
     gateway.node.forget();
     const result = await gateway.execute(two);
@@ -370,7 +370,7 @@ describe('mutations', () => {
     expect(result.errors?.[0]?.extensions).toEqual({ code: 'OUTCOME_UNKNOWN', idempotencyKey: 'k1' });
   });
 
-  test('a commit that this node cannot read yet is told all the same', async () => {
+  test('a commit that this node cannot read yet is reported all the same', async () => {
     const gateway = new TestGateway();
     gateway.node.failing.advance = new GraphError('DEADLINE_EXCEEDED', 'too far behind');
     const result = await gateway.execute(

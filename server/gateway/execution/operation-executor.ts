@@ -34,7 +34,7 @@ interface Begun {
 
 interface Execution extends Begun {
   readonly session: ReadSession | null;
-  /** The key under which the answer will be kept; null: it will not be kept. */
+  /** Null: the response will not be cached. */
   readonly cacheKey: ResponseCacheKey | null;
   readonly reader: Reader;
   readonly context: OperationContext;
@@ -148,8 +148,8 @@ export class OperationExecutor {
   }
 
   /**
-   * Answers a request that is equal to an earlier one, byte for byte, without parsing it. Null: it must be executed, since its answer is not
-   * kept or no longer true, or the read has to wait or fails. `atLeast`: the header `instaface-at-least`.
+   * Answers a request that is equal to an earlier one, byte for byte, without parsing it. Null: it must be executed, since its response is not
+   * cached or no longer true, or the read has to wait or fails. `atLeast`: the header `instaface-at-least`.
    */
   cachedResponse(cacheKey: ResponseCacheKey, atLeast: LogIndex): ResponseText | null {
     const startedMs = performance.now();
@@ -257,7 +257,7 @@ export class OperationExecutor {
     );
   }
 
-  /** The kept answer, if it is still true. */
+  /** The cached response, if it is still true. */
   #fromCache(
     cacheKey: ResponseCacheKey,
     { request, plan, startedMs }: Begun,
@@ -369,7 +369,7 @@ export class OperationExecutor {
     const totalMs = performance.now() - startedMs;
     counters.operation(operation.type, totalMs);
     counters.runs(runs);
-    for (const { extensions: told } of errors) counters.error(String(told['code']));
+    for (const error of errors) counters.error(String(error.extensions['code']));
     const extensions = {
       instaface: reportOf({
         service,
@@ -398,7 +398,7 @@ export class OperationExecutor {
   #cache({ request, cacheKey, plan, session, reader, context, parts }: Execution, data: string): void {
     const { dependencies } = reader;
     if (cacheKey === null || dependencies === null || context.partial.length > 0) return;
-    // An answer of kept parts is made quickly, and takes the room of many of them. So it must be asked for more often once room is scarce.
+    // An answer of cached parts is made quickly, and takes the memory of many of them. So it must be asked for more often once memory is scarce.
     const { responseCache } = this.#options;
     if (parts?.isUsed === true && responseCache.isCrowded && !responseCache.isRequestedAgain(`${cacheKey} of parts`))
       return;

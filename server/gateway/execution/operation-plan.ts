@@ -26,7 +26,7 @@ export interface OperationRequest extends RequestDetails {
   readonly role: ClientRole;
   /** The open subscriptions of its connection. The engine adds and removes them. */
   readonly subscriptions?: Set<OperationRequest> | undefined;
-  /** The key of its kept answer, made from the request as sent. Undefined: unknown. Null: the request is too long. */
+  /** The key of its cached response, made from the request as sent. Undefined: unknown. Null: the request is too long. */
   readonly cacheKey?: ResponseCacheKey | null | undefined;
   /** The data is sent as JSON, and nothing else is done with it: it may be a `JsonText`. */
   readonly asText?: boolean;

@@ -178,7 +178,7 @@ describe('a program', () => {
     expect(data).toMatchObject({ befriend: { changed: true } });
   });
 
-  test('a mutation behind one that fails takes place once, where the executor says that it does', async () => {
+  test('a mutation behind one that fails takes effect once, where the executor says that it does', async () => {
     const text = `mutation ($author: ID!) {
       postStatus(input: { author: $author, text: "before", idempotencyKey: "program-3" }) { commit { index replayed } }
       deleteUser(input: { id: "x" }) { commit { index } }

@@ -96,7 +96,7 @@ interface Selected {
 const objectBytes = 32;
 const fieldBytes = 32;
 
-/** How many variants of an operation are kept that differ in what `@skip` and `@include` leave out. */
+/** How many variants of an operation are cached that differ in what `@skip` and `@include` leave out. */
 const variantsMax = 16;
 
 /** The document must be valid. */
@@ -147,7 +147,7 @@ function conditionsIn(document: DocumentNode): readonly string[] {
   return [...names];
 }
 
-/** Numbers the selection sets whose parts are kept. */
+/** Numbers the selection sets whose parts are cached. */
 let lastSelection = 0;
 
 const nothing = {};
@@ -225,10 +225,10 @@ function answerOf(
   run: ProgramRun,
 ): Readonly<Record<string, unknown>> {
   const answer = (hasProto ? Object.create(null) : {}) as Record<string, unknown>;
-  const { placed } = run;
+  const { unfinished } = run;
   if ((run.bytes += bytes) > answerBytesMax) throw oversized;
   for (let at = 0; at < steps.length; at++) {
-    let before = placed.length;
+    let before = unfinished.length;
     // One `try` serves all fields up to the first that fails, since it is entered for every object.
     try {
       for (; at < steps.length; at++) {
@@ -239,7 +239,7 @@ function answerOf(
           continue;
         }
         if (run.isLate(weight)) {
-          // The name keeps its place among the others.
+          // The name keeps its position among the others.
           answer[responseName] = null;
           postpone(
             run,
@@ -248,9 +248,9 @@ function answerOf(
             (value) => (answer[responseName] = complete(value, run)),
           );
         } else answer[responseName] = complete(read(source, run), run);
-        if (placed.length === before) continue;
+        if (unfinished.length === before) continue;
         run.locate(before, [responseName], Number(step.isRequired));
-        before = placed.length;
+        before = unfinished.length;
       }
     } catch (error) {
       const step = steps[at] as Step;
@@ -265,7 +265,7 @@ function answerOf(
 }
 
 type Slot = Pick<Step, 'nodes' | 'isRequired'>;
-/** Completes the value of a field or an item, and puts it in its place, which is null until then. */
+/** Completes the value of a field or an item, and puts it into its slot, which is null until then. */
 type Put = (value: unknown) => void;
 
 function postpone(run: ProgramRun, slot: Slot, read: () => unknown, put: Put, after?: Promise<void>): void {
@@ -362,8 +362,8 @@ class Compiler {
     const field = this.#fieldOf(type, name);
     if (node === undefined || field === undefined) return null;
     const selectionSets = nodes.flatMap(({ selectionSet }) => selectionSet ?? []);
-    const place = { type, name, nodes };
-    const complete = this.#complete(field.type, selectionSets, place);
+    const site = { type, name, nodes };
+    const complete = this.#complete(field.type, selectionSets, site);
     // Of an edge, only its node is the same in other lists.
     const isOfEdge = name === 'node' && type !== this.#schema.getQueryType();
     return {
@@ -403,27 +403,27 @@ class Compiler {
       resolve(source, (args[slot] ??= readArguments(variables)), context, { ...info, variableValues: variables });
   }
 
-  #complete(type: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], place: Place): Complete {
+  #complete(type: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], site: FieldSite): Complete {
     if (isNonNullType(type)) {
-      const complete = this.#present(type.ofType, selectionSets, place);
+      const complete = this.#present(type.ofType, selectionSets, site);
       return (value, run) => {
         if (value === null || value === undefined)
-          throw new Error(`Cannot return null for non-nullable field ${place.type.name}.${place.name}.`);
+          throw new Error(`Cannot return null for non-nullable field ${site.type.name}.${site.name}.`);
         return complete(value, run);
       };
     }
-    const complete = this.#present(type, selectionSets, place);
+    const complete = this.#present(type, selectionSets, site);
     return (value, run) => (value === null || value === undefined ? null : complete(value, run));
   }
 
   /** Completes a value that is not null. */
-  #present(type: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], place: Place): Complete {
+  #present(type: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], site: FieldSite): Complete {
     if (isListType(type)) {
-      const item = this.#item(type.ofType, selectionSets, this.#complete(type.ofType, selectionSets, place));
+      const item = this.#item(type.ofType, selectionSets, this.#complete(type.ofType, selectionSets, site));
       return checked(
         listOf(item, {
           isRequired: isNonNullType(type.ofType),
-          nodes: place.nodes,
+          nodes: site.nodes,
           weight: Math.min(1, selectionSets.length),
         }),
       );
@@ -497,7 +497,7 @@ class Compiler {
 }
 
 /** The field that a value belongs to. */
-interface Place {
+interface FieldSite {
   readonly type: GraphQLObjectType;
   readonly name: string;
   readonly nodes: readonly FieldNode[];
@@ -542,9 +542,9 @@ function listOf(complete: Complete, item: Pick<Step, 'isRequired' | 'nodes' | 'w
   return (value, run) => {
     const values = value as readonly unknown[];
     const items: unknown[] = [];
-    const { placed } = run;
+    const { unfinished } = run;
     for (let at = 0; at < values.length; at++) {
-      let before = placed.length;
+      let before = unfinished.length;
       try {
         for (; at < values.length; at++) {
           if (weight > 0 && run.isLate(weight)) {
@@ -556,9 +556,9 @@ function listOf(complete: Complete, item: Pick<Step, 'isRequired' | 'nodes' | 'w
               (ready) => (items[index] = complete(ready, run)),
             );
           } else items.push(complete(values[at], run));
-          if (placed.length === before) continue;
+          if (unfinished.length === before) continue;
           run.locate(before, [at], Number(isRequired));
-          before = placed.length;
+          before = unfinished.length;
         }
       } catch (error) {
         const index = items.push(null) - 1;

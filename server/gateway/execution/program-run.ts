@@ -35,7 +35,7 @@ export class Paused extends Error {
 type Path = (string | number)[];
 
 /** A field or an item that has failed, or is completed in a later time slice. */
-interface Placed {
+interface Unfinished {
   /** From the inside out. It grows while the objects around the field are completed. */
   readonly path: Path;
   /** How many keys at the beginning of the path lead to a value that must not be null. */
@@ -43,14 +43,14 @@ interface Placed {
   readonly failure: { readonly error: unknown; readonly nodes: readonly FieldNode[] } | null;
 }
 
-interface Postponed extends Placed {
+interface Postponed extends Unfinished {
   /** Throws `nulled` if it has failed and must not be null. */
   readonly complete: () => void;
 }
 
-/** Parts of the answer that may be kept (`AnswerParts`). */
+/** Parts of the answer that may be cached (`AnswerParts`). */
 export interface CachedParts {
-  /** `selection`: identifies the selection set. `complete`: makes the part if it is not kept. */
+  /** `selection`: identifies the selection set. `complete`: makes the part if it is not cached. */
   complete(selection: number, entity: Entity, run: ProgramRun, complete: () => unknown): unknown;
 }
 
@@ -68,7 +68,7 @@ export abstract class ProgramRun {
   readonly variables: Inputs;
   readonly args: (Inputs | undefined)[];
   readonly parts: CachedParts | null;
-  readonly placed: Placed[] = [];
+  readonly unfinished: Unfinished[] = [];
   /** An estimate of the memory that the data takes. */
   bytes = 0;
   /** The weight of what was completed since the clock was last read. */
@@ -100,11 +100,11 @@ export abstract class ProgramRun {
   /** For a field or an item that has failed. Throws if the run ends. */
   abstract fail(error: unknown, nodes: readonly FieldNode[]): void;
 
-  /** Adds the place of a field or an item to the paths of what was placed within it. `before`: how many were placed before. */
+  /** Adds the key of a field or an item to the paths of what is unfinished within it. `before`: how many were unfinished before. */
   locate(before: number, keys: Path, required: number): void {
-    for (const placed of this.placed.slice(before)) {
-      if (placed.required === placed.path.length) placed.required += required;
-      placed.path.push(...keys);
+    for (const unfinished of this.unfinished.slice(before)) {
+      if (unfinished.required === unfinished.path.length) unfinished.required += required;
+      unfinished.path.push(...keys);
     }
   }
 }
@@ -145,7 +145,7 @@ export class AnswerRun extends ProgramRun {
   postpone(complete: () => void, after?: Promise<void>): void {
     if (this.#postponed.length === 0) this.#onLate();
     const postponed = { complete, path: [], required: 0, failure: null };
-    this.placed.push(postponed);
+    this.unfinished.push(postponed);
     if (after === undefined) return void this.#postponed.push(postponed);
     this.#paused += 1;
     void after.then(() => {
@@ -167,7 +167,7 @@ export class AnswerRun extends ProgramRun {
     const codes = (this.#codes ??= new Set());
     if (this.#errors > errorsMax && codes.has(code)) return;
     codes.add(code);
-    this.placed.push({ failure: { error, nodes }, path: [], required: 0 });
+    this.unfinished.push({ failure: { error, nodes }, path: [], required: 0 });
   }
 
   /** The answer, when nothing is postponed any more. */
@@ -186,7 +186,7 @@ export class AnswerRun extends ProgramRun {
         next !== undefined;
         next = isSliceOver() ? undefined : this.#postponed.pop()
       ) {
-        const before = this.placed.length;
+        const before = this.unfinished.length;
         try {
           next.complete();
         } catch (error) {
@@ -206,14 +206,14 @@ export class AnswerRun extends ProgramRun {
   }
 
   #whole(data: ProgramResult['data']): ProgramResult {
-    const errors = this.placed.flatMap(({ failure, path }) =>
+    const errors = this.unfinished.flatMap(({ failure, path }) =>
       failure === null ? [] : [errorAt(failure.error, failure.nodes, path.toReversed())],
     );
     return { data, errors, errorsLeftOut: this.#errors - errors.length };
   }
 }
 
-/** `path`: from the inside out. Nothing happens if a value around that place is null already. */
+/** `path`: from the inside out. Nothing happens if a value around that path is null already. */
 function setNull(data: object, [key = '', ...around]: Path): void {
   const owner = around.reduceRight(
     (value: object | null, outer) => value && (Reflect.get(value, outer) as object | null),

@@ -1,5 +1,5 @@
-// Goal: a kept answer is never given once it is no longer true. Method: while mutations change a small graph at random, queries for every
-// field of the schema are answered twice, with and without the kept answers. The comparison must also detect a node that forgets some
+// Goal: a cached response is never given once it is no longer true. Method: while mutations change a small graph at random, queries for every
+// field of the schema are answered twice, with and without the response cache. The comparison must also detect a node that forgets some
 // dependencies. RESPONSE_CACHE_SEED repeats a run.
 import { expect, test, vi } from 'vitest';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -29,7 +29,7 @@ class ForgetfulOfParts extends ResponseCache {
 }
 
 test.each([2 ** 24, 2 ** 18])(
-  'a kept answer is the same as a fresh one, whatever has changed, with %i bytes',
+  'a cached response is the same as a fresh one, whatever has changed, with %i bytes',
   async (bytesMax) => {
     const cache = new ResponseCache(bytesMax);
     const node = new AnswerComparison(new TestGateway().node, cache);
@@ -41,7 +41,7 @@ test.each([2 ** 24, 2 ** 18])(
 );
 
 test.each([Forgetful, ForgetfulOfParts])(
-  'the comparison finds a node that forgets a subject: %o',
+  'the comparison finds a node that forgets a dependency: %o',
   async (Forgetting) => {
     const node = new AnswerComparison(new TestGateway().node, new Forgetting(2 ** 24));
     expect(await compareWhileChanging([node], { ...options, draw: drawer(seed) })).not.toEqual([]);
@@ -51,7 +51,7 @@ test.each([Forgetful, ForgetfulOfParts])(
 
 stopClock();
 
-test('a kept page of a sorted list changes when something beyond the page moves onto it', async () => {
+test('a cached page of a sorted list changes when something beyond the page moves onto it', async () => {
   const gateway = new TestGateway(
     schemaWith(`
       type Album @entity { photos: [Photo!]! @association(type: "holds", inverse: "heldin") }
@@ -97,7 +97,7 @@ test('the node of an edge is a part, and is made again when its list changes', a
   expect(await askAsNewFriend('fay')).toEqual(counted(1));
 });
 
-test('a part is made around a kept part whose values are no longer in memory', async () => {
+test('a part is made around a cached part whose values are no longer in memory', async () => {
   const gateway = new TestGateway();
   gateway.asText = true;
   const [ada, bob, cyd] = [await gateway.user('ada'), await gateway.user('bob'), await gateway.user('cyd')];
@@ -105,9 +105,9 @@ test('a part is made around a kept part whose values are no longer in memory', a
   await gateway.befriend(bob, cyd);
   await gateway.status(cyd, 'Hello');
   const query = '{ user(handle: "ada") { friends { nodes { friends { nodes { statuses { nodes { text } } } } } } } }';
-  // Parts belong to a compiled document, which is kept when its text comes again.
+  // Parts belong to a compiled document, which is cached when its text comes again.
   await gateway.data(query);
-  // At first only the inner part is kept. Then that of Bob is, which holds it.
+  // At first only the inner part is cached. Then that of Bob is, which holds it.
   const askedAgain = vi.spyOn(gateway.responseCache, 'isRequestedAgain');
   askedAgain.mockImplementation((key) => key.endsWith(` ${decodeGlobalId(cyd).id}`));
   const first = await gateway.data(query);

@@ -11,14 +11,14 @@ import { type CompiledOperation } from '../documents/compiled-document.ts';
 import { SeenRequests } from '../documents/seen-requests.ts';
 import type { Actor } from '../rules/actors.ts';
 
-/** Answers to longer questions are not kept: making the key takes time even if there is no kept answer. */
+/** Responses to longer requests are not cached: making the key takes time even if the cache has nothing. */
 const requestBytesMax = 16_384;
 
-/** What a question was made from: the body of a POST request, the parameters of a URL, or an operation that was already parsed. */
+/** What a cache key was made from: the body of a POST request, the parameters of a URL, or an operation that was already parsed. */
 const forms = { body: 'b', url: 'u', operation: 'o' } as const;
 
 /**
- * The key of a kept answer: a digest of the request, and everything about the client that the answer may depend on. Equal questions have the
+ * The key of a cached response: a digest of the request, and everything about the client that the answer may depend on. Equal keys have the
  * same answer at the same log index. A digest takes less memory than the request, and is found faster.
  */
 export type ResponseCacheKey = string;
@@ -40,8 +40,8 @@ export function cacheKeyOf(
 }
 
 /**
- * Decides which answers may be kept and given again. Null: not that of this request. What an answer was read from is decided by
- * `OperationContext`, and whether it is still true by `ResponseCache`.
+ * Decides which responses may be cached. Null: not that of this request. `OperationContext` decides what a response depends on, and
+ * `ResponseCache` whether it is still true.
  */
 export function cacheKeyFor(
   request: CacheScope & {
@@ -78,7 +78,7 @@ interface CachedResponse extends CachedText {
   readonly consistency: Consistency;
   /** The estimated cost of the operation, which answers report. */
   readonly cost: number;
-  /** Whether rules bind its clients. That follows from their role, which is a part of the question. */
+  /** Whether rules bind its clients. That follows from their role, which is a part of the cache key. */
   readonly isBound: boolean;
 }
 
@@ -88,7 +88,7 @@ const bytesOfEach = 300;
 const largestShare = 1 / 64;
 
 /**
- * The answers to questions that were asked at least twice. An answer is given again, without executing the query, until an entry of the log
+ * The responses to requests that came at least twice. A response is sent again, without executing the query, until an entry of the log
  * touches one of its dependencies (`server/graph/dependencies.ts`). So it is the same as if the query were executed now.
  */
 export class ResponseCache {
@@ -118,7 +118,7 @@ export class ResponseCache {
     return { answers, bytes, hits: this.#hits, outdated: this.#outdated, crowdedOut: this.#crowdedOut };
   }
 
-  /** Whether the question was asked before, so that its answer is worth keeping. */
+  /** Whether the request has come before, so that its response is worth caching. */
   isRequestedAgain(cacheKey: ResponseCacheKey): boolean {
     return this.#seen.ask(hashOfText(cacheKey)) || this.#entries?.has(cacheKey) === true;
   }

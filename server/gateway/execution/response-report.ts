@@ -26,7 +26,7 @@ export interface ResponseReport {
   readonly ms: { readonly total: number; readonly wait: number; readonly fetch: number; readonly execute: number };
 }
 
-const hiddenFigures = {
+const hiddenStats = {
   hidesFigures: true,
   cacheHits: 0,
   cacheMisses: 0,
@@ -35,7 +35,7 @@ const hiddenFigures = {
   runs: 0,
   ms: { total: 0, wait: 0, fetch: 0, execute: 0 },
 } as const;
-const hiddenFiguresText = JSON.stringify(hiddenFigures).slice(1);
+const hiddenStatsText = JSON.stringify(hiddenStats).slice(1);
 
 export function reportOf(options: {
   readonly service: NodeService;
@@ -76,18 +76,18 @@ export function reportOf(options: {
       fetch: rounded(fetchMs),
       execute: rounded(Math.max(0, totalMs - waitMs - fetchMs)),
     },
-    ...(options.isBound ? hiddenFigures : {}),
+    ...(options.isBound ? hiddenStats : {}),
   };
 }
 
 /**
- * The report on an answer that was kept, as JSON. It has the fields of `reportOf`. The whole answer counts as one cache hit, and nothing
+ * The report on a cached response, as JSON. It has the fields of `reportOf`. The whole answer counts as one cache hit, and nothing
  * was run. Writing the text directly takes a fraction of the time.
  */
 export function cachedReportText(service: NodeService, index: LogIndex, totalMs: number, isBound: boolean): string {
   const { role, term, leaderHeardMs } = service.raftStatus();
   const head = `{"node":${JSON.stringify(service.nodeId)},"role":"${role}","term":${term},"index":"${index}","leaderHeardMs":${leaderHeardMs},`;
-  if (isBound) return head + hiddenFiguresText;
+  if (isBound) return head + hiddenStatsText;
   const ms = rounded(totalMs);
   return (
     `${head}"cacheHits":1,"cacheMisses":0,"leaderFetches":0,"databaseFetches":0,"runs":0,` +

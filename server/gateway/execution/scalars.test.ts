@@ -26,7 +26,7 @@ test.each([
   ['Sequence', 'true'],
   ['JSON', '1e999'],
   ['JSONObject', '[]'],
-])('a wrong %s in a document is reported with its place', (scalar, text) => {
+])('a wrong %s in a document is reported with its location', (scalar, text) => {
   let error: unknown;
   try {
     scalars[scalar]?.parseLiteral?.(parseValue(text));

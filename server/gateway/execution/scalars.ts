@@ -10,24 +10,24 @@ export const scalars: Readonly<Record<string, Scalar>> = {
   DateTime: {
     serialize: (value) => (typeof value === 'number' ? new Date(value).toISOString() : inUtc(value)),
     parseValue: parseDateTime,
-    parseLiteral: (node) => placed(node, () => parseDateTime(node.kind === Kind.STRING ? node.value : undefined)),
+    parseLiteral: (node) => withLocation(node, () => parseDateTime(node.kind === Kind.STRING ? node.value : undefined)),
   },
   LogIndex: wholeNumber('LogIndex'),
   Sequence: wholeNumber('Sequence'),
   JSON: {
     serialize: (value) => value,
     parseValue: parseJson,
-    parseLiteral: (node, variables) => placed(node, () => parseJsonLiteral(node, variables)),
+    parseLiteral: (node, variables) => withLocation(node, () => parseJsonLiteral(node, variables)),
   },
   JSONObject: {
     serialize: (value) => value,
     parseValue: (value) => parseJsonObject(parseJson(value)),
-    parseLiteral: (node, variables) => placed(node, () => parseJsonObject(parseJsonLiteral(node, variables))),
+    parseLiteral: (node, variables) => withLocation(node, () => parseJsonObject(parseJsonLiteral(node, variables))),
   },
 };
 
-/** Adds the place in the document to an error, because graphql-js reports the error of a scalar as it is. */
-function placed<Value>(node: ValueNode, parse: () => Value): Value {
+/** Adds the location in the document to an error, because graphql-js reports the error of a scalar as it is. */
+function withLocation<Value>(node: ValueNode, parse: () => Value): Value {
   try {
     return parse();
   } catch (error) {
@@ -41,7 +41,7 @@ function wholeNumber(scalar: string): Scalar {
   return {
     serialize: String,
     parseValue: (value) => parseWholeNumber(scalar, value),
-    parseLiteral: (node) => placed(node, () => parseWholeNumber(scalar, digitsOf(node))),
+    parseLiteral: (node) => withLocation(node, () => parseWholeNumber(scalar, digitsOf(node))),
   };
 }
 
@@ -80,7 +80,7 @@ export function referenceScalar(name: string, ofModules: ReadonlyMap<string, Ref
   };
   return {
     parseValue,
-    parseLiteral: (node) => placed(node, () => parseValue(node.kind === Kind.STRING ? node.value : undefined)),
+    parseLiteral: (node) => withLocation(node, () => parseValue(node.kind === Kind.STRING ? node.value : undefined)),
   };
 }
 
@@ -107,7 +107,7 @@ function checkNumbers(node: ValueNode, path = ''): void {
   if (node.kind === Kind.INT && !isKept(node.value))
     throw new GraphQLError(roundedMessage(path, node.value), { nodes: node });
   if (node.kind === Kind.LIST)
-    for (const [place, item] of node.values.entries()) checkNumbers(item, `${path}[${place}]`);
+    for (const [position, item] of node.values.entries()) checkNumbers(item, `${path}[${position}]`);
   if (node.kind === Kind.OBJECT)
     for (const { name, value } of node.fields) checkNumbers(value, path === '' ? name.value : `${path}.${name.value}`);
 }

@@ -8,13 +8,13 @@ const addresses = new ClientAddresses(['10.0.0.0/8', '192.168.1.1', 'fd00::/8'])
 
 function from(remoteAddress: string | undefined, forwarded?: string | string[], of = addresses): string | undefined {
   const headers = forwarded === undefined ? {} : { 'x-forwarded-for': forwarded };
-  return of.of({ headers, socket: { remoteAddress } } as unknown as IncomingMessage);
+  return of.of({ headers, socket: { remoteAddress } } as IncomingMessage);
 }
 
 test.each([
   ['203.0.113.7', '198.51.100.1', '203.0.113.7', 'a stranger is not believed'],
   ['10.1.2.3', '198.51.100.1', '198.51.100.1', 'a proxy is'],
-  ['::ffff:10.1.2.3', '198.51.100.1', '198.51.100.1', 'also where it is heard over IPv6'],
+  ['::ffff:10.1.2.3', '198.51.100.1', '198.51.100.1', 'also where it is received over IPv6'],
   ['fd00::1', '2001:db8::5', '2001:db8::5', 'a network of IPv6'],
   [
     '192.168.1.1',
@@ -31,7 +31,7 @@ test.each([
   ['10.1.2.3', '', '10.1.2.3', 'a proxy that says nothing'],
   ['10.1.2.3', undefined, '10.1.2.3', 'no header'],
   [undefined, '203.0.113.7', undefined, 'a connection that is gone'],
-])('heard from %s for %s: %s (%s)', (remote, forwarded, expected, _why) => {
+])('received from %s for %s: %s (%s)', (remote, forwarded, expected, _why) => {
   expect(from(remote, forwarded)).toBe(expected);
 });
 

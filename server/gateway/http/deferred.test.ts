@@ -72,7 +72,7 @@ test('to a client of urql', async () => {
 test('over server-sent events, to a client of graphql-sse', async () => {
   const client = createEvents({ url: `${gateway.url}/graphql`, singleConnection: false });
   const parts: Part[] = [];
-  for await (const part of client.iterate({ query })) parts.push(part as unknown as Part);
+  for await (const part of client.iterate({ query })) parts.push(part as Part);
   client.dispose();
   expectParts(parts);
 });
@@ -81,7 +81,7 @@ test('over WebSocket, to a client of graphql-ws', async () => {
   const url = `${gateway.url.replace('http', 'ws')}/graphql`;
   const client = createClient({ url, webSocketImpl: WebSocket, retryAttempts: 0 });
   const parts: Part[] = [];
-  for await (const part of client.iterate({ query })) parts.push(part as unknown as Part);
+  for await (const part of client.iterate({ query })) parts.push(part as Part);
   await client.dispose();
   expectParts(parts);
 });

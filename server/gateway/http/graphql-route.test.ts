@@ -97,7 +97,7 @@ test.each([
   if (type === 'application/graphql') expect((await send(body)).status).toBe(400);
 });
 
-test('an answer is kept from the second time on, and given again while it is true', async () => {
+test('a response is cached from the second time on, and given again while it is true', async () => {
   const mutate = (input: string) => gateway.post(`mutation { ${input} { user { id } } }`);
   const bio = 'ž'.repeat(5_000);
   const made = await mutate(`createUser(input: { handle: "kept", name: "žluťoučký 🐴", bio: "${bio}" })`);
@@ -117,10 +117,10 @@ test('an answer is kept from the second time on, and given again while it is tru
   expect([await ask(query), await ask(query)]).toEqual([1, 0].map((runs) => [named('B'), runs]));
   for (const runs of [1, 1, 0])
     expect(await ask('{ user(handle: "kept") { bio } }')).toEqual([{ user: { bio } }, runs]);
-  const unkept = [
+  const uncached = [
     '{ randomUsers(count: 1) { id } }',
     '{ user(handle: "kept") { id } cluster { id } }',
     '{ user(id: "x") { id } }',
   ];
-  for (const other of unkept) for (let times = 0; times < 4; times++) expect((await ask(other))[1]).not.toBe(0);
+  for (const other of uncached) for (let times = 0; times < 4; times++) expect((await ask(other))[1]).not.toBe(0);
 });

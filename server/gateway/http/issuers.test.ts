@@ -125,7 +125,7 @@ test.each<[keyof typeof tokenProblems, () => Promise<string> | string]>([
   ['TOKEN_AUDIENCE_WRONG', () => sign({ ...keycloak, azp: 'another program' })],
   // The token was issued to our program, but for another service. If it were accepted, that service could use it here.
   ['TOKEN_AUDIENCE_WRONG', () => sign({ ...keycloak, aud: ['account', 'payments'] })],
-])('a refused token is told %s, over HTTP and WebSocket', async (reason, make) => {
+])('a refused token gets %s, over HTTP and WebSocket', async (reason, make) => {
   const gateway = await serve({ audience: 'instaface', roleClaim: 'realm_access.roles' });
   const token = await make();
   expect(await ask(gateway, token)).toEqual({ status: 401, reason, message: tokenProblems[reason] });

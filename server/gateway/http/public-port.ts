@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { refuse, reply, type Exchange } from './reply.ts';
 
 /** Timeouts for the headers, for the whole request and for idle connections, and how often they are checked. In milliseconds. */
-const patience = {
+const timeouts = {
   headersTimeout: 10_000,
   requestTimeout: 30_000,
   keepAliveTimeout: 620_000,
@@ -22,7 +22,7 @@ export interface PublicPortOptions {
   readonly listen: { readonly host: string; readonly port: number };
   readonly log: { error(details: object, message: string): void };
   /** Timeouts that differ from the defaults, in milliseconds: the configured `keepAliveMs`, and shorter ones in tests. */
-  readonly patience?: Partial<typeof patience>;
+  readonly timeouts?: Partial<typeof timeouts>;
   /** Other threads listen on the port too. The system divides new connections between them. */
   readonly isShared?: boolean;
 }
@@ -35,11 +35,11 @@ export class PublicPort {
   readonly server: Server;
   #handlers: PortHandlers;
 
-  private constructor(handlers: PortHandlers, changes: Partial<typeof patience>) {
+  private constructor(handlers: PortHandlers, changes: Partial<typeof timeouts>) {
     this.#handlers = handlers;
     /** The current or latest response on each socket. */
     const answers = new WeakMap<Duplex, ServerResponse>();
-    this.server = createServer({ ...patience, ...changes }, (request, response: ServerResponse) => {
+    this.server = createServer({ ...timeouts, ...changes }, (request, response: ServerResponse) => {
       answers.set(request.socket, response);
       this.#handlers.onRequest({ request, response });
     });
@@ -52,7 +52,7 @@ export class PublicPort {
 
   /** Rejects if the port is not available (EADDRINUSE). */
   static async open(options: PublicPortOptions, handlers: PortHandlers): Promise<PublicPort> {
-    const port = new PublicPort(handlers, options.patience ?? {});
+    const port = new PublicPort(handlers, options.timeouts ?? {});
     const { server } = port;
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);
@@ -94,9 +94,9 @@ function readAgainWithoutOffer(
 ): void {
   const { method, url, rawHeaders } = request;
   const lines = [`${method} ${url} HTTP/1.1`];
-  for (let place = 0; place < rawHeaders.length; place += 2)
-    if (!/^(upgrade|connection|http2-settings)$/i.test(rawHeaders[place] ?? ''))
-      lines.push(`${rawHeaders[place]}: ${rawHeaders[place + 1]}`);
+  for (let position = 0; position < rawHeaders.length; position += 2)
+    if (!/^(upgrade|connection|http2-settings)$/i.test(rawHeaders[position] ?? ''))
+      lines.push(`${rawHeaders[position]}: ${rawHeaders[position + 1]}`);
   socket.unshift(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), head]));
   server.emit('connection', socket);
 }

@@ -23,7 +23,7 @@ function letThrough(limit: RateLimit, client: string): number {
   return count;
 }
 
-test('a client asks for a burst at once, then at its rate, and is told when', () => {
+test('a client asks for a burst at once, then at its rate, and learns when', () => {
   const { clock, limit } = limitAt(10);
   expect([letThrough(limit, 'a'), limit.take('a'), letThrough(limit, 'b')]).toEqual([50, 1, 50]);
   clock.ms += 1_000;

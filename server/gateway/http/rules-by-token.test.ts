@@ -1,65 +1,12 @@
-/** Goal: rules follow the token of each request, even if answers are kept or connections stay open. */
-import { createHash } from 'node:crypto';
+/** Goal: rules follow the token of each request, even if connections stay open. */
 import { SignJWT } from 'jose';
 import { expect, onTestFinished, test } from 'vitest';
 import type { ClientRole } from '#server/config/config.ts';
-import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
-
-const types = 'extend type User @subject\nextend type Status @access(read: ["author"], write: ["author"])';
-const tokenOf = (name: string): string => `token-of-${name}-0123456789`;
-const headersOf = (name: string) => ({ authorization: `Bearer ${tokenOf(name)}` });
-
-/** The names of the tokens are those of the clients. */
-function credentials(roles: Readonly<Record<string, ClientRole>>) {
-  const digests = Object.keys(roles).map((name) => createHash('sha256').update(tokenOf(name)).digest('hex'));
-  const byDigest = <Value>(values: readonly Value[]) =>
-    new Map(digests.map((digest, place) => [digest, values[place] as Value]));
-  return {
-    tokenRoles: byDigest(Object.values(roles)),
-    tokenNames: byDigest(Object.keys(roles)),
-    jsonWebTokens: null,
-  };
-}
-
-async function serve(): Promise<ServedGateway> {
-  const gateway = await serveGateway(credentials({ ada: 'write', bob: 'write', root: 'operate' }), {}, types);
-  onTestFinished(() => gateway.close());
-  for (const name of ['ada', 'bob']) {
-    const create = `mutation { createUser(input: { handle: "${name}", name: "${name}" }) { user { id } } }`;
-    const user = /"id":"(\w+)"/.exec(String((await gateway.post(create, {}, headersOf(name))).body))?.[1];
-    const post = `mutation { postStatus(input: { author: "${user}", text: "by ${name}" }) { status { id } } }`;
-    expect(String((await gateway.post(post, {}, headersOf(name))).body)).not.toContain('errors');
-  }
-  return gateway;
-}
-
-test('the same request is answered to each person by itself, by POST and GET, however often', async () => {
-  const gateway = await serve();
-  const query = '{ statuses { nodes { text } } }';
-  const texts = async (name: string): Promise<readonly string[]> => {
-    const byGet = gateway.fetch(`/graphql?query=${encodeURIComponent(query)}`, { headers: headersOf(name) });
-    const answers = await Promise.all([gateway.post(query, {}, headersOf(name)), byGet]);
-    return answers.map(({ body }) => [...String(body).matchAll(/by \w+/g)].flat().toSorted().join(', '));
-  };
-  for (let time = 0; time < 5; time++) {
-    expect(await texts('ada')).toEqual(['by ada', 'by ada']);
-    expect(await texts('bob')).toEqual(['by bob', 'by bob']);
-    expect(await texts('root')).toEqual(['by ada, by bob', 'by ada, by bob']);
-  }
-});
-
-test('only operators learn how an answer was made, also if it was cached', async () => {
-  const gateway = await serve();
-  const reportFor = async (name: string): Promise<unknown> =>
-    (await gateway.post('{ statuses { nodes { text } } }', {}, headersOf(name))).json().extensions?.['instaface'];
-  for (let time = 0; time < 4; time++) {
-    expect(await reportFor('ada')).toMatchObject({ hidesFigures: true, cacheHits: 0, runs: 0, ms: { total: 0 } });
-    expect(await reportFor('root')).not.toMatchObject({ cacheHits: 0 });
-  }
-});
+import { serveGateway } from '../testing/served-gateway.ts';
+import { credentials, headersOf, servePeople, types } from '../testing/served-people.ts';
 
 test('the subscription of an operator ends when rules begin to bind its token', async () => {
-  const gateway = await serve();
+  const gateway = await servePeople();
   const answer = await fetch(`${gateway.url}/graphql`, {
     method: 'POST',
     headers: { ...headersOf('root'), 'content-type': 'application/json', accept: 'text/event-stream' },

@@ -114,7 +114,7 @@ describe('over WebSocket', () => {
     });
   });
 
-  test('what cannot begin is told with its code, and without status codes of HTTP', async () => {
+  test('what cannot begin is refused with its code, and without status codes of HTTP', async () => {
     const errorsOf = async (query: string): Promise<unknown> => {
       const results = client.iterate({ query });
       return results.next().then(
@@ -146,7 +146,7 @@ describe('over WebSocket', () => {
     await expect(tooMany.next()).rejects.toMatchObject([{ extensions: { code: 'LIMIT_EXCEEDED' } }]);
   });
 
-  test('a client has so many connections and no more, and one that it closes makes room', async () => {
+  test('a client has so many connections and no more, and one that it closes frees a slot', async () => {
     const open = (): WebSocket => new WebSocket(`ws://127.0.0.1:${gateway.port}/graphql`, 'graphql-transport-ws');
     const sockets = Array.from({ length: 4 }, open);
     await Promise.all(sockets.map((socket) => once(socket, 'open')));
@@ -161,7 +161,7 @@ describe('over WebSocket', () => {
     for (const socket of [...sockets, again]) socket.terminate();
   });
 
-  test('connections that never came about leave room', async () => {
+  test('connections that never came about take no slot', async () => {
     const head = 'GET /graphql HTTP/1.1\r\nHost: localhost\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n';
     for (let nth = 0; nth <= gatewayConfig.limits.connectionsPerClientMax; nth += 1) {
       const socket = connect(gateway.port, '127.0.0.1');
@@ -273,7 +273,7 @@ describe('over server-sent events', () => {
     await vi.waitFor(() => expect(gateway.service.followers).toBe(0));
   });
 
-  test('a subscription from before what the node remembers is told HISTORY_GONE, and completed', async () => {
+  test('a subscription from before what the node remembers gets HISTORY_GONE, and completed', async () => {
     await create('ada');
     gateway.service.horizon = 1;
     const response = await fetch(`${gateway.url}/graphql`, {
@@ -287,7 +287,7 @@ describe('over server-sent events', () => {
     expect(gateway.service.followers).toBe(0);
   });
 
-  test('a client that does not take them is told so, and holds none', async () => {
+  test('a client that does not take them learns so, and holds none', async () => {
     const query = 'subscription { statusPosted { kind } }';
     const more = gatewayConfig.limits.subscriptionsPerClientMax + 1;
     for (let nth = 0; nth < more; nth += 1) {

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
+import { setImmediate as nextTick, setTimeout as pause } from 'node:timers/promises';
 import { GraphQLError, OperationTypeNode } from 'graphql';
 import type {
   ExecutionArgs,
@@ -87,7 +87,7 @@ interface Extra {
   readonly subscriptions: Set<OperationRequest>;
   /**
    * The error message if the current message contains a whole number that JSON.parse would round. The protocol library passes an operation
-   * on in the same turn of the event loop in which it arrived, so this value belongs to it.
+   * on in the same tick of the event loop in which it arrived, so this value belongs to it.
    */
   roundedNumber: string | null;
 }
@@ -340,8 +340,8 @@ class HeldToken {
 /** Resolves when the results of these executions are sent, or after `answersMs`. */
 async function untilAnswered(running: ReadonlySet<Promise<unknown>>): Promise<void> {
   if (running.size > 0) await Promise.race([Promise.all(running), pause(answersMs, undefined, { ref: false })]);
-  // The protocol library sends the last results in the present turn of the event loop.
-  await nextTurn();
+  // The protocol library sends the last results in the present tick of the event loop.
+  await nextTick();
 }
 
 function track(execution: Promise<unknown>, running: Set<Promise<unknown>>): void {
@@ -435,11 +435,11 @@ const tokenNames = ['token', 'authToken', 'Authorization', 'authorization'] as c
 /** The token in `connectionParams`, bare or after `Bearer`. Some clients put the headers that they would send over HTTP into `headers`. */
 function socketToken(parameters: Readonly<Record<string, unknown>> = {}): string | undefined {
   const { headers } = parameters;
-  const places = [parameters, typeof headers === 'object' && headers !== null ? headers : {}] as readonly Readonly<
+  const sources = [parameters, typeof headers === 'object' && headers !== null ? headers : {}] as readonly Readonly<
     Record<string, unknown>
   >[];
-  const given = places
-    .flatMap((place) => tokenNames.map((name) => place[name]))
+  const given = sources
+    .flatMap((source) => tokenNames.map((name) => source[name]))
     .find((value) => typeof value === 'string');
   return typeof given === 'string' ? given.replace(/^Bearer +/i, '').trim() : undefined;
 }

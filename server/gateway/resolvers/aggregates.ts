@@ -168,7 +168,7 @@ class Aggregation implements Summary {
         about: (property) =>
           andThen(
             this.#groups(by, property, length),
-            (all) => all.find((each) => each.values.every((value, place) => value === values[place])) ?? null,
+            (all) => all.find((each) => each.values.every((value, position) => value === values[position])) ?? null,
           ),
       })),
     );

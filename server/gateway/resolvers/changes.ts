@@ -137,7 +137,7 @@ function isOfCredentials(effect: Effect, { index }: Commit, declarations: Declar
 async function* chosen<Followed extends EntityChange | AssociationChange>(
   changes: AsyncIterable<ChangeEvent>,
   { read, isWanted }: Wanted<Followed>,
-  heard: VisibleChanges | null,
+  visible: VisibleChanges | null,
 ): AsyncGenerator<StreamEvent<Followed>> {
   for await (const event of changes) {
     if (event.kind === 'gone')
@@ -151,7 +151,7 @@ async function* chosen<Followed extends EntityChange | AssociationChange>(
       if (value === null || !isWanted(value)) continue;
       const about = 'id' in value ? [value.id] : [value.from, value.to];
       const change = { about, isRemoval: value.kind === 'REMOVED' };
-      if (heard === null || (await heard.isVisible(change, commit.index))) yield { value, atLeast: commit.index };
+      if (visible === null || (await visible.isVisible(change, commit.index))) yield { value, atLeast: commit.index };
     }
   }
 }

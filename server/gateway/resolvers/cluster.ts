@@ -30,7 +30,7 @@ import { StreamEnd, type Resolver, type ResolverMap, type StreamEvent, withTrait
 
 /** How many of the newest log entries of a node an answer may hold. */
 const logEntriesMax = 1_000;
-/** The figures before and after a query would show how many hidden entities it has met. */
+/** The stats before and after a query would show how many hidden entities it has met. */
 const hiddenCache: CacheReport = { entries: 0, bytes: 0, hits: 0, misses: 0, leaderFetches: 0, databaseFetches: 0 };
 
 export const clusterResolvers: ResolverMap = {
@@ -157,8 +157,8 @@ async function* states({ service, signal }: OperationContext): AsyncGenerator<St
   }
 }
 
-async function* shownEvents(told: AsyncIterable<FeedEvent>): AsyncGenerator<StreamEvent<object>> {
-  for await (const each of told) {
+async function* shownEvents(feed: AsyncIterable<FeedEvent>): AsyncGenerator<StreamEvent<object>> {
+  for await (const each of feed) {
     if (each.kind === 'gone')
       throw new StreamEnd(
         'HISTORY_GONE',
@@ -184,8 +184,8 @@ const eventTypes = {
  * since look-ups are only counted. Null: this version does not know the kind of event.
  */
 function shownEvent({ event, previous }: FeedEvent & { readonly kind: 'event' }): object | null {
-  const { details, ...place } = event;
+  const { details, ...origin } = event;
   if (details.kind === 'UNKNOWN') return null;
   const kind = details.kind === 'MESSAGE' ? details.message : details.kind;
-  return { ...place, previous, from: event.source, ...details, kind, type: eventTypes[details.kind] };
+  return { ...origin, previous, from: event.source, ...details, kind, type: eventTypes[details.kind] };
 }

@@ -86,7 +86,7 @@ test('an entity type is described with its operations, constraints and associati
 const askRights = 'query ($id: ID!) { declared { rights(id: $id) { update delete unreadable add remove } } }';
 const rightsTo = async (id: string) => (await gateway.data(askRights, { id }))['declared'] as { rights: object | null };
 
-test('clients are told what they may do with an entity, each by its own rights', async () => {
+test('clients learn what they may do with an entity, each by its own rights', async () => {
   const all = {
     update: true,
     delete: true,
@@ -94,7 +94,7 @@ test('clients are told what they may do with an entity, each by its own rights',
     add: ['owner', 'lender', 'likedBy'],
     remove: ['owner', 'lender', 'likedBy'],
   };
-  for (let turn = 0; turn < 3; turn += 1) {
+  for (let round = 0; round < 3; round += 1) {
     gateway.subject = 'ada';
     expect(await rightsTo(ids.drill)).toEqual({ rights: { ...all, remove: ['owner', 'lender'] } });
     gateway.subject = 'bob';

@@ -24,7 +24,7 @@ import {
 } from '#server/graph/schema-names.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import type { VisibleEntity } from '../rules/verdicts.ts';
+import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import type { ResolverMap } from './resolver.ts';
 
 export const declaredResolvers: ResolverMap = {
@@ -166,7 +166,9 @@ function rightsTo(entity: VisibleEntity, { declarations, rights }: OperationCont
     const may = associations.map((each) =>
       rights.mayChange(act, typeNamed(declarations.associations, each.type)?.type ?? each.type, entity),
     );
-    return andThen(allOf(may), (each) => associations.filter((_, place) => each[place]).map(({ field }) => field));
+    return andThen(allOf(may), (each) =>
+      associations.filter((_, position) => each[position]).map(({ field }) => field),
+    );
   };
   const hidden = [...(declaration?.properties.values() ?? [])].filter(({ name }) => entity.unreadable?.has(name));
   return andThen(allOf([rights.may('update', entity), rights.may('delete', entity)]), ([update, remove]) =>

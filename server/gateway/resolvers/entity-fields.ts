@@ -22,7 +22,7 @@ import {
   valueIn,
 } from '#server/graph/schema-names.ts';
 import { andThen } from '../context/maybe-promise.ts';
-import type { VisibleEntity } from '../rules/verdicts.ts';
+import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';
 import { associationConnection, type ConnectionArguments } from './connections.ts';
 import { filteredAssociations, type ListArguments } from './filtered-list.ts';

@@ -39,7 +39,7 @@ async function smallGraph() {
 /** The states of the node's cache in which each query is tested, with the functions that prepare them. */
 const memories: Readonly<Record<string, (gateway: TestGateway, ids: Ids) => unknown>> = {
   'nothing remembered': (gateway) => gateway.node.forget(),
-  'all remembered that the same question needed before': () => undefined,
+  'all remembered that the same query needed before': () => undefined,
   'the first remembered': (gateway, { one }) => remember(gateway, one),
   'the second remembered': (gateway, { other }) => remember(gateway, other),
   'the first remembered, the database away': async (gateway, { one }) => {
@@ -110,12 +110,12 @@ async function faultsOf(document: FieldDocument): Promise<readonly string[]> {
         const errors = await ask(gateway, document, asked);
         gateway.node.state.beforeFill = () => {};
         // Fills that are still running fail in the next macrotask, and Node.js reports unhandled failures before the one after that.
-        for (let turn = 0; turn < 2; turn++) await new Promise((resolve) => setImmediate(resolve));
+        for (let tick = 0; tick < 2; tick++) await new Promise((resolve) => setImmediate(resolve));
         // Nothing else changes the graph during the query, so BUSY is unexpected.
         const unexpected = errors.filter((error) => /^(INTERNAL_SERVER_ERROR|BUSY)/.test(error));
-        const place = `${document.field} (${first}, ${second}, ${memory})`;
+        const trial = `${document.field} (${first}, ${second}, ${memory})`;
         for (const error of [...unexpected, ...unhandled.splice(0).map((reason) => `unhandled: ${String(reason)}`)])
-          faults.push(`${place}: ${error}`);
+          faults.push(`${trial}: ${error}`);
       }
   return faults;
 }

@@ -149,11 +149,11 @@ class Observer {
     const { node } = gateway;
     const before = node.mutations.length;
     const query = `${operation}($value: ${String(argument.type)}) { ${field}(${argument.name}: $value) { __typename } }`;
-    const told =
+    const result =
       operation === 'mutation' ? await gateway.execute(query, { value }) : await firstResult(gateway, query, value);
     const { data } = await gateway.execute(shownBot);
-    const errors = told.errors?.map(({ message }) => message) ?? [];
-    const seen = JSON.stringify([node.mutations.slice(before), told.data, errors, data]);
+    const errors = result.errors?.map(({ message }) => message) ?? [];
+    const seen = JSON.stringify([node.mutations.slice(before), result.data, errors, data]);
     if (operation === 'mutation' && (node.state.appliedIndex > appliedIndex || field.endsWith('Bot')))
       this.#bench = await makeBench();
     return { seen, succeeds: errors.length === 0 };

@@ -37,7 +37,7 @@ beforeAll(async () => {
 /** The urls, in order. */
 async function found(args: string, variables: Readonly<Record<string, unknown>> = {}, declared = ''): Promise<string> {
   const data = await gateway.data(`query ${declared} { pictures(${args}) { totalCount nodes { url } } }`, variables);
-  const { totalCount, nodes } = data['pictures'] as unknown as {
+  const { totalCount, nodes } = data['pictures'] as {
     readonly totalCount: number;
     readonly nodes: readonly { readonly url: string }[];
   };
@@ -72,7 +72,7 @@ async function namesOf(
   args: string,
 ): Promise<{ readonly names: readonly string[]; readonly end: string }> {
   const { tools: list } = await own.data(`{ tools(${args}) { nodes { name } pageInfo { endCursor } } }`);
-  const { nodes, pageInfo } = list as unknown as {
+  const { nodes, pageInfo } = list as {
     nodes: readonly { name: string }[];
     pageInfo: { endCursor: string };
   };
@@ -136,7 +136,7 @@ test('a client pages through a sorted list by its cursors', async () => {
     totalCount edges { cursor node { url } } pageInfo { hasNextPage endCursor } } }`;
   const seen: string[] = [];
   for (let after: string | null = null, isLast = false; !isLast;) {
-    const { pictures: page } = (await gateway.data(query, { after })) as unknown as {
+    const { pictures: page } = (await gateway.data(query, { after })) as {
       readonly pictures: {
         readonly totalCount: number;
         readonly edges: readonly { readonly cursor: string; readonly node: { readonly url: string } }[];
@@ -154,9 +154,9 @@ test('a client pages through a sorted list by its cursors', async () => {
 
 test('the list of an album has the same conditions and orders', async () => {
   const album = await gateway.data('mutation { createAlbum(input: { name: "sea" }) { album { id } } }');
-  const id = (album['createAlbum'] as unknown as { readonly album: { readonly id: string } }).album.id;
+  const id = (album['createAlbum'] as { readonly album: { readonly id: string } }).album.id;
   const ids = await gateway.data('{ pictures(where: { url: { in: ["a", "b", "d"] } }) { nodes { id } } }');
-  const { nodes } = ids['pictures'] as unknown as { readonly nodes: readonly { readonly id: string }[] };
+  const { nodes } = ids['pictures'] as { readonly nodes: readonly { readonly id: string }[] };
   await gateway.data(
     'mutation ($id: ID!, $pictures: [ID!]) { updateAlbum(input: { id: $id, pictures: { connect: $pictures } }) { commit { index } } }',
     { id, pictures: nodes.map((node) => node.id) },
@@ -204,7 +204,7 @@ test('a condition on a property without an index says what it lacks, in a docume
   expect(await messageOf(sorted, { order: { note: 'ASC' } })).toMatch(reason);
 });
 
-test('an index on a list, JSON or an association is a contradiction of the schema', () => {
+test('an index on a list, JSON or an association is a schema error', () => {
   const schema =
     'type Tag @entity { names: [String!] @index data: JSON @index of: Tag @association(type: "of") @index }';
   expect(() => schemaWith(schema)).toThrow(SchemaError);
@@ -294,7 +294,7 @@ describe('a list of associations with properties that have an index', () => {
     expect(await own.errors(query('StringFilter', 'UserOrder'), others)).toEqual(['BAD_INPUT']);
   });
 
-  test('is a contradiction where its entities have an index of the same name', () => {
+  test('is a schema error where its entities have an index of the same name', () => {
     const both = `type Club @entity {
       members: [User!]! @association(type: "members", properties: "Membership") }
       type Membership { city: String @index }

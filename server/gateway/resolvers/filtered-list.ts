@@ -59,11 +59,11 @@ export function listOfType(
 /** A list of associations. Null: there are neither conditions nor an order. */
 export function filteredAssociations(
   context: OperationContext,
-  place: { readonly from: EntityId; readonly type: string },
+  source: { readonly from: EntityId; readonly type: string },
   args: ListArguments & { readonly since?: number | null; readonly until?: number | null },
   schema: SchemaOfList,
 ): Connection | null {
-  const { from, type: association } = place;
+  const { from, type: association } = source;
   const declaration = declaredAssociation(context.declarations, association);
   const { toType: type } = declaration;
   const asked = filterableOf(context, schema, { type, association: declaration });
@@ -111,8 +111,8 @@ function indexedList(
     const cursorAt = cursorsOf(asked, wanted);
     const present = entities.slice(0, first).filter((entity) => entity !== null);
     return andThen(allOf(present.map(edgeOf)), (edges) =>
-      edges.flatMap((edge, place) => {
-        const entity = present[place];
+      edges.flatMap((edge, position) => {
+        const entity = present[position];
         return edge === null || entity === undefined ? [] : [extended(edge, { cursor: () => cursorAt(entity, edge) })];
       }),
     );

@@ -36,9 +36,9 @@ describe.each(Object.entries(schemas))('after the type of an entity has left %s'
       return textAt(data, `create${type}`, field, 'id');
     };
     album = await create('Album', '{}');
-    const place = before === schemas['an association'][0] ? '' : `album: "${album}"`;
-    photo = await create('Picture', `{ url: "x" ${place} }`);
-    note = await create('Note', `{ text: "y" ${place} }`);
+    const inAlbum = before === schemas['an association'][0] ? '' : `album: "${album}"`;
+    photo = await create('Picture', `{ url: "x" ${inAlbum} }`);
+    note = await create('Note', `{ text: "y" ${inAlbum} }`);
     const add = `updateAlbum(input: { id: "${album}", items: { connect: ["${photo}", "${note}"] } }) { commit { index } }`;
     await former.data(`mutation { ${add} }`);
     const stored = recordTypes(emptyStoredSchema, before.declarations);

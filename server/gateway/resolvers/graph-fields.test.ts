@@ -4,7 +4,7 @@ import type { Operation } from '#server/graph/evaluation/command.ts';
 import { encodeCursor, decodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { at, TestGateway, textAt, type Data } from '../testing/test-gateway.ts';
-import { prefixLengthMax } from './connections.ts';
+import { prefixLengthMax } from './pages.ts';
 
 const page = `query($id: ID!, $first: Int, $after: String, $since: DateTime, $until: DateTime) { user(id: $id) {
   friends(first: $first, after: $after, since: $since, until: $until) {
@@ -15,8 +15,8 @@ async function popular(friends: number): Promise<{ gateway: TestGateway; ada: st
   const gateway = new TestGateway();
   const ada = await gateway.user('ada');
   const ids: string[] = [];
-  for (let place = 0; place < friends; place++) {
-    const id = await gateway.user(`f${place}`);
+  for (let position = 0; position < friends; position++) {
+    const id = await gateway.user(`f${position}`);
     ids.push(id);
     await gateway.befriend(ada, id);
   }
@@ -28,12 +28,12 @@ async function crowd(friends: number): Promise<{ gateway: TestGateway; ada: stri
   const gateway = new TestGateway();
   const ada = await gateway.user('ada');
   for (let begin = 0; begin < friends; begin += 500) {
-    const places = Array.from({ length: Math.min(500, friends - begin) }, (_, place) => begin + place);
-    const operations = places.flatMap((number, place): Operation[] => [
+    const positions = Array.from({ length: Math.min(500, friends - begin) }, (_, position) => begin + position);
+    const operations = positions.flatMap((number, position): Operation[] => [
       { kind: 'create-entity', type: 'User', properties: { handle: `c${number}`, name: 'C' } },
       {
         kind: 'add-association',
-        from: { created: 2 * place },
+        from: { created: 2 * position },
         type: 'friend',
         to: decodeGlobalId(ada).id,
         time: Date.parse('2026-01-01') + number,
@@ -103,7 +103,7 @@ describe('a connection', () => {
   test('takes a span of time: since is in it, until is not', async () => {
     const { gateway, ada } = await popular(5);
     const all = await gateway.data(page, { id: ada });
-    const time = (place: number): string => textAt(all, 'user', 'friends', 'edges', place, 'time');
+    const time = (position: number): string => textAt(all, 'user', 'friends', 'edges', position, 'time');
     for (const cold of [false, true]) {
       if (cold) gateway.node.forget();
       const data = await gateway.data(page, { id: ada, since: time(3), until: time(1), first: 2 });
@@ -124,7 +124,7 @@ describe('a connection', () => {
       seen.push(...handles(data, 'user', 'friends'));
       after = textAt(data, 'user', 'friends', 'pageInfo', 'endCursor');
     }
-    expect(seen).toEqual(Array.from({ length: 120 }, (_, place) => `c${119 - place}`));
+    expect(seen).toEqual(Array.from({ length: 120 }, (_, position) => `c${119 - position}`));
     const lists = gateway.node.state.fills.flatMap(({ keys }) =>
       keys.flatMap((key) => (key.kind === 'list' ? [key.length] : [])),
     );
@@ -270,7 +270,7 @@ describe('a user', () => {
   test('shares friends with others, in the order of the own list', async () => {
     const { gateway, ada, ids } = await popular(5);
     const bob = await gateway.user('bob');
-    for (const place of [4, 0, 2]) await gateway.befriend(bob, String(ids[place]));
+    for (const position of [4, 0, 2]) await gateway.befriend(bob, String(ids[position]));
     const query = `query($id: ID!, $bob: ID!, $after: String) { user(id: $id) { mutualFriends(with: $bob, first: 2, after: $after) {
       nodes { handle } pageInfo { hasNextPage endCursor } } friendship(with: $bob) { time } } }`;
     const first = await gateway.data(query, { id: ada, bob });
@@ -325,13 +325,13 @@ describe('a user', () => {
 
   test('has a feed of what friends posted, newest first across all of them', async () => {
     const { gateway, ada, ids } = await popular(3);
-    for (const [place, text] of [
+    for (const [position, text] of [
       [0, 'a'],
       [2, 'b'],
       [0, 'c'],
       [1, 'd'],
     ] as const)
-      await gateway.status(String(ids[place]), text);
+      await gateway.status(String(ids[position]), text);
     await gateway.status(ada, 'own');
     const query =
       'query($id: ID!, $after: String) { user(id: $id) { feed(first: 3, after: $after) { nodes { text } pageInfo { hasNextPage endCursor } } } }';

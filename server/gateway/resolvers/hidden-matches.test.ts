@@ -14,11 +14,11 @@ const oneWay = schemaWith(`
 const query = `query ($text: String!, $first: Int!, $after: String) { searchNotes(text: $text, first: $first, after: $after) {
   totalCount nodes { text } pageInfo { hasNextPage endCursor } } }`;
 
-interface Notes {
+type Notes = {
   readonly totalCount: number;
   readonly nodes: readonly { readonly text: string }[];
   readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
-}
+};
 
 test('a search that finds too many hidden matches fails, and does not answer that there are none', async () => {
   const gateway = new TestGateway(oneWay);
@@ -39,8 +39,8 @@ test('a search that finds too many hidden matches fails, and does not answer tha
     session.query = (wanted) => {
       const result = query(wanted);
       if (result?.kind !== 'found' || wanted.kind !== 'find' || wanted.isNear !== isFoundNear) return result;
-      const place = { stage: isFoundNear ? 'near' : 'words', by: 0, word: wanted.text, id: hidden } as const;
-      return { ...result, places: Array.from({ length: wanted.length }, () => place) };
+      const position = { stage: isFoundNear ? 'near' : 'words', by: 0, word: wanted.text, id: hidden } as const;
+      return { ...result, places: Array.from({ length: wanted.length }, () => position) };
     };
     return session;
   };
@@ -73,7 +73,7 @@ test('a search lists and counts only what the rules let the client read, page by
     const found: string[] = [];
     for (let after: string | null = null, pages = 0; pages < 50; pages += 1) {
       const { searchNotes } = await gateway.data(query, { text: 'secret', first: 3, after });
-      const { nodes, totalCount, pageInfo } = searchNotes as unknown as Notes;
+      const { nodes, totalCount, pageInfo } = searchNotes as Notes;
       found.push(...nodes.map(({ text }) => text));
       if (!pageInfo.hasNextPage) {
         expect(totalCount).toBe(found.length);

@@ -141,8 +141,8 @@ test('refusals speak of entities by the ids that clients have', async () => {
   expect(await says('addAssociation', { from: bob, type: 'posted', to: status })).toBe(
     `Status ${status} already has its author, and can have only one`,
   );
-  const turn = { from: bob, type: 'likes', to: status, newType: 'posted' };
-  expect(await says('changeAssociationType', turn)).toBe(`there is no likes from User ${bob} to Status ${status}`);
+  const change = { from: bob, type: 'likes', to: status, newType: 'posted' };
+  expect(await says('changeAssociationType', change)).toBe(`there is no likes from User ${bob} to Status ${status}`);
   await gateway.data('mutation ($id: ID!) { deleteUser(input: { id: $id }) { deletedId } }', { id: bob });
   expect(await says('updateUser', { id: bob, name: 'B' })).toBe(`there is no User ${bob}`);
   expect(await says('createEntity', { type: 'Robot', properties: {} })).toMatch(

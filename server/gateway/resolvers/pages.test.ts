@@ -8,7 +8,8 @@ import { comparePositions, encodeCursor, encodeGlobalId } from '#server/graph/op
 import type { ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { at, TestGateway, type Data } from '../testing/test-gateway.ts';
-import { mergedPage, type Edge as ShownEdge } from './connections.ts';
+import { type Edge as ShownEdge } from './connections.ts';
+import { mergedPage } from './pages.ts';
 
 const begin = Date.parse('2026-01-01T00:00:00.000Z');
 const time = fc.nat(2).map((nth) => begin + nth);

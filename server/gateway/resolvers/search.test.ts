@@ -12,19 +12,19 @@ const names = ['Anna Lee', 'Hanna', 'Annabel', 'Anne Lee', 'Kåre Østergaard', 
 let gateway: TestGateway;
 beforeAll(async () => {
   gateway = new TestGateway(served);
-  for (const [place, name] of names.entries()) await gateway.user(`u${place}`, { name });
+  for (const [position, name] of names.entries()) await gateway.user(`u${position}`, { name });
 });
 
-interface Page {
+type Page = {
   readonly totalCount: number | null;
   readonly nodes: readonly { readonly name: string }[];
   readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
-}
+};
 
 async function page(text: string, first: number, after: string | null = null): Promise<Page> {
   const query = `query ($text: String!, $first: Int, $after: String) { searchUsers(text: $text, first: $first, after: $after) {
     totalCount nodes { name } pageInfo { hasNextPage endCursor } } }`;
-  return (await gateway.data(query, { text, first, after }))['searchUsers'] as unknown as Page;
+  return (await gateway.data(query, { text, first, after }))['searchUsers'] as Page;
 }
 
 describe('a search for users', () => {
@@ -67,7 +67,7 @@ describe('a search for users', () => {
 
   test('refuses the cursor of another list', async () => {
     const { users } = await gateway.data('{ users(first: 1) { pageInfo { endCursor } } }');
-    const after = (users as unknown as Page).pageInfo.endCursor;
+    const after = (users as Page).pageInfo.endCursor;
     const query = 'query ($after: String) { searchUsers(text: "a", after: $after) { nodes { id } } }';
     expect(await gateway.errors(query, { after })).toEqual(['BAD_INPUT searchUsers']);
   });
@@ -122,7 +122,7 @@ test('statuses are found by their words, hashtags and mentions, the newest first
         'query ($text: String!, $after: String) { searchStatuses(text: $text, first: 2, after: $after) { nodes { text } pageInfo { hasNextPage endCursor } } }',
         { text, after },
       );
-      const { nodes, pageInfo } = answer['searchStatuses'] as unknown as Found;
+      const { nodes, pageInfo } = answer['searchStatuses'] as Found;
       texts.push(...nodes.map((node) => node.text));
       if (!pageInfo.hasNextPage) return texts;
       after = pageInfo.endCursor;
@@ -133,7 +133,7 @@ test('statuses are found by their words, hashtags and mentions, the newest first
   expect(await found('@ada')).toEqual(['The boat of @ada']);
 });
 
-interface Found {
+type Found = {
   readonly nodes: readonly { readonly text: string }[];
   readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
-}
+};

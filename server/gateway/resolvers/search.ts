@@ -16,7 +16,8 @@ import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity, pageLength } from './arguments.ts';
 import { filterableOf } from './filterable.ts';
 import { available } from './filtered-list.ts';
-import { Connection, edgeTo, entitiesOf, numberIn, type Edge, type Page } from './connections.ts';
+import { Connection, edgeTo, entitiesOf, numberIn, type Edge } from './connections.ts';
+import { type Page } from './pages.ts';
 import type { FieldResolvers } from './resolver.ts';
 
 interface SearchArguments {
@@ -79,9 +80,9 @@ function pageOf(
   const ids = shown.map(({ id }) => id);
   return andThen(entitiesOf(context, ids), (entities) => ({
     // An entity may be gone by now.
-    edges: shown.flatMap((place, nth) => {
+    edges: shown.flatMap((position, nth) => {
       const entity = entities[nth];
-      return entity ? [{ ...edgeTo(entity), cursor: () => encodeFindCursor(place) }] : [];
+      return entity ? [{ ...edgeTo(entity), cursor: () => encodeFindCursor(position) }] : [];
     }),
     hasNextPage: places.length > first || (isPartial && places.length > 0),
     hasPreviousPage,

@@ -169,7 +169,7 @@ describe('an association with a union or an interface', () => {
     });
   });
 
-  test('is told of with the ids of both ends, also when one of them is deleted', async () => {
+  test('is sent with the ids of both ends, also when one of them is deleted', async () => {
     const like = await create('Like', `{ subject: "${photo}" }`);
     const stream = await gateway.subscribe(
       `subscription { associationsChanged(from: ["${like}"], types: ["sees"]) { kind from to } }`,

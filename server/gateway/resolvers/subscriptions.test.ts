@@ -36,7 +36,7 @@ test('a read that does not get as far as its event says so, and leaves nothing o
 });
 
 describe('changes', () => {
-  test('of an entity are told in order, with what it is by then, and its removal', async () => {
+  test('of an entity are sent in order, with what it is by then, and its removal', async () => {
     const gateway = new TestGateway();
     const ada = await gateway.user('ada');
     const stream = await gateway.subscribe(
@@ -66,12 +66,12 @@ describe('changes', () => {
     await stream.return();
   });
 
-  test('of all entities of a type are told from a commit on', async () => {
+  test('of all entities of a type are sent from a commit on', async () => {
     const gateway = new TestGateway();
     const ada = await gateway.user('ada');
     const status = await gateway.status(ada, 'one');
     await gateway.data('mutation($id: ID!) { deleteUser(input: { id: $id }) { deletedId } }', { id: ada });
-    const heard = async (types: readonly string[], count: number): Promise<readonly Data[]> => {
+    const received = async (types: readonly string[], count: number): Promise<readonly Data[]> => {
       const query =
         'subscription($types: [String!]!) { entitiesChanged(types: $types, fromCommit: "1") { entityId kind } }';
       const stream = await gateway.subscribe(query, { types });
@@ -83,8 +83,8 @@ describe('changes', () => {
     const added = { entityId: ada, kind: 'ADDED' };
     const posted = { entityId: status, kind: 'ADDED' };
     const removed = { entityId: ada, kind: 'REMOVED' };
-    expect(await heard(['User', 'Status'], 3)).toEqual([added, posted, removed]);
-    expect(await heard(['User'], 2)).toEqual([added, removed]);
+    expect(await received(['User', 'Status'], 3)).toEqual([added, posted, removed]);
+    expect(await received(['User'], 2)).toEqual([added, removed]);
     await expect(gateway.subscribe('subscription { entitiesChanged(types: ["Foto"]) { kind } }')).rejects.toThrow(
       /there are .*Status/,
     );
@@ -132,7 +132,7 @@ describe('changes', () => {
     await stream.return();
   });
 
-  test('are told from the first commit on to a client that begins at 0', async () => {
+  test('are sent from the first commit on to a client that begins at 0', async () => {
     const gateway = new TestGateway();
     await gateway.user('ada');
     const query = 'subscription { entitiesChanged(types: ["User"], fromCommit: "0") { kind commit { index } } }';
@@ -172,7 +172,7 @@ describe('changes', () => {
 });
 
 describe('the cluster', () => {
-  test('is told as it is, then as it becomes; what a slow client missed is skipped', async () => {
+  test('is sent as it is, then as it becomes; what a slow client missed is skipped', async () => {
     const gateway = new TestGateway();
     const stream = await gateway.subscribe('subscription { cluster { term } }');
     expect(await next(stream)).toEqual({ data: { cluster: { term: 1 } } });
@@ -201,7 +201,7 @@ function happen({ node }: TestGateway, sequence: number, details: EventDetails):
 describe('the events of the cluster', () => {
   const common = '__typename source incarnation sequence previous atMicros term';
 
-  test('are told each as what it is, from now on', async () => {
+  test('are sent each as what it is, from now on', async () => {
     const gateway = new TestGateway();
     happen(gateway, 1, { kind: 'COMMIT', index: 1 as LogIndex, mutations: 1 });
     const stream = await gateway.subscribe(`subscription { clusterEvents { ${common}
@@ -209,7 +209,7 @@ describe('the events of the cluster', () => {
       ... on MessageEvent { kind from to messages entries sentAtMicros receivedAtMicros dropped }
       ... on CommitEvent { index mutations } ... on CacheEvent { hits misses key }
       ... on LinkEvent { from to connected } ... on DatabaseEvent { available materializedIndex } } }`);
-    const told: readonly (readonly [EventDetails, object])[] = [
+    const sent: readonly (readonly [EventDetails, object])[] = [
       [
         { kind: 'ROLE', role: 'LEADER', leader: n1, reason: 'won' },
         { __typename: 'RoleEvent', role: 'LEADER', leader: 'n1', reason: 'won' },
@@ -249,11 +249,11 @@ describe('the events of the cluster', () => {
         { __typename: 'DatabaseEvent', available: true, materializedIndex: '6' },
       ],
     ];
-    for (const [place, [details, shown]] of told.entries()) {
-      happen(gateway, place + 2, details);
-      const previous = place === 0 ? null : String(place + 1);
-      const event = { source: 'n1', incarnation: 'a', sequence: String(place + 2), previous, term: 3, ...shown };
-      expect(at(await next(stream), 'data', 'clusterEvents')).toEqual({ ...event, atMicros: (place + 2) * 1_000 });
+    for (const [position, [details, shown]] of sent.entries()) {
+      happen(gateway, position + 2, details);
+      const previous = position === 0 ? null : String(position + 1);
+      const event = { source: 'n1', incarnation: 'a', sequence: String(position + 2), previous, term: 3, ...shown };
+      expect(at(await next(stream), 'data', 'clusterEvents')).toEqual({ ...event, atMicros: (position + 2) * 1_000 });
     }
     await stream.return();
   });

@@ -91,7 +91,7 @@ describe('a mutation of a declared type', () => {
     expect(await gateway.data(read, { id })).toMatchObject({ picture: { owner: null } });
   });
 
-  test('takes effect once for each key, and checks the version that it was told', async () => {
+  test('takes effect once for each key, and checks the version that it was given', async () => {
     const input = { url: 'x', owner: ada, idempotencyKey: 'k', idempotencyKey_: 'a property' };
     const first = await gateway.data(create, { input });
     const second = await gateway.data(create, { input });
@@ -186,7 +186,7 @@ describe('associations with declared properties', () => {
     const input = { slug: 'chess', members: [{ id: one, role: 'ADMIN', since, note: 'x' }] };
     const id = textAt(await own.data(made, { input }), 'createClub', 'club', 'id');
     await own.data(change, { input: { id, members: { connect: [{ id: two, role: 'MEMBER' }] } } });
-    // The first member keeps its place in the list, and the properties that the input leaves out.
+    // The first member keeps its position in the list, and the properties that the input leaves out.
     await own.data(change, { input: { id, members: { connect: [{ id: one, role: 'MEMBER', note: null }] } } });
     expect(await own.data(members)).toEqual({
       club: {
@@ -397,7 +397,7 @@ test('the properties of a single association are read beside it, at both ends of
       type Period { from: Int! }`),
   );
   const { createPerson } = await gateway.data('mutation { createPerson(input: { name: "Ada" }) { person { id } } }');
-  const { person } = createPerson as unknown as { person: { id: string } };
+  const { person } = createPerson as { person: { id: string } };
   const fields = 'to { name } toProperties toProperties_ { from }';
   const lent = `mutation { createLoan(input: { to: { id: "${person.id}", from: 3 } }) { loan { ${fields} } } }`;
   const loan = { to: { name: 'Ada' }, toProperties: null, toProperties_: { from: 3 } };

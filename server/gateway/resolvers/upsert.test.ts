@@ -23,15 +23,15 @@ beforeEach(async () => {
   [ada, bob] = [await gateway.user('ada'), await gateway.user('bob')];
 });
 
-interface Shown {
+type Shown = {
   readonly id: string;
   readonly version: number;
-}
+};
 const shown = 'tool { id name price owner { handle } helpers { nodes { handle } } } commit { replayed }';
 const upsert = `mutation ($input: CreateToolInput!) { upsertTool(input: $input) { ${shown} } }`;
 async function put(input: object): Promise<Shown> {
   const data = await gateway.data(upsert, { input });
-  return (data['upsertTool'] as unknown as { tool: Shown }).tool;
+  return (data['upsertTool'] as { tool: Shown }).tool;
 }
 
 test('creates an entity, then changes only what is given', async () => {

@@ -51,7 +51,7 @@ export class Actors {
   }
 }
 
-/** Whether the rules judge both alike. Undefined: no rules bind the client. */
+/** Whether the rules treat both alike. Undefined: no rules bind the client. */
 export function isSameActor(one: Actor | undefined, other: Actor | undefined): boolean {
   return one?.person === other?.person && (one?.person !== undefined || one?.subject === other?.subject);
 }

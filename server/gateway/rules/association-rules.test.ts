@@ -35,19 +35,19 @@ test('the type of an association is changed only by those who may remove the one
   );
   const join = 'mutation ($input: AssociationInput!) { addAssociation(input: $input) { changed } }';
   const change = 'mutation ($input: ChangeAssociationTypeInput!) { changeAssociationType(input: $input) { changed } }';
-  const turn = (type: string, newType: string) =>
+  const changeType = (type: string, newType: string) =>
     gateway.errors(change, { input: { from: team, type, to: ada, newType } });
   const forbidden = ['FORBIDDEN changeAssociationType'];
 
   gateway.subject = 'ada';
   await gateway.data(join, { input: { from: team, type: 'guests', to: ada } });
-  expect(await turn('guests', 'chiefs')).toEqual(forbidden);
+  expect(await changeType('guests', 'chiefs')).toEqual(forbidden);
   gateway.subject = undefined;
-  expect(await turn('guests', 'chiefs')).toEqual([]);
+  expect(await changeType('guests', 'chiefs')).toEqual([]);
   gateway.subject = 'ada';
-  expect(await turn('chiefs', 'guests')).toEqual([]);
-  expect(await turn('guests', 'members')).toEqual([]);
-  expect(await turn('members', 'guests')).toEqual(forbidden);
+  expect(await changeType('chiefs', 'guests')).toEqual([]);
+  expect(await changeType('guests', 'members')).toEqual([]);
+  expect(await changeType('members', 'guests')).toEqual(forbidden);
 });
 
 test('the leader requires the associations of a new entity, also if a node of version 0.2.1 says that a person imports', async () => {

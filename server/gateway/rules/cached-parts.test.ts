@@ -1,5 +1,5 @@
-// Goal: a cached part of an answer shows nothing to which the right has been withdrawn, wherever in the answer its verdicts were made first.
-// Method: Ada asks until the parts are cached, loses a right, and asks again. Each question is new, so that no whole answer is reused.
+// Goal: a cached part of an answer shows nothing to which the right has been withdrawn, wherever in the answer its decisions were made first.
+// Method: Ada asks until the parts are cached, loses a right, and asks again. Each query is new, so that no whole answer is reused.
 import { expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
@@ -32,7 +32,7 @@ test.each([
   ['from the end of the client', shelves('docs(where: { title: { gte: "A" } }) { totalCount }')],
   ['for an aggregate', `docsAggregate { count } ${shelves('docsAggregate { count }')}`],
   ['about a property of the part itself', 'people { nodes { phone teams { totalCount } } }'],
-])('a verdict that was made %s', async (_, fields) => {
+])('a decision that was made %s', async (_, fields) => {
   const gateway = new TestGateway(served);
   gateway.asText = true;
   const operations = [
@@ -45,7 +45,7 @@ test.each([
   ];
   const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
   const made = await gateway.data(batch, { operations });
-  const [ada, bob, team] = [0, 1, 2].map((place) => textAt(made, 'batch', 'ids', place));
+  const [ada, bob, team] = [0, 1, 2].map((position) => textAt(made, 'batch', 'ids', position));
   // Parts belong to the compiled document, so the text stays the same.
   const query = `query ($key: String!) { person(login: $key) { id } ${fields} }`;
   const ask = (key: string, node = gateway) => Object.assign(node, { subject: 'ada' }).data(query, { key });

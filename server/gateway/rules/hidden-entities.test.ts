@@ -46,8 +46,8 @@ async function ask(subject: string | null, { operation, text }: FieldDocument, i
   const variables = Object.fromEntries(Object.entries(ids).filter(([name]) => text.includes(`$${name}`)));
   const { data, errors = [] } =
     operation === 'subscription' ? await firstResult(text, variables) : await gateway.execute(text, variables);
-  const told = errors.map(({ extensions, message }) => `${String(extensions['code'])}: ${message}`);
-  return JSON.stringify([data, told])
+  const shown = errors.map(({ extensions, message }) => `${String(extensions['code'])}: ${message}`);
+  return JSON.stringify([data, shown])
     .replaceAll(id, 'ID')
     .replaceAll(String(decodeGlobalId(id).id), 'NUMBER');
 }
@@ -77,22 +77,22 @@ test.each([['ada'], ['a new subject'], [null]])(
       for (const id of subject === 'ada' ? hidden : hidden.slice(1, 2)) {
         const missing = encodeGlobalId(decodeGlobalId(id).type, missingNumber);
         const [answer, expected] = [await ask(subject, document, id), await ask(subject, document, missing)];
-        const isTold = answer.includes(secret) || hidden.some((each) => answer.includes(each));
-        if (isTold || answer !== expected) faults.push(`${document.text}\n  ${answer}\n  ${expected}`);
+        const isShown = answer.includes(secret) || hidden.some((each) => answer.includes(each));
+        if (isShown || answer !== expected) faults.push(`${document.text}\n  ${answer}\n  ${expected}`);
       }
     expect(faults.slice(0, 5)).toEqual([]);
   },
   120_000,
 );
 
-test('who may read them is told of them', async () => {
+test('who may read them learns of them', async () => {
   const reads = asked.filter(({ operation, text }) => operation !== 'mutation' && text.includes('$one'));
-  let told = 0;
+  let shown = 0;
   for (const document of reads) {
     const answers = await Promise.all(hidden.map((id) => ask('bob', document, id)));
-    if (answers.some((answer) => answer.includes('"ID"') || answer.includes(secret))) told++;
+    if (answers.some((answer) => answer.includes('"ID"') || answer.includes(secret))) shown++;
   }
-  expect(told).toBeGreaterThan(15);
+  expect(shown).toBeGreaterThan(15);
 }, 60_000);
 
 test('a search finds and counts only what one may read', async () => {

@@ -1,6 +1,6 @@
 // Goal: filters, orders, counts, aggregates and searches under rules let other work of the node through, and stay within the limits. Method: Ada
 // has thousands of notes with one tag, in a node in memory. The clock advances with each look-up, or each time that it is read.
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { longWorkMsMax } from '../context/long-work.ts';
 import { at, schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
@@ -28,8 +28,15 @@ beforeAll(async () => {
   const owner = textAt(made, 'batch', 'ids', 0);
   tag = textAt(made, 'batch', 'ids', 1);
   for (let first = 0; first < notes; first += 250) {
-    const operations = Array.from({ length: 250 }, (_, place) => ({
-      createNote: { stars: 1, shelf: (first + place) % shelves, price: first + place, text: 'red hammer', owner, tag },
+    const operations = Array.from({ length: 250 }, (_, position) => ({
+      createNote: {
+        stars: 1,
+        shelf: (first + position) % shelves,
+        price: first + position,
+        text: 'red hammer',
+        owner,
+        tag,
+      },
     }));
     await gateway.data(batch, { operations });
   }
@@ -38,7 +45,7 @@ beforeAll(async () => {
 
 /** The result, and the longest time between two rounds of the event loop. Each look-up and each reading of the clock takes `stepMs`. */
 async function timed(query: string, stepMs = 0.01) {
-  await nextTurn();
+  await nextTick();
   const [startMs, first] = [performance.now(), gateway.node.sessions.length];
   let readings = 0;
   const lookups = (): number => gateway.node.sessions[first]?.cost().cacheHits ?? 0;

@@ -9,7 +9,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { Actor } from './actors.ts';
-import { Verdicts, type JudgedReader } from './verdicts.ts';
+import { ReadAuthorizer, type UnfilteredReader } from './read-authorizer.ts';
 
 export class OwnRights {
   readonly #declarations: Declarations;
@@ -17,16 +17,16 @@ export class OwnRights {
   readonly #bound: {
     readonly rules: AccessRules;
     readonly actor: Actor;
-    readonly verdicts: Verdicts;
+    readonly authorizer: ReadAuthorizer;
   } | null;
 
-  constructor(reader: JudgedReader, declarations: Declarations, actor: Actor | undefined) {
+  constructor(reader: UnfilteredReader, declarations: Declarations, actor: Actor | undefined) {
     const { rules } = declarations;
     this.#declarations = declarations;
     this.#bound =
       rules === undefined || actor === undefined
         ? null
-        : { rules, actor, verdicts: new Verdicts(reader, actor, rules.subject) };
+        : { rules, actor, authorizer: new ReadAuthorizer(reader, actor, rules.subject) };
   }
 
   /** Whether no rule can hide an entity of the type from it, or a property of one. */
@@ -39,12 +39,12 @@ export class OwnRights {
   /** Whether it may create some entities of the type. */
   mayCreate(type: EntityType): MaybePromise<boolean> {
     if (this.#bound === null) return true;
-    const { rules, actor, verdicts } = this.#bound;
+    const { rules, actor, authorizer } = this.#bound;
     const { subject } = rules;
     const paths = rules.types.get(type)?.create ?? null;
     if (subject === null) return paths === null;
     if (paths?.length === 0) return false;
-    return andThen(verdicts.subject(), (own) => {
+    return andThen(authorizer.subject(), (own) => {
       // Clients create the entity for themselves first, and none for others.
       if (own === null) return type === subject.type && actor.subject !== null;
       const property = this.#declarations.entities.get(type)?.properties.get(subject.property);
@@ -54,30 +54,30 @@ export class OwnRights {
 
   may(act: 'update' | 'delete', { id, type }: Entity): MaybePromise<boolean> {
     if (this.#bound === null) return true;
-    const { rules, verdicts } = this.#bound;
+    const { rules, authorizer } = this.#bound;
     const paths = rules.types.get(type)?.[act] ?? null;
     if (rules.subject === null) return paths === null;
-    return paths === null ? andThen(verdicts.subject(), (own) => own !== null) : verdicts.reaches(id, paths);
+    return paths === null ? andThen(authorizer.subject(), (own) => own !== null) : authorizer.reaches(id, paths);
   }
 
   /** Whether it may add or remove some associations that start at the entity. */
   mayChange(act: 'add' | 'remove', association: AssociationType, from: Entity): MaybePromise<boolean> {
     if (this.#bound === null) return true;
-    const { rules, verdicts } = this.#bound;
+    const { rules, authorizer } = this.#bound;
     const declaration = declaredAssociation(this.#declarations, association);
     const inverse = declaredInverse(this.#declarations, declaration);
     const isStatedBack = !rules.associations.has(association) && inverse !== null;
     const paths = rules.associations.get(isStatedBack ? inverse.type : association)?.[act] ?? null;
     if (paths !== null) {
       const fromHere = paths.filter(({ isFromTarget }: AccessPath) => isFromTarget === isStatedBack);
-      if (fromHere.length === paths.length) return verdicts.reaches(from.id, paths);
-      return andThen(verdicts.subject(), (own) => own !== null);
+      if (fromHere.length === paths.length) return authorizer.reaches(from.id, paths);
+      return andThen(authorizer.subject(), (own) => own !== null);
     }
     // Like a foreign key, an association belongs to its single end.
     const isOfBoth = inverse !== null && inverse.single === declaration.single;
     const isOfOther = isOfBoth || (inverse !== null && !declaration.single);
     const isOtherOpen = typesIn(declaration.toType).some((type) => rules.types.get(type)?.update?.length !== 0);
     if (isOfOther && !isOtherOpen) return false;
-    return isOfOther && !isOfBoth ? andThen(verdicts.subject(), (own) => own !== null) : this.may('update', from);
+    return isOfOther && !isOfBoth ? andThen(authorizer.subject(), (own) => own !== null) : this.may('update', from);
   }
 }

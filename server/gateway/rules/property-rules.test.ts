@@ -44,7 +44,7 @@ const own = (handle: string) => {
 };
 
 test('it is null, also in the JSON of all properties, and answers are not shared', async () => {
-  for (let turn = 0; turn < 3; turn += 1) {
+  for (let round = 0; round < 3; round += 1) {
     gateway.subject = 'ada@example.com';
     expect(await gateway.data(people)).toEqual({ people: { totalCount: 2, nodes: [hidden, own('ada')] } });
     gateway.subject = 'bob@example.com';

@@ -67,10 +67,10 @@ beforeAll(async () => {
   await create(`createTool(input: { name: "drill", price: 5, owner: "${ada}", site: "${other}" })`, 'tool');
   const batch = 'mutation ($input: BatchInput!) { batch(input: $input) { commit { index } } }';
   for (let nth = 0; nth < hidden; nth += perBatch) {
-    const operations = Array.from({ length: perBatch }, (_, place) => [
+    const operations = Array.from({ length: perBatch }, (_, position) => [
       { createEntity: { type: 'Tool', properties: { name: 'saw', price: 4 } } },
-      { addAssociation: { from: `#${3 * place}`, type: 'ownedby', to: bob } },
-      { addAssociation: { from: `#${3 * place}`, type: 'isat', to: site } },
+      { addAssociation: { from: `#${3 * position}`, type: 'ownedby', to: bob } },
+      { addAssociation: { from: `#${3 * position}`, type: 'isat', to: site } },
     ]).flat();
     await gateway.data(batch, { input: { operations } });
   }

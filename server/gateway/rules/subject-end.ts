@@ -16,7 +16,7 @@ import { noOthers, Scan, weakened } from '#server/graph/query/scan.ts';
 import { searchedTypes } from '#server/graph/query/word-search.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { RunMemo } from '../context/run-memo.ts';
-import type { JudgedReader } from './verdicts.ts';
+import type { UnfilteredReader } from './read-authorizer.ts';
 
 /** If the paths lead to more associations than this, the entities are found from the other end. */
 const associationsMax = 10_000;
@@ -31,7 +31,7 @@ export type LongQuery = Exclude<
 type WayBack = readonly AssociationType[];
 
 export interface SubjectEndOptions {
-  readonly reader: JudgedReader;
+  readonly reader: UnfilteredReader;
   readonly declarations: Declarations;
   /** Whether every association of a type has its inverse. */
   readonly isPaired: (type: AssociationType) => boolean;
@@ -50,7 +50,7 @@ export class SubjectEnd {
   }
 
   /**
-   * All entities of the type from which one of the paths may lead to the subject; whether it does is still to be judged. Null: there may be
+   * All entities of the type from which one of the paths may lead to the subject; whether it does is still to be checked. Null: there may be
    * too many, or an association has no inverse.
    */
   entities(
@@ -104,7 +104,9 @@ export class SubjectEnd {
       reader.work.map(from, (id) => reader.count(id, type)),
       (counts) => {
         if (counts.reduce((sum, count) => sum + count, 0) > associationsMax) return null;
-        const owners = from.map((id, place) => ({ id, count: counts[place] ?? 0 })).filter(({ count }) => count > 0);
+        const owners = from
+          .map((id, position) => ({ id, count: counts[position] ?? 0 }))
+          .filter(({ count }) => count > 0);
         const lists = reader.work.map(owners, ({ id, count }) => reader.list(id, type, count + 1));
         return andThen(lists, (prefixes) =>
           this.#follow(others, [...new Set(prefixes.flatMap(({ edges }) => edges.map(({ to }) => to)))]),
@@ -128,7 +130,7 @@ export class SubjectEnd {
     });
   }
 
-  /** The answer to a query if there were no other entities than these. Conditions on others are left out: they are still to be judged. */
+  /** The answer to a query if there were no other entities than these. Conditions on others are left out: they are still to be checked. */
   answer(query: LongQuery, ids: readonly EntityId[]): MaybePromise<StoreResult> {
     const { declarations, reader } = this.#options;
     switch (query.kind) {
@@ -162,7 +164,7 @@ export class SubjectEnd {
           reader.work.map(ids, (id) => reader.count(id, type)),
           (counts) => {
             const counted = ids
-              .map((id, place) => ({ id, count: counts[place] ?? 0 }))
+              .map((id, position) => ({ id, count: counts[position] ?? 0 }))
               .filter(({ count }) => count > 0);
             const sorted = counted.sort((one, other) => other.count - one.count || one.id - other.id);
             return { kind: 'ids', ids: sorted.slice(0, length).map(({ id }) => id) };

@@ -46,7 +46,7 @@ async function next(stream: Results): Promise<unknown> {
 
 const photos = 'entitiesChanged(types: ["Photo"], FROM) { entityId kind entity { id } }';
 
-test('a photo is told to those who see it, from its creation to its removal', async () => {
+test('a photo is sent to those who see it, from its creation to its removal', async () => {
   const [toAda, toBob] = [await follow('ada', photos), await follow('bob', photos)];
   const own = await photoBy('ada', 'own');
   expect(await next(toAda)).toMatchObject({ entityId: own, kind: 'ADDED', entity: { id: own } });
@@ -61,7 +61,7 @@ test('a photo is told to those who see it, from its creation to its removal', as
   expect(await next(toBob)).toMatchObject({ entityId: last, kind: 'ADDED', entity: { id: last } });
 });
 
-test('who joins later is not told of what was removed before', async () => {
+test('who joins later does not receive what was removed before', async () => {
   const cyd = await as('cyd', 'createPerson(input: { login: "cyd" }) { person { id } }');
   const shared = await photoBy('ada', 'shared', `, club: "${club}"`);
   const stream = await follow('cyd', photos);
@@ -71,7 +71,7 @@ test('who joins later is not told of what was removed before', async () => {
   expect(await next(stream)).toMatchObject({ entityId: later, kind: 'ADDED' });
 });
 
-test('a removal is told to who could see the entity then, whatever has changed since', async () => {
+test('a removal is sent to who could see the entity then, whatever has changed since', async () => {
   const shared = await photoBy('ada', 'shared', `, club: "${club}"`);
   const [toAda, toBob] = [await follow('ada', photos), await follow('bob', photos)];
   await as('ada', `deletePhoto(input: { id: "${shared}" }) { deletedId }`);
@@ -81,7 +81,7 @@ test('a removal is told to who could see the entity then, whatever has changed s
   for (const stream of [toAda, toBob]) expect(await next(stream)).toMatchObject({ entityId: shared, kind: 'REMOVED' });
 });
 
-test('the removal of an association is told although its ends have been deleted since', async () => {
+test('the removal of an association is sent although its ends have been deleted since', async () => {
   const shared = await photoBy('ada', 'shared', `, club: "${club}"`);
   const toBob = await follow('bob', `associationsChanged(from: ["${club}"], types: ["shows"], FROM) { to kind }`);
   await as('ada', `updatePhoto(input: { id: "${shared}", club: null }) { photo { id } }`);
@@ -90,7 +90,7 @@ test('the removal of an association is told although its ends have been deleted 
   expect(await next(toBob)).toEqual({ to: shared, kind: 'REMOVED' });
 });
 
-test('associations are told to those who see both ends', async () => {
+test('associations are sent to those who see both ends', async () => {
   const list = `associationsChanged(from: ["${club}"], types: ["shows", "members"], FROM) { from type to kind totalCount }`;
   const [toBob, toDan] = [await follow('bob', list), await follow('dan', list)];
   const shared = await photoBy('ada', 'shared', `, club: "${club}"`);

@@ -27,13 +27,13 @@ export class VisibleConditions {
   meets(scanned: Scanned, where: Conditions): MaybePromise<boolean> {
     return this.#work.step(() => {
       const waiting: Promise<boolean>[] = [];
-      const verdict = meets(this.#declarations, scanned, where, (id, condition) => {
+      const isMet = meets(this.#declarations, scanned, where, (id, condition) => {
         const leads = this.#leadsTo(id, condition);
         if (!isPromise(leads)) return leads;
         waiting.push(leads);
         return undefined;
       });
-      return verdict ?? andThen(allOf(waiting), () => this.meets(scanned, where));
+      return isMet ?? andThen(allOf(waiting), () => this.meets(scanned, where));
     });
   }
 
@@ -42,9 +42,9 @@ export class VisibleConditions {
     this.#known.set(condition, known);
     let leads = known.get(from);
     if (leads !== undefined) return leads;
-    leads = andThen(this.#hasMatch(from, condition, headLength), (verdict) => {
-      known.set(from, verdict);
-      return verdict;
+    leads = andThen(this.#hasMatch(from, condition, headLength), (isMet) => {
+      known.set(from, isMet);
+      return isMet;
     });
     known.set(from, leads);
     return leads;
@@ -52,13 +52,13 @@ export class VisibleConditions {
 
   #hasMatch(from: EntityId, condition: AssociatedCondition, length: number): MaybePromise<boolean> {
     const check = ({ edges, complete }: ListPrefix): MaybePromise<boolean> => {
-      const verdicts = this.#work.map(edges.slice(0, length), (edge) =>
+      const results = this.#work.map(edges.slice(0, length), (edge) =>
         andThen(
           this.#visible.entity(edge.to),
           (entity) => entity !== null && this.meets({ entity, edge }, condition.where),
         ),
       );
-      return andThen(verdicts, (all) => {
+      return andThen(results, (all) => {
         if (all.includes(true)) return true;
         if (complete && edges.length <= length) return false;
         if (length > associatedMax) throw tooManyAssociated();

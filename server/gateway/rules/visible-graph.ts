@@ -17,18 +17,18 @@ import { andThen, isPromise, allOf, type MaybePromise } from '../context/maybe-p
 import { hidesAny, type Actor } from './actors.ts';
 import { rightsOf, type Guards, type ReadRights } from './read-rights.ts';
 import { SubjectEnd, type LongQuery } from './subject-end.ts';
-import { Verdicts, type JudgedReader, type VisibleEntity } from './verdicts.ts';
+import { ReadAuthorizer, type UnfilteredReader, type VisibleEntity } from './read-authorizer.ts';
 import { VisibleConditions } from './visible-conditions.ts';
 
-/** How many entities are judged for one list, page or count. */
-const judgedMax = 10_000;
+/** How many entities are checked for one list, page or count. */
+const checkedMax = 10_000;
 /** If hidden entities leave a page incomplete, more is read: at most this many times as much. */
 const growthMax = 4;
 /** If fewer than one in so many entities are visible, they are found from the end of the client (`SubjectEnd`). */
 const sparseness = 10;
 /** Shorter lists are read as a whole. */
 const longList = 1_000;
-/** Checking this many entries of a list counts as one look-up. Their verdicts may all be known, and then take none. */
+/** Checking this many entries of a list counts as one look-up. Their decisions may all be known, and then take none. */
 const edgesPerLookup = 16;
 
 const emptyPrefix: ListPrefix = { edges: [], complete: true };
@@ -43,7 +43,7 @@ interface Asked {
   /** Those of the properties by which the query finds or sorts the entities. Otherwise the result would tell about their values. */
   readonly guards: Guards;
   /**
-   * The client may not read everything that the conditions are about. So `query` finds more entities, and these are judged by what the client may
+   * The client may not read everything that the conditions are about. So `query` finds more entities, and these are checked by what the client may
    * read. Absent: that is not necessary.
    */
   readonly where?: Conditions;
@@ -56,7 +56,7 @@ interface List {
   readonly type: AssociationType;
 }
 
-interface VisibleGraphOptions<Read extends JudgedReader> {
+interface VisibleGraphOptions<Read extends UnfilteredReader> {
   readonly reader: Read;
   readonly declarations: Declarations;
   readonly actor: Actor;
@@ -65,18 +65,18 @@ interface VisibleGraphOptions<Read extends JudgedReader> {
 }
 
 /** The graph as the client sees it. This is the reader itself if the rules hide nothing. */
-export function visibleGraph<Read extends JudgedReader>(options: VisibleGraphOptions<Read>): Read | GraphReader {
+export function visibleGraph<Read extends UnfilteredReader>(options: VisibleGraphOptions<Read>): Read | GraphReader {
   const { actor, reader, declarations } = options;
   const { rules } = declarations;
   if (!hidesAny(rules)) return reader;
-  return new VisibleGraph(options, new Verdicts(reader, actor, rules.subject));
+  return new VisibleGraph(options, new ReadAuthorizer(reader, actor, rules.subject));
 }
 
 class VisibleGraph implements GraphReader {
-  readonly #reader: JudgedReader;
+  readonly #reader: UnfilteredReader;
   readonly #declarations: Declarations;
   readonly #rights: ReadRights;
-  readonly #verdicts: Verdicts;
+  readonly #authorizer: ReadAuthorizer;
   readonly #isPaired: (type: AssociationType) => boolean;
   readonly #subjectEnd: SubjectEnd;
   /** What the fields of one answer ask for again and again: each number of each group asks for all groups. */
@@ -85,11 +85,11 @@ class VisibleGraph implements GraphReader {
   readonly #members: RunMemo<readonly EntityId[], readonly (Entity | null)[]>;
   readonly #groups: RunMemo<string, StoreResult>;
 
-  constructor(options: VisibleGraphOptions<JudgedReader>, verdicts: Verdicts) {
+  constructor(options: VisibleGraphOptions<UnfilteredReader>, authorizer: ReadAuthorizer) {
     this.#reader = options.reader;
     this.#declarations = options.declarations;
     this.#rights = rightsOf(options.declarations);
-    this.#verdicts = verdicts;
+    this.#authorizer = authorizer;
     this.#isPaired = options.isPaired;
     this.#subjectEnd = new SubjectEnd(options);
     this.#counts = new RunMemo(options.reader);
@@ -133,7 +133,7 @@ class VisibleGraph implements GraphReader {
     });
   }
 
-  /** An incomplete list has fewer than `length` edges only if `judgedMax` edges were judged. */
+  /** An incomplete list has fewer than `length` edges only if `checkedMax` edges were checked. */
   list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     if (this.#isOpenList(from, type)) return this.#reader.list(from, type, length);
     return this.#inVisible({ from, type }, emptyPrefix, (isWhole) =>
@@ -164,11 +164,11 @@ class VisibleGraph implements GraphReader {
         return this.#within(query.within, noIds, () => this.#visibleOf(query, query.type));
       case 'count-of-type': {
         const { type } = query;
-        return this.#countOf(query, { kind: 'entities-of-type', type, before: null, length: judgedMax + 1 });
+        return this.#countOf(query, { kind: 'entities-of-type', type, before: null, length: checkedMax + 1 });
       }
       case 'count-indexed': {
         const { type, within, where } = query;
-        const all = { type, within, where, order: null, after: null, length: judgedMax + 1 };
+        const all = { type, within, where, order: null, after: null, length: checkedMax + 1 };
         return this.#within(within, noEntities, () => this.#countOf(query, { kind: 'indexed', ...all }));
       }
       case 'groups':
@@ -176,7 +176,7 @@ class VisibleGraph implements GraphReader {
           this.#groups.get(JSON.stringify(query), () => this.#groupsOf(query)),
         );
       case 'count-found':
-        return this.#countOf(query, { ...query, kind: 'find', after: null, length: judgedMax + 1 });
+        return this.#countOf(query, { ...query, kind: 'find', after: null, length: checkedMax + 1 });
       // Not for clients.
       case 'deleting':
       case 'table-page':
@@ -187,12 +187,12 @@ class VisibleGraph implements GraphReader {
   /** Whether it is already known that the client may read the whole list. Called for every list, and true for most of them. */
   #isOpenList(from: EntityId, type: AssociationType): boolean {
     const { isFromOpen, isToOpen } = this.#rights.endsOf(type);
-    return isToOpen && (isFromOpen || this.#verdicts.known(from) === true);
+    return isToOpen && (isFromOpen || this.#authorizer.known(from) === true);
   }
 
   /**
    * Reads a list if the client may read its owner, and some entities of the listed type. `isWhole`: the client may read the whole list, so
-   * its entities need not be judged one by one.
+   * its entities need not be checked one by one.
    */
   #inVisible<Value>(
     { from, type }: List,
@@ -203,7 +203,7 @@ class VisibleGraph implements GraphReader {
     return andThen(this.#isVisible(from, fromType), (isVisible) => {
       if (!isVisible) return otherwise;
       if (this.#rights.isOpen(toType)) return read(true);
-      const isWhole = ofOwner.length > 0 && this.#isPaired(type) && this.#verdicts.reaches(from, ofOwner);
+      const isWhole = ofOwner.length > 0 && this.#isPaired(type) && this.#authorizer.reaches(from, ofOwner);
       return andThen(isWhole, (whole) => {
         if (whole) return read(true);
         return andThen(this.#maySeeSome(toType), (maySee) => (maySee ? read(false) : otherwise));
@@ -211,13 +211,13 @@ class VisibleGraph implements GraphReader {
     });
   }
 
-  /** Remembers that the client may read the listed entities, so that they are not judged again. */
+  /** Remembers that the client may read the listed entities, so that they are not checked again. */
   #allowed(prefix: ListPrefix, { from, type }: List, length: number): ListPrefix {
     const { toType, ofOwner } = this.#rights.endsOf(type);
     if (this.#rights.isOpen(toType)) return prefix;
     const { edges } = prefix;
-    this.#verdicts.allow(edges.length > length ? edges.slice(0, length) : edges, () =>
-      andThen(this.#reader.list(from, type, length), () => this.#verdicts.reaches(from, ofOwner)),
+    this.#authorizer.allow(edges.length > length ? edges.slice(0, length) : edges, () =>
+      andThen(this.#reader.list(from, type, length), () => this.#authorizer.reaches(from, ofOwner)),
     );
     return prefix;
   }
@@ -225,7 +225,7 @@ class VisibleGraph implements GraphReader {
   #countVisible({ from, type }: List, count: number): MaybePromise<number> {
     if (count === 0) return 0;
     const visible =
-      count > judgedMax
+      count > checkedMax
         ? andThen(this.#fromSubjectEnd({ from, type }), (edges) => edges ?? tooMany())
         : andThen(this.#reader.list(from, type, count + 1), ({ edges }) => this.#edgesOf(edges, type));
     return andThen(visible, ({ length }) => length);
@@ -243,7 +243,7 @@ class VisibleGraph implements GraphReader {
   #listWithin(list: List & { readonly wanted: number }, length: number): MaybePromise<ListPrefix> {
     const { from, type, wanted } = list;
     return andThen(this.#reader.list(from, type, length), (prefix) => {
-      // The cache may return more than requested. The rest is dropped, because judging it would take time.
+      // The cache may return more than requested. The rest is dropped, because checking it would take time.
       const isWhole = prefix.complete && prefix.edges.length <= length;
       const read = prefix.edges.length <= length ? prefix.edges : prefix.edges.slice(0, length);
       return andThen(this.#edgesOf(read, type), (edges) => {
@@ -253,7 +253,7 @@ class VisibleGraph implements GraphReader {
         const known = andThen(isLong, (yes) => (yes ? this.#fromSubjectEnd(list) : null));
         return andThen(known, (all): MaybePromise<ListPrefix> => {
           if (all !== null) return { edges: all, complete: true };
-          if (length >= judgedMax) return { edges, complete: false };
+          if (length >= checkedMax) return { edges, complete: false };
           return this.#listWithin(list, longer(length, { wanted, found: edges.length }));
         });
       });
@@ -299,10 +299,10 @@ class VisibleGraph implements GraphReader {
           return andThen(this.#candidates(asked.type, asked.guards), (known) =>
             this.#enough({ ...asked, candidates: known }, known === null ? next : query.length),
           );
-        if (!isEnough && length < judgedMax) return this.#enough(asked, next);
+        if (!isEnough && length < checkedMax) return this.#enough(asked, next);
         if (!isEnough && found === 0) return tooMany();
         const first = <Item>(items: readonly Item[]): readonly Item[] =>
-          items.filter((_, place) => visible[place]).slice(0, query.length);
+          items.filter((_, position) => visible[position]).slice(0, query.length);
         if (result.kind === 'page')
           return { kind: 'page', edges: first(result.edges), complete: isAll && found <= query.length };
         const more = isEnough ? {} : { isPartial: true };
@@ -322,16 +322,16 @@ class VisibleGraph implements GraphReader {
     const { type, guards, where, candidates = null } = asked;
     // Candidates were found without looking at other entities.
     const all = 'where' in asked.query ? (asked.query.where ?? []) : [];
-    const judged = where ?? (candidates !== null && isAboutOthers(all) ? all : []);
+    const checked = where ?? (candidates !== null && isAboutOthers(all) ? all : []);
     const { work } = this.#reader;
     const conditions = new VisibleConditions(this.#declarations, this, work);
     const meets = (id: EntityId, where: Conditions): MaybePromise<boolean> =>
       andThen(this.#scanned(id, asked.query), (scanned) => scanned !== null && conditions.meets(scanned, where));
     return work.map(ids, (id) => {
       const isVisible = this.#isVisible(id, type);
-      if (guards.length === 0 && judged.length === 0) return isVisible;
-      const rights = allOf([isVisible, ...guards.map((paths) => this.#verdicts.reaches(id, paths))]);
-      return andThen(rights, (verdicts) => verdicts.every(Boolean) && (judged.length === 0 || meets(id, judged)));
+      if (guards.length === 0 && checked.length === 0) return isVisible;
+      const rights = allOf([isVisible, ...guards.map((paths) => this.#authorizer.reaches(id, paths))]);
+      return andThen(rights, (authorizer) => authorizer.every(Boolean) && (checked.length === 0 || meets(id, checked)));
     });
   }
 
@@ -351,7 +351,7 @@ class VisibleGraph implements GraphReader {
     // The rules of properties come first, so that values which the client may not read play no part.
     const ways = readers === null ? guards : [...guards, readers];
     if (ways.length === 0) return null;
-    return andThen(this.#verdicts.subject(), (subject) => {
+    return andThen(this.#authorizer.subject(), (subject) => {
       if (subject === null) return [];
       const shortest = ([way, ...others]: Guards): MaybePromise<readonly EntityId[] | null> =>
         way === undefined
@@ -364,7 +364,7 @@ class VisibleGraph implements GraphReader {
   /** The groups show the properties by which they are made, and the one that is added up. So they have only entities whose values the client may read. */
   #groupsOf(query: GroupsQuery): MaybePromise<StoreResult> {
     const { type, within, where, by, of } = query;
-    const all = { kind: 'indexed', type, within, where, order: null, after: null, length: judgedMax + 1 } as const;
+    const all = { kind: 'indexed', type, within, where, order: null, after: null, length: checkedMax + 1 } as const;
     const readable = [...by, ...(of === null ? [] : [of])]
       .map((property): Condition => ({ property, operator: '>=', values: [''] }))
       .filter((condition) => this.#rights.guardsOf({ ...all, where: [condition] }).length > 0);
@@ -372,7 +372,7 @@ class VisibleGraph implements GraphReader {
     if (this.#isOpen(asked)) return this.#reader.query(query);
     // Without the entities whose value is hidden, other groups may be the largest than those that the client has got.
     const length =
-      readable.some((each) => 'property' in each && each.property === of) && by.length > 0 ? judgedMax : query.length;
+      readable.some((each) => 'property' in each && each.property === of) && by.length > 0 ? checkedMax : query.length;
     const { work } = this.#reader;
     const groupsIn = (ids: readonly EntityId[]): MaybePromise<readonly Group[]> => {
       const members = this.#members.get(ids, () => work.map(ids, (id) => this.entity(id)));
@@ -403,10 +403,10 @@ class VisibleGraph implements GraphReader {
       const ids = idsIn(result);
       const isPartial = (result.kind === 'found' || result.kind === 'ids') && result.isPartial === true;
       // A search says in this way that there are too many to count.
-      if (ids.length > judgedMax || isPartial)
+      if (ids.length > checkedMax || isPartial)
         return result.kind === 'found' ? ({ kind: 'number', value: foundCountMax + 1 } as const) : tooMany();
       return andThen(this.#areFound(ids, { ...asked, candidates }), (visible) =>
-        ids.filter((_, place) => visible[place]),
+        ids.filter((_, position) => visible[position]),
       );
     };
     return this.#found.get(JSON.stringify([query, asked.where]), () =>
@@ -435,35 +435,35 @@ class VisibleGraph implements GraphReader {
   #edgesOf(edges: readonly Association[], type: AssociationType): MaybePromise<readonly Association[]> {
     const { toType } = this.#rights.endsOf(type);
     this.#reader.charge(Math.floor(edges.length / edgesPerLookup));
-    const verdicts = this.#reader.work.map(edges, ({ to }) => this.#isVisible(to, toType));
-    return andThen(verdicts, (visible) =>
-      visible.includes(false) ? edges.filter((_, place) => visible[place]) : edges,
+    const authorizer = this.#reader.work.map(edges, ({ to }) => this.#isVisible(to, toType));
+    return andThen(authorizer, (visible) =>
+      visible.includes(false) ? edges.filter((_, position) => visible[position]) : edges,
     );
   }
 
   /** `type`: null, or several types, if the exact type is unknown. The rules then follow from the entity. */
   #isVisible(id: EntityId, type: EntityType | null = null): MaybePromise<boolean> {
     if (type !== null && this.#rights.isOpen(type)) return true;
-    return this.#verdicts.known(id) ?? andThen(this.entity(id), (entity) => entity !== null);
+    return this.#authorizer.known(id) ?? andThen(this.entity(id), (entity) => entity !== null);
   }
 
   #visible(entity: Entity | null): MaybePromise<VisibleEntity | null> {
     if (entity === null) return null;
-    // Usually the entity was judged before, as part of a list.
-    const isVisible = this.#verdicts.known(entity.id) ?? this.#judge(entity);
+    // Usually the entity was checked before, as part of a list.
+    const isVisible = this.#authorizer.known(entity.id) ?? this.#authorize(entity);
     if (isPromise(isVisible)) return andThen(isVisible, (yes) => (yes ? this.#readable(entity) : null));
     return isVisible ? this.#readable(entity) : null;
   }
 
-  #judge({ id, type }: Entity): MaybePromise<boolean> {
+  #authorize({ id, type }: Entity): MaybePromise<boolean> {
     const readers = this.#rights.readersOf(type);
-    return readers === null || this.#verdicts.of(id, readers);
+    return readers === null || this.#authorizer.of(id, readers);
   }
 
   /** The entity without the properties that the client may not read. */
   #readable(entity: Entity): MaybePromise<VisibleEntity> {
     const guarded = this.#rights.guardedOf(entity.type);
-    return guarded === undefined ? entity : this.#verdicts.readable(entity, guarded);
+    return guarded === undefined ? entity : this.#authorizer.readable(entity, guarded);
   }
 
   /** False: the client can see no entity of this type, or no property by which they are asked for, so they need not be read. */
@@ -473,7 +473,7 @@ class VisibleGraph implements GraphReader {
     const needed = readers === null ? guards : [readers, ...guards];
     if (needed.length === 0) return true;
     return (
-      needed.every((paths) => paths.length > 0) && andThen(this.#verdicts.subject(), (subject) => subject !== null)
+      needed.every((paths) => paths.length > 0) && andThen(this.#authorizer.subject(), (subject) => subject !== null)
     );
   }
 }
@@ -489,16 +489,16 @@ function revealsHidden({ query, guards }: Asked): boolean {
 /** How much to read next, if `found` of the first `length` are visible. */
 function longer(length: number, { wanted, found }: { readonly wanted: number; readonly found: number }): number {
   const expected = Math.ceil(((wanted - found) * length) / Math.max(found, 1)) + 1;
-  return Math.min(judgedMax, growthMax * length, length + expected);
+  return Math.min(checkedMax, growthMax * length, length + expected);
 }
 
 function isSparse(found: number, length: number): boolean {
-  return found * sparseness < length || length >= judgedMax;
+  return found * sparseness < length || length >= checkedMax;
 }
 
 function tooMany(): never {
   throw new GraphError(
     'LIMIT_EXCEEDED',
-    `a list with more than ${judgedMax} entities cannot be searched for those that you may read: ask for a shorter one, such as what belongs to your own user`,
+    `a list with more than ${checkedMax} entities cannot be searched for those that you may read: ask for a shorter one, such as what belongs to your own user`,
   );
 }

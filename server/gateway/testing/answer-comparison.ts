@@ -16,7 +16,7 @@ import { declarations, noCounters, recordingLog, schema } from './test-gateway.t
 /** Queries for random entities or for the state of the cluster. Two fresh answers to them may differ. */
 const unsteady = /\{ (cluster|random\w+)\b/;
 const narrowQueriesMax = 60;
-const narrowPlaces = [
+const narrowFields = [
   'user(id: $one)',
   'user(handle: "x")',
   'node(id: $one)',
@@ -33,10 +33,10 @@ const narrowPlaces = [
 function comparedQueries(draw: (max: number) => number): readonly string[] {
   const broad = fieldDocuments(schema).flatMap(({ operation, text }) => (operation === 'query' ? [text] : []));
   const narrow = Array.from({ length: narrowQueriesMax }, () => {
-    const place = narrowPlaces[draw(narrowPlaces.length)] ?? '';
-    const field = schema.getQueryType()?.getFields()[/^\w+/.exec(place)?.[0] ?? ''];
-    if (field === undefined) throw new Error(`there is no query ${place}`);
-    const text = `{ ${place} { ${randomSelection(schema, getNamedType(field.type), { draw }, 3)} } }`;
+    const call = narrowFields[draw(narrowFields.length)] ?? '';
+    const field = schema.getQueryType()?.getFields()[/^\w+/.exec(call)?.[0] ?? ''];
+    if (field === undefined) throw new Error(`there is no query ${call}`);
+    const text = `{ ${call} { ${randomSelection(schema, getNamedType(field.type), { draw }, 3)} } }`;
     const variables = ['$first: Int = 1', '$one: ID!', '$other: ID!'].filter((each) =>
       text.includes(each.split(':')[0] ?? ''),
     );
@@ -61,7 +61,7 @@ export async function compareWhileChanging(
   const differences: string[] = [];
   for (let change = 0; change < changes; change++) {
     await graph.next(nodes[draw(nodes.length)]?.send ?? refuse);
-    for (let question = 0; question < queriesPerChange; question++) {
+    for (let query = 0; query < queriesPerChange; query++) {
       const text = queries[draw(queries.length)] ?? '';
       const variables = { one: graph.users[draw(2)], other: graph.users[draw(2)], present: graph.users[0] };
       const named = Object.entries(variables).filter(([name]) => text.includes(`$${name}`));
@@ -89,18 +89,18 @@ export function drawer(seed: number): (max: number) => number {
   };
 }
 
-/** Asks one node the same question twice: once with the answers that it keeps, once without them. */
+/** Asks one node the same query twice: once with its response cache, once without. */
 export class AnswerComparison {
-  readonly #kept: OperationExecutor;
+  readonly #cached: OperationExecutor;
   readonly #fresh: OperationExecutor;
   readonly #documents = new DocumentCache({ schema, depthMax: 16 });
-  /** How many of the compared answers had been kept. */
+  /** How many of the compared answers were cached. */
   again = 0;
 
   constructor(service: NodeService, responseCache: ResponseCache) {
     const options = { service, declarations, moduleServices: [new BotControl()], readDeadlineMs: 10_000 };
     const more = { costMax: 1e12, log: recordingLog(), counters: noCounters };
-    this.#kept = new OperationExecutor({ ...options, ...more, responseCache });
+    this.#cached = new OperationExecutor({ ...options, ...more, responseCache });
     this.#fresh = new OperationExecutor({ ...options, ...more, responseCache: new ResponseCache(0) });
   }
 
@@ -111,13 +111,13 @@ export class AnswerComparison {
     atLeast: LogIndex,
   ): Promise<string | null> {
     const request = this.#request(text, variableValues, atLeast);
-    // As JSON, the answer may consist of kept parts.
-    const kept = await this.#kept.execute({ ...request, asText: true });
+    // As JSON, the answer may consist of cached parts.
+    const cached = await this.#cached.execute({ ...request, asText: true });
     const fresh = await this.#fresh.execute(request);
-    const [before, now] = [kept, fresh].map(reportOf);
+    const [before, now] = [cached, fresh].map(reportOf);
     if (before?.index !== now?.index) return null;
     if (before?.runs === 0) this.again += 1;
-    const [one, other] = [kept, fresh].map(({ data, errors }) => ({
+    const [one, other] = [cached, fresh].map(({ data, errors }) => ({
       data,
       errors: errors?.map(({ message }) => message),
     }));

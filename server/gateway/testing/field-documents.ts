@@ -31,7 +31,7 @@ export interface FieldDocument {
 }
 
 /** Puts a selection into the operation that leads to its type. */
-type Place = (selection: string) => string;
+type Wrap = (selection: string) => string;
 
 /** Each field is reached by the shortest way from a root type. Fields of types that cannot be reached are left out. */
 export function fieldDocuments(schema: GraphQLSchema): readonly FieldDocument[] {
@@ -40,12 +40,12 @@ export function fieldDocuments(schema: GraphQLSchema): readonly FieldDocument[] 
   for (const operation of ['query', 'mutation', 'subscription'] as const) {
     const root = schema.getRootType(operation as Parameters<GraphQLSchema['getRootType']>[0]);
     if (!root) continue;
-    const ways = new Map<GraphQLObjectType, Place>([[root, (selection) => selection]]);
+    const ways = new Map<GraphQLObjectType, Wrap>([[root, (selection) => selection]]);
     // Entries that are added to a Map during its iteration are visited, too.
-    for (const [type, place] of ways)
+    for (const [type, wrap] of ways)
       for (const field of Object.values(type.getFields())) {
         const asked = `${field.name}${argumentsOf(field, type === root ? '$one' : '$other')}`;
-        const selecting = (selection: string): string => documentOf(operation, place(`${asked}${selection}`));
+        const selecting = (selection: string): string => documentOf(operation, wrap(`${asked}${selection}`));
         documents.push({
           field: `${type.name}.${field.name}`,
           operation,
@@ -56,7 +56,7 @@ export function fieldDocuments(schema: GraphQLSchema): readonly FieldDocument[] 
         for (const next of objectTypesOf(schema, getNamedType(field.type)))
           if (!reached.has(next)) {
             reached.add(next);
-            ways.set(next, (inner) => place(`${asked} { ... on ${next.name} { ${inner} } }`));
+            ways.set(next, (inner) => wrap(`${asked} { ... on ${next.name} { ${inner} } }`));
           }
       }
   }
@@ -100,7 +100,7 @@ function leavesOf(schema: GraphQLSchema, type: GraphQLNamedType, depth = 2): str
 function argumentsOf(field: GraphQLField<unknown, unknown>, firstId: string): string {
   const given = field.args.filter((argument) => isRequiredArgument(argument) || isOfInterest(argument));
   if (given.length === 0) return '';
-  const ids = idPlaces(given, firstId);
+  const ids = idArguments(given, firstId);
   return `(${given.map((argument) => `${argument.name}: ${valueOf(argument, ids)}`).join(', ')})`;
 }
 
@@ -112,12 +112,12 @@ function isOfInterest({ name, type }: GraphQLArgument | GraphQLInputField): bool
 }
 
 /** The variable for each id of a field: `firstId`, then `$other`. */
-function idPlaces(
+function idArguments(
   values: readonly (GraphQLArgument | GraphQLInputField)[],
   firstId: string,
 ): ReadonlyMap<string, string> {
   const ids = values.filter(({ type }) => getNamedType(type).name === 'ID');
-  return new Map(ids.map(({ name }, place) => [name, place === 0 ? firstId : '$other']));
+  return new Map(ids.map(({ name }, position) => [name, position === 0 ? firstId : '$other']));
 }
 
 function valueOf(argument: GraphQLArgument | GraphQLInputField, ids: ReadonlyMap<string, string>): string {
@@ -156,6 +156,6 @@ function inputOf(fields: readonly GraphQLInputField[], isOneOf: boolean): string
   const [first] = fields;
   if (isOneOf && first !== undefined) return `{ ${first.name}: ${literalOf(first.type)} }`;
   const given = fields.filter((field) => isRequiredInputField(field) || isOfInterest(field));
-  const ids = idPlaces(given, '$one');
+  const ids = idArguments(given, '$one');
   return `{ ${given.map((field) => `${field.name}: ${valueOf(field, ids)}`).join(', ')} }`;
 }

@@ -1,7 +1,7 @@
 /**
  * Creates the largest query that the limits allow for each field that leads to objects, so that tests cover all fields, including new ones.
  * Below the field, lists are nested as deep as allowed, with all leaves of each type. The lists are as long as the cost allows, and the whole
- * is repeated under aliases as often as there is room.
+ * is repeated under aliases as often as there is space.
  */
 import {
   getNamedType,
@@ -58,7 +58,7 @@ export function largestQueries(schema: GraphQLSchema, limits: Limits): readonly 
     });
 }
 
-/** Room for what a test may add, such as a fragment with `@defer`. */
+/** Space for what a test may add, such as a fragment with `@defer`. */
 const tokensLeft = 10;
 
 function tokensIn(text: string): number {

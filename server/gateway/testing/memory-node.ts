@@ -236,14 +236,14 @@ export class MemoryNode implements NodeService {
   #commit(request: MutationRequest, key: string, hash: string): RecordedMutation {
     const index = (this.state.appliedIndex + 1) as LogIndex;
     const time = startMs + index * 1000;
-    let place = 0;
+    let position = 0;
     const { outcome, effects } = evaluate({
       view: this.state.graph,
       command: request.command,
       key,
       now: time,
       index,
-      nextId: () => (index * idsPerEntryMax + place++) as EntityId,
+      nextId: () => (index * idsPerEntryMax + position++) as EntityId,
       declarations: this.#declarations,
       functions: this.functions,
     });
@@ -260,6 +260,6 @@ export class MemoryNode implements NodeService {
 
 function answerOf({ index, term, leader, time, outcome }: RecordedMutation, replayed: boolean): MutationAnswer {
   if (outcome.kind === 'refused') throw new GraphError(outcome.code, outcome.message);
-  if (outcome.kind === 'pending') throw new Error('large deletions are not for this room');
+  if (outcome.kind === 'pending') throw new Error('the node in memory does no large deletions');
   return { commit: { index, term, leader, time, replayed }, results: outcome.results };
 }

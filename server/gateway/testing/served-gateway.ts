@@ -43,7 +43,7 @@ export const gatewayConfig: GatewayConfig = {
 /** A gateway on a free port of this machine, over a node in memory, with a small web client. `types`: added to the built-in ones. */
 export async function serveGateway(
   config: Partial<GatewayConfig & { readonly schema: Partial<OwnSchema> }> = {},
-  patience: NonNullable<PublicPortOptions['patience']> = {},
+  timeouts: NonNullable<PublicPortOptions['timeouts']> = {},
   types: string | null = null,
 ) {
   const folder = mkdtempSync(join(tmpdir(), 'web-'));
@@ -61,7 +61,7 @@ export async function serveGateway(
   const errorCodes: string[] = [];
   const { listen } = { ...gatewayConfig, ...config };
   const waiting = waitingHandlers('n1', () => ({ reason: 'starting' }));
-  const port = await PublicPort.open({ listen, log, patience }, waiting);
+  const port = await PublicPort.open({ listen, log, timeouts }, waiting);
   const options = {
     ...read,
     service,

@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTick } from 'node:timers/promises';
 import { beforeEach } from 'vitest';
 
 /**
@@ -7,7 +7,7 @@ import { beforeEach } from 'vitest';
  */
 export function stopClock(): void {
   beforeEach(async () => {
-    await nextTurn();
+    await nextTick();
     const nowMs = performance.now();
     // This hides the method of the prototype. A spy would record millions of calls.
     performance.now = () => nowMs;

@@ -198,15 +198,15 @@ export type Data = string | number | boolean | null | readonly Data[] | { readon
 
 /** The value at a path of a response. If there is none, the error names the path. */
 export function at(data: Data | undefined, ...path: readonly (string | number)[]): Data {
-  let place: Data | undefined = data;
+  let value: Data | undefined = data;
   for (const step of path) {
-    place =
-      typeof place === 'object' && place !== null
-        ? (place as { readonly [name: string | number]: Data })[step]
+    value =
+      typeof value === 'object' && value !== null
+        ? (value as { readonly [name: string | number]: Data })[step]
         : undefined;
   }
-  if (place === undefined) throw new Error(`there is nothing at ${path.join('.')} of ${JSON.stringify(data)}`);
-  return place;
+  if (value === undefined) throw new Error(`there is nothing at ${path.join('.')} of ${JSON.stringify(data)}`);
+  return value;
 }
 
 export function textAt(data: Data | undefined, ...path: readonly (string | number)[]): string {

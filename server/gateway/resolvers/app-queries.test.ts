@@ -1,4 +1,4 @@
-// Goal: the questions that apps ask about their entities are answered. Method: a tool library with its people, over a node in memory.
+// Goal: the queries that apps send about their entities are answered. Method: a tool library with its people, over a node in memory.
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt, type Data } from '../testing/test-gateway.ts';
 
@@ -185,7 +185,7 @@ test('an entity has numbers about those in its lists, also while these change', 
   const asked = `{ persons(orderBy: { city: ASC }, thenBy: { createdAt: ASC }) { nodes { name
     toolsAggregate { count avg { price } groups(by: [state]) { count } } few: toolsAggregate(where: { price: { lt: 50 } }) { count max { price } } } } }`;
   const numbers = async (): Promise<unknown> =>
-    ((await gateway.data(asked))['persons'] as unknown as { nodes: readonly unknown[] }).nodes;
+    ((await gateway.data(asked))['persons'] as { nodes: readonly unknown[] }).nodes;
   const none = { count: 0, max: { price: null } };
   const bob = {
     name: 'bob',

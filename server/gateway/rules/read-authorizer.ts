@@ -17,37 +17,37 @@ export interface VisibleEntity extends Entity {
   readonly unreadable?: ReadonlySet<string>;
 }
 
-/** Decides which entities a client may read. Each entity is judged once in each run of an operation. */
-export class Verdicts {
+/** Decides which entities a client may read. It decides on each entity once in each run of an operation. */
+export class ReadAuthorizer {
   readonly #actor: Actor;
   readonly #property: SubjectProperty | null;
   readonly #known: KnownValues;
-  readonly #verdicts: RunMemo<EntityId, boolean>;
+  readonly #decisions: RunMemo<EntityId, boolean>;
   readonly #readable: RunMemo<EntityId, VisibleEntity>;
   readonly #subject: RunMemo<null, EntityId | null>;
 
-  constructor(reader: JudgedReader, actor: Actor, property: SubjectProperty | null) {
+  constructor(reader: UnfilteredReader, actor: Actor, property: SubjectProperty | null) {
     this.#actor = actor;
     this.#property = property;
     this.#known = new KnownValues(reader);
-    this.#verdicts = new RunMemo(reader);
+    this.#decisions = new RunMemo(reader);
     this.#readable = new RunMemo(reader);
     this.#subject = new RunMemo(reader);
   }
 
-  /** Undefined: it has not been judged yet. */
+  /** Undefined: it has not been decided yet. */
   known(id: EntityId): MaybePromise<boolean> | undefined {
-    return this.#verdicts.known(id);
+    return this.#decisions.known(id);
   }
 
   of(id: EntityId, readers: NonNullable<Allowed>): MaybePromise<boolean> {
-    return this.#verdicts.get(id, () => this.reaches(id, readers));
+    return this.#decisions.get(id, () => this.reaches(id, readers));
   }
 
-  /** Records that the client may read where some edges lead, without judging each. `read`: repeats the look-ups that have shown this. */
+  /** Records that the client may read where some edges lead, without checking each. `read`: repeats the look-ups that have shown this. */
   allow(edges: readonly Association[], read: () => MaybePromise<boolean>): void {
     const allowed = { value: true, read, dependencies: undefined };
-    for (const { to } of edges) this.#verdicts.set(to, allowed);
+    for (const { to } of edges) this.#decisions.set(to, allowed);
   }
 
   /** The entity without those of its guarded properties that the client may not read. */
@@ -56,7 +56,7 @@ export class Verdicts {
       andThen(allOf(guarded.map(({ paths }) => this.reaches(entity.id, paths))), (isOpen) =>
         without(
           entity,
-          guarded.filter((_, place) => isOpen[place] === false),
+          guarded.filter((_, position) => isOpen[position] === false),
         ),
       ),
     );
@@ -64,9 +64,9 @@ export class Verdicts {
 
   /** Whether one of the paths leads from an entity to the client. */
   reaches(from: EntityId, paths: readonly AccessPath[]): MaybePromise<boolean> {
-    const judge = (subject: EntityId | null): MaybePromise<boolean> =>
+    const decide = (subject: EntityId | null): MaybePromise<boolean> =>
       subject === null ? false : this.#known.decide((view) => isReached(view, paths, { from, subject }));
-    return andThen(this.subject(), judge);
+    return andThen(this.subject(), decide);
   }
 
   /** The entity that the client acts as; null: there is none. */
@@ -95,16 +95,16 @@ function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEnt
 }
 
 /** Reads the whole graph, including hidden entities. */
-export type JudgedReader = GraphReader & MemoReader & Pick<Reader, 'work' | 'charge'>;
+export type UnfilteredReader = GraphReader & MemoReader & Pick<Reader, 'work' | 'charge'>;
 
 /** The values that the reader has in memory. Rules are evaluated on them, and missing values are loaded. */
 class KnownValues implements RuleView {
-  readonly #reader: JudgedReader;
-  /** Of the present attempt at a verdict. */
+  readonly #reader: UnfilteredReader;
+  /** Of the present attempt at a decision. */
   #loading: Promise<unknown>[] = [];
   #lookups = 0;
 
-  constructor(reader: JudgedReader) {
+  constructor(reader: UnfilteredReader) {
     this.#reader = reader;
   }
 
@@ -124,17 +124,17 @@ class KnownValues implements RuleView {
     return this.#inMemory(this.#reader.list(from, type, length));
   }
 
-  /** Calls `judge`, and again after each load, until all values that it needs are in memory. */
-  decide<Verdict>(judge: (view: RuleView) => Verdict | undefined): MaybePromise<Verdict> {
+  /** Calls `attempt`, and again after each load, until all values that it needs are in memory. */
+  decide<Decision>(attempt: (view: RuleView) => Decision | undefined): MaybePromise<Decision> {
     return this.#reader.work.step(() => {
       this.#lookups = 0;
-      const verdict = judge(this);
+      const decision = attempt(this);
       const loading = this.#loading;
       if (loading.length > 0) this.#loading = [];
-      if (verdict !== undefined) return verdict;
+      if (decision !== undefined) return decision;
       // The next attempt repeats them. A query that is within the limit with a full cache must also be with an empty one.
       this.#reader.charge(-this.#lookups);
-      return andThen(allOf(loading), () => this.decide(judge));
+      return andThen(allOf(loading), () => this.decide(attempt));
     });
   }
 

@@ -1,0 +1,128 @@
+import type { ListPrefix } from '#server/graph/cache-key.ts';
+import type { Association, ListPosition } from '#server/graph/entity.ts';
+import type { AssociationType, EntityId, TimeMs } from '#server/graph/identifiers.ts';
+import { comparePositions } from '#server/graph/opaque-text.ts';
+import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import type { GraphReader } from '../context/reader.ts';
+
+export interface Page<Item> {
+  readonly edges: readonly Item[];
+  readonly hasNextPage: boolean;
+  readonly hasPreviousPage: boolean;
+}
+
+/** The newest `first` edges of several pages that begin at the same position. */
+export function mergedPage<Item>(options: {
+  readonly pages: readonly Page<Item>[];
+  readonly first: number;
+  readonly compare: (left: Item, right: Item) => number;
+}): Page<Item> {
+  const { pages, first, compare } = options;
+  // A page may be shorter than requested although others follow. Its next edges are unknown, so the merged page ends no later than it does.
+  const ends = pages.flatMap((page) => (page.hasNextPage && page.edges.length < first ? page.edges.slice(-1) : []));
+  const edges = pages
+    .flatMap((page) => page.edges)
+    .filter((edge) => ends.every((end) => compare(edge, end) <= 0))
+    .sort(compare);
+  return {
+    edges: edges.slice(0, first),
+    hasNextPage: edges.length > first || pages.some((page) => page.hasNextPage),
+    hasPreviousPage: pages.some((page) => page.hasPreviousPage),
+  };
+}
+
+/** The longest prefix, from the head of a list, that is cached to answer a page. */
+export const prefixLengthMax = 2_000;
+/** By what factor a longer prefix is requested if the page begins at an unknown distance after the end of the prefix. */
+const growth = 4;
+
+interface PageRequest {
+  readonly from: EntityId;
+  readonly type: AssociationType;
+  readonly first: number;
+  /** Exclusive. */
+  readonly after: ListPosition | null;
+  /** `since` <= time < `until`. */
+  readonly since?: TimeMs | null;
+  readonly until?: TimeMs | null;
+}
+
+/**
+ * Reads a page of an association list. If the cached prefix at the head of the list covers the page, it is answered from there. If the
+ * page begins just after the end of the prefix, a longer prefix is loaded. A page far beyond it comes from the database.
+ *
+ * A cursor holds the time and id of an edge, so it stays valid while the list changes.
+ */
+export function readPage(reader: GraphReader, request: PageRequest): MaybePromise<Page<Association>> {
+  const start = startOf(request);
+  const needed = request.first + 1;
+  const length = start === null ? needed : Math.min(growth * needed, Math.max(needed, prefixLengthMax));
+  return pageWithin(reader, { ...request, start }, length);
+}
+
+type StartedRequest = PageRequest & { readonly start: ListPosition | null };
+
+/** Reads the page from the newest `length` edges, or from more if these do not cover it: the prefix grows while a client pages on. */
+function pageWithin(reader: GraphReader, request: StartedRequest, length: number): MaybePromise<Page<Association>> {
+  const { from, type, first, start } = request;
+  return andThen(reader.list(from, type, length), (prefix) => {
+    const offset = start === null ? 0 : edgesUpTo(prefix.edges, start);
+    if (isCovered(prefix, offset, request)) return cut(prefix, offset, request);
+    const longer = isReached(prefix, offset, start) ? offset + first + 1 : Math.min(growth * length, prefixLengthMax);
+    if (longer <= length || longer > prefixLengthMax) return pageOfStore(reader, request);
+    return pageWithin(reader, request, longer);
+  });
+}
+
+/**
+ * The position after which the page begins: `after` or `until`, whichever comes later in the list. At equal times larger ids come first,
+ * and no edge has the id 0. So all edges at the time `until` come before this position and are left out.
+ */
+function startOf({ after, until = null }: PageRequest): ListPosition | null {
+  const bound = until === null ? null : { time: until, to: 0 as EntityId };
+  if (after === null || bound === null) return after ?? bound;
+  return comparePositions(after, bound) > 0 ? after : bound;
+}
+
+/** The number of edges before this position or at it, found by bisection. */
+function edgesUpTo(edges: readonly Association[], position: ListPosition): number {
+  let low = 0;
+  let high = edges.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    const edge = edges[middle];
+    if (edge !== undefined && comparePositions(edge, position) <= 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Whether the prefix holds the whole page and shows whether anything follows it. */
+function isCovered(prefix: ListPrefix, offset: number, { first, since = null }: PageRequest): boolean {
+  if (prefix.complete || prefix.edges.length > offset + first) return true;
+  const last = prefix.edges.at(-1);
+  return since !== null && last !== undefined && last.time < since;
+}
+
+/** Whether the page begins within the prefix. Then it is known how much longer the prefix must be. */
+function isReached(prefix: ListPrefix, offset: number, start: ListPosition | null): boolean {
+  const last = prefix.edges.at(-1);
+  return start === null || offset < prefix.edges.length || (last !== undefined && comparePositions(last, start) === 0);
+}
+
+function cut(prefix: ListPrefix, offset: number, { first, since = null }: PageRequest): Page<Association> {
+  const rest = prefix.edges.slice(offset, offset + first + 1);
+  const inTime = since === null ? rest : rest.filter((edge) => edge.time >= since);
+  return { edges: inTime.slice(0, first), hasNextPage: inTime.length > first, hasPreviousPage: offset > 0 };
+}
+
+function pageOfStore(reader: GraphReader, request: StartedRequest): MaybePromise<Page<Association>> {
+  const { from, type, first, after, since = null, until = null, start } = request;
+  return andThen(reader.query({ kind: 'page', from, type, after, since, until, length: first + 1 }), (result) => {
+    const { edges, complete } = result.kind === 'page' ? result : { edges: [], complete: true };
+    // A page from the database is brought up to date with newer entries of the log, which may remove edges. It is then shorter than
+    // requested, but not the last one.
+    const hasNextPage = edges.length > first || !complete;
+    return { edges: edges.slice(0, first), hasNextPage, hasPreviousPage: start !== null };
+  });
+}
