@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { Route } from './context/module-services.ts';
 import { sessionsOf } from './context/module-services.ts';
+import { unexpectedMessage } from './execution/client-errors.ts';
 import { OperationEngine } from './execution/operation-engine.ts';
 import type { GatewayOptions } from './gateway-options.ts';
 import { answerTypes, takesOneOf, wholeAnswerType, memoized } from './http/accepted-types.ts';
@@ -160,8 +161,7 @@ class Gateway {
     const errorId = randomUUID();
     this.#options.log.error({ errorId, err: error, url: request.url }, 'a request failed');
     if (response.headersSent) return void response.destroy();
-    const message = 'An unexpected error occurred on this node. Its log has the details under this id.';
-    refuse(exchange, { status: 500, code: 'INTERNAL_SERVER_ERROR', message, details: { errorId } });
+    refuse(exchange, { status: 500, code: 'INTERNAL_SERVER_ERROR', message: unexpectedMessage, details: { errorId } });
   }
 
   /** Null: the request is refused. */

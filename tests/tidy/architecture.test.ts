@@ -70,7 +70,7 @@ const moduleNames = {
 /** Files in which the word means something else: a title of a column, a service of Keycloak, a statement of MySQL. */
 const otherMeanings = new Set([
   'accounts in server/files/formats/columns.ts',
-  'accounts in server/gateway/http/access.ts',
+  'accounts in server/gateway/http/json-web-tokens.ts',
   'accounts in server/store/mysql/mysql-errors.ts',
 ]);
 const namingFilesMax = 5;

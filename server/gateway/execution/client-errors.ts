@@ -9,6 +9,8 @@ const messageCharactersMax = 2_000;
 /** For all errors of one answer. */
 const errorCharactersMax = 512 * 1024;
 
+export const unexpectedMessage = 'An unexpected error occurred on this node. Its log has the details under this id.';
+
 /** The errors that one answer can list: the first one, and of the others those that fit. */
 export function fittingErrors(errors: readonly GraphQLError[]): readonly GraphQLError[] {
   let length = 0;
@@ -34,7 +36,7 @@ export function clientError(error: unknown, log: Log, requestId?: string): Graph
   }
   const errorId = randomUUID();
   log.error({ errorId, requestId, err: original, path: at?.path }, 'an operation failed with an unexpected error');
-  return located(at, 'An unexpected error occurred on this node. Its log has the details under this id.', {
+  return located(at, unexpectedMessage, {
     code: 'INTERNAL_SERVER_ERROR',
     errorId,
   });

@@ -7,7 +7,7 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import { hashOfText } from '#server/graph/mix.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
 import type { ResponseCacheStats } from '#server/observability/metrics.ts';
-import { type CompiledOperation } from '../documents/compiled-document.ts';
+import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { SeenRequests } from '../documents/seen-requests.ts';
 import type { Actor } from '../rules/actors.ts';
 

@@ -1,6 +1,7 @@
 import type { ExecutionResult } from 'graphql';
-import { createYoga, type GraphQLParams, type Plugin } from 'graphql-yoga';
+import { createYoga, type GraphQLParams, type Plugin, type YogaInitialContext } from 'graphql-yoga';
 import { roundedNumber } from '#schema/exact-numbers.ts';
+import { assert } from '#server/graph/errors.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { textOf } from '../execution/answer-parts.ts';
@@ -69,12 +70,15 @@ function useInputLimits(engine: OperationEngine): YogaPlugin {
 
 /** The engine finds, parses and validates a document in one step, which is cached. It also stands in for `execute` and `subscribe`. */
 function useEngine(engine: OperationEngine): YogaPlugin {
-  const execute = async ({ contextValue }: { readonly contextValue?: YogaContext & { readonly request: Request } }) => {
-    const result = contextValue?.prepared && (await contextValue.execute(contextValue.prepared));
-    // Yoga would write a live query in parts if the client takes that, too.
-    if (result instanceof ResultStream) contextValue?.request.headers.set('accept', eventStream);
-    return result;
-  };
+  const executeIn =
+    ({ execute, prepared, request }: YogaContext & YogaInitialContext) =>
+    async () => {
+      assert(prepared !== undefined, 'Yoga executes an operation only after `onParams`');
+      const result = await execute(prepared);
+      // Yoga would write a live query in parts if the client takes that, too.
+      if (result instanceof ResultStream) request.headers.set('accept', eventStream);
+      return result;
+    };
   return {
     async onParams({ params, setParams, context }) {
       const prepared = await orRefusal(engine, () => context.prepare(params));
@@ -86,8 +90,8 @@ function useEngine(engine: OperationEngine): YogaPlugin {
     onParse: ({ context: { prepared }, setParsedDocument }) =>
       prepared && setParsedDocument(prepared.operation.document.node),
     onValidate: ({ setResult }) => setResult([]),
-    onExecute: ({ setExecuteFn }) => setExecuteFn(execute),
-    onSubscribe: ({ setSubscribeFn }) => setSubscribeFn(execute),
+    onExecute: ({ args, setExecuteFn }) => setExecuteFn(executeIn(args.contextValue)),
+    onSubscribe: ({ args, setSubscribeFn }) => setSubscribeFn(executeIn(args.contextValue)),
     onResultProcess(hook) {
       const { errors = [] } = 'errors' in hook.result ? hook.result : {};
       // Yoga's own errors get our codes, and unexpected ones are masked.

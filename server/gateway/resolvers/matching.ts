@@ -15,7 +15,7 @@ import { entitiesOf } from './connections.ts';
 import { filterableOf } from './filterable.ts';
 import { listOfType } from './filtered-list.ts';
 import { mutationOutcome } from './mutations.ts';
-import { type TypedInput } from './input-operations.ts';
+import type { TypedInput } from './input-operations.ts';
 import type { FieldInfo, Resolver } from './resolver.ts';
 
 /** The most entities that one mutation changes. */

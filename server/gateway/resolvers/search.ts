@@ -17,7 +17,7 @@ import { declaredEntity, pageLength } from './arguments.ts';
 import { filterableOf } from './filterable.ts';
 import { available } from './filtered-list.ts';
 import { Connection, edgeTo, entitiesOf, numberIn, type Edge } from './connections.ts';
-import { type Page } from './pages.ts';
+import type { Page } from './pages.ts';
 import type { FieldResolvers } from './resolver.ts';
 
 interface SearchArguments {

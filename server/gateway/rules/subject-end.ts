@@ -5,8 +5,8 @@
 import { indexedSteps } from '#server/graph/query/indexed-answer.ts';
 import { foundSteps } from '#server/graph/query/found-answer.ts';
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
-import { type Declarations } from '#server/graph/declarations.ts';
-import { type AccessPath } from '#server/graph/access-rules.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import type { AccessPath } from '#server/graph/access-rules.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
