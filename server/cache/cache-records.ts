@@ -2,7 +2,7 @@ import type { CacheKey, CacheValue, ListPrefix } from '#server/graph/cache-key.t
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { textBytes } from '#server/graph/json.ts';
+import { textBytes } from '#server/graph/heap-bytes.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { EdgeLists, PackedEntities, ValuePool } from './packed-values.ts';
 import { codeOf, kindOf, marks, recordBytes, recordKinds, RecordTable, typeNumberOf } from './record-table.ts';

@@ -1,6 +1,6 @@
 import type { Entity, Association, ListPosition, Properties } from '#server/graph/entity.ts';
 import type { EntityId, EntityType, LogIndex, TimeMs, AssociationType } from '#server/graph/identifiers.ts';
-import { textBytes, propertiesBytes } from '#server/graph/json.ts';
+import { textBytes, propertiesBytes } from '#server/graph/heap-bytes.ts';
 import {
   eagerCharactersMax,
   noProperties,

@@ -2,7 +2,7 @@ import { absentValue, withChanges, cacheKeyText, type CacheKey, type CacheValue 
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { changedKey, type Effect, type ScannedEffect } from '#server/graph/payload/log-payload.ts';
-import { textBytes } from '#server/graph/json.ts';
+import { textBytes } from '#server/graph/heap-bytes.ts';
 import { heldPropertiesBytes } from '#server/graph/payload/large-properties.ts';
 import type { Tail } from './tail.ts';
 

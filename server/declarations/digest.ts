@@ -1,22 +1,13 @@
 import { createHash } from 'node:crypto';
 import { entityRights, type AccessRules, type Allowed, type TypeRules } from '#server/graph/access-rules.ts';
 import { constraintBounds } from '#server/graph/declarations.ts';
-import type {
-  AssociationDeclaration,
-  PropertyConstraint,
-  EntityDeclaration,
-  PropertyDeclaration,
-} from '#server/graph/declarations.ts';
+import type { Declarations, PropertyConstraint, PropertyDeclaration } from '#server/graph/declarations.ts';
 
 /**
  * The SHA-256 of everything that two nodes must agree on. It does not depend on the order of the declarations. Nodes of successive releases
  * compare it, so the same schema must keep its digest: a new part is left out where a schema does not use it.
  */
-export function digestOf(
-  entities: ReadonlyMap<string, EntityDeclaration>,
-  associations: ReadonlyMap<string, AssociationDeclaration>,
-  rules: AccessRules | undefined,
-): string {
+export function digestOf({ entities, associations, rules }: Omit<Declarations, 'digest'>): string {
   const byName = <Value>(map: ReadonlyMap<string, Value>): readonly Value[] =>
     [...map].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, value]) => value);
   const propertiesIn = (properties: ReadonlyMap<string, PropertyDeclaration>): readonly unknown[] =>

@@ -1,7 +1,7 @@
 import { buildASTSchema, isObjectType, validateSchema } from 'graphql';
 import { expect, test } from 'vitest';
 import { modulesOf } from '#server/modules/all-modules.ts';
-import { readSchema } from './read-schema.ts';
+import { readSchema } from './testing/expanded-schema.ts';
 
 function statusWith(text: string) {
   const schema = buildASTSchema(readSchema({ modules: modulesOf(), text }));

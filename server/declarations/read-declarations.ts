@@ -56,7 +56,6 @@ export function declarationsOf(
   const rules = stated && withStoredRules(stated, names);
   const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
   errors.end();
-  const digest = digestOf(entities, associations, rules);
-  const declarations = { entities, associations, ...(rules && { rules }), modules, digest };
-  return { declarations, renames: names.renames };
+  const declarations = { entities, associations, ...(rules && { rules }), modules };
+  return { declarations: { ...declarations, digest: digestOf(declarations) }, renames: names.renames };
 }

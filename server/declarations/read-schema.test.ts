@@ -13,7 +13,7 @@ import {
 } from 'graphql';
 import type { GraphQLNamedType, GraphQLSchema } from 'graphql';
 import { modulesOf } from '#server/modules/all-modules.ts';
-import { readSchema } from './read-schema.ts';
+import { readSchema } from './testing/expanded-schema.ts';
 
 const folders: string[] = [];
 afterAll(() => {

@@ -36,16 +36,9 @@ export interface SchemaOptions {
 }
 
 /**
- * The schema as clients see it, from the files of the engine, the modules and the app. Its nodes carry
- * the file and line they come from. Throws an error with the file and line of every syntax error.
+ * The expanded schema, from the files of the engine, the modules and the app. Its nodes carry the file and line they come from. `errors`: those
+ * of syntax, and extensions of what is not defined. `broken`: the types with syntax errors.
  */
-export function readSchema(options: SchemaOptions = {}): DocumentNode {
-  const { document, errors } = parseSchema(options);
-  if (errors.length > 0) throw allOf(errors);
-  return document;
-}
-
-/** The same, with the errors beside what could be read: those of syntax, and extensions of what is not defined. `broken`: the types with syntax errors. */
 export function parseSchema(options: SchemaOptions = {}) {
   const { folder = engineFolder, modules = [], path = null, text = null, workingFolder = process.cwd() } = options;
   const own = [
@@ -60,7 +53,7 @@ export function parseSchema(options: SchemaOptions = {}) {
   const errors = files.flatMap((file) => file.errors);
   // Without the interface Entity, of the built-in types, nothing can be expanded.
   if (broken.has('Entity') || (errors.length > 0 && files.every((file) => file.definitions.length === 0)))
-    throw allOf(errors);
+    throw new AggregateError(errors, errors.map(String).join('\n\n'));
   const document = expandEntities(
     { kind: Kind.DOCUMENT, definitions: files.flatMap(({ definitions }) => definitions) },
     ({ type, error }) => {
@@ -112,10 +105,6 @@ function withLater(files: readonly ParsedFile[], later: readonly ParsedFile[]): 
   const others = files.flatMap(({ definitions }) => definitions);
   const all = later.flatMap(({ definitions }) => definitions);
   return [...files, ...later.map((file) => ({ ...file, definitions: besideOthers(file.definitions, others, all) }))];
-}
-
-function allOf(errors: readonly GraphQLError[]): AggregateError {
-  return new AggregateError(errors, errors.map(String).join('\n\n'));
 }
 
 /** The text of a schema. */

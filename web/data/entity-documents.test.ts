@@ -2,7 +2,7 @@
 // fields that differ between types, in a schema that is made from them as nodes make it.
 import { buildASTSchema, getVariableValues, Kind, validate, type DocumentNode } from 'graphql';
 import { expect, test } from 'vitest';
-import { readSchema } from '#server/declarations/read-schema.ts';
+import { readSchema } from '#server/declarations/testing/expanded-schema.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
 import { associatedDocument, countDocument, entityDocument, findDocument, listDocument } from './entity-documents.ts';
 import type { EntityType } from './entity-types.ts';

@@ -38,7 +38,7 @@ import {
   type SelectionSetNode,
 } from 'graphql';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
-import { heapBytes } from '#server/graph/json.ts';
+import { heapBytes } from '#server/graph/heap-bytes.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';

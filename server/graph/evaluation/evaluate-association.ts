@@ -191,7 +191,7 @@ function refuseSecond(draft: GraphDraft, edge: DeclaredEdge): void {
 function refuseSecondOf(draft: GraphDraft, declaration: AssociationDeclaration, from: EntityId): void {
   if (!declaration.single || draft.count(from, declaration.type) === 0) return;
   const [present] = draft.list(from, declaration.type, 1).edges;
-  // The edge leads to a deleted entity. It had no inverse, so the deletion did not remove it. It is removed now.
+  // The edge leads to a deleted entity. It had no inverse, so the deletion left it behind.
   if (present !== undefined && draft.entity(present.to) === null) {
     draft.removeEdge({ from, declaration, to: present.to });
     return;

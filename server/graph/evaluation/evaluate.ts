@@ -4,38 +4,31 @@ import type { Declarations } from '../declarations.ts';
 import type { Effect, OperationResult, Outcome } from '../payload/log-payload.ts';
 import { followComputed } from '../computed/follow-changes.ts';
 import { GraphError } from '../errors.ts';
-import type { EntityId, LogIndex, TimeMs } from '../identifiers.ts';
+import type { EntityId } from '../identifiers.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { isCall, type Command, type Operation, type OperationOf } from './command.ts';
 import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
 import { createEntity, updateEntity } from './evaluate-entity.ts';
 import { deleteEntity } from './deletion.ts';
-import { GraphDraft } from './graph-draft.ts';
+import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import { largeDeletion } from './evaluation-context.ts';
 import { inOperation } from './operation-prefix.ts';
 import { Refusal, nameOf } from './refusal.ts';
 import { KeysMissing } from './graph-view.ts';
 import type { EvaluationContext } from './evaluation-context.ts';
-import type { GraphView } from './graph-view.ts';
 import { CalledFunctions, FunctionFailed, type AppFunctions } from './app-functions.ts';
 import { CommandAuthorization } from './authorization.ts';
 import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { settle, type SettledCommand } from './present-entities.ts';
 
-interface EvaluateOptions {
-  /** The graph at the end of the leader's log. */
-  readonly view: GraphView;
+interface EvaluateOptions extends DraftOptions {
   /** Validated before (`validateCommand`). */
   readonly command: Command;
   /** The idempotency key. A large deletion marks the entity with it. */
   readonly key: string;
-  /** Log time and index of the entry that will hold the command. */
-  readonly now: TimeMs;
-  readonly index: LogIndex;
   /** Called once for each entity that is created. If `evaluate` throws or refuses, the ids are not used. */
   readonly nextId: () => EntityId;
-  readonly declarations: Declarations;
   /** The functions of the app. Null: there are none. */
   readonly functions?: AppFunctions | null | undefined;
 }

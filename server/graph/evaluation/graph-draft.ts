@@ -5,7 +5,7 @@ import { changedKey, type Effect } from '../payload/log-payload.ts';
 import { declaredInverse, inverseTypes, type AssociationDeclaration, type Declarations } from '../declarations.ts';
 import { assert } from '../errors.ts';
 import { effectsPerCommandMax } from '../limits.ts';
-import { GraphOverlay } from './graph-overlay.ts';
+import { GraphOverlay, type EdgeName } from './graph-overlay.ts';
 import { KeysMissing, isKnown, type GraphView } from './graph-view.ts';
 import { Refusal } from './refusal.ts';
 
@@ -16,10 +16,13 @@ export interface DeclaredEdge {
   readonly to: EntityId;
 }
 
-interface EdgeName {
-  readonly from: EntityId;
-  readonly type: AssociationType;
-  readonly to: EntityId;
+export interface DraftOptions {
+  /** The graph at the end of the leader's log. */
+  readonly view: GraphView;
+  readonly declarations: Declarations;
+  /** Index and log time of the entry that will hold the effects. */
+  readonly index: LogIndex;
+  readonly now: TimeMs;
 }
 
 /**
@@ -38,12 +41,7 @@ export class GraphDraft {
   /** The positions of the rows. Null until a row is changed again: few commands do that, and rows are named by texts. */
   #positions: Map<string, number> | null = null;
 
-  constructor(options: {
-    readonly view: GraphView;
-    readonly declarations: Declarations;
-    readonly index: LogIndex;
-    readonly now: TimeMs;
-  }) {
+  constructor(options: DraftOptions) {
     this.#base = options.view;
     this.view = new GraphOverlay(options.view);
     this.declarations = options.declarations;

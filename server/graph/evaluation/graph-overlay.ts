@@ -4,6 +4,8 @@ import { withChanges, type ListPrefix } from '../cache-key.ts';
 import { changedKey, type Effect } from '../payload/log-payload.ts';
 import type { GraphView } from './graph-view.ts';
 
+export type EdgeName = Pick<Association, 'from' | 'type' | 'to'>;
+
 const empty: ReadonlyMap<EntityId, Association | null> = new Map();
 const emptyList: ListPrefix = { edges: [], complete: true };
 
@@ -113,10 +115,7 @@ export class GraphOverlay implements GraphView {
     }
   }
 
-  #changeAssociation(
-    edge: { readonly from: EntityId; readonly type: AssociationType; readonly to: EntityId },
-    association: Association | null,
-  ): void {
+  #changeAssociation(edge: EdgeName, association: Association | null): void {
     of(of(this.#associations, edge.type), edge.from).set(edge.to, association);
   }
 

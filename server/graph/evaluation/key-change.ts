@@ -1,21 +1,15 @@
 /** The commits by which the leader replaces the stored keys, page by page, when another property becomes unique. */
-import type { Declarations } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
-import type { EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
+import type { EntityId, EntityType } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import type { KeyConflict } from '../stored-schema.ts';
-import { GraphDraft } from './graph-draft.ts';
-import type { GraphView } from './graph-view.ts';
+import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import { keyIn } from './unique-keys.ts';
 
 /** Entities that one commit of a key change looks at. This keeps its effects within the bound for a step of a large deletion. */
 export const keyChangeEntitiesMax = 500;
 
-export interface KeyStep {
-  readonly view: GraphView;
-  readonly declarations: Declarations;
-  readonly index: LogIndex;
-  readonly now: TimeMs;
+export interface KeyStep extends DraftOptions {
   readonly type: EntityType;
   /** Where the keys are stored. */
   readonly space: string;

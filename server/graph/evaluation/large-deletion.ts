@@ -5,13 +5,12 @@ import { followComputed } from '../computed/follow-changes.ts';
 import { computationsOf } from '../computed/progress.ts';
 import type { Entity } from '../entity.ts';
 import { assert } from '../errors.ts';
-import type { EntityId, EntityType, LogIndex, TimeMs } from '../identifiers.ts';
+import type { EntityId, EntityType } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import { deletionStepEffectsMax } from '../limits.ts';
 import { removeBareEntity, removeWhole } from './deletion.ts';
 import { countKeys, edgesCount, hasDependents } from './dependents.ts';
-import { GraphDraft } from './graph-draft.ts';
-import type { GraphView } from './graph-view.ts';
+import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import { afterCommand } from './graph-module.ts';
 import { heldKeys } from './unique-keys.ts';
 
@@ -21,10 +20,23 @@ export const ownDeletionKey = '__Deletion:';
 const dependentsPerStepMax = 100;
 /** A dependent with more edges than this is deleted in separate steps. */
 const smallDependentEdgesMax = 20;
+
 /** The most effects that it takes to remove an entity without edges, and its keys. */
 function bareEffects(declarations: Declarations, type: EntityType): number {
   const declaration = declarations.entities.get(type);
   return 2 + (declaration === undefined ? 0 : keySpaces(declaration).length);
+}
+
+interface StepSize {
+  readonly effectsMax: number;
+  /** How many edges of one list the step removes at most. */
+  readonly edgesMax: number;
+}
+
+interface StepOptions extends DraftOptions, Partial<StepSize> {
+  readonly id: EntityId;
+  /** Called with the whole step. It may add effects. */
+  readonly onChanged?: ((draft: GraphDraft) => void) | undefined;
 }
 
 /**
@@ -33,18 +45,10 @@ function bareEffects(declarations: Declarations, type: EntityType): number {
  * view does not know.
  * The log record has the entity's `deletingKey` as its key. Its outcome is `pending`, and `done` when `finished`.
  */
-export function deletionStep(options: {
-  readonly view: GraphView;
-  readonly id: EntityId;
-  readonly declarations: Declarations;
-  readonly index: LogIndex;
-  readonly now: TimeMs;
-  readonly effectsMax?: number;
-  /** How many edges of one list the step removes at most. */
-  readonly edgesMax?: number;
-  /** Called with the whole step. It may add effects. */
-  readonly onChanged?: ((draft: GraphDraft) => void) | undefined;
-}): { readonly effects: readonly Effect[]; readonly finished: boolean } {
+export function deletionStep(options: StepOptions): {
+  readonly effects: readonly Effect[];
+  readonly finished: boolean;
+} {
   // With computed properties, each edge may bring the whole entity at its other end into the entry.
   const share = computationsOf(options.declarations).length === 0 ? 1 : 1 / 2;
   const { effectsMax = share * deletionStepEffectsMax, edgesMax = Infinity } = options;
@@ -63,11 +67,6 @@ export function deletionStep(options: {
   options.onChanged?.(draft);
   afterCommand(draft, options.view, null);
   return { effects: draft.takeEffects(), finished: !edgesLeft };
-}
-
-interface StepSize {
-  readonly effectsMax: number;
-  readonly edgesMax: number;
 }
 
 /** Returns true if some edges are left for the next step. */

@@ -11,7 +11,6 @@ import { GraphError } from '../errors.ts';
 import { keyCharactersMax, propertiesBytesMax, propertyNameCharactersMax, propertyNamesMax } from '../limits.ts';
 import { propertyName, shownText } from '../schema-names.ts';
 import {
-  isDateTime,
   checkJson,
   checkName,
   checkPlainObject,
@@ -21,6 +20,7 @@ import {
   jsonBytes,
   mergeProperties,
 } from '../json.ts';
+import { isDateTime } from '../date-time.ts';
 import { isKeyText } from '../key-text.ts';
 import type { PropertyChanges } from './command.ts';
 

@@ -3,7 +3,7 @@
  * read: 16 KB of small nested objects take up to a millisecond to parse and 300 KB of heap, and one load may have a thousand of them.
  */
 import type { Association, Entity, Properties } from '../entity.ts';
-import { propertiesBytes, textBytes } from '../json.ts';
+import { propertiesBytes, textBytes } from '../heap-bytes.ts';
 
 type Holder = Pick<Entity | Association, 'properties'>;
 

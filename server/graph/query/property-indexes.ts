@@ -4,7 +4,7 @@ import { typesIn, type PropertyDeclaration, type Declarations } from '../declara
 import { oncePer } from '../once-per.ts';
 import type { Entity, JsonValue } from '../entity.ts';
 import { valueIn } from '../schema-names.ts';
-import { instantOf } from '../json.ts';
+import { instantOf } from '../date-time.ts';
 import { sortedText, sortingVersion, foldedForSorting } from './sorted-text.ts';
 
 /**
