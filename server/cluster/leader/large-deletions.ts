@@ -5,7 +5,7 @@ import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { FunctionFailed, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { triggerDeletionStep } from '#server/graph/evaluation/evaluate.ts';
-import { deletionStep, ownDeletionKey } from '#server/graph/evaluation/large-deletion.ts';
+import { deletionStep, ownDeletionKey } from '#server/graph/deletion/large-deletion.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';

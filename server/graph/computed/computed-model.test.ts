@@ -6,7 +6,7 @@ import type { AssociationDeclaration, Computation, Declarations, Progress } from
 import type { PropertyDeclaration } from '../declarations.ts';
 import type { AppFunctions, FunctionContext } from '../evaluation/app-functions.ts';
 import type { Operation } from '../evaluation/command.ts';
-import { deletionStep } from '../evaluation/large-deletion.ts';
+import { deletionStep } from '../deletion/large-deletion.ts';
 import { evaluate } from '../evaluation/evaluate.ts';
 import { GraphDraft } from '../evaluation/graph-draft.ts';
 import { Refusal } from '../evaluation/refusal.ts';

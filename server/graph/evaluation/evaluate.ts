@@ -9,7 +9,7 @@ import { associationName, entityTypeName } from '../schema-names.ts';
 import { isCall, type Command, type Operation, type OperationOf } from './command.ts';
 import { addAssociation, setAssociation, removeAssociation, changeAssociationType } from './evaluate-association.ts';
 import { createEntity, updateEntity } from './evaluate-entity.ts';
-import { deleteEntity } from './deletion.ts';
+import { deleteEntity } from '../deletion/delete-entity.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import { largeDeletion } from './evaluation-context.ts';
 import { inOperation } from './operation-prefix.ts';

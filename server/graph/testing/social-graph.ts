@@ -3,7 +3,7 @@ import type { Declarations } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
 import { evaluate, type Evaluation } from '../evaluation/evaluate.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '../identifiers.ts';
-import { deletionStep } from '../evaluation/large-deletion.ts';
+import { deletionStep } from '../deletion/large-deletion.ts';
 import { validateCommand } from '../evaluation/validate.ts';
 import { ReplayedGraph } from './replayed-graph.ts';
 import { socialDeclarations } from './social-declarations.ts';

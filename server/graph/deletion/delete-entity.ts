@@ -3,13 +3,13 @@ import type { Entity } from '../entity.ts';
 import { assert } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
-import type { OperationOf } from './command.ts';
+import type { OperationOf } from '../evaluation/command.ts';
 import { deletionExtent } from './dependents.ts';
-import { refuseOtherVersion, declarationOf } from './evaluate-entity.ts';
-import { keysBehind, type GraphDraft } from './graph-draft.ts';
-import { existingEntity, largeDeletion, type EvaluationContext } from './evaluation-context.ts';
-import { nameOf, Refusal } from './refusal.ts';
-import { heldKeys, removeKeysOf } from './unique-keys.ts';
+import { refuseOtherVersion, declarationOf } from '../evaluation/evaluate-entity.ts';
+import { keysBehind, type GraphDraft } from '../evaluation/graph-draft.ts';
+import { existingEntity, largeDeletion, type EvaluationContext } from '../evaluation/evaluation-context.ts';
+import { nameOf, Refusal } from '../evaluation/refusal.ts';
+import { heldKeys, removeKeysOf } from '../evaluation/unique-keys.ts';
 
 export function deleteEntity(
   operation: OperationOf<'delete-entity'>,

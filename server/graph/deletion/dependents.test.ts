@@ -6,9 +6,9 @@ import type { EntityId } from '../identifiers.ts';
 import { checkGraph } from '../testing/check-graph.ts';
 import { cut, join, remove, SocialGraph } from '../testing/social-graph.ts';
 import { PartialView } from '../testing/partial-view.ts';
-import type { Operation } from './command.ts';
-import { evaluate, type Evaluation } from './evaluate.ts';
-import { KeysMissing } from './graph-view.ts';
+import type { Operation } from '../evaluation/command.ts';
+import { evaluate, type Evaluation } from '../evaluation/evaluate.ts';
+import { KeysMissing } from '../evaluation/graph-view.ts';
 
 function both(
   [type, from, to]: readonly [string, string, string],

@@ -8,11 +8,11 @@ import { assert } from '../errors.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import { deletionStepEffectsMax } from '../limits.ts';
-import { removeBareEntity, removeWhole } from './deletion.ts';
+import { removeBareEntity, removeWhole } from './delete-entity.ts';
 import { countKeys, edgesCount, hasDependents } from './dependents.ts';
-import { GraphDraft, type DraftOptions } from './graph-draft.ts';
-import { afterCommand } from './graph-module.ts';
-import { heldKeys } from './unique-keys.ts';
+import { GraphDraft, type DraftOptions } from '../evaluation/graph-draft.ts';
+import { afterCommand } from '../evaluation/graph-module.ts';
+import { heldKeys } from '../evaluation/unique-keys.ts';
 
 /** The prefix of the key of a deletion that no client requested: the entity depended on a deleted one. */
 export const ownDeletionKey = '__Deletion:';

@@ -4,7 +4,7 @@ import { smallDeletionEdgesMax } from '../limits.ts';
 import { checkGraph } from '../testing/check-graph.ts';
 import { socialDeclarations } from '../testing/social-declarations.ts';
 import { change, cut, join, remove, SocialGraph } from '../testing/social-graph.ts';
-import { KeysMissing, type GraphView } from './graph-view.ts';
+import { KeysMissing, type GraphView } from '../evaluation/graph-view.ts';
 import { deletionStep } from './large-deletion.ts';
 
 function popular(edges: number): { graph: SocialGraph; star: EntityId; fan: EntityId } {

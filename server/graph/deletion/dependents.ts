@@ -6,8 +6,8 @@ import type { EntityId, EntityType } from '../identifiers.ts';
 import { entityTypeName } from '../schema-names.ts';
 import type { CacheKey } from '../cache-key.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
-import type { GraphDraft } from './graph-draft.ts';
-import { nameOf, Refusal } from './refusal.ts';
+import type { GraphDraft } from '../evaluation/graph-draft.ts';
+import { nameOf, Refusal } from '../evaluation/refusal.ts';
 
 /** Dependents of dependents are looked up at most this far. Each level takes several rounds of loading. */
 const levelsMax = 3;
