@@ -2,8 +2,8 @@
  * Limits on the values that a client sends. They are checked before any other work on these values, such as parsing their JSON or describing what
  * is wrong with them. Apart from the number of values, no input that the graph accepts comes near them.
  */
-import { GraphQLError, Kind, visit, type DocumentNode } from 'graphql';
-import type { ErrorCode } from '#server/graph/errors.ts';
+import { Kind, visit, type DocumentNode, type GraphQLError } from 'graphql';
+import { requestError } from '../execution/client-errors.ts';
 
 /** Values in a request, at any depth: each text, number, list and object is one. Texts and numbers in a list cost less, and count half. */
 export const inputValuesMax = 125_000;
@@ -12,13 +12,14 @@ export const objectMembersMax = 4_096;
 /** Of a text or a name, in UTF-16 code units. */
 export const inputTextLengthMax = 65_536;
 
-const refusal = (code: ErrorCode, message: string): GraphQLError =>
-  new GraphQLError(message, { extensions: { code, http: { status: 400, spec: true } } });
 const tooMany = () =>
-  refusal('TOO_LARGE', `A request may hold ${inputValuesMax} values: send fewer at once, or large JSON as a text.`);
-const tooWide = () => refusal('TOO_LARGE', `An object may have ${objectMembersMax} members.`);
-const tooDeep = () => refusal('BAD_INPUT', `A value may be nested ${inputDepthMax} deep.`);
-const tooLong = () => refusal('BAD_INPUT', `A text or a name may have ${inputTextLengthMax} characters.`);
+  requestError(
+    'TOO_LARGE',
+    `A request may hold ${inputValuesMax} values: send fewer at once, or large JSON as a text.`,
+  );
+const tooWide = () => requestError('TOO_LARGE', `An object may have ${objectMembersMax} members.`);
+const tooDeep = () => requestError('BAD_INPUT', `A value may be nested ${inputDepthMax} deep.`);
+const tooLong = () => requestError('BAD_INPUT', `A text or a name may have ${inputTextLengthMax} characters.`);
 
 const [quote, backslash, comma, openList, openObject] = Array.from('"\\,[{', (character) => character.charCodeAt(0));
 

@@ -1,7 +1,6 @@
-import { GraphQLError } from 'graphql';
 import { nodesQuery } from '#schema/nodes-query.ts';
 import type { ClientRole } from '#server/config/config.ts';
-import { badRequest } from '../execution/client-errors.ts';
+import { badRequest, requestError } from '../execution/client-errors.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import { RememberedDocuments } from './remembered-documents.ts';
 
@@ -38,9 +37,9 @@ export class TrustedDocuments {
       const remembered = id === hash ? this.#remembered.get(id) : undefined;
       if (remembered !== undefined) return remembered;
       // Apollo's clients and urql recognize this message and then send the text. Some of them expect the status 200.
-      if (id === hash) throw unknownDocument('PersistedQueryNotFound', { status: 200 });
+      if (id === hash) throw requestError('PERSISTED_QUERY_NOT_FOUND', 'PersistedQueryNotFound', { status: 200 });
       const message = `there is no trusted document with the id ${JSON.stringify(id.slice(0, 100))}`;
-      throw unknownDocument(message, { status: 400, spec: true });
+      throw requestError('PERSISTED_QUERY_NOT_FOUND', message);
     }
     if (!this.#only) {
       if (typeof hash === 'string' && !this.#remembered.add(hash, sent))
@@ -50,7 +49,7 @@ export class TrustedDocuments {
     if (this.mayRun(sent, role)) return sent;
     const message =
       'this node accepts only trusted documents, by `documentId`; other documents need a token with the role operate';
-    throw new GraphQLError(message, { extensions: { code: 'FORBIDDEN', http: { status: 403 } } });
+    throw requestError('FORBIDDEN', message, { status: 403 });
   }
 
   /** Whether clients with this role may execute the document with this text. All may ask for the nodes, to survive the loss of one. */
@@ -59,10 +58,6 @@ export class TrustedDocuments {
     this.#trustedTexts ??= new Set(this.#texts.values());
     return this.#trustedTexts.has(text);
   }
-}
-
-function unknownDocument(message: string, http: object): GraphQLError {
-  return new GraphQLError(message, { extensions: { code: 'PERSISTED_QUERY_NOT_FOUND', http } });
 }
 
 /** The id without its prefix `sha256:`, which the files of trusted documents leave out. */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { GraphQLError } from 'graphql';
-import { GraphError, errorCodes } from '#server/graph/errors.ts';
+import { GraphError, errorCodes, type ErrorCode } from '#server/graph/errors.ts';
 import type { Commit } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
 
@@ -92,13 +92,15 @@ export function asRequestError(error: GraphQLError): GraphQLError {
   return located(error, error.message, { ...error.extensions, http: { status, spec: status === 400 } });
 }
 
-/**
- * The error of a request that cannot be understood. `spec`: it belongs to the document. With the content type application/json, the status
- * then stays 200, as GraphQL over HTTP specifies.
- */
-export function badRequest(
-  message: string,
-  http: { readonly status?: number; readonly spec?: boolean; readonly headers?: Readonly<Record<string, string>> } = {},
-): GraphQLError {
-  return new GraphQLError(message, { extensions: { code: 'BAD_INPUT', http: { status: 400, ...http } } });
+/** `spec`: the error belongs to the document. With the content type application/json, the status then stays 200, as GraphQL over HTTP specifies. */
+type HttpStatus = { readonly status: number; readonly spec?: true };
+
+/** The error of a request that is not executed. By default it belongs to the document. */
+export function requestError(code: ErrorCode, message: string, http: HttpStatus = { status: 400, spec: true }) {
+  return new GraphQLError(message, { extensions: { code, http } });
+}
+
+/** The error of a request that cannot be understood. */
+export function badRequest(message: string): GraphQLError {
+  return requestError('BAD_INPUT', message, { status: 400 });
 }

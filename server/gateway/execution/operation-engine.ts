@@ -17,7 +17,7 @@ import { CompiledDocument } from '../documents/compiled-document.ts';
 import { ResponseCache, type ResponseCacheKey } from './response-cache.ts';
 import { ResultStream, type Results } from './result-stream.ts';
 import { liveOptionsOf, liveStream } from './live-queries.ts';
-import { badRequest } from './client-errors.ts';
+import { badRequest, requestError } from './client-errors.ts';
 import { answerInParts } from './deferral.ts';
 import { executableSchema } from './executable-schema.ts';
 import { OperationExecutor, type RequestErrorResult, type ResponseText } from './operation-executor.ts';
@@ -142,7 +142,7 @@ export class OperationEngine {
     if (request.operation.type === OperationTypeNode.SUBSCRIPTION) {
       if (takes === 'stream') return this.#subscribe(request);
       const message = 'a subscription is answered over WebSocket, or over HTTP as text/event-stream';
-      return this.refused(badRequest(message, { status: 406 }));
+      return this.refused(requestError('BAD_INPUT', message, { status: 406 }));
     }
     const live = takes === 'stream' ? this.#live(request) : null;
     if (live !== null) return live;

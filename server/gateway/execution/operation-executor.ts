@@ -100,7 +100,7 @@ export class OperationExecutor {
 
   /** Starts a subscription. Resolves to its results, one for each event, or to the errors if it cannot start. Never rejects. */
   async subscribe(request: OperationRequest): Promise<ResultStream<ExecutionResult> | RequestErrorResult> {
-    const { service, declarations, moduleServices, readDeadlineMs, costMax, log } = this.#options;
+    const { costMax, log } = this.#options;
     const { definition, document } = request.operation;
     const ended = endedWith(request.signal);
     const { signal } = ended;
@@ -113,14 +113,7 @@ export class OperationExecutor {
       planOperation(request, costMax);
       const { errors } = request.operation.program.variables(request.variableValues);
       if (errors !== undefined) return refused(errors);
-      const parts = {
-        service,
-        declarations,
-        moduleServices,
-        readDeadlineMs,
-        reader: new Reader(null),
-        session: null,
-      };
+      const parts = { ...this.#options, reader: new Reader(null), session: null };
       const source = await createSourceEventStream({
         schema: document.schema,
         document: document.node,

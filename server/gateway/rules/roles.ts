@@ -1,11 +1,10 @@
-import { GraphQLError } from 'graphql';
-
 import { clientRoles, type ClientRole } from '#server/config/config.ts';
+import { requestError } from '../execution/client-errors.ts';
 
 /** Throws GraphQLError (FORBIDDEN, status 403) if an operation needs a higher role than the client's. */
 export function checkRole(needed: ClientRole, role: ClientRole): void {
   const message = lackOfRole(needed, role);
-  if (message !== null) throw new GraphQLError(message, { extensions: { code: 'FORBIDDEN', http: { status: 403 } } });
+  if (message !== null) throw requestError('FORBIDDEN', message, { status: 403 });
 }
 
 /** Why a client with this role may not do what needs another one. Null: it may. */
