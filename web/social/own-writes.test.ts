@@ -44,7 +44,8 @@ vi.stubGlobal('fetch', (_url: string, init: { readonly body: string; readonly he
   if (answer === 'lost') return Promise.reject(new TypeError('fetch failed'));
   if (answer === 'done') {
     const extensions = { instaface: { node: 'n1', index: commit.index } };
-    return Promise.resolve(Response.json({ data: { [field]: { ...made, __typename: 'Payload' } }, extensions }));
+    const type = /like/i.test(field) ? 'LikePayload' : /friend/.test(field) ? 'FriendshipPayload' : 'StatusPayload';
+    return Promise.resolve(Response.json({ data: { [field]: { ...made, __typename: type } }, extensions }));
   }
   const error = { message: answer, path: [field], extensions: { code: answer } };
   return Promise.resolve(Response.json({ data: { [field]: null }, errors: [error] }));
