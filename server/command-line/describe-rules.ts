@@ -1,6 +1,5 @@
-import { entityRights } from '#server/graph/access-rules.ts';
+import { entityRights, type AccessPath, type AccessRules } from '#server/graph/access-rules.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import type { AccessPath, AccessRules } from '#server/graph/access-rules.ts';
 import { followedMax } from '#server/graph/evaluation/access-paths.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { textTable } from './text-table.ts';

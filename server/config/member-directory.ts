@@ -3,8 +3,7 @@ import type { Log } from '#server/observability/logger.ts';
 import { readAddress, readOrigin, writeAddress } from './address.ts';
 import { ConfigError, type Config, type PeerAddress } from './config.ts';
 import { refuseForeignData } from './rival-nodes.ts';
-import type { SharedKeys, Registration } from './shared-config.ts';
-import { sharedKeys, readRegistrations } from './shared-config.ts';
+import { sharedKeys, readRegistrations, type SharedKeys, type Registration } from './shared-config.ts';
 
 export interface MemberAddress {
   readonly id: string;

@@ -13,8 +13,7 @@ import {
   writeAddress,
 } from './address.ts';
 import { machineShare } from '#server/observability/machine.ts';
-import { logLevels, ConfigError } from './config.ts';
-import type { Config, PeerAddress } from './config.ts';
+import { logLevels, ConfigError, type Config, type PeerAddress } from './config.ts';
 import { ConfigSource, type ConfigInput, type TextSetting } from './config-source.ts';
 import { limitSettings, numberSettings, readNumber, timingSettings, type SettingName } from './number-settings.ts';
 import { readJsonWebTokens } from './read-json-web-tokens.ts';

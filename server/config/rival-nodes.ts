@@ -3,8 +3,7 @@ import type { Redis } from 'ioredis';
 import type { Log } from '#server/observability/logger.ts';
 import { writeAddress } from './address.ts';
 import { ConfigError, type Config } from './config.ts';
-import type { SharedKeys } from './shared-config.ts';
-import { readRegistrations } from './shared-config.ts';
+import { readRegistrations, type SharedKeys } from './shared-config.ts';
 
 const pollMs = 200;
 /** A renewal raises the remaining lifetime of a registration by more than this. Clocks and round trips change it by less. */

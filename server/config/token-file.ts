@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { TextFileError } from '#server/files/text/text-file-error.ts';
-import type { TextLocation } from '#server/files/text/text-file-error.ts';
+import { TextFileError, type TextLocation } from '#server/files/text/text-file-error.ts';
 import { clientRoles, type ClientRole, type Config } from './config.ts';
 import { type ConfigSource } from './config-source.ts';
 
@@ -59,8 +58,8 @@ function readTokenFile(source: ConfigSource): Pick<Config, 'tokenRoles' | 'token
 }
 
 /**
- * The line without its comment, which begins with a `#` after a space: within a token, `#` is a part of it. For stored data of 0.1.0: second, the line up to
- * any `#`, since its files may have a comment right after the last word.
+ * The line without its comment, which begins with a `#` after a space: within a token, `#` is a part of it.
+ * For stored data of 0.1.0: the second form is the line up to any `#`, since its files may have a comment right after the last word.
  */
 function formsOf(line: string): readonly string[] {
   const forms = [line.replace(/(?<!\S)#.*/, ''), line.replace(/#.*/, '')].map((form) => form.trim());

@@ -1,10 +1,5 @@
 import { folderRefusal } from './folder-lock.ts';
 
-/**
- * The last message of a node that ends because of an error, sent over the channel to the process that started it. The node's log may be on
- * a full disk, and the supervisor must know whether a restart can help.
- */
-
 /** Errors that only a person can fix. All others may be temporary: a port that is still taken, an unreachable Redis, a full disk. */
 const lastingCodes: ReadonlySet<unknown> = new Set([
   'BAD_CONFIG',
@@ -19,6 +14,10 @@ const lastingCodes: ReadonlySet<unknown> = new Set([
   'IDENTITY_TOO_NEW',
 ]);
 
+/**
+ * The last message of a node that ends because of an error, sent over the channel to the process that started it. The node's log may be on
+ * a full disk, and the supervisor must know whether a restart can help.
+ */
 export interface ExitReport {
   /** Code and message; if the disk is the reason, also what to do. */
   readonly error: string;

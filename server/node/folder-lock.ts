@@ -248,11 +248,6 @@ export async function lockNodeFolders(dataFolder: string, user: FolderUser): Pro
   }
 }
 
-/**
- * `up --fresh` may be killed while it removes the data of a cluster. The mark file exists from before the first file is removed until after
- * the last one. While it exists, the rest of the folder is not a usable cluster.
- */
-
 /** Locks the folder of one node, for that node. Rejects with FolderRefused. */
 export async function lockNodeFolder(folder: string): Promise<FolderLock> {
   // The parent folder may be that of a cluster of `up` whose removal was interrupted.
@@ -260,7 +255,12 @@ export async function lockNodeFolder(folder: string): Promise<FolderLock> {
   return lockFolder(folder, 'node');
 }
 
+/**
+ * `up --fresh` may be killed while it removes the data of a cluster. The mark file exists from before the first file is removed until after
+ * the last one. While it exists, the rest of the folder is not a usable cluster.
+ */
 export const markFile = 'removal.unfinished';
+
 export function hasUnfinishedRemoval(dataFolder: string): boolean {
   return existsSync(join(dataFolder, markFile));
 }

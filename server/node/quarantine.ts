@@ -2,8 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Log } from '#server/observability/logger.ts';
-import type { NodeAddress } from './node-address.ts';
-import { addCommand } from './node-address.ts';
+import { addCommand, type NodeAddress } from './node-address.ts';
 
 /** Errors after which a node may have forgotten its votes. Every other failure to start is a mistake of the operator. */
 const forgetfulCodes: ReadonlySet<string> = new Set(['LOG_DAMAGED', 'LOG_MISSING', 'IDENTITY_DAMAGED']);

@@ -2,8 +2,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { NodeId, Configuration } from '#consensus/core/types.ts';
 import { decodeConfiguration, isMember } from '#consensus/core/state/configuration.ts';
 import type { RaftNodeEvents } from '#consensus/driver/raft-node.ts';
-import type { NodeAddress } from './node-address.ts';
-import { addCommand } from './node-address.ts';
+import { addCommand, type NodeAddress } from './node-address.ts';
 
 interface RemovalNoticeOptions {
   readonly address: NodeAddress;

@@ -3,8 +3,7 @@ import { readBootstrapResponse, type BootstrapResponse } from '#consensus/driver
 import type { MemberAddress, NodeId } from '#consensus/core/types.ts';
 import type { LinkState } from '#consensus/transport/links.ts';
 import type { NodeHealth } from '#server/cluster/node-service.ts';
-import type { NodeAddress } from './node-address.ts';
-import { addCommand } from './node-address.ts';
+import { addCommand, type NodeAddress } from './node-address.ts';
 
 interface SeekLeaderOptions {
   readonly address: NodeAddress;

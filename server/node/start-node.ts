@@ -222,5 +222,3 @@ function withActualPort(config: Config, port: number): Config {
     publicUrls: new Map([...publicUrls, [nodeId, actual]]),
   };
 }
-
-/** What a starting node waits for before it accepts requests. Each wait has a bound: after it, the node serves what it has. */

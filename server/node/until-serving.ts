@@ -1,3 +1,5 @@
+/** What a starting node waits for before it accepts requests. Each wait has a bound: after it, the node serves what it has. */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import type { DatabaseReport, NodeHealth } from '#server/cluster/node-service.ts';
 

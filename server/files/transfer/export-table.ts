@@ -1,8 +1,7 @@
 import Papa from 'papaparse';
 import { formulaStart } from '#server/files/formats/column.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import type { ExportSummary } from './export-graph.ts';
-import { exportWith } from './export-graph.ts';
+import { exportWith, type ExportSummary } from './export-graph.ts';
 import type { ExportForm } from './export-stage.ts';
 import type { ImportOptions } from './import-source.ts';
 import { readLine, type EntityLine } from './graph-file.ts';

@@ -15,8 +15,7 @@ import {
   type ExportContent,
   type ImportRecord,
 } from './import-records.ts';
-import { linesOfSource, inFile } from './import-source.ts';
-import type { ImportOptions, ImportSource } from './import-source.ts';
+import { linesOfSource, inFile, type ImportOptions, type ImportSource } from './import-source.ts';
 import { DiskMap } from './disk-map.ts';
 
 export const graphFileVersion = 1;

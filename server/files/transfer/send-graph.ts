@@ -9,9 +9,8 @@ import type { ImportKinds } from './declared-types.ts';
 import type { DiskMap } from './disk-map.ts';
 import { checkExportFits } from './export-fit.ts';
 import { missingEnd } from './foreign-keys.ts';
-import { sendLines } from '#server/files/seed/send-lines.ts';
+import { sendLines, type LineOperation, type Sending } from '#server/files/seed/send-lines.ts';
 import { batchesOf, eachInFlight, keyOfContent } from './import-batches.ts';
-import type { LineOperation, Sending } from '#server/files/seed/send-lines.ts';
 import type { EntityWriter, FindEnds, ImportTarget } from './import-batches.ts';
 
 /** Saved in the notes: what is imported into which cluster, and how many records of the file are done. */

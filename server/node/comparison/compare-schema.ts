@@ -1,5 +1,4 @@
-import { associationsFrom } from '#server/graph/declarations.ts';
-import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
+import { associationsFrom, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { associationName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
