@@ -68,7 +68,7 @@ test('every cached value is what the log says, after every event', () => {
   for (const [what, times] of Object.entries(seen)) expect(times, what).toBeGreaterThan(100);
 });
 
-test.each(faults)('the judge notices: %s', (fault) => {
+test.each(faults)('the checker notices: %s', (fault) => {
   const seen = { ...nothingSeen };
   const property = fc.property(scenario, ({ sketches, events }) => {
     new Run(historyOf(sketches), { bytesMax: 1_000_000, notedTo: 0, fault }, seen).all(events);
@@ -105,7 +105,7 @@ class Run {
     }
     for (const event of events) {
       this.#happen(event);
-      this.#judge(event);
+      this.#check(event);
     }
   }
 
@@ -151,7 +151,7 @@ class Run {
     if (accepted && index < cache.appliedIndex) this.#seen.rolled += 1;
   }
 
-  #judge(event: Event): void {
+  #check(event: Event): void {
     const cache = this.#cache;
     cache.assertInvariants();
     this.#seen.checks += checkTruth(cache, (key, index) => this.#truth(key, index));

@@ -49,7 +49,7 @@ function compare(history: History, options: { readonly bytesMax: number; readonl
   const found: Found = { changed: 0, missed: 0, same: 0, reported: 0 };
   const last = history.graphs.at(-1);
   for (let index = 0; index < history.graphs.length; index += 7) {
-    const judge = (isChanged: boolean, dependencies: readonly number[]): void => {
+    const check = (isChanged: boolean, dependencies: readonly number[]): void => {
       const isTouched = touched.isTouched(dependencies, at(index));
       if (isChanged) found.changed += 1;
       else found.same += 1;
@@ -58,9 +58,9 @@ function compare(history: History, options: { readonly bytesMax: number; readonl
     };
     const then = history.graphs[index];
     for (const key of keysOf(history))
-      judge(!isDeepStrictEqual(then?.value(key), last?.value(key)), [dependencyOnKey(key)]);
+      check(!isDeepStrictEqual(then?.value(key), last?.value(key)), [dependencyOnKey(key)]);
     for (const type of ['User', 'Status'])
-      judge(
+      check(
         !isDeepStrictEqual(idsOf(then, type), idsOf(last, type)),
         dependenciesOfQuery({ kind: 'entities-of-type', type, before: null, length: 100 }) ?? [],
       );

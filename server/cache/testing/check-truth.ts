@@ -4,7 +4,7 @@ import { assert } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { ValueAsOf } from '../graph-cache.ts';
 
-interface Judged {
+interface CheckedCache {
   readonly appliedIndex: LogIndex;
   cachedValues(): Iterable<ValueAsOf & { readonly key: CacheKey }>;
 }
@@ -15,7 +15,7 @@ export type Truth = (key: CacheKey, index: LogIndex) => CacheValue;
 /**
  * Asserts the invariant of the cache: every value equals replay(log up to max(asOfIndex, P)) of its key. How the value got there plays no part.
  */
-export function checkTruth(cache: Judged, truth: Truth): number {
+export function checkTruth(cache: CheckedCache, truth: Truth): number {
   let checked = 0;
   for (const { key, value, asOfIndex } of cache.cachedValues()) {
     const index = Math.max(asOfIndex, cache.appliedIndex) as LogIndex;

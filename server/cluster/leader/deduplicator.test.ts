@@ -36,11 +36,11 @@ function leaderWith(table: Clients) {
     asked.push(mutations);
     return { asOfIndex: horizon, values: [], results: [], statements: 1, mutations: mutations.map(recorded) };
   };
-  const judge = new Deduplicator({ cache, keys, storeReads: { read } as StoreReads });
+  const deduplicator = new Deduplicator({ cache, keys, storeReads: { read } as StoreReads });
   const find = async (client?: string): Promise<string> => {
     const key = new SentKey('order', client);
-    let decision = judge.check(key);
-    for (; decision === 'ask-table'; decision = judge.check(key)) await judge.askTable(key);
+    let decision = deduplicator.check(key);
+    for (; decision === 'ask-table'; decision = deduplicator.check(key)) await deduplicator.askTable(key);
     return typeof decision === 'string' ? `${decision} ${key.name}` : `recorded ${decision.key}`;
   };
   return { asked, cache, find };

@@ -38,14 +38,14 @@ class Node {
   readonly cache: GraphCache;
   readonly keys: KeyMemory;
   readonly expiry: Expiry;
-  readonly judge: Deduplicator;
+  readonly deduplicator: Deduplicator;
 
   constructor(clock: { nowMs(): number; monotonicMs(): number }, horizon: LogIndex) {
     this.cache = new GraphCache({ bytesMax: 1_000_000, horizon });
     this.keys = new KeyMemory({ self, cache: this.cache, clock, idempotencyKeyMs: day, recentKeysMax: 10 });
     this.expiry = new Expiry({ self, keys: this.keys, idempotencyKeyMs: day });
     // The test itself answers for the table.
-    this.judge = new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads });
+    this.deduplicator = new Deduplicator({ cache: this.cache, keys: this.keys, storeReads: {} as StoreReads });
   }
 
   apply(entry: LoggedEntry): void {
@@ -75,11 +75,11 @@ class Cluster {
     const node = this.#node(leader);
     const request = { idempotencyKey: command.key, hash: command.key, command: { operations: [] } };
     const key = new SentKey(command.key);
-    let decision = node.judge.check(key);
+    let decision = node.deduplicator.check(key);
     if (decision === 'ask-table') {
       this.looksAtTable += 1;
       key.table = { asOfIndex: this.#log.length as LogIndex, records: this.#table };
-      decision = node.judge.check(key);
+      decision = node.deduplicator.check(key);
     }
     if (decision === 'expired' || decision === 'too-far-ahead') return 'refused';
     if (decision !== 'new') return 'replayed';
@@ -229,7 +229,7 @@ describe('a command', () => {
   test('is looked up in the table if it may be in the part of the log that a snapshot replaced', () => {
     const clock = new ManualClock();
     const node = new Node(clock, 0 as LogIndex);
-    const decisionOf = (key: string): unknown => node.judge.check(new SentKey(key));
+    const decisionOf = (key: string): unknown => node.deduplicator.check(new SentKey(key));
     expect(decisionOf('order-2')).toBe('new');
     const batch = new Batch({
       ...node.keys.now,

@@ -189,7 +189,7 @@ export class Materializer {
     if (over.aborted) return;
     const mark = await store.claim({ cluster, epoch: term, owner: self });
     if (over.aborted) return;
-    const complaint = this.#judge(mark);
+    const complaint = this.#checkMark(mark);
     if (complaint === null) {
       // Rights that were granted in the meantime count only in a new session, which a new claim opens.
       const isComplete = (store.refusal ?? null) === null;
@@ -204,7 +204,7 @@ export class Materializer {
   }
 
   /** Null if the database and this log share one history; otherwise a message for the operator: the problem and the remedy. */
-  #judge(mark: MaterializedMark): string | null {
+  #checkMark(mark: MaterializedMark): string | null {
     const { raft } = this.#options;
     const { firstIndex, commitIndex } = raft.status();
     if (mark.index + 1 < firstIndex)

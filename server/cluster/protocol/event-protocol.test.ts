@@ -65,7 +65,7 @@ describe('an answer', () => {
   });
 });
 
-test('a question is told from what else is asked on the channel', () => {
+test('a request for events is distinguished from what else is asked on the channel', () => {
   const question = { about: 'events', incarnation: 'a', sequence: 4 };
   expect(isEventsRequest(sent(question))).toBe(true);
   for (const other of [

@@ -3,7 +3,7 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { AppliedProgress } from './applied-progress.ts';
 
-test('who waits in vain is told how far the node is, in indexes as clients write them', async () => {
+test('a caller that waits in vain learns how far the node is, in indexes as clients write them', async () => {
   const clock = new ManualClock();
   const failure = expect(new AppliedProgress(clock, 6 as LogIndex).whenApplied(9 as LogIndex, 100)).rejects;
   const told = failure.toMatchObject({

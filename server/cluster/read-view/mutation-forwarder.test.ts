@@ -20,7 +20,7 @@ const done = { kind: 'done', commit, results: [{ id: 1, changed: true }] };
 
 type Reply = object | RequestFailure['kind'];
 
-/** The payload of a command or of a question about one. */
+/** The payload of a command or of a request about one. */
 interface Sent {
   readonly request?: CommandRequest;
   readonly idempotencyKey?: string;

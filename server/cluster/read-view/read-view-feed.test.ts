@@ -85,7 +85,7 @@ test('a read view that answers nothing for long hangs, and one that was paused w
   feed.stop();
 });
 
-test('who begins to watch the cluster is told its state at once, and later only of changes', async () => {
+test('a client that begins to watch the cluster receives its state at once, and later only changes', async () => {
   const { clock, feed, news, views } = bench();
   const answerAll = (): void => {
     for (const answer of views.splice(0)) answer(last as LogIndex);

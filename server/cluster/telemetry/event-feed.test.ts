@@ -54,9 +54,9 @@ class Listener {
   }
 
   async take(count: number): Promise<readonly string[]> {
-    const told: string[] = [];
-    for (let position = 0; position < count; position++) told.push(await this.next());
-    return told;
+    const emitted: string[] = [];
+    for (let position = 0; position < count; position++) emitted.push(await this.next());
+    return emitted;
   }
 
   async leave(): Promise<string> {
@@ -69,7 +69,7 @@ class Listener {
 const at = (source: NodeId, sequence: number, incarnation = 'a') => ({ source, incarnation, sequence });
 
 describe('a stream of events', () => {
-  test('begins now, also for a node that is heard of later, and ends when its client leaves', async () => {
+  test('begins now, also for a node that reports later, and ends when its client leaves', async () => {
     const test = new TestFeed();
     test.add(n1, 1);
     const listener = test.listen();
@@ -117,8 +117,8 @@ describe('a stream of events', () => {
     const test = new TestFeed();
     for (const sequence of [1, 2]) test.add(n1, sequence, { atMicros: 1_000 * sequence });
     for (const sequence of [1, 2]) test.add(n2, sequence, { atMicros: 1_000 * sequence + 500 });
-    const told = await test.listen({ after: [] }).take(4);
-    expect(told.map((each) => each.slice(0, 6))).toEqual(['n1 a 1', 'n2 a 1', 'n1 a 2', 'n2 a 2']);
+    const emitted = await test.listen({ after: [] }).take(4);
+    expect(emitted.map((each) => each.slice(0, 6))).toEqual(['n1 a 1', 'n2 a 1', 'n1 a 2', 'n2 a 2']);
   });
 
   test('of some kinds names the one before of these kinds; what a later version says is left out', async () => {

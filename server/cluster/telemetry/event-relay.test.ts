@@ -113,7 +113,7 @@ describe('a node that hears how far the events of another are', () => {
     expect([asking.asked - before, asking.sequences(n2)]).toEqual([1, [1, 2, 3, 4]]);
   });
 
-  test('asks again and again where one answer does not hold them all, one question at a time', async () => {
+  test('asks again and again where one answer does not hold them all, one request at a time', async () => {
     const { asking, asked } = pair();
     asked.happens(2 * eventsPerAnswerMax);
     let open = 0;
@@ -129,7 +129,7 @@ describe('a node that hears how far the events of another are', () => {
     expect([asking.asked, asking.sequences(n2)]).toEqual([firstMeasurements + 3, upTo(2 * eventsPerAnswerMax + 1)]);
   });
 
-  test('asks again after the next report where a question failed or was answered with something else', async () => {
+  test('asks again after the next report where a request failed or was answered with something else', async () => {
     const { asking, asked } = pair();
     const answers = [() => Promise.reject(new Error('the link is down')), async () => 'nonsense', async () => null];
     for (const other of answers) {
@@ -146,12 +146,12 @@ describe('a node that hears how far the events of another are', () => {
     const { asking, asked } = pair({ eventsMax: 5 });
     await hears(asking, asked);
     const ended = new AbortController();
-    const told = asking.feed.events({ after: [], kinds: null, signal: ended.signal })[Symbol.asyncIterator]();
-    for (let events = 0; events < 2; events++) await told.next();
+    const emitted = asking.feed.events({ after: [], kinds: null, signal: ended.signal })[Symbol.asyncIterator]();
+    for (let events = 0; events < 2; events++) await emitted.next();
     asked.happens(20);
     await hears(asking, asked);
     expect(asking.sequences(n2)).toEqual(upTo(5, 17));
-    expect((await told.next()).value).toEqual({ kind: 'gone', source: n2 });
+    expect((await emitted.next()).value).toEqual({ kind: 'gone', source: n2 });
   });
 
   test('goes on with the next process of the other', async () => {
@@ -167,8 +167,8 @@ describe('a node that hears how far the events of another are', () => {
       { source: n2, incarnation: 'a', sequence: 4 },
       { source: n1, incarnation: 'a', sequence: 1 },
     ];
-    const told = asking.feed.events({ after, kinds: null, signal: ended.signal })[Symbol.asyncIterator]();
-    expect((await told.next()).value).toMatchObject({ event: { incarnation: 'b', sequence: 1 }, previous: null });
+    const emitted = asking.feed.events({ after, kinds: null, signal: ended.signal })[Symbol.asyncIterator]();
+    expect((await emitted.next()).value).toMatchObject({ event: { incarnation: 'b', sequence: 1 }, previous: null });
   });
 
   test('asks no stranger, forgets former members when a new one comes, and asks nobody once it stops', async () => {

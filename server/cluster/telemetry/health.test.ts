@@ -55,7 +55,7 @@ test('a node that was just added is not, though it has applied all that has arri
   ]);
 });
 
-test('a node that has just started is not, though it has not heard yet how much of its log is committed', () => {
+test('a node that has just started is not, though it does not know yet how much of its log is committed', () => {
   const reason = 'catching up with the log: applied 0 of 9000 entries';
   expect(reasonsAt({ commitIndex: 0, lastIndex: 9_000, appliedIndex: 0 })).toEqual([reason]);
 });

@@ -89,7 +89,7 @@ function applied(index: number): AppliedEntry {
 }
 
 describe('roles and votes', () => {
-  test('an election is told in the order in which one understands it, its messages after the candidate', () => {
+  test('an election is reported in the order in which one understands it, its messages after the candidate', () => {
     const node = new TestNode(follower);
     expect(node.since()).toEqual([{ kind: 'ROLE', role: 'FOLLOWER', leader: n2, reason: 'the node was started' }]);
     // The consensus sends the messages of a step before it reports its status.
@@ -118,7 +118,7 @@ describe('roles and votes', () => {
     expect(node.logged).toEqual(['asks for the votes of term 4', 'won the election of term 4']);
   });
 
-  test('a vote is told when it leaves, and everybody is to hear of it at once', () => {
+  test('a vote is reported when it leaves, and the others are notified at once', () => {
     const node = new TestNode(follower);
     node.since();
     node.own.onMessage(message('pre-vote-response', n3), true);
@@ -134,7 +134,7 @@ describe('roles and votes', () => {
     expect(node.news).toBe(3);
   });
 
-  test('members, hand-overs and a log that begins anew are told; a commit alone changes no role', () => {
+  test('members, hand-overs and a log that begins anew are reported; a commit alone changes no role', () => {
     const node = new TestNode();
     node.since();
     node.status({ commitIndex: 7 as LogIndex });
@@ -152,7 +152,7 @@ describe('roles and votes', () => {
 });
 
 describe('what comes often', () => {
-  test('is told at once after a quiet time, then once a second with its sum, for each peer and kind', async () => {
+  test('is reported at once after a quiet time, then once a second with its sum, for each peer and kind', async () => {
     const node = new TestNode();
     node.since();
     for (let position = 0; position < 10; position++) {
@@ -168,8 +168,8 @@ describe('what comes often', () => {
       { ...first, to: n2, entries: 5, dropped: true },
     ]);
     await node.clock.advance(500);
-    const told = node.since().filter(({ kind }) => kind === 'MESSAGE');
-    expect(told).toMatchObject([
+    const emitted = node.since().filter(({ kind }) => kind === 'MESSAGE');
+    expect(emitted).toMatchObject([
       { to: n2, messages: 9, entries: 27, dropped: false, sentAtMicros: 450_000 },
       { to: n3, messages: 9, entries: 9, dropped: false },
     ]);
@@ -179,7 +179,7 @@ describe('what comes often', () => {
     expect(node.since()).toMatchObject([{ messages: 1, entries: 2 }]);
   });
 
-  test('commits are told with the newest index; an hour of load makes an event a second', async () => {
+  test('commits are reported with the newest index; an hour of load makes an event a second', async () => {
     const node = new TestNode();
     await node.clock.advance(1_000);
     node.since();
@@ -192,7 +192,7 @@ describe('what comes often', () => {
     expect(commits.at(-1)).toMatchObject({ kind: 'COMMIT', index: 2_000 });
   });
 
-  test('look-ups and the database are told where something changed, the database by the leader alone', async () => {
+  test('look-ups and the database are reported where something changed, the database by the leader alone', async () => {
     const node = new TestNode();
     await node.clock.advance(1_000);
     node.since();
@@ -218,7 +218,7 @@ describe('what comes often', () => {
 });
 
 describe('links', () => {
-  test('are told when they come up, go down or are cut, and the plug as a link to oneself', async () => {
+  test('are reported when they come up, go down or are cut, and the plug as a link to oneself', async () => {
     const node = new TestNode();
     node.since();
     node.own.lookAtLinks();
@@ -244,12 +244,12 @@ describe('links', () => {
   });
 });
 
-test('a loss that shows while the node runs is told once, and so is the end of its repair', () => {
+test('a loss that shows while the node runs is reported once, and so is the end of its repair', () => {
   const lines: [string, object, string][] = [];
   const log = {
-    debug: () => expect.fail('nothing is told here'),
+    debug: () => expect.fail('nothing is emitted here'),
     info: (fields: object, message: string) => void lines.push(['info', fields, message]),
-    warn: () => expect.fail('nothing is told here'),
+    warn: () => expect.fail('nothing is emitted here'),
     error: (fields: object, message: string) => void lines.push(['error', fields, message]),
   };
   const whole: RaftStatus = new RaftDouble().status();
@@ -268,9 +268,9 @@ test('a loss that shows while the node runs is told once, and so is the end of i
   ]);
 });
 
-type Known = Parameters<typeof roleReason>[0];
+type RoleFacts = Parameters<typeof roleReason>[0];
 
-const following: Known = {
+const following: RoleFacts = {
   role: 'follower',
   term: 4 as Term,
   leader: n2,
@@ -280,7 +280,7 @@ const following: Known = {
 
 const lost = { index: 7 as LogIndex, term: 2 as Term };
 
-test.each<[string | null, Partial<Known>, Partial<Known>]>([
+test.each<[string | null, Partial<RoleFacts>, Partial<RoleFacts>]>([
   [null, {}, {}],
   ['no messages from a leader; checks whether it could win an election', {}, { role: 'pre-candidate', leader: null }],
   ['asks for the votes of term 5', { role: 'pre-candidate' }, { role: 'candidate', term: 5 as Term }],

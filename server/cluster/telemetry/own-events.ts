@@ -231,13 +231,13 @@ class EventPace<Gathered> {
   }
 }
 
-type Told = Pick<Leadership, 'role' | 'term' | 'leader' | 'transferringTo' | 'configuration' | 'lost'>;
+type RoleFacts = Pick<Leadership, 'role' | 'term' | 'leader' | 'transferringTo' | 'configuration' | 'lost'>;
 
 /** Longer reasons are cut: each is shown as one line of a list. */
 const reasonCharactersMax = 200;
 
 /** Says in a few words what has changed about a node's role, leader, log or members; null if nothing has. */
-export function roleReason(now: Told, before: Told): string | null {
+export function roleReason(now: RoleFacts, before: RoleFacts): string | null {
   const reason =
     leadershipReason(now, before) ??
     transferReason(now, before) ??
@@ -246,14 +246,14 @@ export function roleReason(now: Told, before: Told): string | null {
   return reason?.slice(0, reasonCharactersMax) ?? null;
 }
 
-function leadershipReason(now: Told, before: Told): string | null {
+function leadershipReason(now: RoleFacts, before: RoleFacts): string | null {
   if (now.role !== before.role) return newRoleReason(now, before);
   if (now.leader !== before.leader && now.leader !== null) return `${now.leader} leads`;
   if (now.term !== before.term) return `term ${now.term} began`;
   return now.leader === before.leader ? null : `${before.leader ?? 'nobody'} is no longer leader`;
 }
 
-function newRoleReason(now: Told, before: Told): string {
+function newRoleReason(now: RoleFacts, before: RoleFacts): string {
   switch (now.role) {
     case 'pre-candidate':
       return 'no messages from a leader; checks whether it could win an election';
@@ -271,19 +271,19 @@ function newRoleReason(now: Told, before: Told): string {
   }
 }
 
-function transferReason(now: Told, before: Told): string | null {
+function transferReason(now: RoleFacts, before: RoleFacts): string | null {
   if (now.transferringTo === before.transferringTo) return null;
   return now.transferringTo === null
     ? 'the leadership transfer has ended'
     : `transfers leadership to ${now.transferringTo}`;
 }
 
-function repairReason({ lost: now }: Told, { lost: before }: Told): string | null {
+function repairReason({ lost: now }: RoleFacts, { lost: before }: RoleFacts): string | null {
   if ((now === undefined) === (before === undefined)) return null;
   return now === undefined ? 'its log is complete again' : `its log lost entries up to ${now.index} and is repaired`;
 }
 
-function membersReason({ configuration: now }: Told, { configuration: before }: Told): string | null {
+function membersReason({ configuration: now }: RoleFacts, { configuration: before }: RoleFacts): string | null {
   return now === before || membersText(now) === membersText(before) ? null : membersText(now);
 }
 
