@@ -217,7 +217,7 @@ function withNodeOptions(command: Command): Command {
     .option('--peer-port <port>', 'port for the other nodes')
     .option('--peers <list>', 'n1=host:port,n2=host:port,…')
     .option('--peer-address <address>', 'host:port for the other nodes, if it differs from where this node listens')
-    .option('--members <list>', 'the founding members, such as n1,n2,n3')
+    .option('--members <list>', 'the initial members, such as n1,n2,n3')
     .option('--public-url <url>', 'address for clients, such as http://127.0.0.1:4000')
     .option('--public-urls <list>', 'n1=http://…,n2=…')
     .option('--data <folder>', 'data folder of this node')

@@ -44,7 +44,7 @@ export function heapMbFor(cacheBytes: number): number {
 /**
  * The bytes of the parts of a cache.
  * - `answers`: answers and their parts, which the gateway keeps. They are all in the heap, which may be small beside a cache that was set.
- * - `touched`: the table of the last entry that touched each part of the graph. It shows whether a kept answer is outdated.
+ * - `touched`: the table of the last entry that touched each part of the graph. It shows whether a cached response is outdated.
  * - `values`: the graph.
  */
 export function cacheParts(cacheBytes: number) {

@@ -49,7 +49,7 @@ export async function openConfig(options: OpenConfigOptions): Promise<OpenedConf
     if (namesMembers(options) && config.members.join() !== local.members.join()) {
       log.warn(
         { given: local.members, redis: config.members },
-        'Redis has another list of founding members, which takes precedence',
+        'Redis has another list of initial members, which takes precedence',
       );
     }
     await refuseSplitDatabase(options, config);
@@ -82,7 +82,7 @@ async function untilMemberList(redis: Redis, keys: SharedKeys, deadlineMs: numbe
     if (shared.members !== null) return shared;
     if (performance.now() - startMs >= deadlineMs) {
       throw new ConfigError('NO_FOUNDING_LIST', [
-        `${keys.members} in Redis holds no list of founding members, and neither --members (INSTAFACE_MEMBERS) nor --peers ` +
+        `${keys.members} in Redis holds no list of initial members, and neither --members (INSTAFACE_MEMBERS) nor --peers ` +
           '(INSTAFACE_PEERS) was given; allowed: n1,n2,n3 for --members on at least one node',
       ]);
     }

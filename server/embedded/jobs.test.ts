@@ -61,7 +61,7 @@ test('without a failure each job runs once, and one that has failed waits for it
   expect(lines.filter((line) => /"(warn|error)"/.test(line) && !line.includes('a job has failed'))).toEqual([]);
 });
 
-test('a mutation that was refused is judged anew, and the one beside it is not repeated', async () => {
+test('a mutation that was refused is evaluated anew, and the one beside it is not repeated', async () => {
   const { graph } = await appWith(
     seats,
     `${order}

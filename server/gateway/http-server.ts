@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import type { Route } from './context/module-services.ts';
-import { sessionsOf } from './context/module-services.ts';
+import { sessionsOf, type Route } from './context/module-services.ts';
 import { unexpectedMessage } from './execution/client-errors.ts';
 import { OperationEngine } from './execution/operation-engine.ts';
 import type { GatewayOptions } from './gateway-options.ts';

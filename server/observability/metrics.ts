@@ -140,7 +140,7 @@ function gatewayMetrics(registry: Registry) {
     runs: (count: number): void => runs.observe(count),
     subscriptionOpened: (): void => subscriptions.inc(),
     subscriptionClosed: (): void => subscriptions.dec(),
-    /** Connects the stats of the kept answers, which are only read on request. Call it once. */
+    /** Connects the stats of the cached responses, which are only read on request. Call it once. */
     exposeResponseCache: (read: () => ResponseCacheStats): void => exposeResponseCache(registry, read),
   };
 }
@@ -242,7 +242,7 @@ const ofCache = {
 /** The answers that the gateway keeps. */
 const ofAnswers = {
   answers: ['instaface_kept_answers', 'Answers that are kept, to be given again while they are true'],
-  bytes: ['instaface_kept_answer_bytes', 'Memory of the kept answers'],
+  bytes: ['instaface_kept_answer_bytes', 'Memory of the cached responses'],
   hits: ['instaface_kept_answer_hits_total', 'Queries that were answered without being executed'],
 } as const satisfies MetricTable;
 
@@ -312,7 +312,7 @@ function exposeResponseCache(registry: Registry, read: () => ResponseCacheStats)
   exposeStats(registry, ofAnswers, read);
   const drops: Counter<'reason'> = new Counter({
     name: 'instaface_kept_answer_drops_total',
-    help: 'Kept answers that were dropped: an entry had touched what they were read from, or newer ones needed their room',
+    help: 'Cached responses that were dropped: an entry had touched what they were read from, or newer ones needed their memory',
     labelNames: ['reason'],
     registers: [registry],
     collect: () => {

@@ -6,11 +6,9 @@
 import { sql, type Kysely } from 'kysely';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { Conditions, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
-import { foundCountMax } from '#server/graph/query/word-search.ts';
-import { partBeginning, queryWords } from '#server/graph/query/search-words.ts';
+import { foundCountMax, type FindPosition, type FindStage } from '#server/graph/query/word-search.ts';
+import { partBeginning, queryWords, type QueryWord } from '#server/graph/query/search-words.ts';
 import { nearWords } from '#server/graph/query/near-words.ts';
-import type { FindPosition, FindStage } from '#server/graph/query/word-search.ts';
-import type { QueryWord } from '#server/graph/query/search-words.ts';
 import { branchOf, columns } from './branch-templates.ts';
 import { meets, type Expression } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';

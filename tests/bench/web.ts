@@ -263,7 +263,7 @@ async function pictureRows(browser: Browser, cluster: TestCluster): Promise<read
   ];
 }
 
-/** What the preview on the first pages costs a node when the same person is shown again: it sends a kept answer. */
+/** What the preview on the first pages costs a node when the same person is shown again: it sends a cached response. */
 async function previewRow(cluster: TestCluster): Promise<BenchRow> {
   const query = readFileSync(new URL('../../web/documents/later/map.graphql', import.meta.url), 'utf8');
   const variables = { id: await idOf(cluster, circleHandle), first: 24, reach: 12 };

@@ -83,7 +83,7 @@ describeWithService('configuration in Redis', service, () => {
     expect(first.config.members).toEqual(['n1', 'n2', 'n3']);
     const withList = await open(cluster, { ...node('n4', 4_003), members: 'n4,n5' });
     expect(withList.config.members).toEqual(['n1', 'n2', 'n3']);
-    expect(withList.logged.join()).toContain('Redis has another list of founding members');
+    expect(withList.logged.join()).toContain('Redis has another list of initial members');
     const withoutList = await open(cluster, node('n2', 4_001));
     expect(withoutList.config.members).toEqual(['n1', 'n2', 'n3']);
   });

@@ -1,7 +1,6 @@
 import { Kind, OperationTypeNode, getOperationAST, visit } from 'graphql';
 import type { DocumentNode, GraphQLSchema, OperationDefinitionNode, GraphQLError } from 'graphql';
-import type { ClientRole } from '#server/config/config.ts';
-import { clientRoles } from '#server/config/config.ts';
+import { clientRoles, type ClientRole } from '#server/config/config.ts';
 import { badRequest } from '../execution/client-errors.ts';
 import { compileOperation, type OperationProgram } from '../execution/operation-program.ts';
 import type { FieldTraits } from '../resolvers/resolver.ts';

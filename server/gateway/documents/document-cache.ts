@@ -1,5 +1,4 @@
-import type { GraphQLSchema, DocumentNode } from 'graphql';
-import { GraphQLError, validate, parse } from 'graphql';
+import { GraphQLError, validate, parse, type GraphQLSchema, type DocumentNode } from 'graphql';
 import { LRUCache } from 'lru-cache';
 import { hashOfText } from '#server/graph/mix.ts';
 import { located } from '../execution/client-errors.ts';

@@ -6,8 +6,7 @@ import type { KnownDefinitions } from '#server/declarations/typed/known-definiti
 import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';
-import type { FieldResolvers, Resolver } from './resolver.ts';
-import { withTraits } from './resolver.ts';
+import { withTraits, type FieldResolvers, type Resolver } from './resolver.ts';
 
 /** The fields of Mutation that only functions can answer. `answered`: the resolvers of all others. */
 export function ownMutations(known: KnownDefinitions, answered: FieldResolvers): readonly FieldDefinitionNode[] {

@@ -1,12 +1,10 @@
 import { GraphError } from '#server/graph/errors.ts';
-import { withoutImports } from '#server/graph/evaluation/command.ts';
-import type { EntityReference, Operation } from '#server/graph/evaluation/command.ts';
+import { withoutImports, type EntityReference, type Operation } from '#server/graph/evaluation/command.ts';
 import { renumbered } from '#server/graph/evaluation/operation-prefix.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
-import type { Resolver, ReadInput, GraphMutation } from './resolver.ts';
-import { withTraits } from './resolver.ts';
+import { withTraits, type Resolver, type ReadInput, type GraphMutation } from './resolver.ts';
 
 /** The resolver of a mutation of the graph. `read` turns the input into a command, and throws BAD_INPUT if it cannot. */
 export function graphMutation(read: ReadInput): Resolver {

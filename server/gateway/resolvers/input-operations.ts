@@ -9,8 +9,7 @@ import type {
 import type { Declarations } from '#server/graph/declarations.ts';
 import { credentialsProperty } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { OperationOf } from '#server/graph/evaluation/command.ts';
-import type { EntityReference, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
+import type { OperationOf, EntityReference, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import type { EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';

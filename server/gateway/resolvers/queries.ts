@@ -17,11 +17,9 @@ import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { mapKeepingErrors } from '../context/reader.ts';
 import { boundedList, cursorOf, declaredAssociation, declaredEntity, idOfType, pageLength } from './arguments.ts';
-import { allOfType, associationConnection, Connection } from './connections.ts';
-import type { Edge } from './connections.ts';
+import { allOfType, associationConnection, Connection, type Edge } from './connections.ts';
 import { mutationOutcome } from './mutations.ts';
-import type { FieldResolvers, ResolverMap } from './resolver.ts';
-import { withTraits } from './resolver.ts';
+import { withTraits, type FieldResolvers, type ResolverMap } from './resolver.ts';
 
 /** For the edges of `associations`. Other lists know the type of their associations, whose fields have the resolvers of that type. */
 const associationEdgeResolvers: FieldResolvers = {

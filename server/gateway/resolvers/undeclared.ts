@@ -7,8 +7,7 @@ import type {
 } from '#schema/generated/server.ts';
 import type { StoredTypes } from '#server/cluster/node-service.ts';
 import { encodeCursor, encodeGlobalId } from '#server/graph/opaque-text.ts';
-import { typesIn } from '#server/graph/declarations.ts';
-import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
+import { typesIn, type AssociationDeclaration, type Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { entityTypeName, withoutHidden } from '#server/graph/schema-names.ts';

@@ -2,8 +2,7 @@
  * What the rules let a client do, before it does it, so that a page can offer only that. `CommandAuthorization` decides about each command, and also knows
  * what a new entity or the other end of an association is like.
  */
-import { declaredAssociation, declaredInverse, typesIn } from '#server/graph/declarations.ts';
-import type { Declarations } from '#server/graph/declarations.ts';
+import { declaredAssociation, declaredInverse, typesIn, type Declarations } from '#server/graph/declarations.ts';
 import type { AccessPath, AccessRules } from '#server/graph/access-rules.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';

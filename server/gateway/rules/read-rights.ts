@@ -1,8 +1,7 @@
 /** What the rules of a schema say about reading, whoever the client is. */
 import type { StoreQuery } from '#server/graph/cache-key.ts';
-import { propertyOfSpace, typesIn } from '#server/graph/declarations.ts';
+import { propertyOfSpace, typesIn, type Declarations, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import type { Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { AccessPath, Allowed } from '#server/graph/access-rules.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';

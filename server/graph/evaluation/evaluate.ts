@@ -1,6 +1,5 @@
-import { associationsFrom, isBound } from '../declarations.ts';
+import { associationsFrom, isBound, type Declarations } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
-import type { Declarations } from '../declarations.ts';
 import type { Effect, OperationResult, Outcome } from '../payload/log-payload.ts';
 import { followComputed } from '../computed/follow-changes.ts';
 import { GraphError } from '../errors.ts';
@@ -11,11 +10,10 @@ import { addAssociation, setAssociation, removeAssociation, changeAssociationTyp
 import { createEntity, updateEntity } from './evaluate-entity.ts';
 import { deleteEntity } from '../deletion/delete-entity.ts';
 import { GraphDraft, type DraftOptions } from './graph-draft.ts';
-import { largeDeletion } from './evaluation-context.ts';
+import { largeDeletion, type EvaluationContext } from './evaluation-context.ts';
 import { inOperation } from './operation-prefix.ts';
 import { Refusal, nameOf } from './refusal.ts';
 import { KeysMissing } from './graph-view.ts';
-import type { EvaluationContext } from './evaluation-context.ts';
 import { CalledFunctions, FunctionFailed, type AppFunctions } from './app-functions.ts';
 import { CommandAuthorization } from './authorization.ts';
 import { beforeCommand, afterCommand, moduleOperation } from './graph-module.ts';

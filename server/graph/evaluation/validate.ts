@@ -46,7 +46,10 @@ export function validateCommand(command: Command, declarations: Declarations): v
     checkOperation({ declarations, operations, position });
   // The node that was asked has rules, and this one cannot apply them.
   if (command.actor !== undefined && declarations.rules === undefined)
-    throw new GraphError('SCHEMA_DIFFERS', 'the schema of the leader has no rules yet by which this could be judged');
+    throw new GraphError(
+      'SCHEMA_DIFFERS',
+      'the schema of the leader has no rules yet by which this could be authorized',
+    );
   valid = { command, declarations };
 }
 

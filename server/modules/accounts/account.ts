@@ -3,8 +3,7 @@
  * a part of it keep that part. It shares neither the limits nor the version of the other properties. No query, rule, search or function sees it.
  */
 import type { SubjectProperty } from '#server/graph/access-rules.ts';
-import type { Entity } from '#server/graph/entity.ts';
-import { credentialsProperty } from '#server/graph/entity.ts';
+import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { TimeMs } from '#server/graph/identifiers.ts';

@@ -1,9 +1,7 @@
 /** What people and operators do with accounts, in clusters that issue their own tokens. `account.ts` says what is stored. */
 import type { ModuleService } from '#server/gateway/context/module-services.ts';
-import { credentialsProperty } from '#server/graph/entity.ts';
-import { accountOf, changedAccount, sessionEnded } from './account.ts';
-import type { Account, AccountChange } from './account.ts';
-import type { Entity } from '#server/graph/entity.ts';
+import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
+import { accountOf, changedAccount, sessionEnded, type Account, type AccountChange } from './account.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Operation, PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';

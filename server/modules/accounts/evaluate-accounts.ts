@@ -1,5 +1,5 @@
 /** Checks the session of a command, changes accounts, and keeps their names apart. */
-import { credentialsProperty } from '#server/graph/entity.ts';
+import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
 import { checkProperties } from '#server/graph/evaluation/validate-properties.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -17,16 +17,13 @@ import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-name
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { SubjectProperty } from '#server/graph/access-rules.ts';
-import type { Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { subjectEntity } from '#server/graph/evaluation/access-paths.ts';
 import type { Command, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
-import { existingEntity } from '#server/graph/evaluation/evaluation-context.ts';
+import { existingEntity, type EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
-import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
+import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
-import type { EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
-import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import { takenKey } from '#server/graph/evaluation/unique-keys.ts';
 
 export const accountOperations: Readonly<Record<string, ModuleOperation>> = {

@@ -1,6 +1,5 @@
 import { GraphError } from '#server/graph/errors.ts';
-import type { Operation, OperationOf } from '#server/graph/evaluation/command.ts';
-import { isCreation } from '#server/graph/evaluation/command.ts';
+import { isCreation, type Operation, type OperationOf } from '#server/graph/evaluation/command.ts';
 import { inOperation } from '#server/graph/evaluation/operation-prefix.ts';
 import { isBlank } from '#server/graph/key-text.ts';
 

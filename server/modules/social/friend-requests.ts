@@ -12,8 +12,8 @@ export function asksForFriendships({ associations, rules }: Declarations): boole
 }
 
 /**
- * What the rules of the built-in people cannot express: a friendship needs both, and who is blocked can neither ask for one nor reply. Runs in the turn
- * of the leader, beside the functions of the app.
+ * What the rules of the built-in people cannot express: a friendship needs both, and who is blocked can neither ask for one nor reply. Runs at
+ * the leader, beside the functions of the app.
  */
 export class PeopleFunctions implements AppFunctions {
   readonly #app: AppFunctions | null;
@@ -34,18 +34,18 @@ export class PeopleFunctions implements AppFunctions {
     return type === 'Status' || this.#app?.hasTrigger(type) === true;
   }
 
-  call(mutation: Parameters<AppFunctions['call']>[0], place: FunctionContext): readonly EntityId[] {
-    if (mutation.name !== 'befriend') return this.#app?.call(mutation, place) ?? [];
+  call(mutation: Parameters<AppFunctions['call']>[0], context: FunctionContext): readonly EntityId[] {
+    if (mutation.name !== 'befriend') return this.#app?.call(mutation, context) ?? [];
     const { friend, properties = {}, user } = mutation.input;
     // The gateway has made the input, and the operations that take the properties check them.
-    befriend(place, { user, friend, properties } as Friendship);
+    befriend(context, { user, friend, properties } as Friendship);
     return [];
   }
 
-  runTriggers(changes: readonly EntityChange[], place: FunctionContext): void {
-    if (place.actor !== undefined) for (const change of changes) refuseBlocked(change, place);
+  runTriggers(changes: readonly EntityChange[], context: FunctionContext): void {
+    if (context.actor !== undefined) for (const change of changes) refuseBlocked(change, context);
     const others = changes.filter(({ before, now }) => this.#app?.hasTrigger((now ?? before)?.type ?? '') === true);
-    if (others.length > 0) this.#app?.runTriggers(others, place);
+    if (others.length > 0) this.#app?.runTriggers(others, context);
   }
 }
 

@@ -5,16 +5,14 @@ import type {
   QuerySearchArgs,
   SubscriptionStatusPostedArgs,
 } from '#schema/generated/server.ts';
-import type { MaybePromise } from '#server/gateway/context/maybe-promise.ts';
-import { andThen } from '#server/gateway/context/maybe-promise.ts';
+import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import { pageLength } from '#server/gateway/resolvers/arguments.ts';
 import { followEntities } from '#server/gateway/resolvers/changes.ts';
 import { isPartial, entitiesOf } from '#server/gateway/resolvers/connections.ts';
 import type { ResolverMap, FieldInfo } from '#server/gateway/resolvers/resolver.ts';
 import { findNear } from '#server/gateway/resolvers/search.ts';
-import type { StoreQuery } from '#server/graph/cache-key.ts';
-import { idsIn } from '#server/graph/cache-key.ts';
+import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Entity } from '#server/graph/entity.ts';
 
 /** The root fields that read users and statuses, beside those that every entity type has. */

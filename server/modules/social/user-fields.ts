@@ -5,7 +5,7 @@ import type {
   UserMutualFriendsArgs,
   UserTimelineArgs,
 } from '#schema/generated/server.ts';
-import { mergedPage, readPage } from '#server/gateway/resolvers/pages.ts';
+import { mergedPage, readPage, type Page } from '#server/gateway/resolvers/pages.ts';
 import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -16,7 +16,6 @@ import type { OperationContext } from '#server/gateway/context/operation-context
 import type { GraphReader } from '#server/gateway/context/reader.ts';
 import { cursorOf, idOfType, pageLength } from '#server/gateway/resolvers/arguments.ts';
 import { Connection } from '#server/gateway/resolvers/connections.ts';
-import { type Page } from '#server/gateway/resolvers/pages.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 
 /** How many friends a feed includes, and how many edges it may read for one page. */
