@@ -49,7 +49,7 @@ function Outcome({ bot }: { readonly bot: Bot }): ReactNode {
       <dl className="bot-stats">
         {stats.map(([name, count]) => (
           <div key={name} data-figure={name}>
-            <dt className="faint">{name}</dt>
+            <dt>{name}</dt>
             <dd className="figure">{formatCount(count)}</dd>
           </div>
         ))}
@@ -105,7 +105,7 @@ function LastActions({ deeds }: Pick<Bot, 'deeds'>): ReactNode {
               {new Date(deed.at).toTimeString().slice(0, 8)}
             </time>
             <LastAction deed={deed} />
-            <span className={deed.outcome === 'COMMITTED' ? 'faint' : 'bot-bad'}>{OUTCOME_WORDS[deed.outcome]}</span>
+            <span className={deed.outcome === 'COMMITTED' ? 'faint' : 'problem'}>{OUTCOME_WORDS[deed.outcome]}</span>
             <span className="figure">{formatMs(deed.ms)} ms</span>
           </li>
         ))}

@@ -62,11 +62,11 @@ export function BotSettings({ settings }: { readonly settings: Bot['settings'] }
         </div>
         <Fields draft={draft} onChange={(change) => edited.set({ ...written, ...change })} />
         {problem === null ? null : (
-          <p id={problemId} role="alert" className="bot-bad">
+          <p id={problemId} role="alert" className="problem">
             {problem}
           </p>
         )}
-        <div className="bot-acts">
+        <div className="buttons">
           {/* Not `disabled`: a button that becomes disabled when it is pressed loses the focus. */}
           <button type="submit" className="button button-primary" aria-disabled={!mayApply}>
             Apply

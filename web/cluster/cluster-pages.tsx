@@ -42,7 +42,7 @@ export function ClusterPage({ selected }: { readonly selected: string | null }):
           <NodeRing readings={readings} selected={selected} traffic={traffic} isOnClusterPage />
           <NodeTable readings={readings} selected={selected} />
           <WhatHappened happened={happened} />
-          <footer className="cluster-foot">
+          <footer className="tools cluster-foot">
             <DatabaseLine />
             <Members readings={readings} />
           </footer>

@@ -49,7 +49,7 @@ function MembersDialog(props: { readonly readings: readonly NodeReading[]; reado
         ))}
       </ul>
       <NewMemberForm isBusy={isBusy} onAct={act} />
-      <p role="status" className={note?.isDone === false ? 'members-note members-bad' : 'members-note faint'}>
+      <p role="status" className={note?.isDone === false ? 'members-note problem' : 'members-note faint'}>
         {note?.text ?? ''}
       </p>
     </Modal>
@@ -83,7 +83,7 @@ function Member({ reading: { node, status }, isBusy, onAct }: MemberProps): Reac
   return (
     <li>
       <span className="figure">{id}</span>
-      <span className="faint members-role">{memberWords(node.voter, status)}</span>
+      <span className="faint grows">{memberWords(node.voter, status)}</span>
       <button
         type="button"
         className="button"
@@ -95,7 +95,7 @@ function Member({ reading: { node, status }, isBusy, onAct }: MemberProps): Reac
       </button>
       <button
         type="button"
-        className={isSure ? 'button members-sure' : 'button'}
+        className={isSure ? 'button button-danger' : 'button'}
         aria-label={isSure ? `Confirm removal of ${id}` : `Remove ${id}`}
         aria-disabled={isBusy}
         onBlur={() => setIsSure(false)}

@@ -171,7 +171,7 @@ function Additions({ type, types, entity, rights, association, only, back, onCha
   const close = (): void => setIsOpen(false);
   const mayAdd = rights.add.includes(association.field);
   return (
-    <div className="list-tools">
+    <div className="tools list-tools">
       {association.description === null ? null : <p className="faint">{association.description}</p>}
       {mayAdd && back !== null && only?.mayCreate === true ? (
         <NewEntity type={only} types={types} given={{ [back.field]: writeReference(entity) }} onDone={onChanged} />

@@ -152,7 +152,7 @@ export function FormButtons(props: {
   readonly onCancel: () => void;
 }): ReactNode {
   return (
-    <div className="modal-buttons">
+    <div className="buttons">
       <button type="submit" className="button button-primary" aria-disabled={props.isSending}>
         {props.does}
       </button>

@@ -137,7 +137,7 @@ function Acts({ type, types, entity, rights, readAgain }: ActsProps): ReactNode 
   const singles = type.associations.filter(({ isList }) => !isList).map(({ field }) => field);
   const close = (): void => setOpen(null);
   return (
-    <div className="person-actions">
+    <div className="tools person-actions">
       <SocialLink entity={entity} />
       {rights.update ? (
         <button type="button" className="button" onClick={() => setOpen('form')}>
@@ -197,7 +197,7 @@ function Deletion(props: {
     <Modal title={`Delete ${labelOf(entity)}?`} onClose={onClose}>
       <p>Its associations are deleted too, and the entities that cannot be without it. This cannot be undone.</p>
       <Problem text={problem} />
-      <div className="modal-buttons">
+      <div className="buttons">
         <button type="button" className="button button-danger" aria-disabled={isSending} onClick={() => void remove()}>
           Delete
         </button>

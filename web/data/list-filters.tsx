@@ -20,7 +20,7 @@ export function ListFilters({ type, types, where, onChange }: ListFiltersProps):
   const [isOpen, setIsOpen] = useState(false);
   const fields = conditionFields(type);
   return (
-    <div className="filters">
+    <div className="tools filters">
       {where.map((condition, index) => (
         <span key={condition.join(' ')} className="filter">
           {textOf(condition, fields)}
@@ -81,7 +81,7 @@ function ConditionForm(props: {
     if (read === null) props.onAdd([name, operator, isComplete(operator) ? '' : written]);
   };
   return (
-    <form className="filter-form" onSubmit={add} noValidate>
+    <form className="tools filter-form" onSubmit={add} noValidate>
       <select
         autoFocus
         aria-label="Field"

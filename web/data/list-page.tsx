@@ -55,7 +55,7 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
         ) : null}
       </header>
       {type.description === null ? null : <p className="faint">{type.description}</p>}
-      <div className="list-tools">
+      <div className="tools list-tools">
         {type.search === null ? null : <SearchBox key={q} text={q} onSearch={(text) => show({ q: text })} />}
         <ListFilters type={type} types={types} where={where} onChange={(next) => show({ where: next })} />
         <RefreshButton list={list} />

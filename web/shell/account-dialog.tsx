@@ -194,7 +194,7 @@ function OwnAccount(): ReactNode {
           <PasskeyForm />
         </details>
       )}
-      <p className="modal-buttons">
+      <p className="buttons">
         <button type="button" className="button" onClick={leave}>
           Sign out
         </button>

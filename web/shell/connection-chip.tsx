@@ -34,7 +34,7 @@ export function ConnectionChip(): ReactNode {
 function NodeWord({ id }: { readonly id: string | null }): ReactNode {
   const { cluster } = useTelemetry();
   const node = cluster?.nodes.find((one) => one.id === id);
-  return cluster === null || node === undefined ? null : <span className="menu-word">{wordOf(node, cluster)}</span>;
+  return cluster === null || node === undefined ? null : <span className="grows">{wordOf(node, cluster)}</span>;
 }
 
 function NodeMenu(props: { readonly id: string }): ReactNode {

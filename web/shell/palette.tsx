@@ -58,7 +58,7 @@ function useChoices(text: string) {
       run,
       shows: (
         <>
-          <span className="palette-title">{title}</span>
+          <span className="grows">{title}</span>
           {keys === undefined ? null : <kbd>{keys}</kbd>}
         </>
       ),

@@ -36,7 +36,7 @@ export function Rail(): ReactNode {
           <span>{name}</span>
         </Link>
       ))}
-      <span className="rail-gap" />
+      <span className="rail-gap grows" />
       <button
         type="button"
         className="rail-item"

@@ -134,7 +134,7 @@ function PersonHead(props: { readonly person: PersonHeadFragment }): ReactNode {
         </h1>
         <p className="figure faint">@{person.handle}</p>
       </div>
-      <div className="person-actions">
+      <div className="tools person-actions">
         {me?.id === person.id ? <OwnActs id={person.id} /> : <OthersActs person={person} me={me} />}
       </div>
       {person.bio === null || person.bio === '' ? null : (

@@ -77,7 +77,7 @@ function Welcome(): ReactNode {
             : `${countOf(cluster.nodes.length, 'machine has', 'machines have')} agreed on ${formatCount(cluster.commitIndex)} changes so far.`}{' '}
           {cluster?.nodes.length === 1 ? 'With three, one may fail.' : 'Unplug one, and keep reading.'}
         </p>
-        <p className="welcome-acts">
+        <p className="tools welcome-acts">
           <button type="button" className="button button-primary" onClick={() => askWhoActs()}>
             {isOfAccounts ? 'Sign in to post' : 'Choose a profile to post'}
           </button>

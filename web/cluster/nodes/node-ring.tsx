@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { useMemo, useRef, type ReactNode } from 'react';
+import { useMemo, useRef, type CSSProperties, type ReactNode } from 'react';
 import { formatCount } from '../../parts/format.ts';
 import { useWidth } from '../../parts/use-width.ts';
 import { nameOf, TRIP_MS, type Traffic, type Trip } from '../events.ts';
@@ -138,7 +138,8 @@ function RingNode({ position, readings, hears, isSelected, isOnClusterPage }: Ri
     <Link
       to="/cluster"
       search={isSelected ? {} : { sel: node.id }}
-      className={`ring-node ring-${status} hue-${hueOf(node.term)}`}
+      className={`ring-node ring-${status}`}
+      style={{ '--hue': hueOf(node.term) } as CSSProperties}
       aria-label={`${node.id} ${word} T${node.term} · #${applied}, hears ${hears} of ${readings.length - 1}`}
       aria-current={isSelected ? 'true' : undefined}
       data-node={node.id}
@@ -163,8 +164,8 @@ function RingNode({ position, readings, hears, isSelected, isOnClusterPage }: Ri
 }
 
 /** One of five hues. They repeat, so the term is always shown as a number too. */
-function hueOf(term: number): number {
-  return term % 5;
+function hueOf(term: number): string {
+  return `var(--term-${term % 5})`;
 }
 
 /** The number of votes for a candidate, including its own, as reported by the voters. */

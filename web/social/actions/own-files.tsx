@@ -32,7 +32,7 @@ export function OwnFiles({ id, handle }: { readonly id: string; readonly handle:
         A file has the entities of each type as JSON, such as{' '}
         <code>{`{ "Status": [{ "text": "Hello", "author": "${handle}" }] }`}</code>
       </p>
-      <div className="modal-buttons">
+      <div className="buttons">
         <button
           type="button"
           className="button"

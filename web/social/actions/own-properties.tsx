@@ -201,7 +201,7 @@ function KindField(props: { readonly kind: ValueKind; readonly onChange: (kind: 
 
 function Buttons(props: { readonly onCancel: () => void; readonly onRemove: (() => void) | null }): ReactNode {
   return (
-    <div className="property-buttons">
+    <div className="buttons">
       <button type="submit" className="button button-primary">
         Save
       </button>

@@ -60,7 +60,7 @@ function Deletion({ task }: { readonly task: OwnTask }): ReactNode {
       <p>
         {WARNINGS[kind]} You can undo this for {UNDO_MS / 1_000} seconds.
       </p>
-      <div className="modal-buttons">
+      <div className="buttons">
         <button type="button" className="button button-danger" onClick={() => void remove()}>
           Delete
         </button>
@@ -156,7 +156,7 @@ function FormEnd({ problem, isSending, onCancel }: FormEndProps): ReactNode {
   return (
     <>
       <Problem text={problem} />
-      <div className="modal-buttons">
+      <div className="buttons">
         <button type="submit" className="button button-primary" aria-disabled={isSending}>
           Save
         </button>

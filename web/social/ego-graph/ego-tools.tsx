@@ -16,7 +16,7 @@ export function EgoTools({ view, onChange }: ToolsProps): ReactNode {
   const isList = as === 'list';
   const zoomBy = (step: 1 | -1): void => onChange(zoomed(view, step));
   return (
-    <div className="ego-tools" role="toolbar" aria-label="Graph">
+    <div className="tools ego-tools" role="toolbar" aria-label="Graph">
       <div className="choice">
         {([1, 2] as const).map((one) => (
           <button key={one} type="button" aria-pressed={hops === one} onClick={() => onChange({ ...view, hops: one })}>
@@ -33,7 +33,7 @@ export function EgoTools({ view, onChange }: ToolsProps): ReactNode {
           {resetText(view)}
         </button>
       )}
-      <span className="ego-gap" />
+      <span className="grows" />
       <div className="ego-zoom">
         {isList ? null : (
           <>
@@ -97,7 +97,7 @@ export function EgoSelection({ people, view, onChange, positionOf }: SelectionPr
   const index = people.findIndex(({ id }) => id === view.selected);
   const person = people[index];
   return (
-    <div className="ego-selection">
+    <div className="tools ego-selection">
       <p aria-live="polite">
         {person === undefined ? (
           totalsOf(people)
@@ -111,7 +111,7 @@ export function EgoSelection({ people, view, onChange, positionOf }: SelectionPr
         )}
       </p>
       {person === undefined ? null : (
-        <div className="ego-acts">
+        <div className="tools ego-acts">
           <Link to="/u/$id" params={{ id: person.id }} className="button">
             Open
           </Link>

@@ -35,7 +35,7 @@ export function PictureInput(props: PictureInputProps): ReactNode {
     if ('address' in sent) onChange(isList ? [...pictures, sent.address] : [sent.address]);
   };
   return (
-    <div className="picture-input">
+    <div className="tools picture-input">
       {isShown ? null : <PicturesInValue value={pictures}>{null}</PicturesInValue>}
       <button
         type="button"
