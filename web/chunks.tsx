@@ -10,6 +10,8 @@ interface ChunkOptions {
   readonly isSoon?: boolean;
 }
 
+const optional: ChunkOptions = { isOptional: true };
+
 const soonLoads: (() => Promise<unknown>)[] = [];
 /** The pauses before a chunk is requested again. Browsers abort their requests when the network changes, for example to another Wi-Fi. */
 const retryMs = [300, 2_000];
@@ -79,7 +81,7 @@ export const loadingPage = (
 const loadCluster = () => import('./cluster/cluster-pages.tsx');
 export const ClusterPage = inChunk(async () => (await loadCluster()).ClusterPage, loadingPage);
 export const ClusterPanel = inChunk(async () => (await loadCluster()).ClusterPanel);
-export const CutOffNotice = inChunk(async () => (await loadCluster()).CutOffNotice, null, { isOptional: true });
+export const CutOffNotice = inChunk(async () => (await loadCluster()).CutOffNotice, null, optional);
 
 /** Loads the cluster during the first render, for a page that shows it from the start. */
 export function loadClusterNow(): void {
@@ -90,13 +92,13 @@ export function loadClusterNow(): void {
 const loadDialogs = () => import('./shell/dialogs.ts');
 export const AccountDialog = inChunk(async () => (await loadDialogs()).AccountDialog, null);
 export const ActingPersonDialog = inChunk(async () => (await loadDialogs()).ActingPersonDialog, null);
-export const ChoiceElsewhere = inChunk(async () => (await loadDialogs()).ChoiceElsewhere, null, { isOptional: true });
-export const Cost = inChunk(async () => (await loadDialogs()).Cost, <footer className="cost" />, { isOptional: true });
+export const ChoiceElsewhere = inChunk(async () => (await loadDialogs()).ChoiceElsewhere, null, optional);
+export const Cost = inChunk(async () => (await loadDialogs()).Cost, <footer className="cost" />, optional);
 export const Help = inChunk(async () => (await loadDialogs()).Help, null);
 export const OwnTaskDialog = inChunk(async () => (await loadDialogs()).OwnTaskDialog, null);
 export const Palette = inChunk(async () => (await loadDialogs()).Palette, null);
 export const SignIn = inChunk(async () => (await loadDialogs()).SignIn, null);
-export const ToastLine = inChunk(async () => (await loadDialogs()).ToastLine, null, { isOptional: true });
+export const ToastLine = inChunk(async () => (await loadDialogs()).ToastLine, null, optional);
 export const TokenDialog = inChunk(async () => (await loadDialogs()).TokenDialog, null);
 
 export const BotPage = inChunk(async () => (await import('./bot/bot-page.tsx')).BotPage, loadingPage);
@@ -105,8 +107,8 @@ export const TypesPage = inChunk(async () => (await loadData()).TypesPage, loadi
 export const EntitiesPage = inChunk(async () => (await loadData()).EntitiesPage, loadingPage);
 export const EntityPage = inChunk(async () => (await loadData()).EntityPage, loadingPage);
 export const PersonList = inChunk(async () => (await loadData()).PersonList);
-export const PersonListLinks = inChunk(async () => (await loadData()).PersonListLinks, null, { isOptional: true });
-export const AppTypes = inChunk(async () => (await loadData()).AppTypes, null, { isOptional: true });
+export const PersonListLinks = inChunk(async () => (await loadData()).PersonListLinks, null, optional);
+export const AppTypes = inChunk(async () => (await loadData()).AppTypes, null, optional);
 export const PathPage = inChunk(async () => (await import('./social/path-page.tsx')).PathPage, loadingPage);
 export const FoundPage = inChunk(async () => (await import('./social/found-page.tsx')).FoundPage, loadingPage);
 /** Also leads from a handle to its person. */
@@ -116,7 +118,7 @@ export const NobodyHere = inChunk(
 );
 const loadFriends = () => import('./social/people/friends.tsx');
 export const Friends = inChunk(async () => (await loadFriends()).Friends);
-export const MutualFriends = inChunk(async () => (await loadFriends()).MutualFriends, null, { isOptional: true });
+export const MutualFriends = inChunk(async () => (await loadFriends()).MutualFriends, null, optional);
 /** The editor has two megabytes, so it is loaded only when the playground is opened. */
 export const PlaygroundPage = inChunk(
   async () => (await import('./playground/playground-page.tsx')).PlaygroundPage,
@@ -129,29 +131,31 @@ export const Properties = inChunk(async () => (await import('./social/actions/pr
 export const OwnProperties = inChunk(
   async () => (await import('./social/actions/own-properties.tsx')).OwnProperties,
   ({ entity }) => <Properties entity={entity} />,
-  { isOptional: true },
+  optional,
 );
 /** Where the reader writes a status. Its space is kept free until it has loaded. */
 export const Composer = inChunk(
   async () => (await import('./social/actions/composer.tsx')).Composer,
   <div className="composer composer-loading" />,
-  { isOptional: true },
+  optional,
 );
 const loadPictures = () => import('./social/pictures/shown-pictures.tsx');
 export const PersonPicture = inChunk(
   async () => (await loadPictures()).PersonPicture,
   ({ of }) => <Avatar of={of} size="large" />,
-  { isOptional: true },
+  optional,
 );
 /** Their space is kept free until they have loaded, too. */
 export const StatusPictures = inChunk(
   async () => (await loadPictures()).StatusPictures,
   ({ of }) => (Array.isArray(of.properties['pictures']) ? <div className="pictures" /> : null),
-  { isOptional: true },
+  optional,
 );
-export const StatusTools = inChunk(async () => (await import('./social/lists/status-tools.tsx')).StatusTools, null, {
-  isOptional: true,
-});
+export const StatusTools = inChunk(
+  async () => (await import('./social/lists/status-tools.tsx')).StatusTools,
+  null,
+  optional,
+);
 export const Replies = inChunk(async () => (await import('./social/replies.tsx')).Replies);
 export const PersonProperties = inChunk(
   async () => (await import('./social/people/person-properties.tsx')).PersonProperties,
@@ -161,10 +165,8 @@ export const Friendship = inChunk(async () => (await import('./social/people/fri
 export const Notifications = inChunk(
   async () => (await import('./social/notifications.tsx')).Notifications,
   <span className="icon-button" />,
-  { isOptional: true },
+  optional,
 );
 const loadEgo = () => import('./social/ego-graph/ego-graph.tsx');
 export const EgoGraph = inChunk(async () => (await loadEgo()).EgoGraph);
-export const EgoPreview = inChunk(async () => (await loadEgo()).EgoPreview, <span className="ego-preview" />, {
-  isOptional: true,
-});
+export const EgoPreview = inChunk(async () => (await loadEgo()).EgoPreview, <span className="ego-preview" />, optional);

@@ -2,13 +2,15 @@ import { Link } from '@tanstack/react-router';
 import { X } from 'lucide-react';
 import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 import type { TypedDocumentNode } from 'urql';
+import { FormEnd } from '../parts/form-parts.tsx';
+import { IconButton } from '../parts/icon-button.tsx';
 import { useLiveList } from '../social/lists/live-list.tsx';
 import { PagedList } from '../social/lists/paged-list.tsx';
 import { formatKnown } from '../parts/format.ts';
 import { Modal } from '../parts/modal.tsx';
 import { Problem } from '../parts/states.tsx';
 import { associatedDocument, type Entity } from './entity-documents.ts';
-import { FormButtons, useOperation } from './entity-dialog.tsx';
+import { useOperation } from './entity-dialog.tsx';
 import { associationInput, referencesIn, type Written } from './entity-input.ts';
 
 import { EntityTable, cellsOf } from './entity-table.tsx';
@@ -18,7 +20,7 @@ import { AssociationField } from './form-fields.tsx';
 import { NewEntity } from './new-entity.tsx';
 import type { Rights } from './own-rights.ts';
 
-interface ListsProps extends Omit<ListProps, 'association'> {
+interface ListsProps extends EntityProps {
   /** The field of the list that is shown; undefined: the first one. */
   readonly list: string | undefined;
 }
@@ -59,14 +61,17 @@ export function ListCount({ entity, field }: { readonly entity: Entity; readonly
   return <span className="figure faint">{formatKnown(list?.totalCount)}</span>;
 }
 
-interface ListProps {
+export interface EntityProps {
   readonly type: EntityType;
   readonly types: readonly EntityType[];
   readonly entity: Entity;
   readonly rights: Rights;
-  readonly association: Association;
   /** Reads the entity again, with the counts of its lists. */
   readonly readAgain: () => void;
+}
+
+interface ListProps extends EntityProps {
+  readonly association: Association;
 }
 
 /** The entities to which an association leads. */
@@ -126,10 +131,7 @@ export function AssociationList(props: ListProps): ReactNode {
 /** What a document returns. */
 type DataOf<Document> = Document extends TypedDocumentNode<infer Data, infer _Variables> ? Data : never;
 
-interface RemovalProps {
-  readonly type: EntityType;
-  readonly entity: Entity;
-  readonly association: Association;
+interface RemovalProps extends Pick<ListProps, 'type' | 'entity' | 'association'> {
   readonly listed: Labelled;
   readonly onChanged: () => void;
 }
@@ -144,14 +146,12 @@ function Removal({ type, entity, association, listed, onChanged }: RemovalProps)
   };
   return (
     <>
-      <button
-        type="button"
-        className="icon-button"
-        aria-label={`Remove ${labelOf(listed)} from ${association.field}`}
+      <IconButton
+        icon={X}
+        size={14}
+        label={`Remove ${labelOf(listed)} from ${association.field}`}
         onClick={() => void remove()}
-      >
-        <X size={14} aria-hidden />
-      </button>
+      />
       <Problem text={problem} />
     </>
   );
@@ -197,15 +197,12 @@ function Additions({ type, types, entity, rights, association, only, back, onCha
   );
 }
 
-function AdditionForm(props: {
-  readonly type: EntityType;
-  readonly types: readonly EntityType[];
-  readonly entity: Entity;
-  readonly association: Association;
+interface AdditionFormProps extends Omit<ListProps, 'rights' | 'readAgain'> {
   readonly onDone: () => void;
   readonly onCancel: () => void;
-}): ReactNode {
-  const { type, types, entity, association, onDone, onCancel } = props;
+}
+
+function AdditionForm({ type, types, entity, association, onDone, onCancel }: AdditionFormProps): ReactNode {
   const { field } = association;
   const [fields, setFields] = useState<Written>({});
   const [problems, setProblems] = useState<Written>({});
@@ -229,8 +226,7 @@ function AdditionForm(props: {
         association={{ ...association, isRequired: true }}
         onWrite={(written) => setFields({ ...fields, ...written })}
       />
-      <Problem text={problem} />
-      <FormButtons isSending={isSending} does="Add" onCancel={onCancel} />
+      <FormEnd problem={problem} isSending={isSending} does="Add" onCancel={onCancel} />
     </form>
   );
 }

@@ -1,9 +1,9 @@
 import { useRef, useState, type FormEvent, type ReactNode } from 'react';
 import { ChangeEntitiesDocument } from '../generated/later/graphql.ts';
+import { FormEnd } from '../parts/form-parts.tsx';
 import { useSending } from '../social/actions/attempts.ts';
 import { perform, type Outcome } from '../social/actions/perform.ts';
 import { Modal } from '../parts/modal.tsx';
-import { Problem } from '../parts/states.tsx';
 import { UnsavedNote, useUnsaved } from '../parts/unsaved.tsx';
 import type { Entity } from './entity-documents.ts';
 import { entityInput, propertyField, type Written } from './entity-input.ts';
@@ -79,10 +79,8 @@ function textsOf(type: EntityType, entity: Entity | null, given: Written): Writt
   return Object.fromEntries([...ofProperties, ...ofAssociations]) as Written;
 }
 
-const nothing: Written = {};
-
 function EntityForm(props: EntityDialogProps): ReactNode {
-  const { type, types, given = nothing, closed = [], onConflict, onDone, onClose } = props;
+  const { type, types, given = {}, closed = [], onConflict, onDone, onClose } = props;
   // The entity as it was when the reader began: a change by somebody else in the meantime must not be overwritten.
   const [entity] = useState(props.entity);
   const [saved] = useState(() => textsOf(type, entity, given));
@@ -140,25 +138,7 @@ function EntityForm(props: EntityDialogProps): ReactNode {
           ))}
         </details>
       )}
-      <Problem text={problem} />
-      <FormButtons isSending={isSending} does={entity === null ? 'Create' : 'Save'} onCancel={onClose} />
+      <FormEnd problem={problem} isSending={isSending} does={entity === null ? 'Create' : 'Save'} onCancel={onClose} />
     </form>
-  );
-}
-
-export function FormButtons(props: {
-  readonly isSending: boolean;
-  readonly does: string;
-  readonly onCancel: () => void;
-}): ReactNode {
-  return (
-    <div className="buttons">
-      <button type="submit" className="button button-primary" aria-disabled={props.isSending}>
-        {props.does}
-      </button>
-      <button type="button" className="button" onClick={props.onCancel}>
-        Cancel
-      </button>
-    </div>
   );
 }

@@ -1,5 +1,6 @@
 /** Makes the queries for entities of any type, in the words of the schema. The playground can show them. */
 import { gql, type TypedDocumentNode } from 'urql';
+import type { Page } from '../social/lists/paged-list.tsx';
 import { labelOf, labelOfType, type Association, type EntityType, type Labelled } from './entity-types.ts';
 
 /** An entity with its label, its properties, and the entities to which its single associations lead. */
@@ -7,16 +8,6 @@ export interface Entity extends Labelled {
   readonly createdAt: string;
   readonly updatedAt: string;
   readonly version: string;
-}
-
-interface EntityPage {
-  readonly edges: readonly {
-    readonly cursor: string;
-    readonly time?: string;
-    readonly properties?: Readonly<Record<string, unknown>>;
-    readonly node: Entity | null;
-  }[];
-  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
 }
 
 export interface ListVariables {
@@ -58,7 +49,7 @@ export function listDocument(
   type: EntityType,
   types: readonly EntityType[],
   isSearch: boolean,
-): TypedDocumentNode<{ readonly list: EntityPage | null }, ListVariables> {
+): TypedDocumentNode<{ readonly list: Page<Entity> | null }, ListVariables> {
   const node = `edges { cursor node { ${entityFields(type, types)} } } ${pageInfo}`;
   return isSearch && type.search !== null
     ? gql(`query Search($text: String!, $first: Int!, $after: String, $where: ${type.filter}) {
@@ -103,7 +94,7 @@ export function associatedDocument(
   { field, to, properties }: Association,
   types: readonly EntityType[],
 ): TypedDocumentNode<
-  { readonly entity: { readonly list: EntityPage | null } | null },
+  { readonly entity: { readonly list: Page<Entity> | null } | null },
   { readonly id: string; readonly first: number; readonly after: string | null }
 > {
   const [only, ...others] = types.filter((each) => to.includes(each.type));

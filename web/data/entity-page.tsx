@@ -3,10 +3,10 @@ import { useMemo, useState, type ReactNode } from 'react';
 import { isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { formatCount } from '../parts/format.ts';
-import { Modal } from '../parts/modal.tsx';
+import { Modal, type ModalProps } from '../parts/modal.tsx';
 import { EmptyPanel, ErrorPanel, Problem, Skeleton } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';
-import { AssociationLists } from './association-lists.tsx';
+import { AssociationLists, type EntityProps } from './association-lists.tsx';
 import { entityDocument, type Entity } from './entity-documents.ts';
 import { EntityDialog, useOperation } from './entity-dialog.tsx';
 import { edgeValuesOf, labelOf, type Association, type EntityType, type Labelled } from './entity-types.ts';
@@ -123,16 +123,8 @@ function Single(props: { readonly entity: Entity; readonly association: Associat
   );
 }
 
-interface ActsProps {
-  readonly type: EntityType;
-  readonly types: readonly EntityType[];
-  readonly entity: Entity;
-  readonly rights: Rights;
-  readonly readAgain: () => void;
-}
-
 /** The buttons for what the reader may do with the entity. */
-function Acts({ type, types, entity, rights, readAgain }: ActsProps): ReactNode {
+function Acts({ type, types, entity, rights, readAgain }: EntityProps): ReactNode {
   const [open, setOpen] = useState<'form' | 'deletion' | null>(null);
   const singles = type.associations.filter(({ isList }) => !isList).map(({ field }) => field);
   const close = (): void => setOpen(null);
@@ -178,12 +170,11 @@ function SocialLink({ entity: { __typename: type, id } }: { readonly entity: Lab
   );
 }
 
-function Deletion(props: {
-  readonly type: EntityType;
-  readonly entity: Entity;
-  readonly onClose: () => void;
-}): ReactNode {
-  const { type, entity, onClose } = props;
+function Deletion({
+  type,
+  entity,
+  onClose,
+}: Pick<EntityProps, 'type' | 'entity'> & Pick<ModalProps, 'onClose'>): ReactNode {
   const navigate = useNavigate();
   const { isSending, problem, change } = useOperation();
   const remove = async (): Promise<void> => {

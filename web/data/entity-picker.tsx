@@ -1,6 +1,7 @@
 import { X } from 'lucide-react';
-import { useMemo, useState, type ReactNode } from 'react';
-import { ChoiceBox } from '../parts/choice-box.tsx';
+import { useMemo, type ReactNode } from 'react';
+import { ChoiceBox, usePicker, ChoiceNote } from '../parts/choice-box.tsx';
+import { IconButton } from '../parts/icon-button.tsx';
 import { useEntitySearch } from './entity-search.ts';
 import { labelOf, readReference, writeReference, type EntityType, type Labelled } from './entity-types.ts';
 
@@ -27,24 +28,14 @@ export function EntityPicker(props: EntityPickerProps): ReactNode {
   return (
     <span className="chosen">
       <bdi>{chosen.label}</bdi>
-      <button
-        id={props.id}
-        type="button"
-        className="icon-button"
-        aria-label={`Choose another ${label}`}
-        onClick={() => onWrite('')}
-      >
-        <X size={14} aria-hidden />
-      </button>
+      <IconButton icon={X} size={14} id={props.id} label={`Choose another ${label}`} onClick={() => onWrite('')} />
     </span>
   );
 }
 
 function SearchBox(props: EntityPickerProps): ReactNode {
-  const { types, onWrite } = props;
-  const [text, setText] = useState('');
-  const [isOpen, setIsOpen] = useState(false);
-  const { among: names } = props;
+  const { among: names, types, onWrite } = props;
+  const { text, isOpen, clear, box } = usePicker();
   const among = useMemo(() => types.filter(({ type }) => names.includes(type)), [types, names]);
   const search = { among, types, first: FOUND_OF_EACH, isPaused: !isOpen };
   const { entities, isSearching, hasFailed } = useEntitySearch(text, search);
@@ -52,8 +43,7 @@ function SearchBox(props: EntityPickerProps): ReactNode {
     key: entity.id,
     shows: <FoundEntity entity={entity} isOfSeveral={among.length > 1} />,
     run: () => {
-      setText('');
-      setIsOpen(false);
+      clear();
       onWrite(writeReference(entity));
     },
   }));
@@ -65,23 +55,14 @@ function SearchBox(props: EntityPickerProps): ReactNode {
         aria-invalid={props.isInvalid}
         aria-describedby={props.describedBy}
         placeholder={`Find ${names.join(' or ')}`}
-        value={text}
-        onWrite={(next) => {
-          setText(next);
-          setIsOpen(true);
-        }}
-        onFocus={() => setIsOpen(true)}
-        onBlur={() => setIsOpen(false)}
+        {...box}
         choices={choices}
         settled={isSearching ? 0 : choices.length}
         list={{ name: 'Found', className: 'picker-list' }}
         isShown={isOpen}
-        onClose={() => setIsOpen(false)}
       >
         {choices.length === 0 ? (
-          <li className="picker-note faint" role="option" aria-selected={false} aria-disabled>
-            {isSearching ? 'Searching' : hasFailed ? 'Search failed. Try again.' : 'No matches.'}
-          </li>
+          <ChoiceNote>{isSearching ? 'Searching' : hasFailed ? 'Search failed. Try again.' : 'No matches.'}</ChoiceNote>
         ) : null}
       </ChoiceBox>
     </div>

@@ -1,5 +1,6 @@
 import { ListFilter, X } from 'lucide-react';
 import { useState, type FormEvent, type ReactNode } from 'react';
+import { IconButton } from '../parts/icon-button.tsx';
 import { Problem } from '../parts/states.tsx';
 import { EntityPicker } from './entity-picker.tsx';
 import { readReference, type EntityType } from './entity-types.ts';
@@ -24,14 +25,12 @@ export function ListFilters({ type, types, where, onChange }: ListFiltersProps):
       {where.map((condition, index) => (
         <span key={condition.join(' ')} className="filter">
           {textOf(condition, fields)}
-          <button
-            type="button"
-            className="icon-button"
-            aria-label={`Remove the condition ${textOf(condition, fields)}`}
+          <IconButton
+            icon={X}
+            size={13}
+            label={`Remove the condition ${textOf(condition, fields)}`}
             onClick={() => onChange(where.toSpliced(index, 1))}
-          >
-            <X size={13} aria-hidden />
-          </button>
+          />
         </span>
       ))}
       {isOpen ? (

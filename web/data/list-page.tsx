@@ -3,6 +3,7 @@ import { RefreshCw, Search } from 'lucide-react';
 import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { useMay } from '../connection/token.ts';
+import { IconButton } from '../parts/icon-button.tsx';
 import { useGeneration, useLiveList, type LiveList } from '../social/lists/live-list.tsx';
 import { PagedList } from '../social/lists/paged-list.tsx';
 import { formatKnown } from '../parts/format.ts';
@@ -106,16 +107,14 @@ function useChangedSearch({ type }: EntityType, search: ListSearch): (change: Se
 
 function RefreshButton({ list }: { readonly list: LiveList }): ReactNode {
   return (
-    <button
-      type="button"
-      className="icon-button"
-      aria-label="Read the list again"
+    <IconButton
+      icon={RefreshCw}
+      size={15}
+      label="Read the list again"
       title="Read the list again (n)"
       data-show-new
       onClick={list.showNew}
-    >
-      <RefreshCw size={15} aria-hidden />
-    </button>
+    />
   );
 }
 

@@ -68,11 +68,8 @@ export function PersonList({ id, list }: PersonProps & { readonly list: string }
   const { types, isReady, error, readAgain } = useEntityTypes();
   const type = types.find((each) => each.type === 'User');
   if (!isReady && error !== undefined) return <ErrorPanel error={error} onRetry={readAgain} />;
-  return type === undefined ? (
-    <Skeleton rows={8} kind="line" />
-  ) : (
-    <KnownList key={list} type={type} types={types} id={id} list={list} />
-  );
+  if (type === undefined) return <Skeleton rows={8} kind="line" />;
+  return <KnownList key={list} type={type} types={types} id={id} list={list} />;
 }
 
 function KnownList({ list, ...props }: KnownProps & { readonly list: string }): ReactNode {

@@ -59,10 +59,9 @@ export function AppTypes(): ReactNode {
 }
 
 const SHOWN_MAX = 10;
-const noVariables = {};
 
 function Count({ type }: { readonly type: EntityType }): ReactNode {
   const query = useMemo(() => countDocument(type, false), [type]);
-  const [{ data }] = useSteadyQuery({ query, variables: noVariables, requestPolicy: 'cache-and-network' });
+  const [{ data }] = useSteadyQuery({ query, variables: {}, requestPolicy: 'cache-and-network' });
   return <span className="figure faint">{formatKnown(data?.list?.count)}</span>;
 }

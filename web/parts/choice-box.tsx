@@ -106,6 +106,32 @@ export function ChoiceBox(props: ChoiceBoxProps): ReactNode {
   );
 }
 
+/** A line of the list that cannot be chosen. */
+export function ChoiceNote({ children }: { readonly children: ReactNode }): ReactNode {
+  return (
+    <li className="picker-note faint" role="option" aria-selected={false} aria-disabled>
+      {children}
+    </li>
+  );
+}
+
+/** The state of a `ChoiceBox` whose list opens while the reader writes in it. `box`: its properties. */
+export function usePicker() {
+  const [text, setText] = useState('');
+  const [isOpen, setIsOpen] = useState(false);
+  const close = (): void => setIsOpen(false);
+  const onWrite = (next: string): void => {
+    setText(next);
+    setIsOpen(true);
+  };
+  const clear = (): void => {
+    setText('');
+    close();
+  };
+  const box = { value: text, onWrite, onFocus: () => setIsOpen(true), onBlur: close, onClose: close };
+  return { text, isOpen, clear, box };
+}
+
 function keepInView(option: HTMLElement | null): void {
   option?.scrollIntoView({ block: 'nearest' });
 }

@@ -1,6 +1,7 @@
 import { X } from 'lucide-react';
 import { useLayoutEffect, useRef, type ReactNode } from 'react';
 import '../styles/dialogs.css';
+import { IconButton } from './icon-button.tsx';
 import { focusPage } from './keyboard.ts';
 
 export interface ModalProps {
@@ -59,9 +60,7 @@ export function Modal(props: ModalProps): ReactNode {
       <div className="modal-body">
         <header className="modal-head">
           <h2>{props.title}</h2>
-          <button type="button" className="icon-button" aria-label="Close" onClick={() => dialog.current?.close()}>
-            <X size={16} aria-hidden />
-          </button>
+          <IconButton icon={X} size={16} label="Close" onClick={() => dialog.current?.close()} />
         </header>
         {props.children}
       </div>

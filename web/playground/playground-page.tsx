@@ -1,12 +1,13 @@
 import { useBlocker, useNavigate } from '@tanstack/react-router';
 import { GraphiQL } from 'graphiql';
-import { Suspense, use, useMemo, useRef, useState, useEffect } from 'react';
+import { Suspense, use, useRef, useState, useEffect } from 'react';
 import type { ComponentProps, KeyboardEvent, ReactNode } from 'react';
 import { useGraphiQL, useGraphiQLActions } from '@graphiql/react';
 import { Plus, X, Link2 } from 'lucide-react';
 import type { Sink } from '#server/client/client.ts';
 import { graph, pagePath } from '../connection/page-client.ts';
 import { loadingPage } from '../chunks.tsx';
+import { IconButton } from '../parts/icon-button.tsx';
 import { useTheme } from '../parts/theme.ts';
 import { useValidSearch, playgroundSearchOf } from '../shell/page-search.ts';
 import { examples } from './examples.ts';
@@ -51,7 +52,7 @@ function Editors(props: { readonly opening: Promise<Opening>; readonly operation
   const wayOut = useWayOut();
   const onTabChange = useAddress();
   return (
-    <div className="playground" {...wayOut}>
+    <div className="playground" onKeyDownCapture={wayOut}>
       <PlaygroundHead />
       <GraphiQL
         fetcher={fetcher}
@@ -132,16 +133,12 @@ function useKeptAddress(): void {
  * Lets readers leave an editor by keyboard. Editors use Tab themselves, which would trap readers without a mouse. After Escape the next Tab
  * moves the focus as usual; any other key cancels this.
  */
-function useWayOut(): { readonly onKeyDownCapture: (event: KeyboardEvent<HTMLElement>) => void } {
-  return useMemo(() => {
-    let isLeaving = false;
-    return {
-      onKeyDownCapture: (event) => {
-        if (event.key === 'Tab' && isLeaving) event.nativeEvent.stopImmediatePropagation();
-        if (event.key !== 'Shift') isLeaving = event.key === 'Escape';
-      },
-    };
-  }, []);
+function useWayOut(): (event: KeyboardEvent) => void {
+  const isLeaving = useRef(false);
+  return (event) => {
+    if (event.key === 'Tab' && isLeaving.current) event.nativeEvent.stopImmediatePropagation();
+    if (event.key !== 'Shift') isLeaving.current = event.key === 'Escape';
+  };
 }
 
 /**
@@ -180,14 +177,8 @@ export function OperationTabs(): ReactNode {
           </button>
         ))}
       </div>
-      {tabs.length > 1 ? (
-        <button type="button" className="icon-button" aria-label="Close this tab" onClick={() => close(active)}>
-          <X size={14} aria-hidden />
-        </button>
-      ) : null}
-      <button type="button" className="icon-button" aria-label="New tab" onClick={() => actions.addTab()}>
-        <Plus size={14} aria-hidden />
-      </button>
+      {tabs.length > 1 ? <IconButton icon={X} size={14} label="Close this tab" onClick={() => close(active)} /> : null}
+      <IconButton icon={Plus} size={14} label="New tab" onClick={() => actions.addTab()} />
     </div>
   );
 }

@@ -1,4 +1,4 @@
-import { useId, useState, type ReactNode, type SyntheticEvent } from 'react';
+import { useState, type ReactNode, type SyntheticEvent } from 'react';
 import { connection, graph } from '../connection/page-client.ts';
 import { addPasskey, canUsePasskeys, signInWithPasskey } from '../connection/passkeys.ts';
 import {
@@ -11,6 +11,7 @@ import {
   type Answer,
   type NewSession,
 } from '../connection/session.ts';
+import { Field } from '../parts/form-parts.tsx';
 import { actAs, asStored, personPrompt, useActingPerson } from '../social/actions/acting-person.ts';
 import { ProfileFields } from '../social/actions/acting-person-dialog.tsx';
 import { usePerson } from '../social/people/use-person.ts';
@@ -69,27 +70,19 @@ function leave(): void {
   location.reload();
 }
 
-function useAccountForm(): {
-  readonly problem: string | null;
-  readonly isSending: boolean;
-  readonly send: (event: SyntheticEvent, act: () => Promise<string | null>) => void;
-} {
+function useAccountForm() {
   const [problem, setProblem] = useState<string | null>(null);
   const [isSending, setIsSending] = useState(false);
   const send = (event: SyntheticEvent, act: () => Promise<string | null>): void => {
     event.preventDefault();
     setIsSending(true);
     setProblem(null);
-    act().then(
-      (found) => {
+    void act()
+      .catch(reasonOf)
+      .then((found) => {
         setProblem(found);
         setIsSending(false);
-      },
-      (error: unknown) => {
-        setProblem(reasonOf(error));
-        setIsSending(false);
-      },
-    );
+      });
   };
   return { problem, isSending, send };
 }
@@ -113,7 +106,6 @@ function SignInForm(): ReactNode {
   const isSocial = useIsSocial() !== false;
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
-  const id = useId();
   return (
     <form
       className="fields join"
@@ -121,17 +113,15 @@ function SignInForm(): ReactNode {
         send(event, () => begin(askAsVisitor(connection.origin, SIGN_IN, { name: name.trim(), password })))
       }
     >
-      <label htmlFor={id}>{isSocial ? 'Handle' : 'Name'}</label>
-      <input
-        id={id}
-        required
+      <Field
+        label={isSocial ? 'Handle' : 'Name'}
         autoFocus
         autoComplete="username"
         className="figure"
         value={name}
-        onChange={(event) => setName(event.target.value)}
+        onWrite={setName}
       />
-      <PasswordField label="Password" use="current-password" value={password} onChange={setPassword} />
+      <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
       <Problem text={problem} />
       <button type="submit" className="button button-primary" disabled={isSending}>
         Sign in
@@ -163,7 +153,7 @@ function SignUpForm(): ReactNode {
   return (
     <form className="fields join" onSubmit={(event) => send(event, signUp)}>
       <ProfileFields profile={unsaved.fields} onChange={unsaved.write} />
-      <PasswordField label="Password" use="new-password" value={password} onChange={setPassword} />
+      <Field label="Password" {...NEW_PASSWORD} value={password} onWrite={setPassword} />
       <Problem text={problem} />
       <button type="submit" className="button button-primary" disabled={isSending}>
         Create the account
@@ -220,8 +210,8 @@ function PasswordForm(): ReactNode {
   return (
     <form className="fields join" onSubmit={(event) => send(event, change)}>
       <KnownName />
-      <PasswordField label="Present password" use="current-password" value={password} onChange={setPassword} />
-      <PasswordField label="New password" use="new-password" value={next} onChange={setNext} />
+      <Field label="Present password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
+      <Field label="New password" {...NEW_PASSWORD} value={next} onWrite={setNext} />
       <Problem text={problem} />
       <button type="submit" className="button" disabled={isSending}>
         Change password
@@ -247,7 +237,7 @@ function PasskeyForm(): ReactNode {
     <form className="fields join" onSubmit={(event) => send(event, add)}>
       <KnownName />
       <p className="faint">Sign in with your fingerprint, your face or the PIN of this device.</p>
-      <PasswordField label="Your password" use="current-password" value={password} onChange={setPassword} />
+      <Field label="Your password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
       <Problem text={problem} />
       <button type="submit" className="button" disabled={isSending}>
         Add a passkey
@@ -275,27 +265,5 @@ function KnownName(): ReactNode {
   return <input hidden readOnly autoComplete="username" value={accountName()} />;
 }
 
-interface PasswordFieldProps {
-  readonly label: string;
-  readonly use: 'current-password' | 'new-password';
-  readonly value: string;
-  readonly onChange: (value: string) => void;
-}
-
-function PasswordField({ label, onChange, use, value }: PasswordFieldProps): ReactNode {
-  const id = useId();
-  return (
-    <>
-      <label htmlFor={id}>{label}</label>
-      <input
-        id={id}
-        type="password"
-        required
-        minLength={use === 'new-password' ? 8 : 1}
-        autoComplete={use}
-        value={value}
-        onChange={(event) => onChange(event.target.value)}
-      />
-    </>
-  );
-}
+const PRESENT_PASSWORD = { type: 'password', minLength: 1, autoComplete: 'current-password' };
+const NEW_PASSWORD = { type: 'password', minLength: 8, autoComplete: 'new-password' };

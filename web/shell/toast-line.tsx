@@ -1,5 +1,6 @@
 import { Check, Hourglass, TriangleAlert, X } from 'lucide-react';
 import type { ReactNode } from 'react';
+import { IconButton } from '../parts/icon-button.tsx';
 import { dismissToast, type Toast } from '../parts/toasts.ts';
 
 const ICONS: Record<Toast['tone'], typeof Check> = { ok: Check, bad: TriangleAlert, wait: Hourglass };
@@ -25,9 +26,7 @@ export function ToastLine({ toast }: { readonly toast: Toast }): ReactNode {
           {toast.retry === null ? 'Undo' : 'Retry'}
         </button>
       )}
-      <button type="button" className="icon-button" aria-label="Dismiss" onClick={() => dismissToast(toast.id)}>
-        <X size={14} aria-hidden />
-      </button>
+      <IconButton icon={X} size={14} label="Dismiss" onClick={() => dismissToast(toast.id)} />
     </div>
   );
 }

@@ -2,6 +2,7 @@ import { useEffect, useState, type ReactNode } from 'react';
 import { connect } from '#server/client/client.ts';
 import { connection, pageRoot } from '../connection/page-client.ts';
 import { currentToken, dismissToken, isTokenRefused, ownRole, takeToken, type Role } from '../connection/token.ts';
+import { Field } from '../parts/form-parts.tsx';
 import { personPrompt } from '../social/actions/acting-person.ts';
 import { Modal } from '../parts/modal.tsx';
 
@@ -65,16 +66,14 @@ function TokenForm(): ReactNode {
           void signIn(written.trim());
         }}
       >
-        <label htmlFor="token">Token</label>
-        <input
-          id="token"
+        <Field
+          label="Token"
           type="password"
           autoComplete="off"
           autoFocus
-          required
           className="figure"
           value={written}
-          onChange={(event) => setWritten(event.target.value)}
+          onWrite={setWritten}
         />
         <button type="submit" className="button button-primary" disabled={written.trim() === ''}>
           Sign in

@@ -104,8 +104,6 @@ function FeedChoice(): ReactNode {
   );
 }
 
-const NO_VARIABLES = {};
-
 /** The statuses of everyone. New ones are counted until the reader asks for them. */
 function RecentStatuses({ list }: { readonly list: LiveList }): ReactNode {
   useStatusesPosted({
@@ -116,7 +114,7 @@ function RecentStatuses({ list }: { readonly list: LiveList }): ReactNode {
   return (
     <PagedList
       document={RecentStatusesDocument}
-      variables={NO_VARIABLES}
+      variables={{}}
       pick={(data) => data.statuses}
       render={(status) => <StatusCard status={status} />}
       empty="Nobody has posted yet."

@@ -1,12 +1,13 @@
-import { useId, type FormEvent, type ReactNode } from 'react';
+import { type FormEvent, type ReactNode } from 'react';
 import { useSteadyQuery } from '../../connection/steady-query.ts';
 import { CreatePersonDocument, SomePeopleDocument } from '../../generated/later/graphql.ts';
+import { Field } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
 import { Problem } from '../../parts/states.tsx';
 import { useUnsaved } from '../../parts/unsaved.tsx';
 import { FoundPerson } from '../people/person-line.tsx';
 import { PersonPicker } from '../people/person-picker.tsx';
-import { answerWhoActs, personPrompt, useActingPerson, type ActingPerson } from './acting-person.ts';
+import { answerWhoActs, personPrompt, useActingPerson } from './acting-person.ts';
 import { useSending } from './attempts.ts';
 import { perform } from './perform.ts';
 
@@ -16,8 +17,8 @@ export function ActingPersonDialog(): ReactNode {
     <Modal title="Choose a profile" isWrittenIn onClose={() => personPrompt.set(null)}>
       <p className="faint">This is a demo without passwords. Pick anyone, or create a profile.</p>
       <PersonPicker label="Find a profile" placeholder="Name or handle" onPick={answerWhoActs} />
-      <Suggestions onChoose={answerWhoActs} />
-      <JoinForm onJoined={answerWhoActs} />
+      <Suggestions />
+      <JoinForm />
       {me === null ? null : (
         <button type="button" className="button" onClick={() => answerWhoActs(null)}>
           Sign out
@@ -29,14 +30,14 @@ export function ActingPersonDialog(): ReactNode {
 
 const SUGGESTED = 5;
 
-function Suggestions(props: { readonly onChoose: (person: ActingPerson) => void }): ReactNode {
+function Suggestions(): ReactNode {
   const [result] = useSteadyQuery({ query: SomePeopleDocument, variables: { count: SUGGESTED } });
   const people = (result.data?.randomUsers ?? []).filter((person) => person !== null);
   return (
     <ul className="suggestions" style={{ minBlockSize: `${SUGGESTED * 40}px` }}>
       {people.map((person) => (
         <li key={person.id}>
-          <button type="button" className="suggestion" onClick={() => props.onChoose(person)}>
+          <button type="button" className="suggestion" onClick={() => answerWhoActs(person)}>
             <FoundPerson person={person} />
           </button>
         </li>
@@ -45,7 +46,7 @@ function Suggestions(props: { readonly onChoose: (person: ActingPerson) => void 
   );
 }
 
-function JoinForm(props: { readonly onJoined: (person: ActingPerson) => void }): ReactNode {
+function JoinForm(): ReactNode {
   const unsaved = useUnsaved('new profile', { name: '', handle: '' });
   const { problem, setProblem, send } = useSending<Profile>();
   const name = unsaved.fields.name.trim();
@@ -65,7 +66,7 @@ function JoinForm(props: { readonly onJoined: (person: ActingPerson) => void }):
     if ('failure' in outcome) return;
     unsaved.forget();
     const { user = null } = outcome.data.createUser ?? {};
-    if (user !== null) props.onJoined(user);
+    if (user !== null) answerWhoActs(user);
   };
   return (
     <form className="fields join" onSubmit={(event) => void join(event)} onChange={() => setProblem(null)}>
@@ -95,33 +96,29 @@ interface ProfileFieldsProps {
 }
 
 /** The browser says what is missing when a form is sent, and puts the focus there. */
-const notBlank = { required: true, pattern: '.*\\S.*', title: 'Not only spaces' };
+const notBlank = { pattern: '.*\\S.*', title: 'Not only spaces' };
 
 /** The name and the handle of a person, with the lengths that the API allows. */
 export function ProfileFields({ profile, onChange }: ProfileFieldsProps): ReactNode {
-  const nameId = useId();
-  const handleId = useId();
   return (
     <>
-      <label htmlFor={nameId}>Name</label>
-      <input
+      <Field
         {...notBlank}
-        id={nameId}
+        label="Name"
         maxLength={200}
         autoComplete="name"
         dir="auto"
         value={profile.name}
-        onChange={(event) => onChange({ name: event.target.value })}
+        onWrite={(name) => onChange({ name })}
       />
-      <label htmlFor={handleId}>Handle</label>
-      <input
+      <Field
         {...notBlank}
-        id={handleId}
+        label="Handle"
         maxLength={64}
         autoComplete="username"
         className="figure"
         value={profile.handle}
-        onChange={(event) => onChange({ handle: event.target.value })}
+        onWrite={(handle) => onChange({ handle })}
       />
     </>
   );

@@ -2,10 +2,11 @@ import { useNavigate, useRouterState } from '@tanstack/react-router';
 import { useState, useId, type ReactNode, type FormEvent } from 'react';
 import { StatusDocument, PersonDocument } from '../../generated/graphql.ts';
 import type { StatusHeadFragment, PersonHeadFragment } from '../../generated/graphql.ts';
+import { FormEnd } from '../../parts/form-parts.tsx';
 import { Modal } from '../../parts/modal.tsx';
 import { useObservable } from '../../parts/observable.ts';
 import { isPicture } from '../../parts/picture.tsx';
-import { Problem, EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
+import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
 import { useLast, useSteadyQuery } from '../../connection/steady-query.ts';
 import { UNDO_MS } from '../../parts/toasts.ts';
 import { UnsavedNote, useUnsaved } from '../../parts/unsaved.tsx';
@@ -32,8 +33,8 @@ export function OwnTaskDialog(): ReactNode {
   return (
     <Modal title={TITLES[does][kind]} isWrittenIn={does === 'edit'} onClose={close}>
       {does === 'delete' ? <Deletion task={task} /> : null}
-      {does === 'edit' && kind === 'status' ? <EditStatus id={id} onDone={close} /> : null}
-      {does === 'edit' && kind === 'profile' ? <EditProfile id={id} onDone={close} /> : null}
+      {does === 'edit' && kind === 'status' ? <EditStatus id={id} /> : null}
+      {does === 'edit' && kind === 'profile' ? <EditProfile id={id} /> : null}
     </Modal>
   );
 }
@@ -72,12 +73,7 @@ function Deletion({ task }: { readonly task: OwnTask }): ReactNode {
   );
 }
 
-interface EditProps {
-  readonly id: string;
-  readonly onDone: () => void;
-}
-
-function EditStatus({ id, onDone }: EditProps): ReactNode {
+function EditStatus({ id }: { readonly id: string }): ReactNode {
   const [{ data, error }, readAgain] = useSteadyQuery({ query: StatusDocument, variables: { id } });
   // A version that was refused because somebody else has changed the status. The form begins again with the newer one.
   const [refused, setRefused] = useState<string | null>(null);
@@ -89,7 +85,7 @@ function EditStatus({ id, onDone }: EditProps): ReactNode {
       readAgain();
     };
     const key = refused === null || refused === version ? 'first' : version;
-    return <StatusForm key={key} status={status} onConflict={onConflict} onDone={onDone} />;
+    return <StatusForm key={key} status={status} onConflict={onConflict} />;
   }
   if (data !== undefined) return <EmptyPanel>This status was deleted.</EmptyPanel>;
   return error === undefined ? <Skeleton rows={1} kind="card" /> : <ErrorPanel error={error} onRetry={readAgain} />;
@@ -99,7 +95,6 @@ interface StatusFormProps {
   readonly status: StatusHeadFragment;
   /** Somebody else has changed the status since this version, which the reader edited. */
   readonly onConflict: (edited: string) => void;
-  readonly onDone: () => void;
 }
 
 function StatusForm(props: StatusFormProps): ReactNode {
@@ -110,7 +105,7 @@ function StatusForm(props: StatusFormProps): ReactNode {
   const { isSending, problem, setProblem, send } = useSending();
   const done = (): void => {
     unsaved.forget();
-    props.onDone();
+    close();
   };
   const save = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -140,43 +135,20 @@ function StatusForm(props: StatusFormProps): ReactNode {
           setProblem(null);
         }}
       />
-      <FormEnd problem={problem} isSending={isSending} onCancel={props.onDone} />
+      <FormEnd does="Save" problem={problem} isSending={isSending} onCancel={close} />
     </form>
   );
 }
 
-interface FormEndProps {
-  readonly problem: string | null;
-  readonly isSending: boolean;
-  readonly onCancel: () => void;
-}
-
-/** The end of a form: the error message and the buttons. */
-function FormEnd({ problem, isSending, onCancel }: FormEndProps): ReactNode {
-  return (
-    <>
-      <Problem text={problem} />
-      <div className="buttons">
-        <button type="submit" className="button button-primary" aria-disabled={isSending}>
-          Save
-        </button>
-        <button type="button" className="button" onClick={onCancel}>
-          Cancel
-        </button>
-      </div>
-    </>
-  );
-}
-
-function EditProfile({ id, onDone }: EditProps): ReactNode {
+function EditProfile({ id }: { readonly id: string }): ReactNode {
   const [{ data, error }, readAgain] = useSteadyQuery({ query: PersonDocument, variables: { id } });
   const person = useLast(data?.user);
-  if (person !== null) return <ProfileForm person={person} onDone={onDone} />;
+  if (person !== null) return <ProfileForm person={person} />;
   if (data !== undefined) return <EmptyPanel>This profile was deleted.</EmptyPanel>;
   return error === undefined ? <Skeleton rows={2} kind="card" /> : <ErrorPanel error={error} onRetry={readAgain} />;
 }
 
-function ProfileForm(props: { readonly person: PersonHeadFragment; readonly onDone: () => void }): ReactNode {
+function ProfileForm(props: { readonly person: PersonHeadFragment }): ReactNode {
   const [person] = useState(props.person);
   const unsaved = useUnsaved(`profile ${person.id}`, {
     name: person.name,
@@ -189,7 +161,7 @@ function ProfileForm(props: { readonly person: PersonHeadFragment; readonly onDo
   const bioId = useId();
   const done = (): void => {
     unsaved.forget();
-    props.onDone();
+    close();
   };
   const save = async (event: FormEvent): Promise<void> => {
     event.preventDefault();
@@ -226,7 +198,7 @@ function ProfileForm(props: { readonly person: PersonHeadFragment; readonly onDo
           onChange={(event) => unsaved.write({ bio: event.target.value })}
         />
       </div>
-      <FormEnd problem={problem} isSending={isSending} onCancel={props.onDone} />
+      <FormEnd does="Save" problem={problem} isSending={isSending} onCancel={close} />
     </form>
   );
 }

@@ -1,7 +1,8 @@
 import { Link } from '@tanstack/react-router';
 import { Expand, List, Minus, Network, Plus } from 'lucide-react';
-import type { ReactNode } from 'react';
+import type { ComponentProps, ReactNode } from 'react';
 import { formatCount } from '../../parts/format.ts';
+import { IconButton } from '../../parts/icon-button.tsx';
 import { hide, pin, searchThere, zoomed, ZOOM_MAX, type EgoView, type Point } from './ego-view.ts';
 import { detailsOf, nameOf, totalsOf, type MapPerson } from './map-people.ts';
 
@@ -39,38 +40,33 @@ export function EgoTools({ view, onChange }: ToolsProps): ReactNode {
           <>
             <Tool
               icon={Minus}
-              name="Smaller"
+              label="Smaller"
               title="Zoom out (-)"
-              isOff={zoom === 1 && middle === null}
-              act={() => zoomBy(-1)}
+              aria-disabled={zoom === 1 && middle === null}
+              onClick={() => zoomBy(-1)}
             />
-            <Tool icon={Plus} name="Larger" title="Zoom in (+)" isOff={zoom === ZOOM_MAX} act={() => zoomBy(1)} />
-            {document.fullscreenEnabled ? <Tool icon={Expand} name="Full screen" act={toggleFullScreen} /> : null}
+            <Tool
+              icon={Plus}
+              label="Larger"
+              title="Zoom in (+)"
+              aria-disabled={zoom === ZOOM_MAX}
+              onClick={() => zoomBy(1)}
+            />
+            {document.fullscreenEnabled ? <Tool icon={Expand} label="Full screen" onClick={toggleFullScreen} /> : null}
           </>
         )}
         <Tool
           icon={isList ? Network : List}
-          name={isList ? 'Show as graph' : 'Show as list'}
-          act={() => onChange({ ...view, as: isList ? 'map' : 'list' })}
+          label={isList ? 'Show as graph' : 'Show as list'}
+          onClick={() => onChange({ ...view, as: isList ? 'map' : 'list' })}
         />
       </div>
     </div>
   );
 }
 
-function Tool(props: {
-  readonly icon: typeof List;
-  readonly name: string;
-  readonly title?: string;
-  readonly isOff?: boolean;
-  readonly act: () => void;
-}): ReactNode {
-  const { icon: Icon, name, title = name, isOff = false, act } = props;
-  return (
-    <button type="button" className="icon-button" aria-label={name} title={title} aria-disabled={isOff} onClick={act}>
-      <Icon size={16} aria-hidden />
-    </button>
-  );
+function Tool(props: Omit<ComponentProps<typeof IconButton>, 'size'>): ReactNode {
+  return <IconButton size={16} title={props.label} aria-disabled={false} {...props} />;
 }
 
 function toggleFullScreen(): void {

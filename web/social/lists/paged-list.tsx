@@ -7,7 +7,7 @@ import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
 import { useGeneration, type LiveList } from './live-list.tsx';
 
 /** One page of a list as the API gives it. */
-interface Page<Node> {
+export interface Page<Node> {
   readonly edges: readonly {
     readonly cursor: string;
     /** When the edge was created. Absent if the list is not one of associations. */

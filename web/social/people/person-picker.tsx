@@ -2,7 +2,7 @@ import { Search } from 'lucide-react';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { useQuery } from 'urql';
 import { PersonByHandleDocument, SearchPeopleDocument, type PersonLineFragment } from '../../generated/graphql.ts';
-import { ChoiceBox, type Choice } from '../../parts/choice-box.tsx';
+import { ChoiceBox, type Choice, usePicker, ChoiceNote } from '../../parts/choice-box.tsx';
 import { FoundPerson } from './person-line.tsx';
 
 interface PersonPickerProps {
@@ -21,16 +21,14 @@ interface PersonPickerProps {
 export function PersonPicker(props: PersonPickerProps): ReactNode {
   const { onPick, onAll, other = null, isPageSearch = false } = props;
   const input = useRef<HTMLInputElement>(null);
-  const [text, setText] = useState('');
-  const [isOpen, setIsOpen] = useState(false);
+  const { text, isOpen, clear, box } = usePicker();
   const search = usePersonSearch(text);
   const { people, isSearching } = search;
   const choiceOf = (key: string, shows: ReactNode, act: Choice['run']): Choice => ({
     key,
     shows,
     run: (isOther) => {
-      setText('');
-      setIsOpen(false);
+      clear();
       // Otherwise the next key would be typed into the box instead of working as a shortcut.
       input.current?.blur();
       act(isOther);
@@ -55,36 +53,21 @@ export function PersonPicker(props: PersonPickerProps): ReactNode {
         aria-label={props.label}
         placeholder={props.placeholder}
         data-search={isPageSearch ? '' : undefined}
-        value={text}
-        onWrite={(next) => {
-          setText(next);
-          setIsOpen(true);
-        }}
-        onFocus={() => setIsOpen(true)}
-        onBlur={() => setIsOpen(false)}
+        {...box}
         choices={choices}
         settled={isSearching ? 0 : choices.length}
         list={{ name: 'People found', className: 'picker-list' }}
         isShown={isOpen && text.trim() !== ''}
-        onClose={() => setIsOpen(false)}
       >
-        {people.length === 0 ? <Note>{emptyText(search)}</Note> : null}
+        {people.length === 0 ? <ChoiceNote>{emptyText(search)}</ChoiceNote> : null}
         {other === null || people.length === 0 ? null : (
-          <Note>
+          <ChoiceNote>
             <kbd>Shift</kbd> <kbd>Enter</kbd> {other.does}
-          </Note>
+          </ChoiceNote>
         )}
       </ChoiceBox>
       {isPageSearch ? <kbd aria-hidden>/</kbd> : null}
     </div>
-  );
-}
-
-function Note({ children }: { readonly children: ReactNode }): ReactNode {
-  return (
-    <li className="picker-note faint" role="option" aria-selected={false} aria-disabled>
-      {children}
-    </li>
   );
 }
 

@@ -1,5 +1,6 @@
 import { ImagePlus, X } from 'lucide-react';
-import { useEffect, useRef, useSyncExternalStore, type ReactNode } from 'react';
+import { useEffect, useEffectEvent, useRef, useSyncExternalStore, type ReactNode } from 'react';
+import { IconButton } from '../../parts/icon-button.tsx';
 import { Picture } from '../../parts/picture.tsx';
 import { posts } from '../actions/own-posts.ts';
 import type { DraftSlot } from '../actions/posts.ts';
@@ -31,17 +32,15 @@ function Pictures({ slot }: { readonly slot: DraftSlot }): ReactNode {
   };
   return (
     <>
-      <button
+      <IconButton
+        icon={ImagePlus}
+        size={18}
         ref={button}
-        type="button"
-        className="icon-button"
-        aria-label="Add pictures"
+        label="Add pictures"
         title={isFull ? `A status has at most ${PICTURES_MAX} pictures` : 'Add pictures'}
         aria-disabled={isFull}
         onClick={() => isFull || input.current?.click()}
-      >
-        <ImagePlus size={18} aria-hidden />
-      </button>
+      />
       <input
         ref={input}
         type="file"
@@ -67,14 +66,7 @@ function Pictures({ slot }: { readonly slot: DraftSlot }): ReactNode {
                 value={text}
                 onChange={({ target }) => write(nth, target.value)}
               />
-              <button
-                type="button"
-                className="icon-button"
-                aria-label={`Remove picture ${nth + 1}`}
-                onClick={() => remove(nth)}
-              >
-                <X size={15} aria-hidden />
-              </button>
+              <IconButton icon={X} size={15} label={`Remove picture ${nth + 1}`} onClick={() => remove(nth)} />
             </li>
           ))}
           {Array.from({ length: picturesOnTheWay }, (_, nth) => (
@@ -108,10 +100,7 @@ async function addPictures(slot: DraftSlot, files: readonly File[]): Promise<voi
 
 /** Takes the files that are pasted or dropped into the form around an element. */
 function useFilesOf(inside: { readonly current: HTMLElement | null }, take: (files: readonly File[]) => void): void {
-  const latest = useRef(take);
-  useEffect(() => {
-    latest.current = take;
-  });
+  const onTake = useEffectEvent(take);
   useEffect(() => {
     const form = inside.current?.closest('form');
     const ended = new AbortController();
@@ -121,7 +110,7 @@ function useFilesOf(inside: { readonly current: HTMLElement | null }, take: (fil
       const files = data?.types.includes('text/plain') === true ? [] : [...(data?.files ?? [])];
       if (files.length === 0) return;
       event.preventDefault();
-      latest.current(files);
+      onTake(files);
     };
     form?.addEventListener('paste', (event) => onFiles(event, event.clipboardData), { signal });
     form?.addEventListener('drop', (event) => onFiles(event, event.dataTransfer), { signal });

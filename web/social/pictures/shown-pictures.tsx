@@ -2,6 +2,7 @@ import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { useState, type KeyboardEvent, type ReactNode } from 'react';
 import type { PersonLineFragment, StatusCardFragment } from '../../generated/graphql.ts';
 import { pageRoot } from '../../connection/page-client.ts';
+import { IconButton } from '../../parts/icon-button.tsx';
 import { Modal } from '../../parts/modal.tsx';
 import { isPicture, Picture } from '../../parts/picture.tsx';
 import { Avatar } from '../people/person-line.tsx';
@@ -94,12 +95,8 @@ function LargeView({ pictures, first, onClose }: LargeViewProps): ReactNode {
         )}
         {pictures.length === 1 ? null : (
           <div className="large-picture-steps">
-            <button type="button" className="icon-button" aria-label="Previous picture" onClick={() => go(-1)}>
-              <ChevronLeft size={20} aria-hidden />
-            </button>
-            <button type="button" className="icon-button" aria-label="Next picture" onClick={() => go(1)}>
-              <ChevronRight size={20} aria-hidden />
-            </button>
+            <IconButton icon={ChevronLeft} size={20} label="Previous picture" onClick={() => go(-1)} />
+            <IconButton icon={ChevronRight} size={20} label="Next picture" onClick={() => go(1)} />
           </div>
         )}
       </figure>
