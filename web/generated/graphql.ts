@@ -143,14 +143,14 @@ export type PersonLiveQueryVariables = Exact<{
 }>;
 
 
-export type PersonLiveQuery = { user: { bio: string | null, properties: Record<string, unknown>, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null } | null };
+export type PersonLiveQuery = { user: { bio: string | null, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null } | null };
 
 export type StatusLiveQueryVariables = Exact<{
   id: string;
 }>;
 
 
-export type StatusLiveQuery = { status: { properties: Record<string, unknown>, updatedAt: string, version: string, id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+export type StatusLiveQuery = { status: { updatedAt: string, version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
 
 export type MostConnectedLiveQueryVariables = Exact<{
   first: number;
@@ -166,14 +166,14 @@ export type EdgeChangesSubscriptionVariables = Exact<{
 }>;
 
 
-export type EdgeChangesSubscription = { associationsChanged: { from: string, type: string, to: string, kind: ChangeKind, totalCount: number | null, commit: { index: string } } };
+export type EdgeChangesSubscription = { associationsChanged: { from: string, type: string, to: string, kind: ChangeKind, commit: { index: string } } };
 
 export type StatusPostedSubscriptionVariables = Exact<{
   fromCommit?: string | null | undefined;
 }>;
 
 
-export type StatusPostedSubscription = { statusPosted: { entityId: string, kind: ChangeKind, commit: { index: string } } };
+export type StatusPostedSubscription = { statusPosted: { entityId: string, commit: { index: string } } };
 
 export type ClusterStateSubscriptionVariables = Exact<{ [key: string]: never; }>;
 
@@ -183,11 +183,13 @@ export type ClusterStateSubscription = { cluster: { id: string, term: number, ha
 export type DeclaredQueryVariables = Exact<{ [key: string]: never; }>;
 
 
-export type DeclaredQuery = { declared: { social: boolean, entityTypes: Array<{ type: string, key: string | null, associations: Array<{ type: string }> }> } };
+export type DeclaredQuery = { declared: { social: boolean, entityTypes: Array<{ type: string, associations: Array<{ type: string }> }> } };
 
 export type PersonLineFragment = { id: string, handle: string, name: string, properties: Record<string, unknown> };
 
 export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
+
+export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
 export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
 
@@ -253,7 +255,7 @@ export type UpdatePersonMutationVariables = Exact<{
 }>;
 
 
-export type UpdatePersonMutation = { updateUser: { user: { bio: string | null, properties: Record<string, unknown>, updatedAt: string, version: string, id: string, handle: string, name: string } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+export type UpdatePersonMutation = { updateUser: { user: { bio: string | null, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown> } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type UpdateStatusMutationVariables = Exact<{
   input: UpdateStatusInput;
@@ -262,14 +264,14 @@ export type UpdateStatusMutationVariables = Exact<{
 
 export type UpdateStatusMutation = { updateStatus: { status: { id: string, text: string, properties: Record<string, unknown>, updatedAt: string, version: string } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
-export type PersonHeadFragment = { bio: string | null, properties: Record<string, unknown>, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null };
+export type PersonHeadFragment = { bio: string | null, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null };
 
 export type PersonQueryVariables = Exact<{
   id: string;
 }>;
 
 
-export type PersonQuery = { user: { bio: string | null, properties: Record<string, unknown>, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null } | null };
+export type PersonQuery = { user: { bio: string | null, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null } | null };
 
 export type PersonByIdQueryVariables = Exact<{
   id: string;
@@ -349,14 +351,14 @@ export type SearchPeopleQueryVariables = Exact<{
 
 export type SearchPeopleQuery = { search: Array<{ id: string, handle: string, name: string, properties: Record<string, unknown> }> };
 
-export type StatusHeadFragment = { properties: Record<string, unknown>, updatedAt: string, version: string, id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
+export type StatusHeadFragment = { updatedAt: string, version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
 
 export type StatusQueryVariables = Exact<{
   id: string;
 }>;
 
 
-export type StatusQuery = { status: { properties: Record<string, unknown>, updatedAt: string, version: string, id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+export type StatusQuery = { status: { updatedAt: string, version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
 
 export type StatusLikersQueryVariables = Exact<{
   id: string;
@@ -375,6 +377,15 @@ export const PersonLineFragmentDoc = gql`
   properties
 }
     ` as unknown as DocumentNode<PersonLineFragment, unknown>;
+export const ListedPersonFragmentDoc = gql`
+    fragment ListedPerson on UserEdge {
+  cursor
+  time
+  node {
+    ...PersonLine
+  }
+}
+    ` as unknown as DocumentNode<ListedPersonFragment, unknown>;
 export const StatusCardFragmentDoc = gql`
     fragment StatusCard on Status {
   id
@@ -454,7 +465,6 @@ export const PersonHeadFragmentDoc = gql`
     fragment PersonHead on User {
   ...PersonLine
   bio
-  properties
   createdAt
   updatedAt
   version
@@ -480,7 +490,6 @@ export const PersonWithFriendsFragmentDoc = gql`
 export const StatusHeadFragmentDoc = gql`
     fragment StatusHead on Status {
   ...StatusCard
-  properties
   updatedAt
   version
 }
@@ -517,7 +526,6 @@ export const EdgeChangesDocument = gql`
     type
     to
     kind
-    totalCount
     commit {
       index
     }
@@ -528,7 +536,6 @@ export const StatusPostedDocument = gql`
     subscription StatusPosted($fromCommit: LogIndex) {
   statusPosted(fromCommit: $fromCommit) {
     entityId
-    kind
     commit {
       index
     }
@@ -594,7 +601,6 @@ export const DeclaredDocument = gql`
     social
     entityTypes {
       type
-      key
       associations {
         type
       }
@@ -658,7 +664,6 @@ export const UpdatePersonDocument = gql`
     user {
       ...PersonLine
       bio
-      properties
       updatedAt
       version
     }
@@ -836,11 +841,7 @@ export const StatusLikersDocument = gql`
     id
     likedBy(first: $first, after: $after) {
       edges {
-        cursor
-        time
-        node {
-          ...PersonLine
-        }
+        ...ListedPerson
       }
       pageInfo {
         ...NextPage
@@ -848,5 +849,6 @@ export const StatusLikersDocument = gql`
     }
   }
 }
-    ${PersonLineFragmentDoc}
+    ${ListedPersonFragmentDoc}
+${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<StatusLikersQuery, StatusLikersQueryVariables>;

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { Bell } from 'lucide-react';
 import { useEffect, useId, useRef, useState, type ReactNode } from 'react';
-import { useClient } from 'urql';
+import { useClient, type AnyVariables } from 'urql';
 import {
   FriendRequestsDocument,
   MentionsDocument,
@@ -21,7 +21,7 @@ import { actAs, actingPerson, type ActingPerson } from './actions/acting-person.
 import { ownFriendsOf } from './actions/own-actions.ts';
 import { Avatar } from './people/person-line.tsx';
 import { useAsksForFriends, useHaveReplies } from './use-declared.ts';
-import { useLiveQuery } from './use-changes.ts';
+import { useLiveQuery, type LiveQueryOptions } from './use-changes.ts';
 import '../styles/notifications.css';
 
 type Reader = NonNullable<NotificationsQuery['user']>;
@@ -104,64 +104,55 @@ function NoticeLink({ notice, onOpen }: { readonly notice: Notice; readonly onOp
 /** The acting person with everything that notifications are about, kept up to date. So graphcache gets a new name, and a deletion is noticed. */
 function useReader(me: ActingPerson): Reader | null {
   const client = useClient();
-  const [reader, setReader] = useState<Reader | null>(null);
   const checkDeletion = async (): Promise<void> => {
     // The node may not have the newest commit yet. This request asks for it.
     const { data } = await client.query(PersonByIdDocument, { id: me.id }, { requestPolicy: 'network-only' });
     if (data?.user === null && actingPerson.get()?.id === me.id) actAs(null);
   };
-  useLiveQuery({
+  const data = useLiveData({
     query: NotificationsDocument,
     variables: { id: me.id },
     onAnswer: ({ user }) => {
-      setReader(user);
       if (user === null) void checkDeletion();
     },
   });
-  return reader?.id === me.id ? reader : null;
+  return data?.user?.id === me.id ? data.user : null;
 }
 
 /** The replies to the statuses of a person, kept up to date. */
 function useReplied(id: string) {
   const haveReplies = useHaveReplies();
-  const [replied, setReplied] = useState<ReplyNotificationsQuery['user']>(null);
-  useLiveQuery({
-    query: ReplyNotificationsDocument,
-    variables: { id },
-    isPaused: haveReplies !== true,
-    onAnswer: ({ user }) => setReplied(user),
-  });
-  const isOfPerson = replied?.id === id;
-  return { isKnown: haveReplies === false || isOfPerson, replied: isOfPerson ? replied : null };
+  const data = useLiveData({ query: ReplyNotificationsDocument, variables: { id }, isPaused: haveReplies !== true });
+  const replied = data?.user?.id === id ? data.user : null;
+  return { isKnown: haveReplies === false || replied !== null, replied };
 }
 
 type Requests = NonNullable<FriendRequestsQuery['associations']>['edges'];
 
 /** Who asks for a friendship, kept up to date. */
 function useRequests(id: string): Requests {
-  const asksForFriends = useAsksForFriends();
-  const [asked, setAsked] = useState<{ readonly of: string; readonly edges: Requests }>({ of: id, edges: [] });
-  useLiveQuery({
-    query: FriendRequestsDocument,
-    variables: { id },
-    isPaused: asksForFriends !== true,
-    onAnswer: ({ associations }) => setAsked({ of: id, edges: associations?.edges ?? [] }),
-  });
-  return asked.of === id ? asked.edges : [];
+  const isPaused = useAsksForFriends() !== true;
+  return useLiveData({ query: FriendRequestsDocument, variables: { id }, isPaused })?.associations?.edges ?? [];
 }
 
 type Mentions = NonNullable<MentionsQuery['searchStatuses']>['nodes'];
 
 /** The latest statuses that mention a person, kept up to date. */
 function useMentions(handle: string | null): Mentions {
-  const [found, setFound] = useState<{ readonly of: string | null; readonly nodes: Mentions }>({ of: null, nodes: [] });
-  useLiveQuery({
-    query: MentionsDocument,
-    variables: { text: `@${handle}` },
-    isPaused: handle === null,
-    onAnswer: ({ searchStatuses }) => setFound({ of: handle, nodes: searchStatuses?.nodes ?? [] }),
-  });
-  return found.of === handle ? found.nodes : [];
+  const data = useLiveData({ query: MentionsDocument, variables: { text: `@${handle}` }, isPaused: handle === null });
+  return data?.searchStatuses?.nodes ?? [];
+}
+
+/** The latest answer to a live query; null until there is one for these variables. */
+function useLiveData<Data, Variables extends AnyVariables>(options: LiveQueryOptions<Data, Variables>): Data | null {
+  const of = JSON.stringify(options.variables);
+  const [latest, setLatest] = useState<{ readonly of: string; readonly data: Data } | null>(null);
+  const onAnswer = (data: Data): void => {
+    setLatest({ of, data });
+    options.onAnswer?.(data);
+  };
+  useLiveQuery({ ...options, onAnswer });
+  return latest?.of === of ? latest.data : null;
 }
 
 /**

@@ -79,7 +79,7 @@ function useStart(topic: string | null, after: string | null, onLost: () => void
   };
 }
 
-interface LiveQueryOptions<Data, Variables> {
+export interface LiveQueryOptions<Data, Variables> {
   /** A query with `@live`. */
   readonly query: TypedDocumentNode<Data, Variables>;
   readonly variables: Variables;

@@ -314,6 +314,8 @@ export type PersonLineFragment = { id: string, handle: string, name: string, pro
 
 export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
 
+export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
+
 export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
@@ -325,7 +327,7 @@ export type BotConductFragment = { rate: number, seed: number, version: string, 
 export type BotQueryVariables = Exact<{ [key: string]: never; }>;
 
 
-export type BotQuery = { bot: { id: string, heardAt: string, sent: string, committed: string, refused: string, unanswered: string, retried: string, replayed: string, settings: { rate: number, seed: number, version: string, mix: Array<{ action: BotAction, weight: number }> }, latencies: Array<{ upToMs: number | null, count: string }>, deeds: Array<{ action: BotAction, outcome: BotOutcome, entity: string | null, at: string, ms: number }> } | null };
+export type BotQuery = { bot: { id: string, sent: string, committed: string, refused: string, unanswered: string, retried: string, replayed: string, settings: { rate: number, seed: number, version: string, mix: Array<{ action: BotAction, weight: number }> }, latencies: Array<{ upToMs: number | null, count: string }>, deeds: Array<{ action: BotAction, outcome: BotOutcome, entity: string | null, at: string, ms: number }> } | null };
 
 export type SetBotMutationVariables = Exact<{
   input: SetBotInput;
@@ -399,7 +401,7 @@ export type ClusterEventsSubscription = { clusterEvents:
     | { __typename: 'DatabaseEvent', source: string, incarnation: string, sequence: string, atMicros: number, term: number }
     | { __typename: 'LinkEvent', from: string, to: string, connected: boolean, source: string, incarnation: string, sequence: string, atMicros: number, term: number }
     | { __typename: 'MessageEvent', kind: string, from: string, to: string, messages: number, entries: number, dropped: boolean, source: string, incarnation: string, sequence: string, atMicros: number, term: number }
-    | { __typename: 'RoleEvent', role: Role, leader: string | null, reason: string, source: string, incarnation: string, sequence: string, atMicros: number, term: number }
+    | { __typename: 'RoleEvent', role: Role, reason: string, source: string, incarnation: string, sequence: string, atMicros: number, term: number }
     | { __typename: 'VoteEvent', candidate: string, granted: boolean, preVote: boolean, source: string, incarnation: string, sequence: string, atMicros: number, term: number }
    };
 
@@ -436,13 +438,6 @@ export type FoundStatusesQueryVariables = Exact<{
 
 export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
-export type ChangeEdgesMutationVariables = Exact<{
-  input: BatchInput;
-}>;
-
-
-export type ChangeEdgesMutation = { batch: { commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
-
 export type FriendRequestsQueryVariables = Exact<{
   id: string;
 }>;
@@ -460,7 +455,7 @@ export type PersonFriendsQueryVariables = Exact<{
 }>;
 
 
-export type PersonFriendsQuery = { user: { id: string, friends: { edges: Array<{ cursor: string, time: string, properties: Record<string, unknown>, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonFriendsQuery = { user: { id: string, friends: { edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type MutualFriendsQueryVariables = Exact<{
   id: string;
@@ -633,6 +628,15 @@ export const PersonLineFragmentDoc = gql`
   properties
 }
     ` as unknown as DocumentNode<PersonLineFragment, unknown>;
+export const ListedPersonFragmentDoc = gql`
+    fragment ListedPerson on UserEdge {
+  cursor
+  time
+  node {
+    ...PersonLine
+  }
+}
+    ` as unknown as DocumentNode<ListedPersonFragment, unknown>;
 export const StatusCardFragmentDoc = gql`
     fragment StatusCard on Status {
   id
@@ -735,7 +739,6 @@ export const BotDocument = gql`
     query Bot {
   bot {
     id
-    heardAt
     settings {
       ...BotConduct
     }
@@ -834,7 +837,6 @@ export const ClusterEventsDocument = gql`
     term
     ... on RoleEvent {
       role
-      leader
       reason
     }
     ... on VoteEvent {
@@ -919,15 +921,6 @@ export const FoundStatusesDocument = gql`
     ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<FoundStatusesQuery, FoundStatusesQueryVariables>;
-export const ChangeEdgesDocument = gql`
-    mutation ChangeEdges($input: BatchInput!) {
-  batch(input: $input) {
-    commit {
-      ...CommitNote
-    }
-  }
-}
-    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<ChangeEdgesMutation, ChangeEdgesMutationVariables>;
 export const FriendRequestsDocument = gql`
     query FriendRequests($id: ID!) @live(throttle: 1000) {
   associations(from: $id, type: "askedby", first: 10) {
@@ -947,12 +940,7 @@ export const PersonFriendsDocument = gql`
     id
     friends(first: $first, after: $after) {
       edges {
-        cursor
-        time
-        properties
-        node {
-          ...PersonLine
-        }
+        ...ListedPerson
       }
       pageInfo {
         ...NextPage
@@ -960,7 +948,8 @@ export const PersonFriendsDocument = gql`
     }
   }
 }
-    ${PersonLineFragmentDoc}
+    ${ListedPersonFragmentDoc}
+${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonFriendsQuery, PersonFriendsQueryVariables>;
 export const MutualFriendsDocument = gql`
     query MutualFriends($id: ID!, $with: ID!, $first: Int!) {
@@ -968,11 +957,7 @@ export const MutualFriendsDocument = gql`
     id
     mutualFriends(with: $with, first: $first) {
       edges {
-        cursor
-        time
-        node {
-          ...PersonLine
-        }
+        ...ListedPerson
       }
       pageInfo {
         ...NextPage
@@ -980,7 +965,8 @@ export const MutualFriendsDocument = gql`
     }
   }
 }
-    ${PersonLineFragmentDoc}
+    ${ListedPersonFragmentDoc}
+${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<MutualFriendsQuery, MutualFriendsQueryVariables>;
 export const EgoMapDocument = gql`
     query EgoMap($id: ID!, $first: Int!, $reach: Int!) {

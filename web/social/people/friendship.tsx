@@ -1,7 +1,7 @@
 import { UserCheck, UserPlus } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { BefriendDocument, type PersonLineFragment } from '../../generated/graphql.ts';
-import { ChangeEdgesDocument } from '../../generated/later/graphql.ts';
+import { ChangeEntitiesDocument } from '../../generated/later/graphql.ts';
 import { useObservable } from '../../parts/observable.ts';
 import { askWhoActs, useActingPerson, type ActingPerson } from '../actions/acting-person.ts';
 import { friendshipWith, unfriendLater } from '../actions/deletions.ts';
@@ -120,7 +120,7 @@ function changeEdges(me: ActingPerson, to: string, { add, done, remove }: EdgeCh
     ...add.map((type) => ({ addAssociation: edgeOf(type) })),
     ...remove.map((type) => ({ removeAssociation: edgeOf(type) })),
   ];
-  const sent = perform({ document: ChangeEdgesDocument, input: { operations }, done, refused: 'Not changed' });
+  const sent = perform({ document: ChangeEntitiesDocument, input: { operations }, done, refused: 'Not changed' });
   for (const type of add) settle(sent, { me, type, to, isPresent: true });
   for (const type of remove) settle(sent, { me, type, to, isPresent: false });
 }
