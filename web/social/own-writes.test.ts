@@ -7,6 +7,7 @@ import type * as ActingPeople from './actions/acting-person.ts';
 import { Attempts } from './actions/attempts.ts';
 import type * as OwnActions from './actions/own-actions.ts';
 import type * as OwnPosts from './actions/own-posts.ts';
+import type * as Friendship from './people/friendship.tsx';
 
 /** What a cluster answers while its leader fails. */
 const refusals = ['OUTCOME_UNKNOWN', 'NO_LEADER', 'lost'] as const;
@@ -66,11 +67,13 @@ const waiting = { timeout: 10_000, interval: 5 };
 let actions: typeof OwnActions;
 let people: typeof ActingPeople;
 let postStatus: typeof OwnPosts.postStatus;
+let setFriend: typeof Friendship.setFriend;
 
 beforeAll(async () => {
   // Imported only now, because these modules read the URL and the storage of the page when they are loaded.
   actions = await import('./actions/own-actions.ts');
   ({ postStatus } = await import('./actions/own-posts.ts'));
+  ({ setFriend } = await import('./people/friendship.tsx'));
   people = await import('./actions/acting-person.ts');
 });
 beforeEach(() => {
@@ -100,8 +103,8 @@ test('a post is sent under one key until the cluster has taken it; the next one 
 test.each([
   ['likeStatus', () => actions.setLiked('s1', true)],
   ['unlikeStatus', () => actions.setLiked('s1', false)],
-  ['befriend', () => actions.setFriend('u2', 'Bob', true)],
-  ['unfriend', () => actions.setFriend('u2', 'Bob', false)],
+  ['befriend', () => setFriend('u2', 'Bob', true)],
+  ['unfriend', () => setFriend('u2', 'Bob', false)],
 ] as const)('%s takes effect once although the leader fails, and the reader has nothing to do', async (field, act) => {
   answers = [...refusals, 'done'];
   act();
@@ -147,11 +150,11 @@ test('what the cluster cannot take is taken back, and Retry repeats it under its
 
 test('what is refused is taken back, and what is done stays', async () => {
   answers = ['NOT_FOUND'];
-  actions.setFriend('u3', 'Cem', true);
+  setFriend('u3', 'Cem', true);
   await vi.waitUntil(() => toasts.get().some(({ tone }) => tone === 'bad'), waiting);
   await vi.waitUntil(() => !actions.ownEdge('friend', 'u3').isPending, waiting);
   expect(actions.ownEdge('friend', 'u3').isPresent).not.toBe(true);
-  actions.setFriend('u3', 'Cem', true);
+  setFriend('u3', 'Cem', true);
   await done();
   await vi.waitUntil(() => !actions.ownEdge('friend', 'u3').isPending, waiting);
   expect(actions.ownEdge('friend', 'u3').isPresent).toBe(true);
@@ -188,7 +191,7 @@ test('the first like is sent once the reader has said who they are', async () =>
 
 test('nobody becomes their own friend by saying who they are', () => {
   people.actAs(null);
-  actions.setFriend('u2', 'Bob', true);
+  setFriend('u2', 'Bob', true);
   people.answerWhoActs({ id: 'u2' });
   expect(sent).toEqual([]);
 });

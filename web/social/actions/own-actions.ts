@@ -1,11 +1,8 @@
 import { useSyncExternalStore } from 'react';
 import { urqlClient } from '../../connection/page-client.ts';
 import {
-  BefriendDocument,
-  FriendshipDocument,
   LikeStatusDocument,
   OwnEdgesDocument,
-  UnfriendDocument,
   UnlikeStatusDocument,
   UpdatePersonDocument,
   UpdateStatusDocument,
@@ -64,7 +61,7 @@ export function ownEdge(type: OwnEdgeType, to: string): OwnEdge {
 }
 
 /** An earlier attempt that is repeated, with its key and for the person who made it, even if the reader acts as another one by now. */
-interface Repeated {
+export interface Repeated {
   readonly me: ActingPerson;
   readonly key: string;
 }
@@ -89,57 +86,6 @@ export function setLiked(status: string, isLiked: boolean, repeated?: Repeated):
         refused: 'Could not remove the like',
       });
   settle(sent, { me, type: 'likes', to: status, isPresent: isLiked });
-}
-
-/** `properties`: those of a friendship that was ended and is begun again. */
-export function setFriend(
-  friend: string,
-  name: string,
-  isFriend: boolean,
-  { properties, ...repeated }: Partial<Repeated> & { readonly properties?: Properties } = {},
-): void {
-  const me = repeated.me ?? actingPerson.get();
-  if (me === null) {
-    askWhoActs(({ id }) => {
-      // The reader may choose this person, who cannot befriend themselves.
-      if (id !== friend) setFriend(friend, name, isFriend);
-    });
-    return;
-  }
-  const common = {
-    key: repeated.key,
-    retry: (key: string) => setFriend(friend, name, isFriend, { me, key, ...(properties ? { properties } : {}) }),
-  };
-  if (isFriend) rememberOwnFriend(me.id, friend);
-  let former: Properties = {};
-  const sent = isFriend
-    ? perform({
-        ...common,
-        input: { user: me.id, friend, ...(properties ? { properties } : {}) },
-        document: BefriendDocument,
-        done: `Friends with ${name}`,
-        refused: `Not friends with ${name}`,
-      })
-    : perform({
-        ...common,
-        before: async () => {
-          former = await propertiesOfFriendship(me.id, friend);
-        },
-        input: { user: me.id, friend },
-        document: UnfriendDocument,
-        done: `No longer friends with ${name}`,
-        refused: `Could not unfriend ${name}`,
-        undo: () => setFriend(friend, name, true, { me, properties: former }),
-      });
-  settle(sent, { me, type: 'friend', to: friend, isPresent: isFriend });
-}
-
-type Properties = Readonly<Record<string, unknown>>;
-
-/** Read before a friendship is ended, so that Undo brings them back. */
-async function propertiesOfFriendship(me: string, friend: string): Promise<Properties> {
-  const { data } = await urqlClient.query(FriendshipDocument, { me, friend }, { requestPolicy: 'network-only' });
-  return data?.association?.properties ?? {};
 }
 
 export interface EntityChange {

@@ -1,11 +1,17 @@
 import { UserCheck, UserPlus } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { BefriendDocument, type PersonLineFragment } from '../../generated/graphql.ts';
+import { urqlClient } from '../../connection/page-client.ts';
+import {
+  BefriendDocument,
+  FriendshipDocument,
+  UnfriendDocument,
+  type PersonLineFragment,
+} from '../../generated/graphql.ts';
 import { ChangeEntitiesDocument } from '../../generated/later/graphql.ts';
 import { useObservable } from '../../parts/observable.ts';
-import { askWhoActs, useActingPerson, type ActingPerson } from '../actions/acting-person.ts';
+import { askWhoActs, useActingPerson, type ActingPerson, actingPerson } from '../actions/acting-person.ts';
 import { friendshipWith, unfriendLater } from '../actions/deletions.ts';
-import { setFriend, settle, useOwnEdge } from '../actions/own-actions.ts';
+import { rememberOwnFriend, settle, type Repeated, useOwnEdge } from '../actions/own-actions.ts';
 import type { OwnEdgeType } from '../actions/own-edges.ts';
 import { deleting } from '../actions/own-tools.tsx';
 import { perform } from '../actions/perform.ts';
@@ -93,6 +99,57 @@ function AskedFriendship({ person }: { readonly person: PersonLineFragment }): R
     button('Add friend', (my) => ask(my, person), <UserPlus size={15} aria-hidden />),
     me === null ? null : block,
   ];
+}
+
+/** `properties`: those of a friendship that was ended and is begun again. */
+export function setFriend(
+  friend: string,
+  name: string,
+  isFriend: boolean,
+  { properties, ...repeated }: Partial<Repeated> & { readonly properties?: Properties } = {},
+): void {
+  const me = repeated.me ?? actingPerson.get();
+  if (me === null) {
+    askWhoActs(({ id }) => {
+      // The reader may choose this person, who cannot befriend themselves.
+      if (id !== friend) setFriend(friend, name, isFriend);
+    });
+    return;
+  }
+  const common = {
+    key: repeated.key,
+    retry: (key: string) => setFriend(friend, name, isFriend, { me, key, ...(properties ? { properties } : {}) }),
+  };
+  if (isFriend) rememberOwnFriend(me.id, friend);
+  let former: Properties = {};
+  const sent = isFriend
+    ? perform({
+        ...common,
+        input: { user: me.id, friend, ...(properties ? { properties } : {}) },
+        document: BefriendDocument,
+        done: `Friends with ${name}`,
+        refused: `Not friends with ${name}`,
+      })
+    : perform({
+        ...common,
+        before: async () => {
+          former = await propertiesOfFriendship(me.id, friend);
+        },
+        input: { user: me.id, friend },
+        document: UnfriendDocument,
+        done: `No longer friends with ${name}`,
+        refused: `Could not unfriend ${name}`,
+        undo: () => setFriend(friend, name, true, { me, properties: former }),
+      });
+  settle(sent, { me, type: 'friend', to: friend, isPresent: isFriend });
+}
+
+type Properties = Readonly<Record<string, unknown>>;
+
+/** Read before a friendship is ended, so that Undo brings them back. */
+async function propertiesOfFriendship(me: string, friend: string): Promise<Properties> {
+  const { data } = await urqlClient.query(FriendshipDocument, { me, friend }, { requestPolicy: 'network-only' });
+  return data?.association?.properties ?? {};
 }
 
 function ask(me: ActingPerson, { id, name }: PersonLineFragment): void {
