@@ -180,13 +180,13 @@ test('a value from ahead is a miss until its index is applied, and no earlier en
   const cache = cacheAt(10);
   cache.fill({ kind: 'count', from: ann, type: 'friend' }, { kind: 'count', count: 5 }, at(12));
   expect(cache.count(ann, 'friend')).toBeUndefined();
-  expect(cache.asOfIndexOf({ kind: 'count', from: ann, type: 'friend' })).toBe(12);
+  expect(cache.valueAt({ kind: 'count', from: ann, type: 'friend' })?.asOfIndex).toBe(12);
   apply(cache, entry(11, { kind: 'count-put', from: ann, type: 'friend', count: 4 }));
   expect([...cache.cachedValues()]).toMatchObject([{ value: { kind: 'count', count: 5 }, asOfIndex: 12 }]);
   apply(cache, entry(12, { kind: 'count-put', from: ann, type: 'friend', count: 5 }));
   expect(cache.count(ann, 'friend')).toBe(5);
   apply(cache, entry(13, { kind: 'count-put', from: ann, type: 'friend', count: 6 }));
-  expect([cache.count(ann, 'friend'), cache.asOfIndexOf({ kind: 'count', from: ann, type: 'friend' })]).toEqual([
+  expect([cache.count(ann, 'friend'), cache.valueAt({ kind: 'count', from: ann, type: 'friend' })?.asOfIndex]).toEqual([
     6, 13,
   ]);
 });

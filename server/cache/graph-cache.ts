@@ -210,11 +210,6 @@ export class GraphCache implements GraphView {
     return { value: this.#records.valueAt(record, key.kind === 'list' ? key.length : undefined), asOfIndex };
   }
 
-  /** The index at which look-ups can answer: P if they can now, a later one for a value from ahead, undefined for a miss. */
-  asOfIndexOf(key: CacheKey): LogIndex | undefined {
-    return this.valueAt(key)?.asOfIndex;
-  }
-
   /** Forgets everything and continues after `horizon`, after a snapshot or a gap in the log. */
   clear(horizon: LogIndex): void {
     this.#records.clear();

@@ -75,24 +75,24 @@ type Message = { readonly report: BotReport } | { readonly change: SetBotInput }
 
 /** The control of one of several gateway threads. A report or a change reaches only one of them, so each passes it on to the others. */
 export class SharedBotControl extends BotControl {
-  readonly #channel: BroadcastChannel;
+  readonly #passOn: (message: Message) => void;
 
   constructor(channel: BroadcastChannel) {
     super();
-    this.#channel = channel;
+    this.#passOn = channel.postMessage.bind(channel);
     channel.onmessage = ({ data }: { readonly data: Message }) =>
       void ('report' in data ? super.report(data.report) : super.change(data.change));
   }
 
   override report(report: BotReport): BotSettings | null {
     const wanted = super.report(report);
-    this.#channel.postMessage({ report });
+    this.#passOn({ report });
     return wanted;
   }
 
   override change(change: SetBotInput): ReportedBot | null {
     const changed = super.change(change);
-    this.#channel.postMessage({ change });
+    this.#passOn({ change });
     return changed;
   }
 }

@@ -1,6 +1,6 @@
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { ModuleService, Route, ModuleHost } from '#server/gateway/context/module-services.ts';
-import { RateLimit } from '#server/gateway/http/rate-limit.ts';
+import type { RateLimit } from '#server/gateway/http/rate-limit.ts';
 import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
 import { pictureBytesMax, pictureKey, pictureMediaType } from './stored-pictures.ts';
 import { addPicture, findPicture } from './picture-files.ts';
