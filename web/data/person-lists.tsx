@@ -33,13 +33,13 @@ interface KnownProps extends PersonProps {
   readonly types: readonly EntityType[];
 }
 
-function usePerson({ type, types, id }: KnownProps) {
+function usePersonEntity({ type, types, id }: KnownProps) {
   const query = useMemo(() => entityDocument(type, types), [type, types]);
   return useSteadyQuery({ query, variables: { id }, requestPolicy: 'cache-and-network' });
 }
 
 function Links(props: KnownProps): ReactNode {
-  const person = usePerson(props)[0].data?.entity ?? null;
+  const person = usePersonEntity(props)[0].data?.entity ?? null;
   return listsOf(props.type).map(({ field }) => (
     <Link
       key={field}
@@ -75,7 +75,7 @@ export function PersonList({ id, list }: PersonProps & { readonly list: string }
 function KnownList({ list, ...props }: KnownProps & { readonly list: string }): ReactNode {
   const { type, types, id } = props;
   const rights = useRights(id);
-  const [{ data, error }, readAgain] = usePerson(props);
+  const [{ data, error }, readAgain] = usePersonEntity(props);
   const association = listsOf(type).find(({ field }) => field === list);
   if (association === undefined) return <EmptyPanel>People have no such list.</EmptyPanel>;
   const entity = data?.entity ?? null;

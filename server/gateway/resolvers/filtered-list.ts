@@ -95,7 +95,7 @@ function indexedList(
   const first = pageLength(args.first);
   const after = positionOf(args.after, sorted.orders);
   /**
-   * The release before this one sorts texts and enums by their values. So does this list while the index of their order is not built, and for a
+   * For stored data of 0.1.0: it sorts texts and enums by their values. So does this list while the index of their order is not built, and for a
    * cursor from before that.
    */
   const byValue = wantedOf(args, list, valueForm);
