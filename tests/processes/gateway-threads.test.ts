@@ -54,6 +54,32 @@ test('an operator sees a change of the cluster at once, and gets the same errors
   expect((await set('n9', false)).errors?.[0]?.extensions).toMatchObject({ code: 'NOT_FOUND' });
 });
 
+test('the reports of a bot and the changes of its settings reach every thread', async () => {
+  const url = cluster.urls[0] ?? '';
+  const counters = { sent: 9, committed: 7, refused: 1, unanswered: 0, retried: 2, replayed: 1 };
+  const settings = { rate: 5, seed: 1, mix: [{ action: 'POST', weight: 3 }], version: 0 };
+  const input = { id: 'b', settings, ...counters, latencies: [], deeds: [] };
+  // Reports come on one connection, so one thread gets them all. They are repeated, or the bot would count as gone.
+  const socket = new WebSocket(`ws://${new URL(url).host}/graphql`, 'graphql-transport-ws');
+  onTestFinished(() => socket.terminate());
+  await once(socket, 'open');
+  socket.send(JSON.stringify({ type: 'connection_init' }));
+  await once(socket, 'message');
+  const payload = {
+    query: 'mutation ($input: BotReport!) { reportBot(input: $input) { rate } }',
+    variables: { input },
+  };
+  const inAllThreads = async (): Promise<unknown[]> => {
+    socket.send(JSON.stringify({ type: 'subscribe', id: crypto.randomUUID(), payload }));
+    const answers = Array.from({ length: 32 }, () => ask(url, '{ bot { id settings { rate } } }', {}, elsewhere));
+    return (await Promise.all(answers)).map(({ data }) => data);
+  };
+  const everywhere = (rate: number) => Array.from({ length: 32 }, () => ({ bot: { id: 'b', settings: { rate } } }));
+  await expect.poll(inAllThreads).toEqual(everywhere(5));
+  await askForData(url, 'mutation { setBot(input: { rate: 2 }) { id } }');
+  await expect.poll(inAllThreads).toEqual(everywhere(2));
+});
+
 test('a thread that dies is started again, and the others go on', async () => {
   const node = await cluster.leader();
   const id = await createUser('bea');

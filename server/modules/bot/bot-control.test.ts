@@ -1,8 +1,9 @@
 // Goal: a node shows what a bot has reported to it, and passes a change by operators on to the bot once. Method: a clock that the test
 // controls.
-import { expect, test } from 'vitest';
+import { BroadcastChannel } from 'node:worker_threads';
+import { expect, onTestFinished, test } from 'vitest';
 import type { BotReport } from '#schema/generated/server.ts';
-import { BotControl } from './bot-control.ts';
+import { BotControl, SharedBotControl } from './bot-control.ts';
 
 function reportOf(settings: Partial<BotReport['settings']> = {}): BotReport {
   const counters = { sent: 9, committed: 7, refused: 1, unanswered: 0, retried: 2, replayed: 1 };
@@ -95,4 +96,26 @@ test('refuses a report that is too long', () => {
   const { control: one } = control();
   const latencies = Array.from({ length: 33 }, () => ({ upToMs: 1, count: 1 }));
   expect(() => one.report({ ...reportOf(), latencies })).toThrow('a report holds at most');
+});
+
+function threadControl(): SharedBotControl {
+  const channel = new BroadcastChannel(import.meta.url);
+  onTestFinished(() => channel.close());
+  return new SharedBotControl(channel);
+}
+
+test('threads agree on the settings and their version, also if both are asked for a change at once', async () => {
+  const [one, other] = [threadControl(), threadControl()];
+  one.report(reportOf());
+  await expect.poll(() => other.bot()?.id).toBe('b');
+  one.change({ rate: 1 });
+  other.change({ rate: 2 });
+  other.change({ rate: 3 });
+  const newest = other.bot()?.settings;
+  // A report follows the changes of its thread through the channel.
+  one.report({ ...reportOf(), sent: 10 });
+  await expect.poll(() => other.bot()?.sent).toBe(10);
+  other.report({ ...reportOf(), sent: 11 });
+  await expect.poll(() => one.bot()?.sent).toBe(11);
+  expect([one.bot()?.settings, other.bot()?.settings]).toEqual([newest, newest]);
 });

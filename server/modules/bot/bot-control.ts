@@ -69,9 +69,14 @@ export class BotControl {
     };
     return this.bot();
   }
+
+  /** Takes over settings that were requested elsewhere, unless it knows newer ones. */
+  protected adopt(settings: BotSettings): void {
+    if (settings.version > (this.bot()?.settings.version ?? -1)) this.#wanted = settings;
+  }
 }
 
-type Message = { readonly report: BotReport } | { readonly change: SetBotInput };
+type Message = { readonly report: BotReport } | { readonly settings: BotSettings };
 
 /** The control of one of several gateway threads. A report or a change reaches only one of them, so each passes it on to the others. */
 export class SharedBotControl extends BotControl {
@@ -81,7 +86,7 @@ export class SharedBotControl extends BotControl {
     super();
     this.#passOn = channel.postMessage.bind(channel);
     channel.onmessage = ({ data }: { readonly data: Message }) =>
-      void ('report' in data ? super.report(data.report) : super.change(data.change));
+      void ('report' in data ? super.report(data.report) : this.adopt(data.settings));
   }
 
   override report(report: BotReport): BotSettings | null {
@@ -92,7 +97,8 @@ export class SharedBotControl extends BotControl {
 
   override change(change: SetBotInput): ReportedBot | null {
     const changed = super.change(change);
-    this.#passOn({ change });
+    // With its version. If each thread chose one, a thread that lags would make an old change the newest.
+    if (changed !== null) this.#passOn({ settings: changed.settings });
     return changed;
   }
 }
