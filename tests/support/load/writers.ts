@@ -6,6 +6,9 @@ import { createUser, idOf, postStatus, read } from '../graphs/graph-operations.t
 import type { InProcessCluster } from '../cluster/in-process-cluster.ts';
 import { waitFor } from '../wait.ts';
 
+/** All nodes share one thread. With fifteen of them, 30 commits take 3 s of processor time, and far longer on a busy machine. */
+const progressBoundMs = 60_000;
+
 /** Clients that post without pauses, each mutation once, to the next node that serves. No mutation may fail. */
 export class Writers {
   readonly #author: EntityId;
@@ -47,10 +50,15 @@ export class Writers {
     await waitFor(`nothing to be under way at ${name}`, () => (this.#underWay.get(name as NodeId) ?? 0) === 0);
   }
 
-  /** Waits for this many more acknowledgements. */
+  /** Waits for this many more acknowledgements. Fails if they stop coming for 10 s, or if all together take too long. */
   async progress(count = 30): Promise<void> {
-    const before = this.acknowledged.size;
-    await waitFor(`${count} more acknowledgements`, () => this.acknowledged.size >= before + count);
+    const [wanted, endMs] = [this.acknowledged.size + count, performance.now() + progressBoundMs];
+    while (this.acknowledged.size < wanted) {
+      const { size } = this.acknowledged;
+      const what = `the last ${wanted - size} of ${count} acknowledgements`;
+      if (performance.now() > endMs) throw new Error(`${what} did not come within ${progressBoundMs} ms`);
+      await waitFor(`one of ${what}`, () => this.acknowledged.size > size);
+    }
   }
 
   /** Checks that this node has exactly the acknowledged statuses. */
