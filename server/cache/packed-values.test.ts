@@ -120,20 +120,21 @@ test('a packed prefix is rolled forward as a plain one is', () => {
 test('a complete list that outgrows its bound drops its oldest edges and is complete no more', () => {
   const lists = new EdgeLists();
   const edges = Array.from({ length: edgesHeldMax }, (_, position) =>
-    edge(10_000 - position, 10_000 - position, { n: position }),
+    edge(20_000 - position, 20_000 - position, { n: position }),
   );
   const list = lists.add(edges);
-  expect(lists.put(list, edge(10_000, 10_001), { complete: true, isNew: false }).complete).toBe(true);
-  expect(lists.put(list, edge(20_000, 20_000), { complete: true, isNew: false })).toEqual({
+  expect(lists.put(list, edge(20_000, 20_001), { complete: true, isNew: false }).complete).toBe(true);
+  expect(lists.put(list, edge(40_000, 40_000), { complete: true, isNew: false })).toEqual({
     position: list,
     complete: false,
   });
   const held = lists.newest(owner, list, edgesHeldMax);
   expect(held.length).toBeLessThan(edgesHeldMax);
-  expect(held.slice(0, 3).map(({ to }) => to)).toEqual([20_000, 10_000, 9_999]);
+  expect(held.length, 'a path follows up to 10,000').toBeGreaterThan(10_000);
+  expect(held.slice(0, 3).map(({ to }) => to)).toEqual([40_000, 20_000, 19_999]);
   // A dropped edge loses its properties: when it is put again without any, it has none.
   const bytes = lists.bytes(list);
-  lists.put(list, edge(10_000 - edgesHeldMax + 1, 30_000), { complete: false, isNew: false });
+  lists.put(list, edge(20_000 - edgesHeldMax + 1, 50_000), { complete: false, isNew: false });
   expect(lists.newest(owner, list, 1)[0]?.properties).toEqual({});
   expect(lists.bytes(list) - bytes).toBeLessThan(60);
 });
@@ -158,7 +159,7 @@ test('a change of a long list does not look at the properties of all its edges',
 
 test('more edges than are held at most are cut when they come', () => {
   const lists = new EdgeLists();
-  const edges = Array.from({ length: edgesHeldMax + 5 }, (_, position) => edge(10_000 - position, 10_000 - position));
+  const edges = Array.from({ length: edgesHeldMax + 5 }, (_, position) => edge(20_000 - position, 20_000 - position));
   expect(lists.length(lists.add(edges))).toBe(edgesHeldMax);
 });
 

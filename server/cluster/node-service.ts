@@ -104,7 +104,7 @@ export interface ReadSession {
 
 export interface TouchOptions {
   /** The dependencies to wait for (`server/graph/dependencies.ts`). Null: any entry that changes the graph. */
-  readonly dependencies: ReadonlySet<Dependency> | null;
+  readonly dependencies: readonly Dependency[] | null;
   /** Entries up to this index do not count. */
   readonly after: LogIndex;
   readonly signal: AbortSignal;
@@ -281,8 +281,11 @@ export interface NodeService {
    * if the log does not reach back that far, or if the consumer falls `changeBufferEntriesMax` behind.
    */
   changes(options: ChangesOptions): AsyncIterable<ChangeEvent>;
-  /** Resolves when an applied entry has touched one of the dependencies, or may have, and when the signal aborts. */
-  untilTouched(options: TouchOptions): Promise<void>;
+  /**
+   * Resolves when an applied entry has touched one of the dependencies, or may have, and when the signal aborts. False: any entry has ended the
+   * wait, because the dependencies are null, or because this thread watches too many already. Another call tells whether one was touched.
+   */
+  untilTouched(options: TouchOptions): Promise<boolean>;
   clusterState(): ClusterState;
   /** Calls the listener at most ten times a second, and only when something changed. Returns a function that stops it. */
   watchCluster(listener: (state: ClusterState) => void): () => void;

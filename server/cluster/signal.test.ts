@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Signal, wakesPerTickMax } from './signal.ts';
+import { Signal, topicsPerTickMax, wakesPerTickMax } from './signal.ts';
 import { ManualClock } from './testing/manual-clock.ts';
 
 class Bench {
@@ -38,6 +38,22 @@ test('as many as the bound go on in one tick, those first that waited first', as
   await bench.turn();
   expect(bench.woken).toEqual(upTo(2 * wakesPerTickMax + 1));
   expect(bench.planned).toEqual([]);
+});
+
+test.each([
+  ['one topic', ['shared']],
+  ['a topic each', upTo(5).map((name) => `own ${name}`)],
+])('few callers with many topics go on in one tick, if %s wakes them', async (_what, news) => {
+  const bench = new Bench();
+  const others = upTo(topicsPerTickMax / 2).map(String);
+  for (const name of upTo(5)) bench.wait(name, { topics: ['shared', `own ${name}`, ...others] });
+  for (const topic of news) bench.signal.wake(topic);
+  await Promise.resolve();
+  expect(bench.woken).toEqual(upTo(2));
+  await bench.turn();
+  expect(bench.woken).toEqual(upTo(4));
+  await bench.turn();
+  expect([bench.woken, bench.planned]).toEqual([upTo(5), []]);
 });
 
 test('who waits again while others wait for their turn is woken by the next call alone, after them', async () => {

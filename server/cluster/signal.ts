@@ -4,9 +4,11 @@ import type { Clock } from './clock.ts';
 
 /** How many callers go on in one macrotask. Each may work for a fraction of a millisecond, and other work must get its time slice. */
 export const wakesPerTickMax = 64;
+/** Removing so many topics takes a few milliseconds. Then the next callers wait for a later macrotask. */
+export const topicsPerTickMax = 32_768;
 
-/** The most topics that are noted for all callers together. Beyond this, a new caller is woken like one that waits for anything. */
-const topicsMax = 1_000_000;
+/** The most topics that are noted for all callers together. A caller whose topics do not fit is woken like one that waits for anything. */
+export const topicsMax = 1_000_000;
 
 interface Wait<Topic> {
   /** Only these wake the caller. Null: anything does. */
@@ -18,6 +20,8 @@ interface Wait<Topic> {
 interface Waiter<News> {
   /** Monotonic milliseconds. */
   readonly deadline: number;
+  /** How many topics it waits for. */
+  readonly topics: number;
   news: News | undefined;
   /** Null once it was called, so that its memory can be freed: V8 may keep removed members of a Set for long (see `BriefMap`). */
   wake: (() => void) | null;
@@ -37,6 +41,8 @@ export class Signal<Topic = never, News = undefined> {
   #isPlanned = false;
   #size = 0;
   #topics = 0;
+  /** The topics of the callers that went on since the last planned macrotask. One entry may wake many callers, each by another topic. */
+  #wokenTopics = 0;
 
   constructor(clock: Pick<Clock, 'monotonicMs' | 'after' | 'soon'>) {
     this.#clock = clock;
@@ -51,7 +57,9 @@ export class Signal<Topic = never, News = undefined> {
   /** Resolves to the first news from now on, or to undefined when the time is over or the AbortSignal aborts. */
   wait({ topics = null, withinMs = Infinity, signal }: Wait<Topic> = {}): Promise<News | undefined> {
     if (signal?.aborted === true) return Promise.resolve(undefined);
-    const wanted = topics === null || this.#topics >= topicsMax ? [null] : [...topics];
+    const given = topics === null ? [null] : [...topics];
+    // One topic takes no more memory than waiting for anything.
+    const wanted = given.length > 1 && this.#topics + given.length > topicsMax ? [null] : given;
     return new Promise((resolve) => {
       const wake = (): void => {
         waiter.wake = null;
@@ -59,7 +67,8 @@ export class Signal<Topic = never, News = undefined> {
         signal?.removeEventListener('abort', wake);
         resolve(waiter.news);
       };
-      const waiter: Waiter<News> = { deadline: this.#clock.monotonicMs() + withinMs, news: undefined, wake };
+      const deadline = this.#clock.monotonicMs() + withinMs;
+      const waiter: Waiter<News> = { deadline, topics: wanted.length, news: undefined, wake };
       for (const topic of wanted) {
         const others = this.#waiting.get(topic);
         if (others === undefined) this.#waiting.set(topic, new Set([waiter]));
@@ -93,12 +102,17 @@ export class Signal<Topic = never, News = undefined> {
   #wakeSome(): void {
     let woken = 0;
     for (const waiter of this.#due) {
-      if (woken === wakesPerTickMax) break;
+      if (woken === wakesPerTickMax || this.#wokenTopics >= topicsPerTickMax) break;
       woken += 1;
+      this.#wokenTopics += waiter.topics;
       waiter.wake?.();
     }
     this.#isPlanned = this.#due.size > 0;
-    if (this.#isPlanned) this.#clock.soon(() => this.#wakeSome());
+    if (!this.#isPlanned) return;
+    this.#clock.soon(() => {
+      this.#wokenTopics = 0;
+      this.#wakeSome();
+    });
   }
 
   #remove(waiter: Waiter<News>, topics: readonly (Topic | null)[]): void {

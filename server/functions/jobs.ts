@@ -131,7 +131,7 @@ export class Jobs {
     });
     if (woken.signal.aborted) return;
     const cancel = processClock.after(waitMs, () => woken.abort());
-    await service.untilTouched({ dependencies: new Set(dependencies), after, signal: woken.signal });
+    await service.untilTouched({ dependencies, after, signal: woken.signal });
     cancel();
   }
 

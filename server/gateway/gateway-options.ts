@@ -18,6 +18,8 @@ export interface GatewayCounters {
   runs(count: number): void;
   subscriptionOpened(): void;
   subscriptionClosed(): void;
+  /** A commit has woken a live query whose dependencies are not watched. */
+  liveQueryPolled(): void;
   /** Connects the stats of the response cache, which are only read on request. Called once. */
   exposeResponseCache(read: () => ResponseCacheStats): void;
 }

@@ -124,6 +124,13 @@ describe('metrics', () => {
     expect(await valueOf(metrics, 'instaface_subscriptions')).toBe(1);
   });
 
+  it('count the polls of live queries', async () => {
+    const metrics = newMetrics();
+    expect(await valueOf(metrics, 'instaface_live_query_polls_total')).toBe(0);
+    metrics.gateway.liveQueryPolled();
+    expect(await valueOf(metrics, 'instaface_live_query_polls_total')).toBe(1);
+  });
+
   it('show what the parts say at that moment, scrape after scrape', async () => {
     const metrics = newMetrics();
     let hits = 10;

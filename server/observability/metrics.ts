@@ -123,6 +123,8 @@ function gatewayMetrics(registry: Registry) {
     registers: [registry],
   });
   const subscriptions = gauge(registry, 'instaface_subscriptions', 'Subscriptions that are open');
+  const pollsHelp = 'Times that any commit woke a live query, because its dependencies are unknown or too many';
+  const polls = counter(registry, 'instaface_live_query_polls_total', pollsHelp);
   const known = new Set<string>(errorCodes);
   // Of the errors, only this one may be worth an alert at its first occurrence.
   beginAtZero(errors, 'code', ['INTERNAL_SERVER_ERROR']);
@@ -140,6 +142,7 @@ function gatewayMetrics(registry: Registry) {
     runs: (count: number): void => runs.observe(count),
     subscriptionOpened: (): void => subscriptions.inc(),
     subscriptionClosed: (): void => subscriptions.dec(),
+    liveQueryPolled: (): void => polls.inc(),
     /** Connects the stats of the cached responses, which are only read on request. Call it once. */
     exposeResponseCache: (read: () => ResponseCacheStats): void => exposeResponseCache(registry, read),
   };

@@ -8,7 +8,7 @@ import { Signal } from '../signal.ts';
 /** Records the dependencies of each entry, and wakes the callers that wait for them. */
 export class TouchWatch {
   readonly #touched: LastTouched;
-  readonly #signal: Signal<Dependency>;
+  readonly #signal: Signal<Dependency, false>;
   /** The last entry that touched something. */
   #last = 0 as LogIndex;
 
@@ -19,7 +19,7 @@ export class TouchWatch {
 
   touch(dependency: Dependency, index: LogIndex): void {
     this.#touched.touch(dependency, index);
-    if (index !== this.#last) this.#signal.wake(null);
+    if (index !== this.#last) this.#signal.wake(null, false);
     this.#last = index;
     this.#signal.wake(dependency);
   }
@@ -35,9 +35,10 @@ export class TouchWatch {
     this.#signal.wakeAll();
   }
 
-  /** Resolves when one of the dependencies was touched, or may have been, and when the signal aborts. Null: any dependency. */
-  untilTouched({ dependencies, after, signal }: TouchOptions): Promise<void> {
-    const isTouched = dependencies === null ? this.#last > after : this.#touched.isTouched([...dependencies], after);
-    return isTouched ? Promise.resolve() : this.#signal.wait({ topics: dependencies, signal });
+  /** See `NodeService.untilTouched`. */
+  async untilTouched({ dependencies, after, signal }: TouchOptions): Promise<boolean> {
+    if (dependencies === null ? this.#last > after : this.#touched.isTouched(dependencies, after))
+      return dependencies !== null;
+    return (await this.#signal.wait({ topics: dependencies, signal })) ?? true;
   }
 }

@@ -347,8 +347,11 @@ function endless(): Promise<never> {
 /** A look-up. The cache answers keys, and the database answers queries. */
 type Need = { readonly key: CacheKey } | { readonly query: StoreQuery };
 
-/** The maximum number of dependencies to record. An answer with more dependencies changes too often, and is too expensive to check. */
-const dependenciesMax = 4_096;
+/**
+ * The maximum number of dependencies to record. An answer with more changes too often, and is too expensive to check. A path may reach 10,000
+ * entities, and reads about three values of each: the entity, its list, and an association for a rule.
+ */
+const dependenciesMax = 32_768;
 
 /** The dependencies that one run of an operation has read. */
 class ReadDependencies {

@@ -129,6 +129,21 @@ test('a failure that passes is not reported, and the query goes on after it', as
   await vi.waitFor(() => expect(answers).toEqual([{ user: { name: 'ada' } }, { user: { name: 'Ada' } }]));
 });
 
+test('a query whose dependencies are not watched polls once a second, and runs only if one was touched', async () => {
+  const ada = await create('ada');
+  const { service } = gateway;
+  const untilTouched = vi.spyOn(service, 'untilTouched').mockResolvedValueOnce(false);
+  const startMs = performance.now();
+  const { answers } = follow('query @live { user(handle: "ada") { name } }');
+  await vi.waitFor(() => expect(answers).toHaveLength(1));
+  const runs = service.opened.length;
+  await vi.waitFor(() => expect(untilTouched).toHaveBeenCalledTimes(2), 10_000);
+  expect(performance.now() - startMs).toBeGreaterThan(990);
+  expect([gateway.counted.polls, service.opened.length]).toEqual([1, runs]);
+  await rename(ada, 'Ada');
+  await vi.waitFor(() => expect(answers).toEqual([{ user: { name: 'ada' } }, { user: { name: 'Ada' } }]));
+});
+
 test('what cannot be followed is refused with the reason', async () => {
   const codeOf = async (query: string): Promise<unknown> => {
     const answer = await client

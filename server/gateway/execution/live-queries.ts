@@ -6,6 +6,7 @@ import type { ErrorCode } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
+import type { GatewayCounters } from '../gateway-options.ts';
 import { badRequest } from './client-errors.ts';
 import { directiveValues, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
@@ -23,11 +24,12 @@ const passing: ReadonlySet<unknown> = new Set<ErrorCode>([
 const retryMs = 500;
 /** After this many failures in a row, the client gets the errors. By then an election is over, if one was the reason. */
 const hiddenFailuresMax = 10;
-/** If the dependencies of an answer are unknown, any commit may change it. The query is then executed at most once in this time. */
-const anyCommitMs = 1_000;
+/** If the dependencies of an answer are not watched, any commit wakes the query. It then polls: it looks for changes at most once in this time. */
+const pollMs = 1_000;
 
 interface LiveQueryOptions extends LiveOptions {
   readonly service: Pick<NodeService, 'untilTouched'>;
+  readonly counters: Pick<GatewayCounters, 'liveQueryPolled'>;
   readonly execute: (request: OperationRequest) => MaybePromise<ExecutionResult>;
   readonly request: OperationRequest;
 }
@@ -75,8 +77,14 @@ class LiveQuery {
   async #untilChanged({ dependencies, trueSince: after }: WhatWasRead): Promise<void> {
     const { signal } = this.#ended;
     if (this.#failures > 0) return this.#pause(retryMs);
-    await this.#options.service.untilTouched({ dependencies, after, signal });
-    const restMs = dependencies === null ? anyCommitMs : this.#options.throttleMs;
+    const { service, counters, throttleMs: restMs } = this.#options;
+    for (let polledAtMs = this.#madeAtMs; !signal.aborted; polledAtMs = performance.now()) {
+      // It takes milliseconds to begin a wait for thousands of dependencies, and many queries may do so at once.
+      if (await inSlice(() => service.untilTouched({ dependencies, after, signal }))) break;
+      counters.liveQueryPolled();
+      await this.#pause(polledAtMs + pollMs - performance.now());
+      if (dependencies === null) break;
+    }
     return this.#pause(this.#madeAtMs + restMs - performance.now());
   }
 

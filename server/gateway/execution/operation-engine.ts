@@ -174,14 +174,15 @@ export class OperationEngine {
 
   /** Null: the query is answered once. */
   #live(request: OperationRequest): ResultStream<ExecutionResult> | RequestErrorResult | null {
-    const { service, config } = this.#options;
+    const { service, config, counters } = this.#options;
     try {
       const live = liveOptionsOf(request);
       if (live === null) return null;
       planOperation(request, config.limits.operationCostMax);
       if (!this.#subscribed.take(request.client)) return this.#tooMany();
       request.subscriptions?.add(request);
-      return this.#opened(liveStream({ ...live, service, execute: (again) => this.#execute(again), request }), request);
+      const stream = liveStream({ ...live, service, counters, execute: (again) => this.#execute(again), request });
+      return this.#opened(stream, request);
     } catch (error) {
       return this.refused(error);
     }

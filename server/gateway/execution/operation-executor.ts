@@ -259,7 +259,7 @@ export class OperationExecutor {
     const { responseCache, counters, service, costMax } = this.#options;
     const answer = responseCache.find(cacheKey);
     if (answer === undefined || !responseCache.isTrueAt(cacheKey, answer, session)) return null;
-    request.onRead?.({ dependencies: new Set(answer.dependencies), trueSince: session?.index() ?? none });
+    request.onRead?.({ dependencies: answer.dependencies, trueSince: session?.index() ?? none });
     session?.close();
     const totalMs = performance.now() - startedMs;
     counters.operation(request.operation.type, totalMs);
@@ -358,7 +358,10 @@ export class OperationExecutor {
       : fittingErrors(result.errors.map((error) => clientError(error, log, requestId)));
     const errorsLeftOut = isRefused ? 0 : result.errorsLeftOut + result.errors.length - errors.length;
     const { session, runs, startedMs, context, plan } = execution;
-    execution.request.onRead?.({ dependencies, trueSince: session?.index() ?? none });
+    execution.request.onRead?.({
+      dependencies: dependencies && [...dependencies],
+      trueSince: session?.index() ?? none,
+    });
     const totalMs = performance.now() - startedMs;
     counters.operation(operation.type, totalMs);
     counters.runs(runs);

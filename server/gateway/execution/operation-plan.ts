@@ -42,7 +42,7 @@ export interface OperationRequest extends RequestDetails {
 /** The dependencies that an answer was read from. The answer stays true until an entry after `trueSince` touches one of them. */
 export interface WhatWasRead {
   /** Null: the answer may change without an entry touching its dependencies, or there are too many dependencies. */
-  readonly dependencies: ReadonlySet<Dependency> | null;
+  readonly dependencies: readonly Dependency[] | null;
   readonly trueSince: LogIndex;
 }
 

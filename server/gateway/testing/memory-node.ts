@@ -142,12 +142,12 @@ export class MemoryNode implements NodeService {
     }
   }
 
-  async untilTouched({ dependencies, after, signal }: TouchOptions): Promise<void> {
+  async untilTouched({ dependencies, after, signal }: TouchOptions): Promise<boolean> {
     const { touched } = this.state;
     const isTouched = (): boolean =>
       dependencies === null
         ? this.state.appliedIndex > after
-        : [...dependencies].some((dependency) => (touched.get(dependency) ?? 0) > after);
+        : dependencies.some((dependency) => (touched.get(dependency) ?? 0) > after);
     let wake: () => void = () => {};
     const onChange = (): void => wake();
     this.#followers.add(onChange);
@@ -155,6 +155,7 @@ export class MemoryNode implements NodeService {
     while (!signal.aborted && !isTouched()) await new Promise<void>((resolve) => (wake = resolve));
     this.#followers.delete(onChange);
     signal.removeEventListener('abort', onChange);
+    return dependencies !== null;
   }
 
   clusterState(): ClusterState {

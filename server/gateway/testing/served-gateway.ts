@@ -59,6 +59,7 @@ export async function serveGateway(
   service.functions = functionsOf(read.modules, null);
   const log = recordingLog();
   const errorCodes: string[] = [];
+  const counted = { polls: 0 };
   const { listen } = { ...gatewayConfig, ...config };
   const waiting = waitingHandlers('n1', () => ({ reason: 'starting' }));
   const port = await PublicPort.open({ listen, log, timeouts }, waiting);
@@ -68,7 +69,11 @@ export async function serveGateway(
     log,
     webFiles: readWebClient(folder),
     metrics: { contentType: 'text/plain; version=0.0.4; charset=utf-8', metrics: async () => 'up 1\n' },
-    counters: { ...noCounters, error: (code: string) => void errorCodes.push(code) },
+    counters: {
+      ...noCounters,
+      error: (code: string) => void errorCodes.push(code),
+      liveQueryPolled: () => void counted.polls++,
+    },
     tracing: null,
     config: { ...gatewayConfig, ...config },
   };
@@ -85,6 +90,7 @@ export async function serveGateway(
     log,
     /** The codes of all counted errors, in order. */
     errorCodes,
+    counted,
     renewCredentials: gateway.renewCredentials,
     fetch: (path: string, options: FetchOptions = {}) => fetchText(gateway.port, path, options),
     post: (query: string, more: object = {}, headers: Record<string, string> = {}) =>

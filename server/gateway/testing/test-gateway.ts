@@ -50,6 +50,7 @@ export const noCounters: GatewayCounters = {
   runs: () => {},
   subscriptionOpened: () => {},
   subscriptionClosed: () => {},
+  liveQueryPolled: () => {},
   exposeResponseCache: () => {},
 };
 

@@ -109,7 +109,7 @@ export class Sessions implements SessionCheck {
     const over = new AbortController();
     const { signal } = over;
     const wait = async (): Promise<void> => {
-      const dependencies = new Set([dependencyOnKey({ kind: 'entity', id: person })]);
+      const dependencies = [dependencyOnKey({ kind: 'entity', id: person })];
       for (let after = service.raftStatus().appliedIndex; ; after = service.raftStatus().appliedIndex) {
         await service.untilTouched({ dependencies, after, signal });
         if (signal.aborted) return;
