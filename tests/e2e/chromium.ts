@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { AxeBuilder } from '@axe-core/playwright';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
+import { waitFor } from '../support/wait.ts';
 
 /** The headless shell draws pages like the whole browser, and takes less time to start and to open one. */
 const programs = [
@@ -38,6 +39,27 @@ export function launch({ program }: ChromiumService): Promise<Browser> {
  */
 const networkChanged = 'net::ERR_NETWORK_CHANGED';
 
+const loadsMax = 5;
+
+/** Makes `goto` load a page again after this error, as people do when the browser shows it. */
+export function loadAgainAfter(reason: string, page: Page): void {
+  const load = page.goto.bind(page);
+  let errorPages = 0;
+  page.on('framenavigated', (frame) => void (frame.url().startsWith('chrome-error:') && errorPages++));
+  page.goto = async (url, how) => {
+    for (let loads = 1; ; loads++) {
+      const before = errorPages;
+      try {
+        return await load(url, how);
+      } catch (error) {
+        if (!String(error).includes(reason) || loads === loadsMax) throw error;
+        // `goto` fails before Chromium has navigated to its error page, which would interrupt the next load.
+        await waitFor('the error page of Chromium', () => errorPages > before);
+      }
+    }
+  };
+}
+
 /** A page and everything that went wrong in it. */
 export interface WatchedPage {
   readonly page: Page;
@@ -50,13 +72,7 @@ export async function openPage(browser: Browser, options: BrowserContextOptions 
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
   context.setDefaultTimeout(30_000);
   const page = await context.newPage();
-  const load = page.goto.bind(page);
-  page.goto = (url, how) =>
-    load(url, how).catch((error: unknown) => {
-      if (!String(error).includes(networkChanged)) throw error;
-      // A browser shows an error then, and people load the page again.
-      return load(url, how);
-    });
+  loadAgainAfter(networkChanged, page);
   const troubles: string[] = [];
   page.on('console', (message) => {
     const isTrouble = message.type() === 'error' || message.type() === 'warning';
