@@ -82,7 +82,9 @@ export async function buildClient(): Promise<void> {
 const publicFiles = [
   'server/embedded/library.ts',
   'server/embedded/start.ts',
-  ...['client', 'connection', 'graph-client', 'operations', 'react'].map((name) => `server/client/${name}.ts`),
+  ...['client', 'connection', 'graph-client', 'live-list', 'operations', 'react'].map(
+    (name) => `server/client/${name}.ts`,
+  ),
 ];
 const options = '--declaration --emitDeclarationOnly --target es2024 --module nodenext --types node'.split(' ');
 

@@ -4,10 +4,10 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { createElement } from 'react';
 import { renderToString } from 'react-dom/server';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
 import { runHook } from './testing/run-hook.ts';
-import { type Client, connect } from './client.ts';
-import { useLive } from './react.ts';
+import { type Client, connect, type TypedDocument } from './client.ts';
+import { useLive, useLiveList } from './react.ts';
 import { scriptedNode } from './testing/scripted-node.ts';
 
 interface Props {
@@ -64,6 +64,49 @@ test('without a document nothing is asked, and another document begins anew', as
   await expect.poll(shown.result).toEqual({ data: { event: 1 } });
   shown.rerun({ graph, document: '{ other }' });
   expect(shown.result()).toEqual({});
+});
+
+test('the data stays while only `first` grows', async () => {
+  const { node, graph } = await oneNode();
+  const shown = runHook((variables) => useLive(graph, '{ event }', variables), { id: 1, first: 10 });
+  onTestFinished(shown.stop);
+  const answer = async (event: number): Promise<void> => {
+    await expect.poll(() => node.sent.at(-1)?.payload?.variables).toMatchObject({ first: event });
+    node.sendEvent(event);
+    await expect.poll(shown.result).toEqual({ data: { event } });
+  };
+  await answer(10);
+  for (const first of [20, 30]) shown.rerun({ id: 1, first });
+  expect(shown.result()).toEqual({ data: { event: 10 } });
+  await answer(30);
+  shown.rerun({ id: 1, first: 5 });
+  expect(shown.result()).toEqual({});
+  await answer(5);
+  shown.rerun({ id: 2, first: 40 });
+  expect(shown.result()).toEqual({});
+});
+
+test('a live list has the types of its document, and asks nothing on a server', () => {
+  interface Edge {
+    readonly cursor: string;
+    readonly node: { readonly id: string; readonly text: string } | null;
+  }
+  interface Data {
+    readonly posts: { readonly edges: Edge[]; readonly pageInfo: { hasNextPage: boolean; endCursor: string | null } };
+  }
+  const document = '{ posts }' as TypedDocument<Data, { id: string; first: number; after: string | null }>;
+  const graph = connect(['http://127.0.0.1:1']);
+  const watch = vi.spyOn(graph, 'watch');
+  const Page = (): string => {
+    const { edges, data, isLoading } = useLiveList(graph, document, { id: '1', first: 5 }, { list: (it) => it.posts });
+    expectTypeOf(edges).toEqualTypeOf<readonly Edge[]>();
+    expectTypeOf(data).toEqualTypeOf<Data | undefined>();
+    // @ts-expect-error -- `id` is missing
+    useLiveList(graph, document, { first: 5 }, { list: (it) => it.posts });
+    return `${edges.length} ${isLoading}`;
+  };
+  expect(renderToString(createElement(Page))).toBe('0 true');
+  expect(watch).not.toHaveBeenCalled();
 });
 
 test('rendering on a server leaves nothing behind', async () => {

@@ -1,6 +1,9 @@
-import { useMemo, useSyncExternalStore } from 'react';
+import { useEffect, useMemo, useSyncExternalStore } from 'react';
 import { type AnyDocument, type Client, type Operation, textOf } from './client.ts';
+import { firstOf, type ListEdge, type LiveList, type LiveListOptions, LiveListStore } from './live-list.ts';
 import type { AnyVariables, GraphResult, GraphResultError, TypedDocument, VariablesAnd } from './operations.ts';
+
+export type { ListEdge, ListPage, LiveList, LiveListOptions } from './live-list.ts';
 
 /** `data` stays while a newer answer is on its way, and if one fails. Both are missing until the first answer. */
 export interface Live<Data> {
@@ -26,6 +29,7 @@ const running = new WeakMap<Client, Map<string, Shared>>();
 
 /**
  * The answer to a query, now and after each change. Components that ask the same share one live query. Without a document, nothing is asked.
+ * If only the variable `first` grows, the shorter answer stays until the longer one arrives.
  */
 export function useLive<Data, Variables>(
   graph: Client,
@@ -38,10 +42,36 @@ export function useLive<Data = AnyVariables>(
   variables?: AnyVariables,
 ): Live<Data>;
 export function useLive(graph: Client, document: AnyDocument | null, variables?: object): Live<unknown> {
-  const key = document === null ? '' : JSON.stringify([textOf(document), variables]);
+  const key = keyOf(document, variables);
   // oxlint-disable-next-line react/exhaustive-deps -- the key stands for the document and the variables
   const store = useMemo(() => storeOf(graph, key, document, variables), [graph, key]);
-  return useSyncExternalStore(store.subscribe, store.get, () => nothing);
+  const live = useSyncExternalStore(store.subscribe, store.get, () => nothing);
+  const first = firstOf(variables ?? {}) ?? 0;
+  const listKey = keyOf(document, { ...variables, first: undefined });
+  // oxlint-disable-next-line react/exhaustive-deps -- another client or another list has no earlier answer
+  const earlier = useMemo((): { first: number; data?: unknown } => ({ first: Infinity }), [graph, listKey]);
+  useEffect(() => void (live.data !== undefined && Object.assign(earlier, { first, data: live.data })));
+  return live.data === undefined && first > earlier.first ? { ...live, data: earlier.data } : live;
+}
+
+/**
+ * A list that grows by `first` entries with each `loadMore`, and stays live as a whole. The query passes `$first` and `$after` to a connection.
+ * Without a document, nothing is asked.
+ */
+export function useLiveList<Data, Edge extends ListEdge, Variables = AnyVariables>(
+  graph: Client,
+  document: TypedDocument<Data, Variables> | string | null,
+  variables: NoInfer<Omit<Variables, 'after'>>,
+  options: LiveListOptions<Data, Edge>,
+): LiveList<Data, Edge> {
+  const key = keyOf(document, variables);
+  // oxlint-disable-next-line react/exhaustive-deps -- the key stands for the document and the variables, and the options belong to these
+  const store = useMemo(() => new LiveListStore(graph, document, variables, options), [graph, key]);
+  return useSyncExternalStore(store.subscribe, store.get, store.get);
+}
+
+function keyOf(document: AnyDocument | null, variables: object | undefined): string {
+  return document === null ? '' : JSON.stringify([textOf(document), variables]);
 }
 
 /** Only `subscribe` leaves something behind. React does not call it on a server, or for a render that it discards. */

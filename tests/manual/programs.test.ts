@@ -42,7 +42,8 @@ describePage('docs/clients.md', (page) => {
     expect(client.stdout.trim().split('\n').at(-1)).toBe("[ { text: 'Killed' }, { text: 'Cut' }, { text: 'Hello' } ]");
     expect(client.stderr).toBe('');
 
-    page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useLive');
+    page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useLive(');
+    page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useLiveList(');
     page.runBy('tests/e2e/client-libraries/documented-clients.ts', 'ApolloLink');
     const edges = page.take('edges { node', { '…': 'name' });
     expect(await machine.data(`{ users { ${edges} } }`, {}, { url: 'http://127.0.0.1:4002' })).toEqual({

@@ -166,6 +166,22 @@ describeWithService('pages of an app', findChromium(), (found) => {
     }
     expect(complaints).toEqual([]);
   });
+
+  test('the endless list loads more, and keeps it when a status is posted', async () => {
+    const headers = { authorization: `Bearer ${await tokenFor(3_600)}` };
+    const send = <Data>(text: string, input: object) =>
+      askForData<Data>(cluster.urls[0] ?? '', text, { input }, { headers });
+    const create = 'mutation ($input: CreateUserInput!) { createUser(input: $input) { user { id } } }';
+    const author = (await send<Created>(create, { handle: 'bob', name: 'Bob' })).createUser.user.id;
+    const texts = Array.from({ length: 46 }, (_, nth) => `status ${nth}`);
+    for (const text of texts.slice(0, 45)) await send(post, { author, text });
+    const page = await (await chromium.connect(browser.wsEndpoint())).newPage();
+    await page.goto(`${originOf(site)}/list.html?node=${cluster.urls[0]}`);
+    await page.getByRole('button', { name: 'Show more' }).click();
+    await expect.poll(() => page.locator('li').count()).toBe(40);
+    await send(post, { author, text: texts[45] });
+    await expect.poll(() => page.locator('li').allTextContents()).toEqual(texts.slice(5).reverse());
+  });
 });
 
 function originOf(site: Server): string {

@@ -48,6 +48,14 @@ void (async () => {
 })();`;
 }
 
+function listPage(): string {
+  const [component] = codeBlocks(join(root, 'docs/clients.md'), { chapter: 'Endless lists', language: 'tsx' });
+  return `import { createRoot } from 'react-dom/client';
+${begin}
+${component?.text}
+createRoot(document.querySelector('main')!).render(<Endless graph={graph} />);`;
+}
+
 function urqlPage(): string {
   const { text } = codeBlocks(join(root, 'docs/clients.md'), {
     chapter: 'Apollo Client, urql, Relay',
@@ -75,7 +83,7 @@ client.subscription(${statusPosted}, {}).subscribe(({ data, error }) => {
 }
 
 export interface OutsideApp {
-  /** The folder of the built pages `react.html` and `urql.html`. */
+  /** The folder of the built pages `react.html`, `list.html` and `urql.html`. */
   readonly pages: string;
   /** What the client adds to a page, compressed, in bytes. */
   readonly clientBytes: number;
@@ -93,7 +101,7 @@ export async function buildOutsideApp(folder: string): Promise<OutsideApp> {
     JSON.stringify({ private: true, type: 'module', devDependencies: wanted }),
   );
   installPackage(folder, (await sharedPackage()).file);
-  const pages = { react: reactPage(), urql: urqlPage() };
+  const pages = { react: reactPage(), list: listPage(), urql: urqlPage() };
   for (const [name, text] of Object.entries(pages)) {
     writeFileSync(join(folder, `${name}.tsx`), text);
     writeFileSync(join(folder, `${name}.html`), `<main></main><script type="module" src="/${name}.tsx"></script>`);
@@ -111,6 +119,7 @@ export async function buildOutsideApp(folder: string): Promise<OutsideApp> {
     '--moduleResolution',
     'bundler',
     'react.tsx',
+    'list.tsx',
     'urql.tsx',
   );
   const build = (entries: readonly string[], outDir: string): void => {
@@ -118,7 +127,7 @@ export async function buildOutsideApp(folder: string): Promise<OutsideApp> {
     writeFileSync(join(folder, 'vite.config.js'), `export default ${JSON.stringify(config)};`);
     run('vite', 'build');
   };
-  build(['react.html', 'urql.html'], 'pages');
+  build(['react.html', 'list.html', 'urql.html'], 'pages');
   writeFileSync(join(folder, 'only-client.html'), '<script type="module" src="/only-client.js"></script>');
   writeFileSync(join(folder, 'only-client.js'), "import { connect } from 'instaface/client'; connect();");
   build(['only-client.html'], 'only-client');
