@@ -2,7 +2,7 @@
 export const operators = ['and', 'or', 'not'] as const;
 
 /** Its name in a filter. A property or an association with the same name keeps it. */
-export function operatorName(operator: (typeof operators)[number], isTaken: (name: string) => boolean): string {
+export function operatorName(operator: string, isTaken: (name: string) => boolean): string {
   let name: string = operator;
   while (isTaken(name)) name += '_';
   return name;

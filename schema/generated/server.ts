@@ -901,6 +901,48 @@ export type EntityRights = {
   readonly update: Scalars['Boolean']['output'];
 };
 
+/** A page of the Entity entities at the ends of some paths. */
+export type EntityThroughConnection = {
+  /** The edges of this page. */
+  readonly edges: ReadonlyArray<EntityThroughEdge>;
+  /** Whether entries may be missing, because a list on the way is longer than the `width` of the field. */
+  readonly isCut: Scalars['Boolean']['output'];
+  /** The nodes of the edges, in the same order. */
+  readonly nodes: ReadonlyArray<Maybe<Entity>>;
+  /** The position of this page in the list. */
+  readonly pageInfo: PageInfo;
+  /** The number of entries that meet `where`, `since` and `until`. Null if there are more than 1,000, or if too many would have to be checked. */
+  readonly totalCount: Maybe<Scalars['Int']['output']>;
+};
+
+/** A Entity at the end of a path. */
+export type EntityThroughEdge = {
+  /** The cursor of this position, for `after`. */
+  readonly cursor: Scalars['String']['output'];
+  /** The number of associations on the shortest of these ways. */
+  readonly distance: Scalars['Int']['output'];
+  /** The entity before the last step. Null for the path `self`. */
+  readonly from: Maybe<Entity>;
+  /** The Entity. Null if it cannot be loaded. */
+  readonly node: Maybe<Entity>;
+  /** The path, as the schema states it. */
+  readonly path: Scalars['String']['output'];
+  /** In how many ways the paths lead here. */
+  readonly pathCount: Scalars['Int']['output'];
+  /** The time of the association in the last step. For the path `self`, when the entity was created. */
+  readonly time: Scalars['DateTime']['output'];
+};
+
+/** The value by which the Entity entities at the ends of paths are sorted. Exactly one. */
+export type EntityThroughOrder = {
+  /** The `distance` of the edge. */
+  readonly distance?: InputMaybe<SortDirection>;
+  /** The `pathCount` of the edge. */
+  readonly pathCount?: InputMaybe<SortDirection>;
+  /** The `time` of the edge. */
+  readonly time?: InputMaybe<SortDirection>;
+};
+
 /** The position of an event among the events of its node. */
 export type EventPosition = {
   /** The process. A restart gets a new id. */
@@ -915,6 +957,8 @@ export type EventPosition = {
 export type FeedConnection = {
   /** The edges of this page. */
   readonly edges: ReadonlyArray<StatusEdge>;
+  /** Whether statuses may be missing, because the user has more than 10,000 friends. */
+  readonly isCut: Scalars['Boolean']['output'];
   /** The statuses of this page, in the order of the edges. */
   readonly nodes: ReadonlyArray<Maybe<Status>>;
   /** The position of this page in the list. */
@@ -2405,7 +2449,7 @@ export type User = Entity & Node & {
   readonly bio: Maybe<Scalars['String']['output']>;
   /** The time of the commit that created this entity. */
   readonly createdAt: Scalars['DateTime']['output'];
-  /** The statuses that this user's friends posted, newest first. Only the 1,000 latest friends are considered: if there are more, `extensions.instaface.partial` contains `feed`. */
+  /** The statuses that this user's friends posted, newest first. Only the 10,000 latest friends are considered: if there are more, `isCut` is true and `extensions.instaface.partial` contains `feed`. */
   readonly feed: Maybe<FeedConnection>;
   /** The friends of this user, the latest friendship first. Friendships are symmetric. */
   readonly friends: Maybe<UserConnection>;
@@ -2421,6 +2465,12 @@ export type User = Entity & Node & {
   readonly mutualFriends: Maybe<MutualFriendConnection>;
   /** The displayed name, which is not blank. */
   readonly name: Scalars['String']['output'];
+  /**
+   * What others did for this user, the latest first. The `path` of an edge tells what it was. For `friendRequests`, `friends` and `statuses.likedBy` the node is
+   * the other user, and for `statuses.replies` it is the reply. `from` is the status that was liked or replied to, one of the user's 500 newest.
+   * People whom the user has blocked are left out.
+   */
+  readonly notices: Maybe<EntityThroughConnection>;
   /** What this user looks like. */
   readonly picture: Maybe<Scalars['Picture']['output']>;
   /** All key-value properties, including those that have a field of their own. */
@@ -2478,6 +2528,17 @@ export type UserMutualFriendsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
   with: Scalars['ID']['input'];
+};
+
+
+/** A person. */
+export type UserNoticesArgs = {
+  after?: InputMaybe<Scalars['String']['input']>;
+  first?: InputMaybe<Scalars['Int']['input']>;
+  orderBy?: InputMaybe<EntityThroughOrder>;
+  since?: InputMaybe<Scalars['DateTime']['input']>;
+  thenBy?: InputMaybe<ReadonlyArray<EntityThroughOrder>>;
+  until?: InputMaybe<Scalars['DateTime']['input']>;
 };
 
 

@@ -88,8 +88,7 @@ export class DeclarationReader {
   #isProperty(field: FieldDefinitionNode): boolean {
     return (
       !this.#entityFields.has(field.name.value) &&
-      directiveOf(field, 'association') === undefined &&
-      directiveOf(field, 'propertiesOf') === undefined &&
+      ['association', 'propertiesOf', 'through'].every((name) => directiveOf(field, name) === undefined) &&
       (field.arguments ?? []).length === 0
     );
   }

@@ -22,6 +22,7 @@ import { aggregateOfList } from './typed/aggregates.ts';
 import { listTypesOf, plainListTypes, propertiesOfSingle, type ListTypes } from './typed/association-properties.ts';
 import { listFilters } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
+import { expandThroughLists } from './typed/through-lists.ts';
 
 /** The lists that clients can read, by connection type, each with a location for the errors in the types that are generated for it. */
 type Lists = Map<string, ListTypes & { readonly location: Location | undefined }>;
@@ -58,10 +59,8 @@ export function expandEntities(
     for (const input of listFilters(types, known).definitions)
       if (!known.has(input.name.value)) filters.set(input.name.value, locatedAt(location, input));
   }
-  return {
-    kind: Kind.DOCUMENT,
-    definitions: [...expandInterfaces(expanded, entityInterface), ...generated, ...filters.values()],
-  };
+  const all = expandThroughLists([...expanded, ...generated, ...filters.values()], connectionArguments);
+  return { kind: Kind.DOCUMENT, definitions: expandInterfaces(all, entityInterface) };
 }
 
 function addList(lists: Lists, types: ListTypes, location: Location | undefined): void {
@@ -79,7 +78,8 @@ function expandEntity(options: {
   // Drops fields that repeat one of `Entity`. A field of the same name with another type stays, so that the server reports it.
   const own = (entity.fields ?? []).filter((field) => !entityFields.some((other) => isRepeated(field, other)));
   const isProperty = (field: FieldDefinitionNode): boolean =>
-    directiveOf(field, 'association') === undefined && (field.arguments ?? []).length === 0;
+    (directiveOf(field, 'association') ?? directiveOf(field, 'through')) === undefined &&
+    (field.arguments ?? []).length === 0;
   const associations = own.flatMap((field) => {
     if (isProperty(field)) return [];
     const list = listTypesOf(entity, field, known);

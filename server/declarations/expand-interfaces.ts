@@ -91,7 +91,7 @@ export function withEntity(
 function asIn(members: readonly ObjectTypeDefinitionNode[], field: FieldDefinitionNode): FieldDefinitionNode {
   const forms = members.flatMap(({ fields = [] }) => fields.filter(({ name }) => name.value === field.name.value));
   const list = forms.find(
-    (form) => directiveOf(form, 'association') !== undefined && (form.arguments ?? []).length > 0,
+    (form) => (directiveOf(form, 'association') ?? directiveOf(form, 'through')) && (form.arguments ?? []).length > 0,
   );
   return list === undefined ? field : { ...field, type: list.type, arguments: list.arguments ?? [] };
 }

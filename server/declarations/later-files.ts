@@ -1,6 +1,6 @@
 import { isTypeDefinitionNode, isTypeExtensionNode, Kind, visit } from 'graphql';
 import type { DefinitionNode, DocumentNode, FieldDefinitionNode, NamedTypeNode, NameNode } from 'graphql';
-import { directiveOf, directiveText, isEntityType } from './type-nodes.ts';
+import { directiveOf, directiveText, isEntityType, namedType } from './type-nodes.ts';
 
 /**
  * Built-in files that were added later. For clients of 0.2.1: an app may already have declared the same names, and its schema must stay valid.
@@ -37,6 +37,27 @@ export function besideOthers(
   );
   const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
   return declaredIn(extensions).isDisjointFrom(declaredIn(others)) ? definitions : [];
+}
+
+/** Leaves out the paths of `@through` that need an association which `all` definitions lack. Its file may be left out. */
+export function withPossiblePaths(definition: DefinitionNode, all: readonly DefinitionNode[]): DefinitionNode {
+  if (definition.kind !== Kind.OBJECT_TYPE_EXTENSION) return definition;
+  const objects = all.filter(
+    (each) => each.kind === Kind.OBJECT_TYPE_DEFINITION || each.kind === Kind.OBJECT_TYPE_EXTENSION,
+  );
+  const follow = (type: string | undefined, step: string): string | undefined => {
+    const fields = objects.flatMap((object) => (object.name.value === type && object.fields) || []);
+    const field = fields.find((each) => each.name.value === step && directiveOf(each, 'association'));
+    return field && namedType(field.type).name.value;
+  };
+  const isPossible = (path: string): boolean =>
+    path === 'self' || path.split('.').reduce(follow, definition.name.value) !== undefined;
+  return visit(definition, {
+    Directive: (directive) =>
+      directive.name.value === 'through'
+        ? visit(directive, { StringValue: ({ value }) => (isPossible(value) ? undefined : null) })
+        : undefined,
+  });
 }
 
 /** The name that a built-in type has without such a prefix. */

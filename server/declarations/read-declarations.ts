@@ -10,6 +10,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import { formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
 import { withNullableProperties, withStoredRules, readRules } from './read-rules.ts';
+import { readThrough } from './read-through.ts';
 import { SchemaErrors } from './schema-errors.ts';
 
 export interface SchemaDeclarations {
@@ -55,7 +56,8 @@ export function declarationsOf(
   const { entities: written, associations } = withStoredNames(declared, names);
   const rules = stated && withStoredRules(stated, names);
   const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
+  const through = readThrough(typeDefs, { entities, associations }, errors);
   errors.end();
-  const declarations = { entities, associations, ...(rules && { rules }), modules };
+  const declarations = { entities, associations, through, ...(rules && { rules }), modules };
   return { declarations: { ...declarations, digest: digestOf(declarations) }, renames: names.renames };
 }

@@ -10,7 +10,7 @@ import type {
 } from 'graphql';
 import { programFolder } from '#server/config/program-folder.ts';
 import { expandEntities } from './expand-entities.ts';
-import { besideOthers } from './later-files.ts';
+import { besideOthers, withPossiblePaths } from './later-files.ts';
 import { parseFile, readAndParse, type ParsedFile } from './parse-file.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { SchemaModule } from './schema-module.ts';
@@ -104,7 +104,10 @@ function marksSubject({ definitions }: ParsedFile): boolean {
 function withLater(files: readonly ParsedFile[], later: readonly ParsedFile[]): readonly ParsedFile[] {
   const others = files.flatMap(({ definitions }) => definitions);
   const all = later.flatMap(({ definitions }) => definitions);
-  return [...files, ...later.map((file) => ({ ...file, definitions: besideOthers(file.definitions, others, all) }))];
+  const added = later.map((file) => ({ ...file, definitions: besideOthers(file.definitions, others, all) }));
+  const present = [...others, ...added.flatMap(({ definitions }) => definitions)];
+  const possible = (definition: DefinitionNode): DefinitionNode => withPossiblePaths(definition, present);
+  return [...files, ...added.map((file) => ({ ...file, definitions: file.definitions.map(possible) }))];
 }
 
 /** The text of a schema. */

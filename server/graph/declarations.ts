@@ -3,6 +3,7 @@ import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
 import type { JsonValue, ListPosition } from './entity.ts';
 import { assert } from './errors.ts';
 import { oncePer } from './once-per.ts';
+import type { ThroughFields } from './through-fields.ts';
 
 /** The scalars that a property can have, beside those of modules. */
 export const propertyKinds = ['String', 'Int', 'Float', 'Boolean', 'ID', 'DateTime', 'JSON'] as const;
@@ -145,6 +146,8 @@ export interface Declarations {
   readonly associations: ReadonlyMap<AssociationType, AssociationDeclaration>;
   /** Absent: everybody may do everything. */
   readonly rules?: AccessRules;
+  /** The fields with `@through`. Absent: none. */
+  readonly through?: ThroughFields;
   /** From the record of the schema (`declarationsInForce`). Absent: every computed property counts as done. */
   readonly progresses?: Progresses;
   /** SHA-256 of the canonical form, hex; part of the handshake between nodes. */

@@ -69,10 +69,10 @@ function parsed(argumentsOfList: string, definitionsText: string) {
   };
 }
 
-function argumentsText({ filter, order }: Inputs): string {
+/** `filter`: null if the list takes no conditions. */
+export function argumentsText({ filter, order }: { readonly filter: string | null; readonly order: string }): string {
   return `
-    "Only entities that meet all of these conditions."
-    where: ${filter}
+    ${filter === null ? '' : `"Only entities that meet all of these conditions." where: ${filter}`}
     "The order. Default: newest first."
     orderBy: ${order}
     "How entities are sorted that have the same value by \`orderBy\`: by the first of these properties, then by the next one. At most 3."

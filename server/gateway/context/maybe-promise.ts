@@ -48,3 +48,18 @@ export function handled<Value>(promise: Promise<Value>): Promise<Value> {
   promise.catch(() => undefined);
   return promise;
 }
+
+/** Like an async function, but one that creates no promise while its values are available. `perform` runs it. */
+export type Waiting<Result> = Generator<Promise<unknown>, Result, unknown>;
+
+/** `yield* waitFor(value)` is the `await` of such a function. */
+export function* waitFor<Value>(value: MaybePromise<Value>): Waiting<Value> {
+  // `perform` sends back the value of the promise that it was given.
+  return isPromise(value) ? ((yield value) as Value) : value;
+}
+
+/** The result of such a function. If a promise fails, so does the result: the function cannot catch that. */
+export function perform<Result>(waiting: Waiting<Result>, sent?: unknown): MaybePromise<Result> {
+  const step = waiting.next(sent);
+  return step.done === true ? step.value : andThen(step.value, (value) => perform(waiting, value));
+}

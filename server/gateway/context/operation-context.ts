@@ -93,6 +93,11 @@ export class OperationContext {
     this.reader = this.#seenBy({ subject: name, person, cacheScope: '' });
   }
 
+  /** The whole graph, whatever the client may read. Nothing that is read from it may be shown. */
+  get unfiltered(): Reader {
+    return this.#options.reader;
+  }
+
   /** False: rules hide some entities from the client. */
   get seesAll(): boolean {
     return this.reader === this.#options.reader;

@@ -7,6 +7,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import type { GatewayModule } from '../gateway-module.ts';
+import { throughEdgeResolvers } from '../paths/through-list.ts';
 import { resolversOf } from '../resolvers/all-resolvers.ts';
 import type { FieldResolvers, StreamEvent, ResolverMap } from '../resolvers/resolver.ts';
 import { edgePropertyResolvers, entityResolvers, schemaDiffers } from '../resolvers/entity-fields.ts';
@@ -83,7 +84,9 @@ function addResolvers(type: GraphQLObjectType, declarations: Declarations, own: 
         : 'edges' in fields && 'pageInfo' in fields
           ? connectionResolvers
           : 'cursor' in fields && 'node' in fields
-            ? edgeResolvers
+            ? 'pathCount' in fields
+              ? throughEdgeResolvers
+              : edgeResolvers
             : {};
   for (const field of Object.values(fields)) {
     const resolver = own[field.name] ?? derived[field.name];

@@ -48,6 +48,7 @@ export class Connection<Item extends ListPosition = Edge> {
 
 export const connectionResolvers: FieldResolvers = {
   totalCount: (connection: Connection) => connection.count(),
+  isCut: (connection: Connection) => andThen(connection.page(), ({ isCut = false }) => isCut),
   edges: (connection: Connection) => andThen(connection.page(), ({ edges }) => edges),
   nodes: (connection: Connection, _args, { reader }) =>
     andThen(connection.page(), ({ edges }) => mapKeepingErrors(edges, ({ to }) => reader.entity(to))),
@@ -55,7 +56,7 @@ export const connectionResolvers: FieldResolvers = {
     andThen(connection.page(), ({ edges, ...page }) => ({
       ...page,
       startCursor: connection.cursor(edges[0]),
-      endCursor: connection.cursor(edges.at(-1)),
+      endCursor: connection.cursor(page.lastChecked ?? edges.at(-1)),
     })),
 };
 

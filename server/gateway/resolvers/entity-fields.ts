@@ -22,6 +22,7 @@ import {
   valueIn,
 } from '#server/graph/schema-names.ts';
 import { andThen } from '../context/maybe-promise.ts';
+import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';
 import { associationConnection, type ConnectionArguments } from './connections.ts';
@@ -62,6 +63,9 @@ export function entityResolvers(
       return read(entity);
     };
   }
+  for (const [name, field] of declarations.through?.get(declaration.type) ?? [])
+    resolvers[name] = (start: Entity, args: ConnectionArguments & ListArguments, context, info) =>
+      new ThroughList(context, { field, start }, args, info).connection();
   for (const field of type.fields ?? []) {
     const holder = directiveText(directiveOf(field, 'propertiesOf'), 'association');
     if (holder !== null) resolvers[field.name.value] = propertiesOfOnly(storedAssociation(holder, declarations));

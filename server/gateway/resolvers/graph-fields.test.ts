@@ -310,12 +310,17 @@ describe('a user', () => {
   });
 
   test('has a feed that says when it leaves friends out', async () => {
-    const { gateway, ada } = await crowd(1_000);
+    const { gateway, ada } = await crowd(10_000);
     const partial = async (): Promise<unknown> => {
-      const { extensions } = await gateway.execute('query($id: ID!) { user(id: $id) { feed { nodes { id } } } }', {
-        id: ada,
-      });
-      return Reflect.get(Object(extensions?.['instaface']), 'partial');
+      const { data, extensions } = await gateway.execute(
+        'query($id: ID!) { user(id: $id) { feed { isCut nodes { id } } } }',
+        {
+          id: ada,
+        },
+      );
+      const marked: unknown = Reflect.get(Object(extensions?.['instaface']), 'partial');
+      expect(data).toMatchObject({ user: { feed: { isCut: marked !== undefined } } });
+      return marked;
     };
     expect(await partial()).toBeUndefined();
     await gateway.befriend(ada, await gateway.user('one-more'));

@@ -8,8 +8,6 @@ import { comparePositions, encodeCursor, encodeGlobalId } from '#server/graph/op
 import type { ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { at, TestGateway, type Data } from '../testing/test-gateway.ts';
-import { type Edge as ShownEdge } from './connections.ts';
-import { mergedPage } from './pages.ts';
 
 const begin = Date.parse('2026-01-01T00:00:00.000Z');
 const time = fc.nat(2).map((nth) => begin + nth);
@@ -178,20 +176,4 @@ test.each(lists)('$field', async ({ field, on, edge, expected }) => {
     }
   });
   await fc.assert(property, { numRuns: 60 });
-});
-
-test('a merged page ends where a page ends that the database could not fill', () => {
-  const pageOf = (times: readonly number[], hasNextPage: boolean) => ({
-    edges: times.map((time): ShownEdge => ({ time, to: time as EntityId, properties: {} })),
-    hasNextPage,
-    hasPreviousPage: true,
-  });
-  const merged = (...pages: readonly ReturnType<typeof pageOf>[]) => {
-    const { edges, hasNextPage } = mergedPage({ pages, first: 3, compare: comparePositions });
-    return [edges.map((edge) => edge.time), hasNextPage];
-  };
-  // An edge of the first list may follow at 7.
-  expect(merged(pageOf([9, 8], true), pageOf([6, 5, 4], true))).toEqual([[9, 8], true]);
-  expect(merged(pageOf([9, 8], false), pageOf([6, 5, 4], true))).toEqual([[9, 8, 6], true]);
-  expect(merged(pageOf([9, 8], false), pageOf([6], false))).toEqual([[9, 8, 6], false]);
 });

@@ -9,26 +9,10 @@ export interface Page<Item> {
   readonly edges: readonly Item[];
   readonly hasNextPage: boolean;
   readonly hasPreviousPage: boolean;
-}
-
-/** The newest `first` edges of several pages that begin at the same position. */
-export function mergedPage<Item>(options: {
-  readonly pages: readonly Page<Item>[];
-  readonly first: number;
-  readonly compare: (left: Item, right: Item) => number;
-}): Page<Item> {
-  const { pages, first, compare } = options;
-  // A page may be shorter than requested although others follow. Its next edges are unknown, so the merged page ends no later than it does.
-  const ends = pages.flatMap((page) => (page.hasNextPage && page.edges.length < first ? page.edges.slice(-1) : []));
-  const edges = pages
-    .flatMap((page) => page.edges)
-    .filter((edge) => ends.every((end) => compare(edge, end) <= 0))
-    .sort(compare);
-  return {
-    edges: edges.slice(0, first),
-    hasNextPage: edges.length > first || pages.some((page) => page.hasNextPage),
-    hasPreviousPage: pages.some((page) => page.hasPreviousPage),
-  };
+  /** Entries may be missing, because a list on a path was too long. */
+  readonly isCut?: boolean;
+  /** If the search for the edges was given up: the next page begins after this one. */
+  readonly lastChecked?: Item;
 }
 
 /** The longest prefix, from the head of a list, that is cached to answer a page. */

@@ -17,7 +17,7 @@ export function unansweredFields(
     const needsCode = (field: FieldDefinitionNode): boolean =>
       isRoot ||
       ((field.arguments ?? []).length > 0 &&
-        ['association', 'aggregateOf'].every((name) => directiveOf(field, name) === undefined));
+        ['association', 'aggregateOf', 'through'].every((name) => directiveOf(field, name) === undefined));
     return (definition.fields ?? [])
       .filter((field) => {
         const resolver = resolvers[type]?.[field.name.value];

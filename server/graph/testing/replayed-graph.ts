@@ -10,6 +10,8 @@ export class ReplayedGraph implements GraphView {
   readonly keys = new Map<string, EntityId>();
   readonly associations = new Map<string, Association>();
   readonly counts = new Map<string, number>();
+  /** The same associations by their lists. */
+  readonly #lists = new Map<string, Map<EntityId, Association>>();
 
   apply(effects: readonly Effect[]): void {
     for (const effect of effects) this.#applyOne(effect);
@@ -19,7 +21,7 @@ export class ReplayedGraph implements GraphView {
     const copy = new ReplayedGraph();
     for (const [id, entity] of this.entities) copy.entities.set(id, entity);
     for (const [key, id] of this.keys) copy.keys.set(key, id);
-    for (const [edge, association] of this.associations) copy.associations.set(edge, association);
+    for (const association of this.associations.values()) copy.#put(association);
     for (const [list, count] of this.counts) copy.counts.set(list, count);
     return copy;
   }
@@ -41,8 +43,9 @@ export class ReplayedGraph implements GraphView {
   }
 
   list(from: EntityId, type: AssociationType, length: number): ListPrefix {
-    const all = [...this.associations.values()].filter((edge) => edge.from === from && edge.type === type);
-    all.sort((left, right) => right.time - left.time || right.to - left.to);
+    const all = [...(this.#lists.get(`${from} ${type}`)?.values() ?? [])].sort(
+      (left, right) => right.time - left.time || right.to - left.to,
+    );
     return { edges: all.slice(0, length), complete: all.length <= length };
   }
 
@@ -62,6 +65,13 @@ export class ReplayedGraph implements GraphView {
     }
   }
 
+  #put(association: Association): void {
+    const { from, type, to } = association;
+    this.associations.set(`${from} ${type} ${to}`, association);
+    const list = this.#lists.get(`${from} ${type}`) ?? new Map<EntityId, Association>();
+    this.#lists.set(`${from} ${type}`, list.set(to, association));
+  }
+
   #applyOne(effect: Effect): void {
     switch (effect.kind) {
       case 'entity-put':
@@ -72,11 +82,10 @@ export class ReplayedGraph implements GraphView {
         return void this.keys.set(`${effect.type} ${effect.key}`, effect.id);
       case 'key-removed':
         return void this.keys.delete(`${effect.type} ${effect.key}`);
-      case 'association-put': {
-        const { from, type, to } = effect.association;
-        return void this.associations.set(`${from} ${type} ${to}`, effect.association);
-      }
+      case 'association-put':
+        return this.#put(effect.association);
       case 'association-removed':
+        this.#lists.get(`${effect.from} ${effect.type}`)?.delete(effect.to);
         return void this.associations.delete(`${effect.from} ${effect.type} ${effect.to}`);
       case 'count-put':
         return void this.counts.set(`${effect.from} ${effect.type}`, effect.count);

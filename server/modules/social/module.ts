@@ -22,7 +22,7 @@ export const noSocialGraph: Module = {
 export function socialGraph({ peopleSignIn }: { readonly peopleSignIn: boolean }): Module {
   return {
     files: [file('social'), ...(peopleSignIn ? [file('people')] : [])],
-    laterFiles: [file('declared'), file('replies')],
+    laterFiles: [file('declared'), file('replies'), file('notices')],
     howToLeaveOut: 'leave out the built-in users and statuses with --no-social',
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },

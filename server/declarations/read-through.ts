@@ -1,0 +1,167 @@
+/** Reads the paths of the fields with `@through`. */
+import { isDeepStrictEqual } from 'node:util';
+import { Kind, valueFromASTUntyped } from 'graphql';
+import type { ConstDirectiveNode, ConstValueNode, DocumentNode, FieldDefinitionNode } from 'graphql';
+import { isOneOf, joinTypes, typesIn } from '#server/graph/declarations.ts';
+import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
+import { widthMax } from '#server/graph/through-fields.ts';
+import type { ThroughField, ThroughFields, ThroughPath, ThroughStep } from '#server/graph/through-fields.ts';
+import { memberTypes } from './expand-interfaces.ts';
+import type { Declared } from './former-names.ts';
+import type { SchemaErrors } from './schema-errors.ts';
+import { directiveOf, directiveText, directiveValue, namedType } from './type-nodes.ts';
+import { KnownDefinitions } from './typed/known-definitions.ts';
+
+/** The longest path. Each step has to wait for the one before it. */
+const stepsMax = 5;
+
+/** `declared` and the result have the stored names. */
+export function readThrough(typeDefs: DocumentNode, declared: Declared, errors: SchemaErrors): ThroughFields {
+  const reader = new ThroughReader(typeDefs, declared, errors);
+  const byType = new Map<string, Map<string, ThroughField>>();
+  for (const object of typeDefs.definitions.filter((each) => each.kind === Kind.OBJECT_TYPE_DEFINITION))
+    for (const node of object.fields ?? []) {
+      if (directiveOf(node, 'through') === undefined) continue;
+      const type = typeNamed(declared.entities, object.name.value)?.type;
+      if (type === undefined) errors.add(node, `${object.name.value} has @through, and is not an @entity type`);
+      const field = type === undefined ? null : reader.field(type, node);
+      if (type !== undefined && field !== null)
+        byType.set(type, (byType.get(type) ?? new Map<string, ThroughField>()).set(node.name.value, field));
+    }
+  return byType;
+}
+
+class ThroughReader {
+  readonly #known: KnownDefinitions;
+  readonly #members: ReadonlyMap<string, readonly string[]>;
+  readonly #declared: Declared;
+  readonly #errors: SchemaErrors;
+  /** By `Type.field`. Null: it is being read. */
+  readonly #fields = new Map<string, ThroughField | null>();
+
+  constructor({ definitions }: DocumentNode, declared: Declared, errors: SchemaErrors) {
+    this.#known = new KnownDefinitions(definitions);
+    this.#members = memberTypes(definitions);
+    this.#declared = declared;
+    this.#errors = errors;
+  }
+
+  /** Null: the field has no `@through`, or is needed to read its own paths. */
+  field(type: string, node: FieldDefinitionNode): ThroughField | null {
+    const key = `${type}.${node.name.value}`;
+    const directive = directiveOf(node, 'through');
+    if (directive !== undefined && !this.#fields.has(key)) {
+      this.#fields.set(key, null);
+      this.#fields.set(key, this.#read(type, node, directive));
+    }
+    return this.#fields.get(key) ?? null;
+  }
+
+  #read(type: string, node: FieldDefinitionNode, directive: ConstDirectiveNode): ThroughField {
+    const name = node.name.value;
+    const refuse = (message: string): void => this.#errors.add(directive, `${name} has @through, ${message}`);
+    for (const other of ['association', 'index', 'default'])
+      if (directiveOf(node, other) !== undefined) refuse(`so nothing is stored for it: leave @${other} out`);
+    // The expansion has turned the list into a connection. Those that a module writes itself may lack `nodes`.
+    const connection = namedType(node.type).name.value;
+    if (this.#known.field(connection, 'pageInfo') === undefined) refuse('so it must be a list, such as [Post!]!');
+    const item = namedType(this.#known.field(connection, 'nodes')?.type ?? anyEntity).name.value;
+    const listed = this.#members.get(item) ?? [item];
+    const paths = this.#paths(type, directive, 'paths', (ends) => {
+      const other = typesIn(ends).find((end) => !listed.includes(this.#nameOf(end)));
+      return other === undefined ? null : `leads to a ${this.#nameOf(other)}, and ${name} is a list of ${item}`;
+    });
+    const except = this.#paths(type, directive, 'except', (ends) =>
+      typesIn(ends).some((end) => listed.includes(this.#nameOf(end)))
+        ? null
+        : `leads to a ${this.#nameOf(ends)}, so it removes nothing from a list of ${item}`,
+    );
+    if (itemsOf(directiveValue(directive, 'paths')).length === 0) refuse('which needs at least one path');
+    const [repeats, width] = [valueOf(directive, 'repeats') ?? false, valueOf(directive, 'width') ?? widthMax];
+    if (typeof repeats !== 'boolean') refuse('whose repeats must be true or false');
+    if (!(Number(width) >= 1 && Number(width) <= widthMax)) refuse(`whose width must be from 1 to ${widthMax}`);
+    const itemType = typeNamed(this.#declared.entities, item)?.type ?? item;
+    return { itemType, paths, except, repeats: repeats === true, width: Number(width) };
+  }
+
+  /** `checkEnds`: returns an error message if the path must not end at these types. */
+  #paths(
+    type: string,
+    directive: ConstDirectiveNode,
+    argument: string,
+    checkEnds: (types: string) => string | null,
+  ): readonly ThroughPath[] {
+    const texts = new Set<string>();
+    return itemsOf(directiveValue(directive, argument)).flatMap((item) => {
+      const text = item.kind === Kind.STRING ? item.value : '';
+      const path = texts.has(text) ? 'is stated twice' : this.#path(type, text);
+      texts.add(text);
+      const wrong = typeof path === 'string' ? path : checkEnds(path.toType);
+      if (wrong !== null) this.#errors.add(item, `${argument}: ${JSON.stringify(text)} ${wrong}`);
+      return typeof path === 'string' ? [] : [path];
+    });
+  }
+
+  /** Returns an error message if the path is invalid. */
+  #path(type: string, text: string): ThroughPath | string {
+    if (!/^\w+\+?(\.\w+\+?)*$/.test(text)) return 'is not a path, such as "following.posts" or "replies+"';
+    const texts = text === 'self' ? [] : text.split('.');
+    if (texts.length > stepsMax) return `has ${texts.length} steps; at most ${stepsMax} are followed`;
+    const steps: ThroughStep[] = [];
+    let at = type;
+    for (const each of texts) {
+      const [step = '', ...others] = typesIn(at).map((from) => this.#step(from, each));
+      const wrong = others.find((other) => typeof other === 'string');
+      if (typeof step === 'string') return step;
+      if (wrong !== undefined) return wrong;
+      if (others.some((other) => !isDeepStrictEqual(other, step)))
+        return `cannot go on from a ${this.#nameOf(at)}: ${each} is not the same for all of them`;
+      steps.push(step);
+      at = step.toType;
+    }
+    return { text, steps, toType: at };
+  }
+
+  #step(type: string, text: string): ThroughStep | string {
+    const name = text.replace('+', '');
+    const isRepeated = name !== text;
+    const node = this.#known.field(this.#nameOf(type), name);
+    if (node !== undefined && directiveOf(node, 'through') !== undefined) {
+      if (isRepeated) return `repeats ${name}, which has @through: only an association can be repeated`;
+      const field = this.field(type, node);
+      if (field === null) return `goes in a circle: ${name} needs itself. To repeat an association, write + after it`;
+      return field.paths.length === 0
+        ? `needs ${name}, which has no valid path`
+        : { text, field, toType: endsOf(field) };
+    }
+    const stated = directiveText(directiveOf(node ?? {}, 'association'), 'type');
+    const association = typeNamed(this.#declared.associations, stated ?? '');
+    if (association === undefined) return `leads nowhere: ${this.#nameOf(type)} has no association ${name}`;
+    if (isRepeated && !typesIn(association.toType).some((end) => isOneOf(association.fromType, end)))
+      return `repeats ${name}, which leads to a ${this.#nameOf(association.toType)} and cannot go on from there`;
+    const inverse = this.#declared.associations.get(association.inverse ?? '');
+    const singleInverse = inverse?.single === true ? inverse.type : null;
+    return { text, type: association.type, toType: association.toType, singleInverse, isRepeated };
+  }
+
+  #nameOf(types: string): string {
+    return entityTypeName(this.#declared, types);
+  }
+}
+
+const anyEntity = { kind: Kind.NAMED_TYPE, name: { kind: Kind.NAME, value: 'Entity' } } as const;
+
+function endsOf({ paths }: ThroughField): string {
+  return joinTypes(paths.flatMap(({ toType }) => typesIn(toType)));
+}
+
+function valueOf(directive: ConstDirectiveNode, argument: string): unknown {
+  const value = directiveValue(directive, argument);
+  return value && valueFromASTUntyped(value);
+}
+
+/** GraphQL accepts a single value for a list. */
+function itemsOf(value: ConstValueNode | undefined): readonly ConstValueNode[] {
+  if (value === undefined || value.kind === Kind.NULL) return [];
+  return value.kind === Kind.LIST ? value.values : [value];
+}

@@ -1,0 +1,268 @@
+/** Follows the paths of a field with `@through` from one entity. It goes level by level, so that the cache misses of a level are one fill. */
+import type { Association } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { widthMax } from '#server/graph/through-fields.ts';
+import type {
+  AssociationStep,
+  FieldStep,
+  ThroughField,
+  ThroughPath,
+  ThroughStep,
+} from '#server/graph/through-fields.ts';
+import type { LongWork } from '../context/long-work.ts';
+import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import type { OperationContext } from '../context/operation-context.ts';
+import type { GraphReader } from '../context/reader.ts';
+import { compareEntries, distinct, entryOf, firstOf, joined, positionAfter } from './entries.ts';
+import type { Entry, List } from './entries.ts';
+
+/** If more is needed of a list, so many times as much is read. */
+export const growth = 4;
+/** Of many lists that are all needed, this many edges are read first. Most lists are short, and a fill is limited by the edges that it asks for. */
+const headLength = 16;
+/** Reading this many edges counts as one look-up. */
+const edgesPerLookup = 8;
+
+/** Where paths end: in lists that are not read yet, and at entries that no list of associations holds. */
+export interface Ends {
+  readonly lists: readonly List[];
+  readonly entries: readonly Entry[];
+}
+
+/** A path of `except`. Its last steps are not followed if each has a single inverse: an entry is traced back along them instead. */
+interface Exception {
+  readonly reached: ReadonlySet<EntityId>;
+  /** The last one first. */
+  readonly steps: readonly { readonly type: string; readonly inverse: string }[];
+}
+
+export class Walk {
+  readonly field: ThroughField;
+  readonly reader: GraphReader;
+  readonly work: LongWork;
+  /** Whether a list was longer than what was followed of it. */
+  isCut = false;
+  readonly #context: OperationContext;
+  readonly #start: EntityId;
+  readonly #isExcept: boolean;
+  /** By the text of the steps, which several paths may begin with. */
+  readonly #reached = new Map<string, MaybePromise<readonly Entry[]>>();
+  #exceptions: readonly Exception[] = [];
+  #ends: MaybePromise<Ends> | undefined;
+  #byEnd: MaybePromise<{ readonly known: ReadonlyMap<EntityId, Entry>; readonly long: readonly List[] }> | undefined;
+
+  /** `isExcept`: the walk finds what to leave out. It reads the whole graph and is never cut, since either would let entries through. */
+  constructor(context: OperationContext, field: ThroughField, start: EntityId, isExcept = false) {
+    this.field = field;
+    this.reader = isExcept ? context.unfiltered : context.reader;
+    this.work = context.unfiltered.work;
+    this.#context = context;
+    this.#start = start;
+    this.#isExcept = isExcept;
+  }
+
+  /** Follows all steps but the last. */
+  ends(): MaybePromise<Ends> {
+    return (this.#ends ??= perform(this.#findEnds()));
+  }
+
+  /** Follows the last steps too. The entries are in no order, and `except` is not applied yet. */
+  *all(): Waiting<readonly Entry[]> {
+    return yield* this.#entriesOf(yield* waitFor(this.ends()), this.field.repeats);
+  }
+
+  /** The entries that `except` does not remove. They must come from `ends`. */
+  kept<Item extends Entry>(entries: readonly Item[]): MaybePromise<readonly Item[]> {
+    if (this.#exceptions.length === 0) return entries;
+    const removed = this.work.map(entries, (entry) =>
+      allOf(this.#exceptions.map((each) => this.#removes(each, entry))),
+    );
+    return andThen(removed, (by) => entries.filter((_, index) => by[index]?.includes(true) !== true));
+  }
+
+  /** Whether entries of different lists may have to become one. */
+  mayOverlap({ lists, entries }: Ends): boolean {
+    const first = lists[0]?.step;
+    if (this.field.repeats) return false;
+    if (first === undefined || entries.length > 0) return true;
+    return this.#singleInverse(first) === null || lists.some(({ step }) => step.type !== first.type);
+  }
+
+  /** The entry with the ways of all lists that have its end, also far behind it. */
+  *withAllWays(entry: Entry): Waiting<Entry> {
+    const { known, long } = yield* waitFor((this.#byEnd ??= perform(this.#readByEnd())));
+    const others = yield* waitFor(this.entriesTo(entry.to, long));
+    return [known.get(entry.to) ?? [], others].flat().reduce(joined, { ...entry, pathCount: 0 });
+  }
+
+  /** Looks an entity up in these lists, without reading them. */
+  entriesTo(end: EntityId, lists: readonly List[]): MaybePromise<readonly Entry[]> {
+    const found = this.work.map(lists, (list) =>
+      andThen(this.reader.association(list.from, list.step.type, end), (edge) => edge && entryOf(edge, list)),
+    );
+    return andThen(found, (entries) => entries.filter((entry) => entry !== null));
+  }
+
+  /** Counts edges that were read against the limit on look-ups. */
+  charge(edges: readonly Association[]): void {
+    this.#context.unfiltered.charge(Math.floor(edges.length / edgesPerLookup));
+  }
+
+  *#findEnds(): Waiting<Ends> {
+    const { paths, except } = this.field;
+    const exceptions = allOf(except.map((path) => this.#exceptionOf(path)));
+    const ends = yield* waitFor(allOf(paths.map(({ steps }, path) => perform(this.#endsOf(steps, path)))));
+    this.#exceptions = (yield* waitFor(exceptions)).filter(({ reached }) => reached.size > 0);
+    const isRemoved = ({ from, step }: List): boolean =>
+      this.#exceptions.some(
+        ({ reached, steps }) => steps.length === 1 && steps[0]?.type === step.type && reached.has(from),
+      );
+    return {
+      lists: ([] as List[]).concat(...ends.map(({ lists }) => lists.filter((list) => !isRemoved(list)))),
+      entries: ends.flatMap(({ entries }) => entries),
+    };
+  }
+
+  *#endsOf(steps: readonly ThroughStep[], path: number): Waiting<Ends> {
+    const step = steps.at(-1);
+    if (step === undefined) {
+      const self = yield* waitFor(this.reader.entity(this.#start));
+      return { lists: [], entries: self === null ? [] : [{ ...startAt(self.id), time: self.createdAt, path }] };
+    }
+    const before = yield* waitFor(this.#reach(steps.slice(0, -1)));
+    if ('field' in step) {
+      const lists = yield* waitFor(this.work.map(before, (owner) => perform(this.#listOf(step, owner, path))));
+      return { lists: [], entries: lists.flat() };
+    }
+    const owners = step.isRepeated ? yield* this.#closure(before, step) : before;
+    return { lists: owners.map((owner) => listAt(owner, step, path)), entries: [] };
+  }
+
+  /** The entities that these steps lead to, each once. */
+  #reach(steps: readonly ThroughStep[]): MaybePromise<readonly Entry[]> {
+    if (steps.length === 0) return [startAt(this.#start)];
+    const key = steps.map(({ text }) => text).join('.');
+    const reached =
+      this.#reached.get(key) ??
+      andThen(perform(this.#endsOf(steps, 0)), (ends) => perform(this.#entriesOf(ends, false)));
+    this.#reached.set(key, reached);
+    return reached;
+  }
+
+  *#entriesOf({ lists, entries }: Ends, repeats: boolean): Waiting<readonly Entry[]> {
+    const read = yield* this.#read(lists);
+    if (lists.length === 1 && entries.length === 0) return read;
+    return yield* waitFor(this.work.finish(distinct(read.concat(entries), repeats)));
+  }
+
+  /** The entries of lists, up to their width. `long`: takes the lists that are longer, which are then left out instead of cut. */
+  *#read(lists: readonly List[], long?: List[]): Waiting<Entry[]> {
+    const entries: Entry[] = [];
+    for (let open = lists, length = 0; open.length > 0;) {
+      const longer: List[] = [];
+      length = Math.max(growth * length, headLength, Math.ceil((widthMax + 1) / open.length));
+      const read = (list: List): MaybePromise<void> => {
+        const width = this.#widthOf(list.step);
+        const prefix = this.reader.list(list.from, list.step.type, Math.min(length, width + 1));
+        return andThen(prefix, ({ edges, complete }) => {
+          this.charge(edges);
+          if (!complete && length <= width) return void longer.push(list);
+          if (!complete || edges.length > width) {
+            if (long !== undefined) return void long.push(list);
+            this.#cut(list.step);
+          }
+          for (const edge of edges.slice(0, width)) entries.push(entryOf(edge, list));
+        });
+      };
+      yield* waitFor(this.work.map(open, read));
+      open = longer;
+    }
+    return entries;
+  }
+
+  /** The entities, and all that the step reaches from them again and again. Each counts as one way, at its shortest distance. */
+  *#closure(first: readonly Entry[], step: AssociationStep): Waiting<readonly Entry[]> {
+    const reached = new Map<EntityId, Entry>();
+    for (let found = first; found.length > 0;) {
+      const nearer = new Map<EntityId, List>();
+      for (const entry of found) {
+        if (entry.distance >= (reached.get(entry.to)?.distance ?? Number.POSITIVE_INFINITY)) continue;
+        reached.set(entry.to, { ...entry, pathCount: 1 });
+        nearer.set(entry.to, listAt(entry, step, 0));
+        if (reached.size > first.length + widthMax) this.#cut(step);
+      }
+      found = yield* this.#read([...nearer.values()]);
+    }
+    return [...reached.values()];
+  }
+
+  /** The list of another field with `@through`, as a step. Each of its entries is one way. */
+  *#listOf(step: FieldStep, owner: Entry, path: number): Waiting<readonly Entry[]> {
+    const walk = new Walk(this.#context, step.field, owner.to, this.#isExcept);
+    const all = yield* waitFor(walk.kept(yield* walk.all()));
+    const width = this.#widthOf(step);
+    if (walk.isCut || all.length > width) this.#cut(step);
+    const followed = all.length > width ? yield* waitFor(this.work.finish(firstOf(all, width, compareEntries))) : all;
+    const { pathCount, distance } = owner;
+    return followed.map((entry) => entryOf(entry, { path, pathCount, distance: distance + entry.distance }));
+  }
+
+  *#readByEnd(): Waiting<{ readonly known: ReadonlyMap<EntityId, Entry>; readonly long: readonly List[] }> {
+    const { lists, entries } = yield* waitFor(this.ends());
+    const long: List[] = [];
+    const all = yield* waitFor(this.work.finish(distinct((yield* this.#read(lists, long)).concat(entries), false)));
+    return { known: new Map(all.map((entry) => [entry.to, entry])), long };
+  }
+
+  #isNeverCut(step: ThroughStep): boolean {
+    return this.#isExcept || ('isRepeated' in step && step.isRepeated);
+  }
+
+  #widthOf(step: ThroughStep): number {
+    return this.#isNeverCut(step) ? widthMax : this.field.width;
+  }
+
+  #cut(step: ThroughStep): void {
+    this.isCut = true;
+    if (!this.#isNeverCut(step)) return;
+    const where = this.#isExcept ? ' in except' : '';
+    throw new GraphError('LIMIT_EXCEEDED', `the step ${step.text}${where} leads to more than ${widthMax} entities`);
+  }
+
+  #exceptionOf(path: ThroughPath): MaybePromise<Exception> {
+    const steps: Exception['steps'][number][] = [];
+    for (const step of path.steps.toReversed()) {
+      const inverse = 'field' in step || step.isRepeated ? null : this.#singleInverse(step);
+      if ('field' in step || inverse === null) break;
+      steps.push({ type: step.type, inverse });
+    }
+    const walk = new Walk(this.#context, this.field, this.#start, true);
+    const reached = walk.#reach(path.steps.slice(0, path.steps.length - steps.length));
+    return andThen(reached, (entries) => ({ reached: new Set(entries.map(({ to }) => to)), steps }));
+  }
+
+  #removes({ reached, steps }: Exception, entry: Entry): MaybePromise<boolean> {
+    const traceBack = (id: EntityId | undefined, done: number): MaybePromise<boolean> => {
+      const step = steps[done];
+      if (id === undefined || step === undefined) return id !== undefined && reached.has(id);
+      return andThen(this.#context.unfiltered.list(id, step.inverse, 1), ({ edges }) =>
+        traceBack(edges[0]?.to, done + 1),
+      );
+    };
+    return steps[0]?.type === entry.type ? traceBack(entry.from, 1) : traceBack(entry.to, 0);
+  }
+
+  /** Associations from before a change of the schema may lack their inverse. */
+  #singleInverse({ type, singleInverse }: AssociationStep): string | null {
+    return singleInverse !== null && this.#context.isPaired(type) ? singleInverse : null;
+  }
+}
+
+function startAt(id: EntityId): Entry {
+  return entryOf({ ...positionAfter(0, id), properties: {} }, { path: 0, pathCount: 1, distance: 0 });
+}
+
+function listAt({ to, pathCount, distance }: Entry, step: AssociationStep, path: number): List {
+  return { from: to, step, path, pathCount, distance: distance + 1 };
+}
