@@ -17,6 +17,9 @@ const soon = { timeout: 30_000 };
 const schema = `
 type Shelf @entity {
   books: [Book!]! @association(type: "holds", inverse: "heldby")
+  picks: [Book!]! @association(type: "picks", inverse: "pickedby")
+  all: [Book!]! @through(paths: ["books", "picks"])
+  events: [Book!]! @through(paths: ["books", "picks"], repeats: true)
 }
 type Book @entity {
   rank: Int! @index
@@ -36,6 +39,7 @@ interface Data {
 const page = '{ edges { cursor node { id note } } pageInfo { hasNextPage endCursor } }';
 const head = 'query ($shelf: ID!, $first: Int, $after: String)';
 const newest = `${head} { shelf(id: $shelf) { books(first: $first, after: $after) ${page} } }`;
+const merged = newest.replace('books(', 'books: all(');
 // With a throttle, the pages answer the same commit at different times.
 const ranked = `${head} @live(throttle: 200) {
   books(where: { shelf: { id: { eq: $shelf } } }, orderBy: { rank: ASC }, first: $first, after: $after) ${page} }`;
@@ -175,6 +179,7 @@ test('keeps its end when many pages are added in front, and when all that it sho
 test.each([
   { name: 'an association list', query: newest },
   { name: 'a sorted list', query: ranked },
+  { name: 'a list along paths', query: merged },
 ])(
   '$name stays whole while entries are added, removed and moved, and nodes fail',
   async ({ query }) => {
@@ -209,6 +214,35 @@ test.each([
   },
   180_000,
 );
+
+test('with `repeats`, a node is shown once for each of its entries', async () => {
+  const { shelf, books } = await newShelf(6);
+  const query = newest.replace('books(', 'books: events(');
+  const shown = show(query, { shelf, first: 2 }, true);
+  await shown.loadUpTo(6);
+  await write(...books.map((to) => ({ addAssociation: { from: shelf, type: 'picks', to } })));
+  await expect.poll(shown.ids, soon).toHaveLength(12);
+  expect(shown.ids()).toEqual(await idsOf(query, shelf));
+});
+
+test('goes on after short and empty pages', { timeout: 240_000 }, async () => {
+  const { shelf } = await newShelf(0);
+  const oldest = await addBooks(shelf, 3, -3);
+  await addBooks(shelf, 20_100);
+  const [latest = ''] = await addBooks(shelf, 1, -1);
+  const query = merged.replace('all(', 'all(where: { rank: { lt: 0 } }, ');
+  const firstPage = list(await writer.query<Data>(query, { shelf, first: 3 }));
+  const secondPage = list(await writer.query<Data>(query, { shelf, first: 3, after: firstPage?.pageInfo.endCursor }));
+  expect(secondPage).toMatchObject({ edges: [], pageInfo: { hasNextPage: true } });
+  const shown = show(query, { shelf, first: 3 });
+  await shown.loadUpTo(1);
+  const all = await idsOf(query, shelf);
+  expect(all.toSorted()).toEqual([latest, ...oldest].toSorted());
+  expect(shown.result()).toMatchObject({ edges: { length: 3 }, hasMore: true });
+  const added = await addBooks(shelf, 1, -1);
+  await expect.poll(shown.ids, soon).toEqual([...added, ...all.slice(0, 3)]);
+  shown.expectSteady();
+});
 
 test('says why a query cannot be paged, and keeps the first page', async () => {
   const { shelf } = await newShelf(5);
