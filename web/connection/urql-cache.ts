@@ -17,6 +17,8 @@ const EMBEDDED_TYPES = [
   'Commit',
   'DeletePayload',
   'EntityChange',
+  'EntityThroughConnection',
+  'EntityThroughEdge',
   'FeedConnection',
   'FriendshipPayload',
   'LikePayload',

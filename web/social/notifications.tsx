@@ -2,45 +2,31 @@ import { Link } from '@tanstack/react-router';
 import { Bell } from 'lucide-react';
 import { useEffect, useId, useRef, useState, type ReactNode } from 'react';
 import { useClient, type AnyVariables } from 'urql';
-import {
-  FriendRequestsDocument,
-  MentionsDocument,
-  NotificationsDocument,
-  ReplyNotificationsDocument,
-} from '../generated/later/graphql.ts';
-import type {
-  FriendRequestsQuery,
-  MentionsQuery,
-  NotificationsQuery,
-  ReplyNotificationsQuery,
-} from '../generated/later/graphql.ts';
+import { MentionsDocument, NoticesDocument, ReaderDocument } from '../generated/later/graphql.ts';
+import type { MentionsQuery, NoticeFragment } from '../generated/later/graphql.ts';
 import { beginningOf } from '../parts/format.ts';
 import { Time } from '../parts/time.tsx';
 import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
 import { actAs, actingPerson, type ActingPerson } from './actions/acting-person.ts';
 import { ownFriendsOf } from './actions/own-actions.ts';
 import { Avatar } from './people/person-line.tsx';
-import { useAsksForFriends, useHaveReplies } from './use-declared.ts';
 import { useLiveQuery, type LiveQueryOptions } from './use-changes.ts';
 import '../styles/notifications.css';
-
-type Reader = NonNullable<NotificationsQuery['user']>;
 
 const SEEN_KEY = 'instaface.notices-seen';
 const BEGINNING = new Date(0).toISOString();
 
 /** A button with the number of new friendships, likes, replies and mentions, and a list of the latest. */
 export function Notifications({ me }: { readonly me: ActingPerson }): ReactNode {
-  const reader = useReader(me);
-  const { isKnown, replied } = useReplied(me.id);
   const menuId = useId();
   const menu = useRef<HTMLDivElement>(null);
-  const requests = useRequests(me.id);
-  const mentions = useMentions(reader?.handle ?? null);
-  const notices =
-    reader !== null && isKnown ? noticesIn(reader, { own: ownFriendsOf(me.id), replied, requests, mentions }) : null;
-  const [seenAt, setSeenAt] = useSeenAt(me.id, notices === null ? null : (notices[0]?.time ?? BEGINNING));
-  const count = newCount(notices ?? [], seenAt);
+  const handle = useReader(me)?.handle;
+  const edges = useLiveData({ query: NoticesDocument, variables: { id: me.id } })?.user?.notices?.edges;
+  const found = useLiveData({ query: MentionsDocument, variables: { text: `@${handle}` }, isPaused: !handle });
+  const notices = noticesIn(edges ?? [], found?.searchStatuses?.nodes ?? [], me.id, ownFriendsOf(me.id));
+  const [seenAt, setSeenAt] = useSeenAt(me.id, edges === undefined ? null : (notices[0]?.time ?? BEGINNING));
+  const isNew = ({ time }: Notice): boolean => seenAt !== null && Date.parse(time) > Date.parse(seenAt);
+  const count = notices.filter(isNew).length;
   const label = count === 0 ? 'Notifications' : `Notifications, ${count} new`;
   return (
     <div>
@@ -57,15 +43,15 @@ export function Notifications({ me }: { readonly me: ActingPerson }): ReactNode 
         aria-label="Notifications"
         // Marked as seen when the list closes, so that what is new stays marked while it is read.
         onToggle={(event) => {
-          if (event.newState === 'closed' && notices?.[0] !== undefined) setSeenAt(notices[0].time);
+          if (event.newState === 'closed' && notices[0] !== undefined) setSeenAt(notices[0].time);
         }}
       >
-        {notices === null || notices.length === 0 ? (
+        {notices.length === 0 ? (
           <p className="faint">Likes, replies, mentions and new friends will appear here.</p>
         ) : null}
         <ol>
-          {notices?.map((notice) => (
-            <li key={notice.key} data-new={Date.parse(notice.time) > Date.parse(seenAt) || undefined}>
+          {notices.map((notice) => (
+            <li key={notice.key} data-new={isNew(notice) || undefined}>
               <NoticeLink notice={notice} onOpen={() => menu.current?.hidePopover()} />
             </li>
           ))}
@@ -75,13 +61,14 @@ export function Notifications({ me }: { readonly me: ActingPerson }): ReactNode 
   );
 }
 
-const DONE = {
-  request: 'asks to be your friend',
-  friend: 'is now your friend',
-  like: 'likes your status',
-  reply: 'replied',
+/** By the path of `User.notices`. Mentions are found by a search. */
+const DONE: Readonly<Record<string, string>> = {
+  friendRequests: 'asks to be your friend',
+  friends: 'is now your friend',
+  'statuses.likedBy': 'likes your status',
+  'statuses.replies': 'replied',
   mention: 'mentioned you',
-} as const;
+};
 
 function NoticeLink({ notice, onOpen }: { readonly notice: Notice; readonly onOpen: () => void }): ReactNode {
   const { person, status, time } = notice;
@@ -93,7 +80,7 @@ function NoticeLink({ notice, onOpen }: { readonly notice: Notice; readonly onOp
     <Link {...target} className="notification" onClick={onOpen}>
       <Avatar of={person} />
       <span>
-        <bdi>{person.name}</bdi> {DONE[notice.kind]}{' '}
+        <bdi>{person.name}</bdi> {DONE[notice.path]}{' '}
         {status === null ? null : <bdi className="faint">{beginningOf(status.text, 80)}</bdi>}
       </span>
       <Time iso={time} />
@@ -101,8 +88,8 @@ function NoticeLink({ notice, onOpen }: { readonly notice: Notice; readonly onOp
   );
 }
 
-/** The acting person with everything that notifications are about, kept up to date. So graphcache gets a new name, and a deletion is noticed. */
-function useReader(me: ActingPerson): Reader | null {
+/** The acting person, kept up to date. So graphcache gets a new name, and a deletion is noticed. */
+function useReader(me: ActingPerson): PersonLineFragment | null {
   const client = useClient();
   const checkDeletion = async (): Promise<void> => {
     // The node may not have the newest commit yet. This request asks for it.
@@ -110,37 +97,13 @@ function useReader(me: ActingPerson): Reader | null {
     if (data?.user === null && actingPerson.get()?.id === me.id) actAs(null);
   };
   const data = useLiveData({
-    query: NotificationsDocument,
+    query: ReaderDocument,
     variables: { id: me.id },
     onAnswer: ({ user }) => {
       if (user === null) void checkDeletion();
     },
   });
   return data?.user?.id === me.id ? data.user : null;
-}
-
-/** The replies to the statuses of a person, kept up to date. */
-function useReplied(id: string) {
-  const haveReplies = useHaveReplies();
-  const data = useLiveData({ query: ReplyNotificationsDocument, variables: { id }, isPaused: haveReplies !== true });
-  const replied = data?.user?.id === id ? data.user : null;
-  return { isKnown: haveReplies === false || replied !== null, replied };
-}
-
-type Requests = NonNullable<FriendRequestsQuery['associations']>['edges'];
-
-/** Who asks for a friendship, kept up to date. */
-function useRequests(id: string): Requests {
-  const isPaused = useAsksForFriends() !== true;
-  return useLiveData({ query: FriendRequestsDocument, variables: { id }, isPaused })?.associations?.edges ?? [];
-}
-
-type Mentions = NonNullable<MentionsQuery['searchStatuses']>['nodes'];
-
-/** The latest statuses that mention a person, kept up to date. */
-function useMentions(handle: string | null): Mentions {
-  const data = useLiveData({ query: MentionsDocument, variables: { text: `@${handle}` }, isPaused: handle === null });
-  return data?.searchStatuses?.nodes ?? [];
 }
 
 /** The latest answer to a live query; null until there is one for these variables. */
@@ -159,7 +122,7 @@ function useLiveData<Data, Variables extends AnyVariables>(options: LiveQueryOpt
  * The time of the latest notice that a person has seen in this browser. At the first visit, all existing notices count as seen. `latest`:
  * the time of the newest notice; null until it is known. Only times of the cluster are compared, because the reader's clock may be wrong.
  */
-function useSeenAt(id: string, latest: string | null): readonly [string, (time: string) => void] {
+function useSeenAt(id: string, latest: string | null): readonly [string | null, (time: string) => void] {
   const key = `${SEEN_KEY}.${id}`;
   const [, setChanges] = useState(0);
   useEffect(() => {
@@ -169,73 +132,38 @@ function useSeenAt(id: string, latest: string | null): readonly [string, (time: 
     localStorage.setItem(key, time);
     setChanges((before) => before + 1);
   };
-  return [localStorage.getItem(key) ?? latest ?? BEGINNING, remember];
+  return [localStorage.getItem(key) ?? latest, remember];
 }
 
 /** A notification for the reader: another person asks to be or became their friend, liked or answered one of their statuses, or mentioned them. */
-export interface Notice {
+interface Notice {
   readonly key: string;
-  readonly kind: 'request' | 'friend' | 'like' | 'reply' | 'mention';
+  readonly path: string;
   readonly time: string;
   readonly person: PersonLineFragment;
   /** The status that was liked, the reply, or the status with the mention. */
   readonly status: { readonly id: string; readonly text: string } | null;
 }
 
-const NOTICES_MAX = 30;
-
-interface Noticed {
-  /** People whom the reader has befriended. These friendships are left out. */
-  readonly own: ReadonlySet<string>;
-  /** The replies to the reader's statuses; null if they are not known. */
-  readonly replied: ReplyNotificationsQuery['user'];
-  readonly requests?: Requests;
-  readonly mentions?: Mentions;
-}
-
-/** The latest friendships, likes, replies and mentions, newest first. A reply that mentions the reader is listed once. */
+/**
+ * The notices of the cluster with the mentions among them, newest first. A reply that mentions the reader is listed once. `own`: the people
+ * whom the reader has befriended, which is no news.
+ */
 export function noticesIn(
-  user: NonNullable<NotificationsQuery['user']>,
-  { own, replied, requests = [], mentions = [] }: Noticed,
+  edges: readonly NoticeFragment[],
+  mentions: NonNullable<MentionsQuery['searchStatuses']>['nodes'],
+  me: string,
+  own: ReadonlySet<string>,
 ): readonly Notice[] {
-  const asked = requests.flatMap(({ time, node }): Notice[] =>
-    node?.__typename === 'User'
-      ? [{ key: `request ${node.id}`, kind: 'request', time, person: node, status: null }]
-      : [],
-  );
-  const friends = (user.friends?.edges ?? []).flatMap(({ time, node }): Notice[] =>
-    node === null || own.has(node.id)
-      ? []
-      : [{ key: `friend ${node.id}`, kind: 'friend', time, person: node, status: null }],
-  );
-  const statuses = (user.statuses?.edges ?? []).flatMap(({ node }) => (node === null ? [] : [node]));
-  const likes = statuses.flatMap((status) =>
-    (status.likedBy?.edges ?? []).flatMap(({ time, node }): Notice[] =>
-      node === null || node.id === user.id
-        ? []
-        : [{ key: `like ${status.id} ${node.id}`, kind: 'like', time, person: node, status }],
-    ),
-  );
-  const answered = (replied?.statuses?.edges ?? []).flatMap(({ node }) => node?.replies?.edges ?? []);
-  const replies = answered.flatMap(({ time, node }): Notice[] => {
-    const person = node?.author ?? null;
-    return node === null || person === null || person.id === user.id
-      ? []
-      : [{ key: `reply ${node.id}`, kind: 'reply', time, person, status: node }];
-  });
-  const answers = new Set(replies.map(({ status }) => status?.id));
-  const mentioned = mentions.flatMap((node): Notice[] => {
-    const person = node?.author ?? null;
-    return node === null || person === null || person.id === user.id || answers.has(node.id)
-      ? []
-      : [{ key: `mention ${node.id}`, kind: 'mention', time: node.createdAt, person, status: node }];
-  });
-  return [...asked, ...friends, ...likes, ...replies, ...mentioned]
-    .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time))
-    .slice(0, NOTICES_MAX);
-}
-
-/** How many came after the reader last looked. */
-export function newCount(notices: readonly Notice[], seenAt: string): number {
-  return notices.filter(({ time }) => Date.parse(time) > Date.parse(seenAt)).length;
+  const mentioned = mentions
+    .filter((node) => !edges.some((edge) => edge.node?.id === node?.id))
+    .map((node) => ({ path: 'mention', time: node?.createdAt ?? '', node, from: null }));
+  return [...edges, ...mentioned]
+    .flatMap(({ path, time, node, from }) => {
+      const person = node?.__typename === 'Status' ? node.author : node;
+      if (!person || person.id === me || (path === 'friends' && own.has(person.id))) return [];
+      const status = [node, from].find((entity) => entity?.__typename === 'Status') ?? null;
+      return [{ key: `${path} ${person.id} ${status?.id}`, path, time, person, status }];
+    })
+    .toSorted((a, b) => Date.parse(b.time) - Date.parse(a.time));
 }

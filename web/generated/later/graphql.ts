@@ -438,16 +438,6 @@ export type FoundStatusesQueryVariables = Exact<{
 
 export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
-export type FriendRequestsQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type FriendRequestsQuery = { associations: { edges: Array<{ time: string, node:
-        | { __typename: 'Status' }
-        | { __typename: 'User', id: string, handle: string, name: string, properties: Record<string, unknown> }
-       | null }> } | null };
-
 export type PersonFriendsQueryVariables = Exact<{
   id: string;
   first: number;
@@ -475,19 +465,42 @@ export type EgoMapQueryVariables = Exact<{
 
 export type EgoMapQuery = { user: { id: string, name: string, friends: { totalCount: number | null, edges: Array<{ node: { id: string, name: string, friends: { edges: Array<{ node: { id: string, name: string } | null }> } | null } | null }> } | null } | null };
 
-export type NotificationsQueryVariables = Exact<{
+export type ReaderQueryVariables = Exact<{
   id: string;
 }>;
 
 
-export type NotificationsQuery = { user: { id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { edges: Array<{ time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }> } | null, statuses: { edges: Array<{ node: { id: string, text: string, likedBy: { edges: Array<{ time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }> } | null } | null }> } | null } | null };
+export type ReaderQuery = { user: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
+
+export type NoticedStatusFragment = { __typename: 'Status', id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
+
+export type NoticeFragment = { path: string, time: string, node:
+    | { __typename: 'Status', id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }
+    | { __typename: 'User', id: string, handle: string, name: string, properties: Record<string, unknown> }
+   | null, from:
+    | { __typename: 'Status', id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }
+    | { __typename: 'User', id: string }
+   | null };
+
+export type NoticesQueryVariables = Exact<{
+  id: string;
+}>;
+
+
+export type NoticesQuery = { user: { id: string, notices: { edges: Array<{ path: string, time: string, node:
+          | { __typename: 'Status', id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }
+          | { __typename: 'User', id: string, handle: string, name: string, properties: Record<string, unknown> }
+         | null, from:
+          | { __typename: 'Status', id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }
+          | { __typename: 'User', id: string }
+         | null }> } | null } | null };
 
 export type MentionsQueryVariables = Exact<{
   text: string;
 }>;
 
 
-export type MentionsQuery = { searchStatuses: { nodes: Array<{ id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null> } | null };
+export type MentionsQuery = { searchStatuses: { nodes: Array<{ __typename: 'Status', id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null> } | null };
 
 export type OwnProfileQueryVariables = Exact<{
   id: string;
@@ -592,13 +605,6 @@ export type RepliesQueryVariables = Exact<{
 
 export type RepliesQuery = { status: { id: string, replies: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
-export type ReplyNotificationsQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type ReplyNotificationsQuery = { user: { id: string, statuses: { edges: Array<{ node: { id: string, replies: { edges: Array<{ time: string, node: { id: string, text: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null }> } | null } | null }> } | null } | null };
-
 export type PropertyOfTypeFragment = { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null };
 
 export type EntityTypesQueryVariables = Exact<{ [key: string]: never; }>;
@@ -685,6 +691,33 @@ export const BotConductFragmentDoc = gql`
   version
 }
     ` as unknown as DocumentNode<BotConductFragment, unknown>;
+export const NoticedStatusFragmentDoc = gql`
+    fragment NoticedStatus on Status {
+  __typename
+  id
+  text
+  createdAt
+  author {
+    ...PersonLine
+  }
+}
+    ` as unknown as DocumentNode<NoticedStatusFragment, unknown>;
+export const NoticeFragmentDoc = gql`
+    fragment Notice on EntityThroughEdge {
+  path
+  time
+  node {
+    __typename
+    ...PersonLine
+    ...NoticedStatus
+  }
+  from {
+    __typename
+    id
+    ...NoticedStatus
+  }
+}
+    ` as unknown as DocumentNode<NoticeFragment, unknown>;
 export const FieldTypesFragmentDoc = gql`
     fragment FieldTypes on __Type {
   inputFields {
@@ -921,19 +954,6 @@ export const FoundStatusesDocument = gql`
     ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<FoundStatusesQuery, FoundStatusesQueryVariables>;
-export const FriendRequestsDocument = gql`
-    query FriendRequests($id: ID!) @live(throttle: 1000) {
-  associations(from: $id, type: "askedby", first: 10) {
-    edges {
-      time
-      node {
-        __typename
-        ...PersonLine
-      }
-    }
-  }
-}
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<FriendRequestsQuery, FriendRequestsQueryVariables>;
 export const PersonFriendsDocument = gql`
     query PersonFriends($id: ID!, $first: Int!, $after: String) {
   user(id: $id) {
@@ -993,51 +1013,37 @@ export const EgoMapDocument = gql`
   }
 }
     ` as unknown as DocumentNode<EgoMapQuery, EgoMapQueryVariables>;
-export const NotificationsDocument = gql`
-    query Notifications($id: ID!) @live(throttle: 1000) {
+export const ReaderDocument = gql`
+    query Reader($id: ID!) @live(throttle: 1000) {
   user(id: $id) {
     ...PersonLine
-    friends(first: 10) {
+  }
+}
+    ${PersonLineFragmentDoc}` as unknown as DocumentNode<ReaderQuery, ReaderQueryVariables>;
+export const NoticesDocument = gql`
+    query Notices($id: ID!) @live(throttle: 1000) {
+  user(id: $id) {
+    id
+    notices(first: 30) {
       edges {
-        time
-        node {
-          ...PersonLine
-        }
-      }
-    }
-    statuses(first: 20) {
-      edges {
-        node {
-          id
-          text
-          likedBy(first: 5) {
-            edges {
-              time
-              node {
-                ...PersonLine
-              }
-            }
-          }
-        }
+        ...Notice
       }
     }
   }
 }
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<NotificationsQuery, NotificationsQueryVariables>;
+    ${NoticeFragmentDoc}
+${PersonLineFragmentDoc}
+${NoticedStatusFragmentDoc}` as unknown as DocumentNode<NoticesQuery, NoticesQueryVariables>;
 export const MentionsDocument = gql`
     query Mentions($text: String!) @live(throttle: 1000) {
   searchStatuses(text: $text, first: 10) {
     nodes {
-      id
-      text
-      createdAt
-      author {
-        ...PersonLine
-      }
+      ...NoticedStatus
     }
   }
 }
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<MentionsQuery, MentionsQueryVariables>;
+    ${NoticedStatusFragmentDoc}
+${PersonLineFragmentDoc}` as unknown as DocumentNode<MentionsQuery, MentionsQueryVariables>;
 export const OwnProfileDocument = gql`
     query OwnProfile($id: ID!) {
   user(id: $id) {
@@ -1189,32 +1195,6 @@ export const RepliesDocument = gql`
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<RepliesQuery, RepliesQueryVariables>;
-export const ReplyNotificationsDocument = gql`
-    query ReplyNotifications($id: ID!) @live(throttle: 1000) {
-  user(id: $id) {
-    id
-    statuses(first: 20) {
-      edges {
-        node {
-          id
-          replies(first: 5) {
-            edges {
-              time
-              node {
-                id
-                text
-                author {
-                  ...PersonLine
-                }
-              }
-            }
-          }
-        }
-      }
-    }
-  }
-}
-    ${PersonLineFragmentDoc}` as unknown as DocumentNode<ReplyNotificationsQuery, ReplyNotificationsQueryVariables>;
 export const EntityTypesDocument = gql`
     query EntityTypes {
   declared {
