@@ -1,71 +1,89 @@
-import { entityRights, type AccessPath, type AccessRules } from '#server/graph/access-rules.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { followedMax } from '#server/graph/evaluation/access-paths.ts';
+import {
+  associationRights,
+  clausesOf,
+  entityRights,
+  followedMax,
+  goesOnAfterList,
+  noRule,
+  propertyRights,
+} from '#server/graph/rules/access-rules.ts';
+import type { AccessRules, Clause, Rule } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
 import { textTable } from './text-table.ts';
 
-type Row = readonly string[];
+/** A type, a property or an association, with its rules in the order of the columns. */
+interface Row {
+  readonly name: string;
+  readonly rules: readonly Rule[];
+}
 
-/** Describes the access rules of a schema as lines with a table. Empty if there are no rules. */
+/** Describes the access rules of a schema as lines with tables. Empty if there are no rules. */
 export function describeRules(declarations: Declarations): readonly string[] {
   const { entities, rules } = declarations;
   if (rules === undefined) return [];
   const { subject, types, properties, associations } = rules;
-  if (subject === null) {
-    const reserved = [...types].map(([type, rights]) => {
-      const own = entityRights.filter((right) => rights[right] !== null);
-      return `${own.join(', ')} a ${entityTypeName(declarations, type)}`;
-    });
-    return ['', `Only operators may ${reserved.join('; ')}. There are no other rules.`];
-  }
-  const property = entities.get(subject.type)?.properties.get(subject.property);
-  const person = entityTypeName(declarations, subject.type);
+  const nameOf = (type: string, name: string): string => {
+    const property = entities.get(type)?.properties.get(name);
+    return property ? propertyName(property) : name;
+  };
   const ofTypes = [...entities.keys()].map((type): Row => {
-    const rights = types.get(type);
-    const allowed = entityRights.map((right) => {
-      const paths = rights?.[right] ?? null;
-      return paths ? textOf(paths) : right === 'read' ? 'everybody' : `every ${person}`;
-    });
-    return [entityTypeName(declarations, type), ...allowed];
+    return {
+      name: entityTypeName(declarations, type),
+      rules: entityRights.map((right) => types.get(type)?.[right] ?? noRule),
+    };
   });
   const ofProperties = [...properties].flatMap(([type, byName]) =>
-    [...byName].map(([name, paths]): Row => {
-      const declared = entities.get(type)?.properties.get(name);
-      return [`${entityTypeName(declarations, type)}.${declared ? propertyName(declared) : name}`, textOf(paths)];
+    [...byName].map(([name, { read, write }]): Row => {
+      return { name: `${entityTypeName(declarations, type)}.${nameOf(type, name)}`, rules: [read, write] };
     }),
   );
-  const ofAssociations = [...associations.values()].map(({ field, add, remove }): Row => [
-    field,
-    add ? textOf(add) : 'who may change it',
-    remove ? textOf(remove) : 'who may change it',
-  ]);
+  const ofAssociations = [...associations.values()].map(({ field, read, add, remove }): Row => ({
+    name: field,
+    rules: [read, add, remove],
+  }));
+  const clauses = [...ofTypes, ...ofProperties, ...ofAssociations].flatMap((row) => row.rules.flatMap(clausesOf));
+  if (subject === null && clauses.length + properties.size + associations.size === 0)
+    return ['', reserved(declarations, rules)];
+  const person = subject && entityTypeName(declarations, subject.type);
   return [
     '',
-    `Clients act as the ${person} whose ${property ? propertyName(property) : subject.property} is the subject of their token. Operators may do everything.`,
-    '',
-    ...textTable([['type', ...entityRights], ...ofTypes]),
-    ...(ofProperties.length === 0 ? [] : ['', ...textTable([['property', 'read'], ...ofProperties])]),
-    ...(ofAssociations.length === 0 ? [] : ['', ...textTable([['association', 'add', 'remove'], ...ofAssociations])]),
-    ...(pathsIn(rules).some(goesOnAfterList)
+    `${subject ? `Clients act as the ${person} whose ${nameOf(subject.type, subject.property)} is the subject of their token. ` : ''}Operators may do everything.`,
+    ...table(['type', ...entityRights], ofTypes, person ? `every ${person}` : 'everybody'),
+    ...table(['property', ...propertyRights], ofProperties, 'who may change it'),
+    ...table(['association', ...associationRights], ofAssociations, 'who may change it'),
+    ...(clauses.some(goesOnAfterList)
       ? ['', `Where a path goes on after a list, it follows the newest ${followedMax} entries.`]
       : []),
   ];
 }
 
-function pathsIn({ types, properties, associations }: AccessRules): readonly AccessPath[] {
-  const ofTypes = [...types.values()].flatMap((rights) => entityRights.flatMap((right) => rights[right] ?? []));
-  const ofProperties = [...properties.values()].flatMap((byName) => [...byName.values()].flat());
-  return [
-    ...ofTypes,
-    ...ofProperties,
-    ...[...associations.values()].flatMap(({ add, remove }) => [add ?? [], remove ?? []].flat()),
-  ];
+function reserved(declarations: Declarations, { types }: AccessRules): string {
+  const texts = [...types].map(([type, rules]) => {
+    const rights = entityRights.filter((right) => rules[right].grants !== null);
+    return `${rights.join(', ')} a ${entityTypeName(declarations, type)}`;
+  });
+  return `Only operators may ${texts.join('; ')}. There are no other rules.`;
 }
 
-function goesOnAfterList({ steps }: AccessPath): boolean {
-  return steps.slice(0, -1).some(({ single }) => !single);
+/** The first right is `read`. `writers`: who has the others if no grant is stated. A rule with conditions or denials takes several lines. */
+function table(head: readonly string[], rows: readonly Row[], writers: string): readonly string[] {
+  const lines = rows.flatMap(({ name, rules }) => {
+    const cells = [[name], ...rules.map((rule, position) => linesOf(rule, position === 0 ? 'everybody' : writers))];
+    return Array.from({ length: Math.max(...cells.map(({ length }) => length)) }, (_, line) =>
+      cells.map((cell) => cell[line] ?? ''),
+    );
+  });
+  return rows.length === 0 ? [] : ['', ...textTable([head, ...lines])];
 }
 
-function textOf(paths: readonly AccessPath[]): string {
-  return paths.length === 0 ? 'nobody' : paths.map(({ text }) => text).join(', ');
+function linesOf({ grants, denials }: Rule, byDefault: string): readonly string[] {
+  const grouped = (clauses: readonly Clause[]): readonly string[] => {
+    const { plain = [], others = [] } = Object.groupBy(clauses, ({ where }) =>
+      where.length === 0 ? 'plain' : 'others',
+    );
+    return [plain.map(({ text }) => text).join(', '), ...others.map(({ text }) => text)].filter(Boolean);
+  };
+  const granted = grants === null ? [byDefault] : grants.length === 0 ? ['nobody'] : grouped(grants);
+  return [...granted, ...grouped(denials).map((text) => `but not ${text}`)];
 }

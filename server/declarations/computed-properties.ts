@@ -11,6 +11,7 @@ import type {
   PropertyDeclaration,
   Summation,
 } from '#server/graph/declarations.ts';
+import { isStatedByApp } from '#server/graph/rules/read-rights.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
@@ -141,10 +142,15 @@ class ComputationReader {
     return { property, members: { type, inverse } };
   }
 
-  #isPartlyHidden({ toType }: AssociationDeclaration, source: Source | null): boolean {
-    const { rules } = this.#declared;
-    if (source?.members && rules?.properties.get(toType)?.has(source.property.name) === true) return true;
-    return typesIn(toType).some((type) => (rules?.types.get(type)?.read ?? null) !== null);
+  /** The rules of modules do not count: they may be newer than the schema of the app. */
+  #isPartlyHidden({ type, inverse, toType }: AssociationDeclaration, source: Source | null): boolean {
+    const { types, properties, associations } = this.#declared.rules ?? {};
+    const rules = [
+      source?.members ? properties?.get(toType)?.get(source.property.name) : undefined,
+      ...typesIn(toType).map((each) => types?.get(each)),
+      ...[type, inverse ?? type].map((each) => associations?.get(each)),
+    ];
+    return rules.some((each) => each !== undefined && isStatedByApp(each.read));
   }
 }
 

@@ -1,5 +1,13 @@
 import { createHash } from 'node:crypto';
-import { entityRights, type AccessRules, type Allowed, type TypeRules } from '#server/graph/access-rules.ts';
+import {
+  entityRights,
+  isOpen,
+  type AccessRules,
+  type Clause,
+  type EntityRight,
+  type Rule,
+  type Rules,
+} from '#server/graph/rules/access-rules.ts';
 import { constraintBounds } from '#server/graph/declarations.ts';
 import type { Declarations, PropertyConstraint, PropertyDeclaration } from '#server/graph/declarations.ts';
 
@@ -50,24 +58,39 @@ function boundsIn({ maxItems, ...bounds }: PropertyConstraint): readonly unknown
 
 /** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */
 function canonicalRules({ subject, types, properties, associations }: AccessRules): unknown {
-  const textsOf = (paths: Allowed): readonly string[] | null =>
-    paths &&
-    paths.map(({ isFromTarget, steps }) => [isFromTarget, ...steps.map(({ type }) => type)].join(' ')).toSorted();
+  const textOf = ({ isFromTarget, steps, where }: Clause): string =>
+    [
+      isFromTarget,
+      ...(steps?.map(({ type }) => type) ?? ['*']),
+      ...where.map((each) => JSON.stringify(each)).toSorted(),
+    ].join(' ');
+  const textsOf = ({ grants, denials }: Rule): unknown => {
+    const granted = grants && grants.map(textOf).toSorted();
+    return denials.length === 0 ? granted : { granted, denied: denials.map(textOf).toSorted() };
+  };
+  const ifStated = (rule: Rule): readonly unknown[] => (isOpen(rule) ? [] : [textsOf(rule)]);
   const sorted = (entries: readonly (readonly [string, ...unknown[]])[]): readonly unknown[] =>
     entries.toSorted(([left], [right]) => (left < right ? -1 : 1));
-  const rightsOf = (rights: TypeRules): readonly unknown[] => {
+  const rightsOf = (rights: Rules<EntityRight>): readonly unknown[] => {
     const [read, ...others] = entityRights.map((right) => textsOf(rights[right]));
     // Equal rights to create, update and delete count as one, like `write`.
     return [read, ...(new Set(others.map((each) => JSON.stringify(each))).size === 1 ? others.slice(0, 1) : others)];
   };
   const ofProperties = [...properties].flatMap(([type, byName]) =>
-    [...byName].map(([name, paths]) => [`${type}.${name}`, textsOf(paths)] as const),
+    [...byName].map(([name, { read, write }]) => [`${type}.${name}`, textsOf(read), ...ifStated(write)] as const),
   );
   return [
     subject?.space ?? null,
     subject?.property ?? null,
     sorted([...types].map(([type, rights]) => [type, ...rightsOf(rights)])),
-    sorted([...associations].map(([type, { add, remove }]) => [type, textsOf(add), textsOf(remove)])),
+    sorted(
+      [...associations].map(([type, { read, add, remove }]) => [
+        type,
+        textsOf(add),
+        textsOf(remove),
+        ...ifStated(read),
+      ]),
+    ),
     ...(ofProperties.length === 0 ? [] : [sorted(ofProperties)]),
   ];
 }

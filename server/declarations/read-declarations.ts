@@ -1,4 +1,5 @@
 /** Derives the model of the graph from the schema files. Every error is reported with file and line, before anything is started. */
+import { basename } from 'node:path';
 import type { GraphQLError, DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { DeclarationReader } from './declaration-reader.ts';
@@ -9,7 +10,7 @@ import { parseSchema, type SchemaOptions } from './read-schema.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { formerNamesIn, withStoredNames, type Rename } from './former-names.ts';
 import { withComputed } from './computed-properties.ts';
-import { withNullableProperties, withStoredRules, readRules } from './read-rules.ts';
+import { withNullableProperties, readRules } from './read-rules.ts';
 import { readThrough } from './read-through.ts';
 import { SchemaErrors } from './schema-errors.ts';
 
@@ -48,13 +49,13 @@ export function declarationsOf(
   const reader = new DeclarationReader(typeDefs, scalarsOf(modules), errors);
   const declared = reader.read();
   const names = formerNamesIn(typeDefs, declared, errors);
-  const stated = readRules(typeDefs, declared, errors);
   for (const error of reported) {
     // GraphQL reports such a field as a duplicate of the one that every entity has. `#checkNames` has reported it already.
     if (!error.nodes?.some((node) => reader.builtIn.has(node))) errors.addError(error);
   }
   const { entities: written, associations } = withStoredNames(declared, names);
-  const rules = stated && withStoredRules(stated, names);
+  const builtIn = new Set(modules.flatMap(({ files = [] }) => files.map((file) => basename(file))));
+  const rules = readRules(typeDefs, { declared: { entities: written, associations }, errors, builtIn });
   const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
   const through = readThrough(typeDefs, { entities, associations }, errors);
   errors.end();

@@ -22,7 +22,7 @@ test.each([
   [
     '@access without @subject',
     'type Note @entity @access(read: ["self"]) { text: String }',
-    '1: @access needs to know whom',
+    '1: read: "self" needs to know whom',
   ],
   [
     'two subjects',
@@ -55,9 +55,35 @@ test.each([
     '2: @access of the type Note takes no add: it must state one or more of read, create, update, delete, write',
   ],
   [
-    'read at an association',
-    `${person}\ntype Note @entity { by: Person @association(type: "by") @access(read: []) }`,
-    '2: @access of Note.by takes no read: it must state one or more of add, remove. Everybody who may read both ends can read an association: to hide it, make it an entity type with @access(read:)',
+    'write at an association',
+    `${person}\ntype Note @entity { by: Person @association(type: "by") @deny(write: []) }`,
+    '2: @deny of Note.by takes no write: it must state one or more of read, add, remove',
+  ],
+  [
+    'a denial that goes on after a list',
+    `${person}\nextend type Person @deny(read: ["foes.foes"]) { foes: [Person!]! @association(type: "foe") }`,
+    '2: read: "foes.foes" goes on after a list',
+  ],
+  ...[
+    ['{ size: { eq: 1 } }', 'Field "size" is not defined by type "NoteFilter"'],
+    ['{ isDraft: { eq: "no" } }', 'at isDraft.eq: Boolean cannot represent'],
+    ['{ isDraft: { lt: true } }', 'at isDraft: Field "lt" is not defined'],
+    ['{ createdAt: { lt: "soon" } }', 'at createdAt.lt: Expected type "DateTime". A time is written like'],
+    ['{ id: { eq: "abc" } }', 'ids differ from one graph to the next'],
+    ['{ likes: { gt: 3 } }', 'likes is computed'],
+    ['{ isDraft: {} }', 'isDraft in where states no condition'],
+    ['{}', 'it states no condition'],
+    ['"isDraft"', 'it must be an object'],
+  ].map(([where, fault]) => [
+    `the condition ${where}`,
+    `${person}\ntype Note @entity @deny(read: ["everybody"], where: ${where}) { size: Int isDraft: Boolean @index
+      fans: [Person!]! @association(type: "fan", inverse: "fanof") likes: Int! @index @computed(count: "fans", includeHidden: true) }`,
+    `2: where of @deny is invalid: ${fault}`,
+  ]),
+  [
+    'a count of hidden associations',
+    `${person}\nextend type Person { foes: [Person!]! @association(type: "foe", inverse: "foeof") @access(read: ["self"]) foeCount: Int! @computed(count: "foes") }`,
+    'state includeHidden: true',
   ],
   [
     'rules at both ends',
@@ -67,7 +93,7 @@ test.each([
   [
     'add at a property',
     `${person}\ntype Note @entity { text: String @access(add: []) }`,
-    '2: @access of Note.text takes no add: it must state read',
+    '2: @access of Note.text takes no add: it must state one or more of read, write',
   ],
   [
     'a property that everybody can search',
@@ -95,7 +121,7 @@ test('the built-in types take rules by extensions', () => {
   `);
   const { rules } = declarations;
   expect(rules?.subject).toEqual({ type: 'User', property: 'handle', space: 'User' });
-  expect(rules?.types.get('Status')?.read).toEqual([
+  expect(rules?.types.get('Status')?.read.grants).toMatchObject([
     {
       text: 'author.friends',
       isFromTarget: false,
@@ -106,7 +132,7 @@ test('the built-in types take rules by extensions', () => {
     },
     { text: 'author', isFromTarget: false, steps: [{ type: 'postedby', single: true }] },
   ]);
-  expect(rules?.associations.get('friend')?.remove?.map(({ text }) => text)).toEqual(['self', 'target']);
+  expect(rules?.associations.get('friend')?.remove.grants?.map(({ text }) => text)).toEqual(['self', 'target']);
 });
 
 test('nodes agree on a schema only if they have the same rules', () => {
@@ -115,4 +141,20 @@ test('nodes agree on a schema only if they have the same rules', () => {
   const own = digestOf('@access(write: ["author"], read: ["author", "likedBy"])');
   expect(digestOf('@access(read: ["likedBy", "author"]) @access(write: ["author"])')).toBe(own);
   expect(digestOf('@access(write: ["author"], read: ["author"])')).not.toBe(own);
+  const others = [
+    '@deny(read: ["author"])',
+    '@deny(update: ["author"])',
+    '@access(read: ["everybody"], where: { likedBy: { some: {} } })',
+    '@access(read: ["everybody"], where: { likedBy: { none: {} } })',
+    '@access(field: "likedBy", read: [])',
+    '@access(field: "text", write: [])',
+  ];
+  expect(new Set(others.map(digestOf)).size).toBe(others.length);
+});
+
+test('an app that has defined @deny for itself keeps a valid schema, and gets no rules from it', () => {
+  const { declarations } = schemaWith(
+    'directive @deny(reason: String) on OBJECT\ntype Note @entity @deny(reason: "old") { text: String }',
+  );
+  expect(declarations.rules).toBeUndefined();
 });

@@ -10,7 +10,7 @@ import type {
 } from 'graphql';
 import { programFolder } from '#server/config/program-folder.ts';
 import { expandEntities } from './expand-entities.ts';
-import { besideOthers, withPossiblePaths } from './later-files.ts';
+import { besideOthers, withOwnDirectives, withPossiblePaths } from './later-files.ts';
 import { parseFile, readAndParse, type ParsedFile } from './parse-file.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { SchemaModule } from './schema-module.ts';
@@ -41,12 +41,12 @@ export interface SchemaOptions {
  */
 export function parseSchema(options: SchemaOptions = {}) {
   const { folder = engineFolder, modules = [], path = null, text = null, workingFolder = process.cwd() } = options;
-  const own = [
+  const own = withOwnDirectives([
     ...(path === null || isSame(path, folder) ? [] : filesIn(path)).map((file) =>
       readAndParse(relative(workingFolder, file), file),
     ),
     ...(text === null ? [] : [parseFile('schema', text)]),
-  ];
+  ]);
   const { first, later } = builtInFiles(options, own);
   const files = withLater([...first, ...withoutTakenNames(first, own, modules)], later);
   const broken = new Set(files.flatMap((file) => file.broken));

@@ -7,7 +7,7 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { subjectEntity } from '#server/graph/evaluation/access-paths.ts';
+import { subjectEntity } from '#server/graph/rules/access-paths.ts';
 import { FunctionFailed } from '#server/graph/evaluation/app-functions.ts';
 import type { AppFunctions, EntityChange, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
 import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';

@@ -1,4 +1,4 @@
-import type { AccessRules } from './access-rules.ts';
+import type { AccessRules } from './rules/access-rules.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
 import type { JsonValue, ListPosition } from './entity.ts';
 import { assert } from './errors.ts';

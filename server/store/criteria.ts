@@ -1,7 +1,13 @@
 /** The conditions of a query, as the rows of the tables show whether they hold. Each look-up is by the id of the entity. */
 import { sql, type RawBuilder } from 'kysely';
-import type { EntityId, AssociationType } from '#server/graph/identifiers.ts';
-import type { AnyIndexedQuery, Condition, Conditions, IndexCondition } from '#server/graph/query/indexed-query.ts';
+import type { AssociationType } from '#server/graph/identifiers.ts';
+import type {
+  AnyIndexedQuery,
+  AssociatedCondition,
+  Condition,
+  Conditions,
+  IndexCondition,
+} from '#server/graph/query/indexed-query.ts';
 
 export type Expression = RawBuilder<unknown>;
 
@@ -9,7 +15,7 @@ export type Expression = RawBuilder<unknown>;
 export type Criterion =
   | ValueCriterion
   | { readonly kind: 'listed' }
-  | { readonly kind: 'ids'; readonly ids: readonly EntityId[] }
+  | Extract<Condition, { readonly kind: 'ids' | 'type' }>
   | { readonly kind: 'any'; readonly of: readonly Criteria[] }
   | { readonly kind: 'not'; readonly criteria: Criteria }
   | AssociatedCriterion;
@@ -26,13 +32,7 @@ export interface ValueCriterion {
   readonly conditions: readonly IndexCondition[];
 }
 
-export interface AssociatedCriterion {
-  readonly kind: 'associated';
-  readonly association: AssociationType;
-  readonly inverse: AssociationType | null;
-  readonly type: string;
-  readonly criteria: Criteria;
-}
+export type AssociatedCriterion = Omit<AssociatedCondition, 'where'> & { readonly criteria: Criteria };
 
 /** The row of an entity on which criteria are checked. */
 export interface EntityRow {
@@ -62,6 +62,7 @@ function criterionOf(condition: Condition): Criterion {
       return { kind: 'value', property, isOfAssociation, conditions: [condition] };
     }
     case 'ids':
+    case 'type':
       return condition;
     case 'any':
       return { kind: 'any', of: condition.of.map(criteriaOf) };
@@ -127,6 +128,8 @@ export function meets(criterion: Criterion, entity: EntityRow, depth = 0): Expre
           ]);
     case 'ids':
       return criterion.ids.length === 0 ? sql`1 = 0` : sql`${id} in (${sql.join(criterion.ids)})`;
+    case 'type':
+      return isAny(sql`entity as o`, [sql`o.id = ${id}`, sql`o.type = ${criterion.type}`]);
     case 'any': {
       const alternatives = criterion.of.map((each) => meetsAll(each, entity, depth));
       return alternatives.length === 0 ? sql`1 = 0` : sql`(${sql.join(alternatives, sql` or `)})`;
@@ -158,7 +161,7 @@ function isInPieces(criterion: ValueCriterion, { id, list }: EntityRow): Express
 }
 
 function isAssociated(
-  { association, inverse, criteria }: AssociatedCriterion,
+  { association, inverse, criteria, newest }: AssociatedCriterion,
   id: Expression,
   depth: number,
 ): Expression {
@@ -167,7 +170,15 @@ function isAssociated(
   // An edge without an inverse outlives the entity to which it leads.
   const isThere = inverse === null ? [isAny(sql`entity as o`, [sql`o.id = ${other.id}`])] : [];
   const conditions = [sql`${edge}.from_id = ${id}`, sql`${edge}.type = ${association}`, ...isThere];
-  return isAny(sql`association as ${edge}`, [...conditions, ...criteria.map((each) => meets(each, other, depth))]);
+  const checks = criteria.map((each) => meets(each, other, depth));
+  if (newest !== undefined) checks.push(isAmongNewest(edge, newest));
+  return isAny(sql`association as ${edge}`, [...conditions, ...checks]);
+}
+
+/** Whether fewer than `count` edges come before this one in its list. */
+function isAmongNewest(edge: Expression, count: number): Expression {
+  return sql`(select 1 from association as n where n.from_id = ${edge}.from_id and n.type = ${edge}.type and n.time >= ${edge}.time
+    and (n.time > ${edge}.time or n.to_id > ${edge}.to_id) limit 1 offset ${count - 1}) is null`;
 }
 
 function isAny(rows: Expression, conditions: readonly Expression[]): Expression {

@@ -27,6 +27,7 @@ export interface Search {
   readonly isNear: boolean;
   readonly hasParts?: boolean;
   readonly ofPosts?: boolean;
+  readonly by?: number;
   /** The conditions on the entities, as a query of their own. Null: there are none. */
   readonly among: IndexedCountQuery | null;
 }
@@ -83,7 +84,7 @@ export function wordCounts(db: Kysely<Tables>, search: Search): Statement | null
 /** Whether some matches may be missed: more than `candidatesMax` entities have the rarest word, or any of the words if `isNear`. */
 export function isBounded(search: Search, counts: readonly number[]): boolean {
   const { ofWords, few } = read(search, counts);
-  const count = search.isNear ? Math.max(0, ...ofWords) : Math.min(...ofWords);
+  const count = search.isNear ? Math.max(0, ...ofWords) : (ofWords[search.by ?? -1] ?? Math.min(...ofWords));
   return ofWords.length > 0 && few === null && count > candidatesMax;
 }
 
@@ -131,7 +132,7 @@ function sourcesOf(
   const { ofWords, few } = read(search, counts);
   const rarest = ofWords.length === 0 ? 0 : ofWords.indexOf(Math.min(...ofWords));
   const isByWord = after !== null && (after.stage === 'words' || after.stage === 'beginnings');
-  const by = isByWord ? after.by : rarest;
+  const by = isByWord ? after.by : (search.by ?? rarest);
   const word = words[by];
   if (word === undefined) return [];
   const has = hasWord(flavour, type);

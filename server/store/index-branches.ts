@@ -17,7 +17,7 @@ import type {
 } from '#server/graph/query/indexed-query.ts';
 import { absentValue } from '#server/graph/query/property-indexes.ts';
 import { branchOf, columns } from './branch-templates.ts';
-import { isOn, isRange, listOf, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
+import { criteriaOf, isOn, isRange, listOf, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, ValueCriterion } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
 import { fewest, idsOf, isUnindexed, planOf } from './index-starts.ts';
@@ -129,7 +129,8 @@ function idsInOrder(flavour: Flavour, query: IndexedCountQuery | GroupsQuery, co
   const chosen = fewest(query, counts);
   const covered = coveredBy(chosen);
   const others = planOf(query).criteria.filter((criterion) => criterion !== covered);
-  const isBounded = !isFew(chosen) && others.some((criterion) => isUnindexed(criterion, query));
+  const ofClient = criteriaOf(query.where.slice(0, query.where.length - (query.ruleConditions ?? 0)));
+  const isBounded = !isFew(chosen) && ofClient.some((criterion) => isUnindexed(criterion, query));
   const checks = others.map((criterion) => meets(criterion, entityRowOf(query, sql`v.id`)));
   // Planners would also take the index of the shuffled order.
   const byType = flavour === 'sqlite' ? sql`indexed by entity_by_type` : sql`force index (entity_by_type)`;

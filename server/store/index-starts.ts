@@ -1,5 +1,6 @@
 /** The few entities with which the database can begin: those in one range of an index, or those to which their associations lead. */
 import { sql } from 'kysely';
+import { typesIn } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { criteriaOf, isRange, listOf, rowOf, entityRowOf, tableOf } from './criteria.ts';
@@ -37,7 +38,8 @@ interface Scope {
   readonly list: EntityRow['list'];
 }
 
-function choicesIn(criteria: Criteria, scope: Scope): readonly Choice[] {
+function choicesIn(criteria: Criteria, outer: Scope): readonly Choice[] {
+  const scope = { ...outer, type: criteria.find((each) => each.kind === 'type')?.type ?? outer.type };
   return criteria.flatMap((criterion): readonly Choice[] => {
     switch (criterion.kind) {
       case 'value': {
@@ -60,10 +62,14 @@ function choicesIn(criteria: Criteria, scope: Scope): readonly Choice[] {
         return each.some((choices) => choices.length === 0) ? [] : [{ each }];
       }
       case 'associated': {
-        const { inverse, type, criteria: inner } = criterion;
-        return inverse === null ? [] : choicesIn(inner, { type, list: null }).map((choice) => ledFrom(choice, inverse));
+        const { inverse, type, criteria: inner, isShared = false } = criterion;
+        const types = isShared ? typesIn(scope.type) : null;
+        return inverse === null
+          ? []
+          : choicesIn(inner, { type, list: null }).map((choice) => ledFrom(choice, inverse, types));
       }
       case 'not':
+      case 'type':
         return [];
     }
   });
@@ -74,12 +80,14 @@ function startAt(select: Expression, meets: Criterion): Start {
   return { ids, count: (limit) => sql`(select count(*) from (${ids(limit)}) as found)`, meets };
 }
 
-/** The entities to which associations lead from those of the choice. */
-function ledFrom(choice: Choice, association: string): Choice {
-  if ('each' in choice) return { each: choice.each.map((some) => some.map((one) => ledFrom(one, association))) };
+/** The entities to which associations lead from those of the choice. `types`: only those that have one of these; null: all. */
+function ledFrom(choice: Choice, association: string, types: readonly string[] | null): Choice {
+  if ('each' in choice) return { each: choice.each.map((some) => some.map((one) => ledFrom(one, association, types))) };
+  const ofTypes =
+    types === null ? sql`` : sql`where (select o.type from entity as o where o.id = e.to_id) in (${sql.join(types)})`;
   const ids = (limit: number | null): Expression => {
     const edges = sql`select e.to_id as id from (${choice.ids(limit)}) as f
-      inner join association as e on e.from_id = f.id and e.type = ${association}`;
+      inner join association as e on e.from_id = f.id and e.type = ${association} ${ofTypes}`;
     return limit === null ? edges : sql`${edges} limit ${limit}`;
   };
   const count = (limit: number): Expression =>

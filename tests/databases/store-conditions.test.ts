@@ -14,10 +14,12 @@ import {
   type IndexOrder,
 } from '#server/graph/query/indexed-query.ts';
 import { entityTimes, indexedProperties, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { indexedValue, Scan, type ScannedGraph } from '#server/graph/query/scan.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import { foundAnswer, indexedAnswer } from '#server/graph/testing/scanned-answers.ts';
+import { foundAnswer } from '#server/graph/testing/found-answer.ts';
+import { indexedAnswer } from '#server/graph/testing/indexed-answer.ts';
 import { searchedTypes, type FindQuery } from '#server/graph/query/word-search.ts';
 import { memoryDatabaseUrl, openStore } from '#server/store/open-store.ts';
 import { MemoryEngine } from '#server/store/sqlite/sqlite-engine.ts';
@@ -96,6 +98,13 @@ const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions 
     fc.tuple(ofPeople, fc.constantFrom('owns', null)).map(([where, inverse]): Condition => {
       return { kind: 'associated', association: 'ownedby', inverse, type: 'Person', where };
     }),
+    fc.constantFrom('Tool', 'Person').map((type): Condition => ({ kind: 'type', type })),
+    // The owner has such a tool among the newest ones.
+    fc.tuple(fc.constantFrom('NEW', 'USED'), fc.integer({ min: 1, max: 4 })).map(([value, newest]): Condition => {
+      const owns = { kind: 'associated', association: 'owns', inverse: 'ownedby', type: 'Tool', newest } as const;
+      const where = [{ ...owns, where: [is(state, '=', value)] }];
+      return { kind: 'associated', association: 'ownedby', inverse: 'owns', type: 'Person', where };
+    }),
     fc.array(tie('conditions'), { maxLength: 3 }).map((of): Condition => ({ kind: 'any', of })),
     tie('conditions').map((where): Condition => ({ kind: 'not', where })),
   ),
@@ -144,7 +153,7 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
   const edges = made.flatMap(({ owner }, position): Association[] => {
     const id = tools[position]?.id;
     if (owner === null || id === undefined) return [];
-    const rest = { time: position, properties: {}, version };
+    const rest = { time: position % 7, properties: {}, version };
     const [from, to] = [id, personId(owner)];
     return [
       { from, type: 'ownedby', to, ...rest },
@@ -156,10 +165,11 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
     ...entities.map((entity): Effect => ({ kind: 'entity-put', created: true, entity })),
     ...edges.map((association): Effect => ({ kind: 'association-put', association })),
   ];
-  const lists = Map.groupBy(edges, ({ from, type }) => `${from} ${type}`);
+  const lists = Map.groupBy(edges.toSorted(comparePositions), ({ from, type }) => `${from} ${type}`);
   const listOf = (from: EntityId, type: string) => lists.get(`${from} ${type}`) ?? [];
   const graph: ScannedGraph = {
     entity: (id) => entities.find((entity) => entity.id === id) ?? null,
+    association: (from, type, to) => listOf(from, type).find((edge) => edge.to === to) ?? null,
     list: (from, type) => ({ edges: listOf(from, type), complete: true }),
   };
   return { entities, graph, listOf, entry: entryWith(1, effects) };
@@ -205,6 +215,7 @@ await describeEveryPrivateStore('a store', (databases) => {
               text,
               isNear,
               hasParts: true,
+              ...(of === null && { by: 0 }),
               where,
               after: null,
               length: 50,

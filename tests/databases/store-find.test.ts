@@ -8,7 +8,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { FindCountQuery, FindQuery, SearchedType } from '#server/graph/query/word-search.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import { foundAnswer } from '#server/graph/testing/scanned-answers.ts';
+import { foundAnswer } from '#server/graph/testing/found-answer.ts';
 import { statementOf } from '#server/store/engine.ts';
 import { engineAt, openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';

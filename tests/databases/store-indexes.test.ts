@@ -16,7 +16,7 @@ import type {
 } from '#server/graph/query/indexed-query.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
-import { indexedAnswer } from '#server/graph/testing/scanned-answers.ts';
+import { indexedAnswer } from '#server/graph/testing/indexed-answer.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore } from '#tests/support/services/test-databases.ts';

@@ -44,9 +44,17 @@ const isIndexCondition = is.fields({
 });
 const isOtherCondition: is.Check<Exclude<Condition, { kind?: undefined }>> = is.variants('kind', {
   ids: { ids: is.listOf(isEntity) },
+  type: { type: is.string },
   any: { of: is.listOf(isWhere) },
   not: { where: isWhere },
-  associated: { association: is.string, inverse: is.orNull(is.string), type: is.string, where: isWhere },
+  associated: {
+    association: is.string,
+    inverse: is.orNull(is.string),
+    type: is.string,
+    where: isWhere,
+    newest: is.optional(is.count),
+    isShared: is.optional(is.flag),
+  },
 });
 /** Conditions can hold others. */
 export function isWhere(value: unknown): value is Conditions {
@@ -61,7 +69,9 @@ const isFind = {
   hasParts: is.optional(is.flag),
   ofPosts: is.optional(is.flag),
   where: is.optional(isWhere),
+  by: is.optional(is.count),
 };
+const isAsked = { type: is.string, within: isWithin, where: isWhere, ruleConditions: is.optional(is.count) };
 
 const isTableRow = is.fields({ id: isEntity, type: is.string, key: is.string, count: is.count });
 
@@ -82,18 +92,14 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
   deleting: { length: is.count },
   'table-page': { table: is.oneOf(pagedTables), after: is.orNull(isTableRow), length: is.count },
   indexed: {
-    type: is.string,
-    within: isWithin,
-    where: isWhere,
+    ...isAsked,
     order: is.orNull(is.either(isOrder, is.listOf(isOrder))),
     after: is.orNull(is.fields({ value: is.orNull(is.either(is.string, is.listOf(is.string))), id: isEntity })),
     length: is.count,
   },
-  'count-indexed': { type: is.string, within: isWithin, where: isWhere },
+  'count-indexed': isAsked,
   groups: {
-    type: is.string,
-    within: isWithin,
-    where: isWhere,
+    ...isAsked,
     by: is.listOf(is.string),
     of: is.orNull(is.string),
     length: is.count,

@@ -1,6 +1,6 @@
 /**
  * The arguments `where`, `orderBy` and `thenBy` of lists. Entities are found and sorted by their properties with an index and by their times,
- * and found by their associations. `server/gateway/resolvers/filterable.ts` reads what clients send.
+ * and found by their associations. `../filterable.ts` reads what clients send.
  */
 import { Kind, parse, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
 import { directiveOf, namedType, itemOf } from '../type-nodes.ts';

@@ -57,7 +57,7 @@ export class OperationEngine {
     const { service, typeDefs, declarations, modules, config, log, counters, thread } = options;
     const { limits, timings, trustedDocuments } = config;
     this.#options = options;
-    this.#actors = new Actors(declarations.rules);
+    this.#actors = new Actors(declarations);
     const schema = executableSchema({
       typeDefs,
       declarations,

@@ -149,8 +149,7 @@ async function* chosen<Followed extends EntityChange | AssociationChange>(
     for (const effect of effects) {
       const value = read(effect, commit, effects);
       if (value === null || !isWanted(value)) continue;
-      const about = 'id' in value ? [value.id] : [value.from, value.to];
-      const change = { about, isRemoval: value.kind === 'REMOVED' };
+      const change = { about: value, isRemoval: value.kind === 'REMOVED' };
       if (visible === null || (await visible.isVisible(change, commit.index))) yield { value, atLeast: commit.index };
     }
   }

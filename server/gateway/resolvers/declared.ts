@@ -24,6 +24,7 @@ import {
 } from '#server/graph/schema-names.ts';
 import { allOf, andThen } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import type { ResolverMap } from './resolver.ts';
 
@@ -81,7 +82,11 @@ function describe(declaration: EntityDeclaration, declarations: Declarations, kn
     properties: describeProperties(node, properties, {
       known,
       unique: new Set(keySpaces(declaration).map(({ property }) => property)),
-      guarded: new Set(declarations.rules?.properties.get(declaration.type)?.keys()),
+      guarded: new Set(
+        rightsOf(declarations)
+          .guardedOf(declaration.type)
+          ?.map(({ property }) => property.name),
+      ),
     }),
     associations: describeAssociations(node, declarations, known),
     renamed: renamedParts(declaration),

@@ -12,7 +12,7 @@ import { conditionsOf, ordersIn, type Filterable, type FormOf, type ListProperty
 import type { OrderBy, Where } from '#server/graph/query/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { isGuarded } from '../rules/read-rights.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { cursorOf, declaredAssociation, declaredEntity, pageLength } from './arguments.ts';
 import { allOfType, Connection, edgeTo, entitiesOf, isPartial, numberIn, type Edge } from './connections.ts';
 import { filterableOf, type SchemaOfList } from './filterable.ts';
@@ -136,7 +136,7 @@ function indexedList(
       }),
     count: () => {
       const countedBy = (wanted: Wanted): Conditions =>
-        isGuarded(context.declarations, pageOf(wanted)) ? readable(wanted) : wanted.where;
+        rightsOf(context.declarations).guardsOf(pageOf(wanted)).length > 0 ? readable(wanted) : wanted.where;
       if (countedBy(sorted).length === 0 && within !== null)
         return context.reader.count(within.from, within.association);
       const countOf = (wanted: Wanted): StoreQuery => {
@@ -211,6 +211,7 @@ function reasonsOf(condition: Conditions[number]): readonly string[] {
         ? ['no index finds what a text contains, but @search finds its words and their parts']
         : [];
     case 'ids':
+    case 'type':
       return [];
     case 'any':
       return condition.of.flat().flatMap(reasonsOf);

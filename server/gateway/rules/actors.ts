@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto';
 import type { ClientRole } from '#server/config/config.ts';
-import type { AccessRules } from '#server/graph/access-rules.ts';
+import type { AccessRules } from '#server/graph/rules/access-rules.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { keyCharactersMax } from '#server/graph/limits.ts';
@@ -24,9 +26,9 @@ export class Actors {
   readonly #hidesAny: boolean;
   readonly #known = new Map<string | null, Actor>();
 
-  constructor(rules: AccessRules | undefined) {
-    this.#rules = rules;
-    this.#hidesAny = hidesAny(rules);
+  constructor(declarations: Declarations) {
+    this.#rules = declarations.rules;
+    this.#hidesAny = rightsOf(declarations).hidesAny;
   }
 
   /** Undefined: no rules bind the client, and it may do everything that its role allows. */
@@ -54,11 +56,4 @@ export class Actors {
 /** Whether the rules treat both alike. Undefined: no rules bind the client. */
 export function isSameActor(one: Actor | undefined, other: Actor | undefined): boolean {
   return one?.person === other?.person && (one?.person !== undefined || one?.subject === other?.subject);
-}
-
-/** Whether some entities or properties can be read by some clients only. */
-export function hidesAny(rules: AccessRules | undefined): rules is AccessRules {
-  return (
-    rules !== undefined && (rules.properties.size > 0 || [...rules.types.values()].some(({ read }) => read !== null))
-  );
 }

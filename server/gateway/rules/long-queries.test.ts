@@ -1,5 +1,5 @@
-// Goal: filters, orders, counts, aggregates and searches under rules let other work of the node through, and stay within the limits. Method: Ada
-// has thousands of notes with one tag, in a node in memory. The clock advances with each look-up, or each time that it is read.
+// Goal: under rules, long lists let other work of the node through and stay within the limits, and the database does the rest. Method: Ada has
+// thousands of notes with one tag, in a node in memory. The clock advances with each look-up, or each time that it is read.
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { longWorkMsMax } from '../context/long-work.ts';
@@ -61,21 +61,22 @@ async function timed(query: string, stepMs = 0.01) {
   const { data, errors } = await gateway.execute(query);
   onRound();
   clearImmediate(round);
-  return { found: errors ?? at(JSON.parse(JSON.stringify(data)), 'found'), longestMs, totalMs: nowMs() - startMs };
+  return {
+    lookups: lookups(),
+    found: errors ?? at(JSON.parse(JSON.stringify(data)), 'found'),
+    longestMs,
+    totalMs: nowMs() - startMs,
+  };
 }
 
-const thereAndBack = (stars: number): string => `where: { tag: { notes: { some: { stars: { eq: ${stars} } } } } }`;
-
 test.each([
-  [`notes(${thereAndBack(5)}) { totalCount }`, { totalCount: 0 }],
-  [`notes(${thereAndBack(1)}) { totalCount }`, { totalCount: notes }],
-  [`notes(${thereAndBack(5)}) { nodes { id } }`, { nodes: [] }],
+  ['notes(where: { tag: { notes: { some: { stars: { eq: 1 } } } } }) { totalCount }', { totalCount: notes }],
   [
     'notes(first: 2, orderBy: { price: DESC }) { nodes { price } }',
     { nodes: [{ price: notes - 1 }, { price: notes - 2 }] },
   ],
   ['searchNotes(text: "red hamer") { totalCount }', { totalCount: notes }],
-  ['tags { nodes { notes(first: 1000) { nodes { tag { notes { totalCount } } } } } }', { nodes: [{}] }],
+  ['tags { nodes { notes { totalCount } } }', { nodes: [{ notes: { totalCount: notes } }] }],
   [
     `notesAggregate { count max { price } groups(by: [shelf], first: ${shelves}) { sum { stars } } }`,
     {
@@ -84,34 +85,40 @@ test.each([
       groups: Array.from({ length: shelves }, () => ({ sum: { stars: notes / shelves } })),
     },
   ],
-])('%s is answered in time slices', async (field, expected) => {
-  const { found, longestMs, totalMs } = await timed(`{ found: ${field} }`);
+])('%s is answered by the database, without a look-up for each note', async (field, expected) => {
+  const { found, lookups } = await timed(`{ found: ${field} }`);
   expect(found).toMatchObject(expected);
+  expect(lookups).toBeLessThan(notes / 10);
+});
+
+/** So many times a page of a thousand notes, of which each is checked. */
+const pages = (count: number): string =>
+  Array.from(
+    { length: count },
+    (_, nth) => `a${nth}: notes(first: 1000, where: { stars: { gte: ${-nth} } }) { pageInfo { hasNextPage } }`,
+  ).join(' ');
+
+test('a long list is checked in time slices', async () => {
+  const { found, longestMs, totalMs } = await timed(
+    '{ found: tags { nodes { notes(first: 1000) { nodes { tag { notes { totalCount } } } } } } }',
+  );
+  expect(at(found, 'nodes', 0, 'notes', 'nodes')).toHaveLength(1_000);
   expect(totalMs).toBeGreaterThan(100);
   expect(longestMs).toBeLessThan(40);
 });
 
 test('a query that is within the limit on look-ups is so with an empty cache too', async () => {
-  // Each takes two look-ups for each note.
-  const counts = Array.from({ length: 12 }, (_, nth) => `notes(where: { price: { gte: ${nth} } }) { totalCount }`);
   gateway.node.forget();
   onTestFinished(() => void (gateway.node.state.known = null));
-  const { found } = await timed(
-    `{ found: ${counts.map((count, nth) => (nth === 0 ? count : `a${nth}: ${count}`)).join(' ')} }`,
-    0.001,
-  );
+  const { found } = await timed(`{ found: notes { totalCount } ${pages(90)} }`, 0.001);
   expect(found).toEqual({ totalCount: notes });
 }, 60_000);
 
 test('a query fails beyond the limits on look-ups and on time', async () => {
-  const counts = Array.from(
-    { length: 40 },
-    (_, nth) => `a${nth}: notes(where: { stars: { gte: ${-nth} } }) { totalCount }`,
-  );
-  const many = await timed(`{ ${counts.join(' ')} }`);
+  const many = await timed(`{ ${pages(99)} }`, 0.001);
   expect(many.found).toMatchObject([{ message: expect.stringContaining('100000 look-ups') }]);
   vi.unstubAllGlobals();
-  const slow = await timed(`{ notes(${thereAndBack(4)}) { totalCount } }`, 1);
+  const slow = await timed(`{ ${pages(2)} }`, 1);
   expect(slow.found).toMatchObject([{ message: expect.stringContaining(`more than ${longWorkMsMax} ms`) }]);
   expect(slow.totalMs).toBeLessThan(2 * longWorkMsMax);
-});
+}, 60_000);

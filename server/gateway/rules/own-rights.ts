@@ -2,10 +2,17 @@
  * What the rules let a client do, before it does it, so that a page can offer only that. `CommandAuthorization` decides about each command, and also knows
  * what a new entity or the other end of an association is like.
  */
-import { declaredAssociation, declaredInverse, typesIn, type Declarations } from '#server/graph/declarations.ts';
-import type { AccessPath, AccessRules } from '#server/graph/access-rules.ts';
+import {
+  associationsFrom,
+  declaredAssociation,
+  declaredInverse,
+  typesIn,
+  type Declarations,
+} from '#server/graph/declarations.ts';
+import { noRule, type AccessRules, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { Actor } from './actors.ts';
 import { ReadAuthorizer, type UnfilteredReader } from './read-authorizer.ts';
@@ -25,14 +32,16 @@ export class OwnRights {
     this.#bound =
       rules === undefined || actor === undefined
         ? null
-        : { rules, actor, authorizer: new ReadAuthorizer(reader, actor, rules.subject) };
+        : { rules, actor, authorizer: new ReadAuthorizer({ reader, declarations, actor, isPaired: () => false }) };
   }
 
-  /** Whether no rule can hide an entity of the type from it, or a property of one. */
+  /** Whether no rule can hide an entity of the type from it, or a property or an association of one. */
   mayReadAll(type: EntityType): boolean {
-    if (this.#bound === null) return true;
-    const { types, properties } = this.#bound.rules;
-    return (types.get(type)?.read ?? null) === null && (properties.get(type)?.size ?? 0) === 0;
+    const rights = rightsOf(this.#declarations);
+    const areOpen = associationsFrom(this.#declarations, type).every(
+      (each) => rights.listOf(each.type).ofEdges === null,
+    );
+    return this.#bound === null || (rights.isOpen(type) && rights.guardedOf(type) === undefined && areOpen);
   }
 
   /** Whether it may create some entities of the type. */
@@ -40,9 +49,8 @@ export class OwnRights {
     if (this.#bound === null) return true;
     const { rules, actor, authorizer } = this.#bound;
     const { subject } = rules;
-    const paths = rules.types.get(type)?.create ?? null;
-    if (subject === null) return paths === null;
-    if (paths?.length === 0) return false;
+    if (rules.types.get(type)?.create.grants?.length === 0) return false;
+    if (subject === null) return true;
     return andThen(authorizer.subject(), (own) => {
       // Clients create the entity for themselves first, and none for others.
       if (own === null) return type === subject.type && actor.subject !== null;
@@ -52,31 +60,36 @@ export class OwnRights {
   }
 
   may(act: 'update' | 'delete', { id, type }: Entity): MaybePromise<boolean> {
+    return this.#allows(this.#bound?.rules.types.get(type)?.[act] ?? noRule, id);
+  }
+
+  #allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
     if (this.#bound === null) return true;
     const { rules, authorizer } = this.#bound;
-    const paths = rules.types.get(type)?.[act] ?? null;
-    if (rules.subject === null) return paths === null;
-    return paths === null ? andThen(authorizer.subject(), (own) => own !== null) : authorizer.reaches(id, paths);
+    return andThen(
+      authorizer.subject(),
+      (own) => (own !== null || rules.subject === null) && authorizer.allows(rule, id),
+    );
   }
 
   /** Whether it may add or remove some associations that start at the entity. */
   mayChange(act: 'add' | 'remove', association: AssociationType, from: Entity): MaybePromise<boolean> {
     if (this.#bound === null) return true;
-    const { rules, authorizer } = this.#bound;
+    const { rules } = this.#bound;
     const declaration = declaredAssociation(this.#declarations, association);
     const inverse = declaredInverse(this.#declarations, declaration);
     const isStatedBack = !rules.associations.has(association) && inverse !== null;
-    const paths = rules.associations.get(isStatedBack ? inverse.type : association)?.[act] ?? null;
-    if (paths !== null) {
-      const fromHere = paths.filter(({ isFromTarget }: AccessPath) => isFromTarget === isStatedBack);
-      if (fromHere.length === paths.length) return authorizer.reaches(from.id, paths);
-      return andThen(authorizer.subject(), (own) => own !== null);
-    }
+    const { grants, denials } = rules.associations.get(isStatedBack ? inverse.type : association)?.[act] ?? noRule;
+    // All other clauses depend on the other end.
+    const isAboutThis = ({ isFromTarget, steps, where }: Clause): boolean =>
+      (steps === null || isFromTarget === isStatedBack) && (where.length === 0 || !isStatedBack);
+    const rule = { grants: grants?.every(isAboutThis) === true ? grants : null, denials: denials.filter(isAboutThis) };
+    if (grants !== null) return this.#allows(rule, from.id);
     // Like a foreign key, an association belongs to its single end.
     const isOfBoth = inverse !== null && inverse.single === declaration.single;
     const isOfOther = isOfBoth || (inverse !== null && !declaration.single);
-    const isOtherOpen = typesIn(declaration.toType).some((type) => rules.types.get(type)?.update?.length !== 0);
+    const isOtherOpen = typesIn(declaration.toType).some((type) => rules.types.get(type)?.update.grants?.length !== 0);
     if (isOfOther && !isOtherOpen) return false;
-    return isOfOther && !isOfBoth ? andThen(authorizer.subject(), (own) => own !== null) : this.may('update', from);
+    return andThen(this.#allows(rule, from.id), (may) => may && ((isOfOther && !isOfBoth) || this.may('update', from)));
   }
 }

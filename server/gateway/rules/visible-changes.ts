@@ -12,20 +12,21 @@ import {
 } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
+import { lostProperties } from '#server/graph/query/scan.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import { readAtOneIndex } from '../context/read-at-one-index.ts';
 import { Reader } from '../context/reader.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { Actor } from './actors.ts';
-import { visibleGraph } from './visible-graph.ts';
+import { VisibleGraph } from './visible-graph.ts';
 
 /** As queries have by default. */
 const deadlineMs = 5_000;
 
 export interface ChangeToCheck {
-  /** The entities that it is about. */
-  readonly about: readonly EntityId[];
+  /** An entity or an association. */
+  readonly about: Pick<Entity, 'id'> | Pick<Association, 'from' | 'type' | 'to'>;
   readonly isRemoval: boolean;
 }
 
@@ -61,13 +62,15 @@ export class VisibleChanges {
     { about, isRemoval }: ChangeToCheck,
     commit: LogIndex,
   ): Promise<boolean> {
-    const visible = visibleGraph({
+    const visible = new VisibleGraph({
       reader: isRemoval ? new PastReader(session, (commit - 1) as LogIndex) : reader,
       declarations: this.#declarations,
       actor: this.#actor,
       isPaired: () => false,
     });
-    return !(await allOf(about.map((id) => visible.entity(id)))).includes(null);
+    if ('id' in about) return (await visible.entity(about.id)) !== null;
+    const ends = await allOf([visible.entity(about.from), visible.entity(about.to)]);
+    return !ends.includes(null) && visible.allowsEdge(about);
   }
 }
 
@@ -135,11 +138,19 @@ function edgesBefore(effects: readonly Effect[]): ReadonlyMap<EntityId, Associat
 const longAgo = 0 as TimeMs;
 const noVersion = 0 as LogIndex;
 
-/** Rules read only the type of a removed entity. */
+/** The log has only the type of a removed entity. */
 function bareEntity({ id, type }: Pick<Entity, 'id' | 'type'>): Entity {
-  return { id, type, properties: {}, createdAt: longAgo, updatedAt: longAgo, version: noVersion, deletingKey: null };
+  return {
+    id,
+    type,
+    properties: lostProperties,
+    createdAt: longAgo,
+    updatedAt: longAgo,
+    version: noVersion,
+    deletingKey: null,
+  };
 }
 
 function bareAssociation({ from, type, to }: Pick<Association, 'from' | 'type' | 'to'>): Association {
-  return { from, type, to, time: longAgo, properties: {}, version: noVersion };
+  return { from, type, to, time: longAgo, properties: lostProperties, version: noVersion };
 }

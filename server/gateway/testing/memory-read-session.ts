@@ -4,9 +4,11 @@ import type { GraphError } from '#server/graph/errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { changesValueOf, type Effect } from '#server/graph/payload/log-payload.ts';
-import { Scan } from '#server/graph/query/scan.ts';
+import { Scan, type ScannedGraph } from '#server/graph/query/scan.ts';
+import { comparePositions } from '#server/graph/opaque-text.ts';
 import { searchedTypes } from '#server/graph/query/word-search.ts';
-import { foundAnswer, indexedAnswer } from '#server/graph/testing/scanned-answers.ts';
+import { foundAnswer } from '#server/graph/testing/found-answer.ts';
+import { indexedAnswer } from '#server/graph/testing/indexed-answer.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import type { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
 import type { Commit, ReadCost, ReadSession } from '#server/cluster/node-service.ts';
@@ -211,7 +213,7 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
       return { kind: 'ids', ids: [] };
     case 'find':
     case 'count-found': {
-      const scan = new Scan(declarations, graph);
+      const scan = new Scan(declarations, withLists(graph));
       const isAsked = (entity: Entity): boolean => scan.meets({ entity, edge: null }, query.where ?? []) === true;
       return foundAnswer(graph.entities.values(), query, searchedTypes(declarations), isAsked);
     }
@@ -220,7 +222,20 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
     case 'groups':
       return indexedAnswer(graph.entities.values(), query, declarations, {
         associationTo: ({ from, association }, id) => graph.association(from, association, id),
-        graph,
+        graph: withLists(graph),
       });
   }
+}
+
+/** The graph finds each list among all edges, which is too slow for conditions on thousands of entities. */
+function withLists(graph: ReplayedGraph): ScannedGraph {
+  const lists = Map.groupBy(
+    [...graph.associations.values()].sort(comparePositions),
+    ({ from, type }) => `${from} ${type}`,
+  );
+  return {
+    entity: (id) => graph.entity(id),
+    association: (from, type, to) => graph.association(from, type, to),
+    list: (from, type) => ({ edges: lists.get(`${from} ${type}`) ?? [], complete: true }),
+  };
 }

@@ -81,7 +81,7 @@ export class TestGateway {
 
   /** `node`: one that already has a graph, perhaps with another schema. */
   constructor(served: ServedSchema = { schema, declarations }, node = new MemoryNode(served.declarations)) {
-    this.#actors = new Actors(served.declarations.rules);
+    this.#actors = new Actors(served.declarations);
     this.node = node;
     this.#documents = new DocumentCache({ schema: served.schema, depthMax: 16 });
     this.#executor = new OperationExecutor({

@@ -4,13 +4,15 @@
  * another's name, or give one away. All consequences of an allowed deletion are allowed.
  */
 import type { CacheKey } from '../cache-key.ts';
-import { declaredAssociation, declaredInverse } from '../declarations.ts';
-import type { AccessPath, AccessRules, Allowed, EntityRight } from '../access-rules.ts';
-import type { Entity } from '../entity.ts';
+import { declaredAssociation, declaredInverse, type PropertyDeclaration } from '../declarations.ts';
+import { clausesOf, isOpen, noRule } from '../rules/access-rules.ts';
+import type { AccessRules, Clause, EntityRight, Rule } from '../rules/access-rules.ts';
+import type { Entity, JsonValue } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
-import { associationName, entityTypeName, propertyName } from '../schema-names.ts';
-import { subjectEntity, isReached } from './access-paths.ts';
+import { associationName, entityTypeName, propertyName, valueIn } from '../schema-names.ts';
+import { jsonEqual } from '../json.ts';
+import { isAllowed, subjectEntity, type RuleView } from '../rules/access-paths.ts';
 import type { Command, EntityReference, Operation, OperationOf } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import { nameOf, Refusal } from './refusal.ts';
@@ -34,7 +36,7 @@ export class CommandAuthorization {
   /** Entities that the command names and the subject may not read. For the subject they do not exist. */
   readonly hidden = new Set<EntityId>();
   readonly #draft: GraphDraft;
-  readonly #view: GraphView;
+  readonly #view: GraphView & RuleView;
   /** What the view was asked for and does not know. */
   readonly #missing: CacheKey[] = [];
   readonly #rules: AccessRules;
@@ -44,7 +46,9 @@ export class CommandAuthorization {
   /** Entities that the command changes, as they were before it. */
   readonly #changed = new Map<EntityId, Entity>();
   /** Associations of new entities. Their paths can only be followed at the end. */
-  readonly #ofCreated: (ChangedEdge & { readonly paths: readonly AccessPath[] })[] = [];
+  readonly #ofCreated: { readonly edge: ChangedEdge; readonly rule: Rule }[] = [];
+  /** Properties that the command names and the subject may not write. They must keep their values. */
+  readonly #kept: { readonly before: Entity; readonly property: PropertyDeclaration; readonly rule: Rule }[] = [];
   /** The entity of the subject: before the command, then after it. */
   #subject: EntityId | null = null;
   #hadSubject = false;
@@ -52,7 +56,7 @@ export class CommandAuthorization {
 
   constructor(draft: GraphDraft, rules: AccessRules, { operations, actor = null }: Command) {
     this.#draft = draft;
-    this.#view = noting(draft.view, this.#missing);
+    this.#view = { ...noting(draft.view, this.#missing), declarations: draft.declarations };
     this.#rules = rules;
     this.#actor = actor;
     this.#operations = operations;
@@ -73,7 +77,13 @@ export class CommandAuthorization {
     for (const [id, before] of this.#changed) this.#authorizeChanged(id, before);
     const idOf = (reference: EntityReference): EntityId =>
       typeof reference === 'number' ? reference : (results[reference.created]?.id ?? (0 as EntityId));
-    for (const edge of this.#ofCreated) if (this.#isOpen(edge, edge.paths, idOf) === false) this.#refuseEdge(edge);
+    for (const { edge, rule } of this.#ofCreated)
+      if (this.#allows(rule, idOf(edge.from), idOf(edge.to)) === false) this.#refuseEdge(edge);
+    for (const { before, property, rule } of this.#kept) {
+      const after = this.#view.entity(before.id);
+      if (after && !jsonEqual(valueOf(property, before), valueOf(property, after)))
+        this.#refuse(`change the ${propertyName(property)} of ${this.#nameOf(before)}`, rule);
+    }
     this.#end();
   }
 
@@ -131,7 +141,7 @@ export class CommandAuthorization {
     for (const other of others) this.#authorizeEdge({ from, type, to: other, act: 'remove', isImplied: true });
     if (to !== null) this.#changeEdge({ from, type, to, act: 'add' });
     // There is no association to authorize, but the operation still changes the entity.
-    else if (others.length === 0 && !this.#hasOwnRules(type)) this.#change(from, 'update');
+    else if (others.length === 0 && !this.#hasOwnGrants(type)) this.#change(from, 'update');
   }
 
   /** Where a single association leads to now, if it is about to lead elsewhere. */
@@ -165,17 +175,24 @@ export class CommandAuthorization {
     this.#refuse(`${verb} ${this.#nameOf(entity)}${reason}`, this.#rules.types.get(entity.type)?.[act]);
   }
 
-  /** Who may not read a property may not change it either: whether the entity changes would tell its value. */
   #changeProperties({ id, properties }: OperationOf<'update-entity'>): void {
     const entity = this.#see(id);
-    if (entity === null || this.#subject === null) return;
-    for (const [name, paths] of this.#rules.properties.get(entity.type) ?? []) {
-      if (!Object.hasOwn(properties, name)) continue;
-      if (isReached(this.#view, paths, { from: entity.id, subject: this.#subject }) !== false) continue;
-      const property = this.#draft.declarations.entities.get(entity.type)?.properties.get(name);
-      const shown = property === undefined ? name : propertyName(property);
-      this.#refuse(`change the ${shown} of ${this.#nameOf(entity)}, which you may not read`, paths);
+    if (entity === null) return;
+    for (const { property, read, write } of this.#rulesOfProperties(entity)) {
+      if (![property.name, propertyName(property)].some((name) => Object.hasOwn(properties, name))) continue;
+      // Whether the entity changes would tell the value.
+      if (this.#allows(read, entity.id) === false)
+        this.#refuse(`change the ${propertyName(property)} of ${this.#nameOf(entity)}, which you may not read`, read);
+      if (this.#allows(write, entity.id) === false) this.#kept.push({ before: entity, property, rule: write });
     }
+  }
+
+  #rulesOfProperties({ type }: Entity) {
+    const declared = this.#draft.declarations.entities.get(type)?.properties;
+    return [...(this.#rules.properties.get(type) ?? [])].flatMap(([name, rules]) => {
+      const property = declared?.get(name);
+      return property === undefined ? [] : { property, ...rules };
+    });
   }
 
   #changeEdge(edge: ChangedEdge): void {
@@ -191,8 +208,12 @@ export class CommandAuthorization {
     const inverse = declaredInverse(this.#draft.declarations, declaration);
     const isStatedBack = !associations.has(type) && inverse !== null && associations.has(inverse.type);
     const stated = isStatedBack ? { ...edge, type: inverse.type, from: to, to: from } : edge;
-    const paths = associations.get(stated.type)?.[act] ?? null;
-    if (paths !== null) return this.#authorizeStated(stated, paths);
+    const rule = associations.get(stated.type)?.[act] ?? noRule;
+    if (!isOpen(rule)) this.#authorizeStated(stated, rule);
+    // The client chooses from which end it names a symmetric association.
+    if (inverse === declaration && rule.denials.length > 0)
+      this.#authorizeStated({ ...edge, from: to, to: from }, { grants: null, denials: rule.denials });
+    if (rule.grants !== null) return;
     // Like a foreign key, an association belongs to its single end.
     const isOfBoth = inverse !== null && inverse.single === declaration.single;
     if (isOfBoth || inverse === null || declaration.single) this.#change(from, 'update', type);
@@ -202,21 +223,30 @@ export class CommandAuthorization {
     if (edge.isImplied === true && typeof to === 'number' && this.hidden.has(to)) this.#refuseEdge(edge);
   }
 
-  #hasOwnRules(type: AssociationType): boolean {
+  #hasOwnGrants(type: AssociationType): boolean {
     const { associations } = this.#rules;
     const { inverse } = declaredAssociation(this.#draft.declarations, type);
-    return associations.has(type) || (inverse !== null && associations.has(inverse));
+    const { add = noRule, remove = noRule } = associations.get(type) ?? associations.get(inverse ?? '') ?? {};
+    return add.grants !== null || remove.grants !== null;
   }
 
-  #authorizeStated(edge: ChangedEdge, paths: readonly AccessPath[]): void {
-    const isHidden = [edge.from, edge.to].some((end) => typeof end === 'number' && this.hidden.has(end));
+  /** Clauses about entities that exist are decided at once, and those about new entities at the end. */
+  #authorizeStated(edge: ChangedEdge, { grants, denials }: Rule): void {
+    const { from, to } = edge;
+    const isHidden = [from, to].some((end) => typeof end === 'number' && this.hidden.has(end));
     // The evaluation refuses with NOT_FOUND.
     if (isHidden && edge.isImplied !== true) return;
-    const isOfCreated = (path: AccessPath): boolean => typeof startOf(edge, path) !== 'number';
-    const known = paths.filter((path) => !isOfCreated(path));
-    if (this.#isOpen(edge, known, (id) => id as EntityId) !== false) return;
-    if (known.length === paths.length) return this.#refuseEdge(edge);
-    this.#ofCreated.push({ ...edge, paths: paths.filter(isOfCreated) });
+    const isLater = ({ steps, isFromTarget, where }: Clause): boolean =>
+      (steps !== null && typeof (isFromTarget ? to : from) !== 'number') ||
+      (where.length > 0 && typeof from !== 'number');
+    const isNow = (clause: Clause): boolean => !isLater(clause);
+    const allows = (rule: Rule) => this.#allows(rule, existing(from), existing(to)) !== false;
+    const isGranted = grants === null || allows({ grants: grants.filter(isNow), denials: [] });
+    const later = { grants: isGranted ? null : grants.filter(isLater), denials: denials.filter(isLater) };
+    const isDenied =
+      denials.some(isNow) && this.#subject !== null && !allows({ grants: null, denials: denials.filter(isNow) });
+    if (isDenied || later.grants?.length === 0) this.#refuseEdge(edge);
+    else if (!isOpen(later)) this.#ofCreated.push({ edge, rule: later });
   }
 
   #authorizeCreated(id: EntityId): void {
@@ -228,6 +258,9 @@ export class CommandAuthorization {
     if (isPerson && id !== this.#subject) this.#refuse(`create a ${name} for somebody else's ${this.#subjectName}`);
     else if (this.#may('create', entity) === false)
       this.#refuse(`create such a ${name}`, this.#rules.types.get(entity.type)?.create);
+    for (const { property, write } of this.#rulesOfProperties(entity))
+      if (!jsonEqual(valueOf(property, entity), property.defaultValue ?? null) && this.#allows(write, id) === false)
+        this.#refuse(`set the ${propertyName(property)} of a new ${name}`, write);
   }
 
   #authorizeChanged(id: EntityId, before: Entity): void {
@@ -243,26 +276,14 @@ export class CommandAuthorization {
 
   /** Undefined: not known yet. */
   #may(act: EntityRight, { id, type }: Entity): boolean | undefined {
-    const paths = this.#rules.types.get(type)?.[act] ?? null;
-    if (paths === null && (act === 'read' || this.#rules.subject === null)) return true;
-    if (this.#subject === null) return false;
-    return paths === null || isReached(this.#view, paths, { from: id, subject: this.#subject });
+    const rule = this.#rules.types.get(type)?.[act] ?? noRule;
+    return act === 'read' ? isAllowed(this.#view, rule, { subject: this.#subject, from: id }) : this.#allows(rule, id);
   }
 
-  #isOpen(
-    edge: ChangedEdge,
-    paths: readonly AccessPath[],
-    idOf: (reference: EntityReference) => EntityId,
-  ): boolean | undefined {
+  /** For changes. These need an entity of the client, if the schema has a subject. */
+  #allows(rule: Rule, from: EntityId, target = from): boolean | undefined {
     const subject = this.#subject;
-    if (subject === null) return false;
-    let isKnown = true;
-    for (const path of paths) {
-      const isOpen = isReached(this.#view, [path], { from: idOf(startOf(edge, path)), subject });
-      if (isOpen === true) return true;
-      if (isOpen === undefined) isKnown = false;
-    }
-    return isKnown ? false : undefined;
+    return (subject !== null || this.#rules.subject === null) && isAllowed(this.#view, rule, { subject, from, target });
   }
 
   #refuseEdge({ act, type, from, to, isImplied = false }: ChangedEdge): void {
@@ -279,19 +300,18 @@ export class CommandAuthorization {
     this.#refuse(`${act} the ${association} from ${name(from, fromType)} to ${name(to, toType)}`, allowed);
   }
 
-  /** `allowed`: who may do it, so that the author of an app need not guess which rule refused. */
-  #refuse(what: string, allowed: Allowed = null): void {
+  /** `rule`: the message names it, so that the author of an app need not guess which one refused. */
+  #refuse(what: string, rule = noRule): void {
     const { subject } = this.#rules;
     if (subject === null) {
-      this.#refusal ??= new Refusal('FORBIDDEN', `you may not ${what}: only operators may`);
+      const why = clausesOf(rule).length === 0 ? ': only operators may' : explained(rule);
+      this.#refusal ??= new Refusal('FORBIDDEN', `you may not ${what}${why}`);
       return;
     }
     const type = entityTypeName(this.#draft.declarations, subject.type);
     const own = `first create the ${type} with the ${this.#subjectName} ${JSON.stringify(this.#actor)}, as whom you act`;
     const isNew = this.#subject === null && !this.#hadSubject;
-    const paths = allowed === null ? '' : allowed.map(({ text }) => text).join(', ') || 'nobody';
-    const rule = paths === '' ? '' : ` (the schema allows it to: ${paths})`;
-    const why = this.#actor === null ? ': your token names no subject' : isNew ? `: ${own}` : rule;
+    const why = this.#actor === null ? ': your token names no subject' : isNew ? `: ${own}` : explained(rule);
     this.#refusal ??= new Refusal('FORBIDDEN', `you may not ${what}${why}`);
   }
 
@@ -307,8 +327,19 @@ export class CommandAuthorization {
   }
 }
 
-function startOf({ from, to }: ChangedEdge, { isFromTarget }: AccessPath): EntityReference {
-  return isFromTarget ? to : from;
+function explained({ grants, denials }: Rule): string {
+  const textOf = (clauses: readonly Clause[]): string => clauses.map(({ text }) => text).join(', ') || 'nobody';
+  const parts = [grants && `allows it to: ${textOf(grants)}`, denials.length > 0 && `denies it to: ${textOf(denials)}`];
+  return parts.some(Boolean) ? ` (the schema ${parts.filter(Boolean).join('; it ')})` : '';
+}
+
+/** No entity has the id 0. */
+function existing(reference: EntityReference): EntityId {
+  return typeof reference === 'number' ? reference : (0 as EntityId);
+}
+
+function valueOf(property: PropertyDeclaration, { properties }: Entity): JsonValue {
+  return valueIn(property, properties) ?? property.defaultValue ?? null;
 }
 
 /** The same view, which also adds every key that it does not know to `missing`. */

@@ -3,15 +3,16 @@
  * earlier log index. Only entities that a later change concerns can have joined or left them, so the leader checks only these.
  */
 import type { CacheKey } from '../cache-key.ts';
-import { declaredAssociation, isOneOf, typesIn, type Declarations } from '../declarations.ts';
-import type { AccessStep, Allowed } from '../access-rules.ts';
+import { isOneOf, type Declarations } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import { GraphError } from '../errors.ts';
-import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
-import type { AssociatedCondition, Conditions } from '../query/indexed-query.ts';
+import type { AssociationType, EntityId } from '../identifiers.ts';
+import type { Conditions } from '../query/indexed-query.ts';
 import type { EffectHead } from '../payload/log-payload.ts';
 import { Scan } from '../query/scan.ts';
-import { isReached, subjectEntity, type RuleView } from './access-paths.ts';
+import { subjectEntity, type RuleView } from '../rules/access-paths.ts';
+import { rightsOf } from '../rules/read-rights.ts';
+import { RuleConditions } from '../rules/rule-conditions.ts';
 import type { Command, Matches } from './command.ts';
 import type { GraphOverlay } from './graph-overlay.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
@@ -40,19 +41,37 @@ export function withCheckedMatches(
   { view, declarations, changes }: Check,
 ): Command {
   if (changes === undefined) throw outdated();
-  const graph = new CheckedGraph(view, declarations, command);
-  const scan = new Scan(declarations, { entity: (id) => graph.readable(graph.entity(id)), list: graph.list });
+  const graph = new CheckedGraph(view, declarations);
+  const where = withRules(matches, command, graph);
+  const scan = new Scan(declarations, graph);
   const found = new Set(matches.ids);
-  for (const id of concerned(matches, changes, graph)) {
+  for (const id of concerned({ type: matches.type, where }, changes, graph)) {
     const entity = graph.entity(id);
     if (entity === undefined) continue;
-    const isMatch = entity !== null && entity.deletingKey === null && meets(scan, entity, matches.where);
-    const acted = isMatch === true ? graph.readable(entity) : isMatch === false ? null : undefined;
-    if (acted !== undefined && (acted !== null) !== found.has(id)) throw outdated();
+    const isMatch = entity?.type === matches.type && entity.deletingKey === null && meets(scan, entity, where);
+    if (isMatch !== undefined && isMatch !== found.has(id)) throw outdated();
   }
   if (graph.missing.length > 0) throw new KeysMissing(graph.missing);
   const operations = command.operations.map((each) => ('ifVersion' in each ? { ...each, ifVersion: null } : each));
   return { ...command, operations };
+}
+
+/** The conditions, and those by which the client may read an entity that they find. Throws KeysMissing. */
+function withRules({ type, where }: Matches, { actor, session }: Command, graph: CheckedGraph): Conditions {
+  const { declarations } = graph;
+  if (actor === undefined || declarations.rules === undefined) return where;
+  const property = declarations.rules.subject;
+  const subject = session?.person ?? (property && subjectEntity(graph, property, actor));
+  if (subject === undefined) throw new KeysMissing(graph.missing);
+  const isPaired = (each: AssociationType): boolean =>
+    declarations.associations.get(each)?.formerInverses === undefined;
+  const conditions = new RuleConditions(declarations, subject, isPaired);
+  const guards = rightsOf(declarations).guardsOf({ kind: 'count-indexed', type, within: null, where });
+  return [
+    ...conditions.asSeen(where),
+    ...conditions.ofTypes(type),
+    ...guards.flatMap((each) => conditions.ofRule(each)),
+  ];
 }
 
 /** Whether this error of a mutation says that its entities must be found again. A refusal that is in the log names its commit. */
@@ -76,37 +95,30 @@ function meets(scan: Scan, entity: Entity, where: Conditions): boolean | undefin
   }
 }
 
-/** The entities of a type that may meet the conditions otherwise than before the changes, or may have become readable or hidden. */
+/** The entities of a type that may meet the conditions otherwise than before the changes. `countsValues`: a change of the entity itself matters. */
 function concerned(
   { type, where }: Pick<Matches, 'type' | 'where'>,
   changes: readonly EffectHead[],
   graph: CheckedGraph,
+  countsValues = true,
 ): ReadonlySet<EntityId> {
-  const ids = new Set(withOtherRights(type, changes, graph));
-  for (const change of changes) {
+  const ids = new Set<EntityId>();
+  for (const change of countsValues ? changes : []) {
     if (change.kind === 'entity-put' && isOneOf(type, change.entity.type)) ids.add(change.entity.id);
     if (change.kind === 'entity-removed' && isOneOf(type, change.type)) ids.add(change.id);
   }
-  for (const condition of associatedIn(where)) {
-    const { association, inverse } = condition;
-    // The values of the other entities do not count then. Edges with an inverse go with the entity to which they lead.
-    const isByIds = inverse !== null && condition.where.every(({ kind }) => kind === 'ids');
-    const others = isByIds ? withOtherRights(condition.type, changes, graph) : concerned(condition, changes, graph);
-    for (const { from } of changedEdges(association, changes)) ids.add(from);
-    for (const id of referrers(others, inverse, graph)) ids.add(id);
+  for (const condition of partsOf(where)) {
+    if (condition.kind !== 'associated') continue;
+    const { association, inverse, newest } = condition;
+    const ends = newest === undefined ? condition.where.find((each) => each.kind === 'ids')?.ids : undefined;
+    for (const { from, to } of changedEdges(association, changes)) if (ends?.includes(to) !== false) ids.add(from);
+    // Edges with an inverse go with the entity to which they lead.
+    const hasValues =
+      partsOf(condition.where).some(({ kind }) => kind === undefined) ||
+      (inverse === null && changes.some(({ kind }) => kind === 'entity-removed'));
+    for (const id of referrers(concerned(condition, changes, graph, hasValues), inverse, graph)) ids.add(id);
   }
   return ids;
-}
-
-/** The entities of a type for which one of the paths has changed by which the client may read them. */
-function withOtherRights(type: string, changes: readonly EffectHead[], graph: CheckedGraph): readonly EntityId[] {
-  const along = ([step, ...rest]: readonly AccessStep[]): readonly EntityId[] => {
-    if (step === undefined) return [];
-    const edges = changedEdges(step.type, changes).filter(({ to }) => rest.length > 0 || to === graph.subject);
-    const { inverse } = declaredAssociation(graph.declarations, step.type);
-    return [...edges.map(({ from }) => from), ...referrers(new Set(along(rest)), inverse, graph)];
-  };
-  return typesIn(type).flatMap((each) => graph.readPaths(each)?.flatMap(({ steps }) => along(steps)) ?? []);
 }
 
 function changedEdges(
@@ -129,12 +141,11 @@ function referrers(ids: Iterable<EntityId>, inverse: AssociationType | null, gra
   });
 }
 
-/** The conditions about entities that are one association away. */
-function associatedIn(where: Conditions): readonly AssociatedCondition[] {
+/** The conditions within `any` and `not`. */
+function partsOf(where: Conditions): Conditions {
   return where.flatMap((condition) => {
-    if (condition.kind === 'any') return condition.of.flatMap(associatedIn);
-    if (condition.kind === 'not') return associatedIn(condition.where);
-    return condition.kind === 'associated' ? [condition] : [];
+    if (condition.kind === 'any') return condition.of.flatMap(partsOf);
+    return condition.kind === 'not' ? partsOf(condition.where) : [condition];
   });
 }
 
@@ -143,17 +154,11 @@ class CheckedGraph implements RuleView {
   readonly missing: CacheKey[] = [];
   readonly declarations: Declarations;
   readonly #view: GraphOverlay;
-  /** Undefined: no rules bind the client. */
-  readonly #rules: Declarations['rules'];
-  readonly #command: Command;
-  #subject: EntityId | null | undefined;
   #reads = 0;
 
-  constructor(view: GraphOverlay, declarations: Declarations, command: Command) {
+  constructor(view: GraphOverlay, declarations: Declarations) {
     this.declarations = declarations;
     this.#view = view;
-    this.#rules = command.actor === undefined ? undefined : declarations.rules;
-    this.#command = command;
   }
 
   readonly entity: GraphView['entity'] = (id) => this.#noted(this.#view.entity(id), { kind: 'entity', id });
@@ -170,28 +175,6 @@ class CheckedGraph implements RuleView {
     // The changes in flight may have shortened the list that is loaded.
     return this.#noted(prefix, { kind: 'list', from, type, length: this.#view.lengthBelow(from, type, length) });
   };
-
-  /** The entity of the client. Null: it has none. Undefined: that is not known yet. */
-  get subject(): EntityId | null | undefined {
-    const { actor = null, session } = this.#command;
-    const property = this.#rules?.subject ?? null;
-    return (this.#subject ??= session?.person ?? (property && subjectEntity(this, property, actor)));
-  }
-
-  /** Null: the client may read all entities of the type. */
-  readPaths(type: EntityType): Allowed {
-    return this.#rules?.types.get(type)?.read ?? null;
-  }
-
-  /** The entity, or null if the client may not read it. Undefined: that is not known yet. */
-  readable(entity: Entity | null | undefined): Entity | null | undefined {
-    const paths = entity && this.readPaths(entity.type);
-    if (!paths) return entity;
-    const { subject } = this;
-    if (subject === null || subject === undefined) return subject;
-    const isReadable = isReached(this, paths, { from: entity.id, subject });
-    return isReadable === undefined ? undefined : isReadable ? entity : null;
-  }
 
   #noted<Value>(value: Value | undefined, key: CacheKey): Value | undefined {
     if (++this.#reads > readsMax) throw outdated();

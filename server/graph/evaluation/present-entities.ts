@@ -1,6 +1,7 @@
 import { keySpaces, type Declarations, type KeySpace } from '../declarations.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import { spellingsOf, storedKey } from '../key-text.ts';
+import { rightsOf } from '../rules/read-rights.ts';
 import { isCreation, type Command, type EntityReference, type Operation } from './command.ts';
 import { KeysMissing, type GraphView } from './graph-view.ts';
 import { takenKey } from './unique-keys.ts';
@@ -39,7 +40,7 @@ export function settle(command: Command, view: GraphView, declarations: Declarat
     });
     // If some may not read a property, a look-up by it would tell them whose value it is.
     const isOpen = ({ property }: KeySpace): boolean =>
-      command.actor === undefined || declarations.rules?.properties.get(type)?.has(property) !== true;
+      command.actor === undefined || rightsOf(declarations).guardOf(type, property) === undefined;
     const by = keys.find(isOpen);
     if (operation.kind === 'put-entity' && declaration !== undefined && by !== undefined) {
       const before = created.get(by.text);

@@ -1,5 +1,6 @@
 /** Queries that the database answers by the indexes of properties (`property-indexes.ts`). `where.ts` makes them from what clients ask. */
-import type { AssociationType, EntityId } from '../identifiers.ts';
+import { typesIn, type AssociationDeclaration } from '../declarations.ts';
+import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 
 export const indexOperators = ['=', '<', '<=', '>', '>=', 'contains'] as const;
 
@@ -19,6 +20,8 @@ export interface IndexCondition {
 export type Condition =
   | IndexCondition
   | { readonly kind: 'ids'; readonly ids: readonly EntityId[] }
+  /** For lists of several types. The conditions beside it can be about the properties of this one. */
+  | { readonly kind: 'type'; readonly type: EntityType }
   /** All conditions of one of the lists hold. */
   | { readonly kind: 'any'; readonly of: readonly Conditions[] }
   /** Not all of the conditions hold. */
@@ -37,6 +40,25 @@ export interface AssociatedCondition {
   /** The type of the entities at the other end. There may be several (`joinTypes`). */
   readonly type: string;
   readonly where: Conditions;
+  /** Only so many of the newest associations count. Absent: all. */
+  readonly newest?: number;
+  /** Entities of several types have this association, so the edges back also lead to other types than the one that is asked for. */
+  readonly isShared?: boolean;
+}
+
+export function associated(
+  { type: association, fromType, toType: type }: Pick<AssociationDeclaration, 'type' | 'fromType' | 'toType'>,
+  inverse: AssociationType | null,
+  where: Conditions,
+): AssociatedCondition {
+  return {
+    kind: 'associated',
+    association,
+    inverse,
+    type,
+    where,
+    ...(typesIn(fromType).length > 1 && { isShared: true }),
+  };
 }
 
 export interface IndexOrder {
@@ -65,6 +87,8 @@ interface Asked {
   /** Only entities of this list; null: all of the type. */
   readonly within: IndexedList | null;
   readonly where: Conditions;
+  /** So many conditions at the end of `where` are those of rules. The client cannot change them, so counts check them for any number of entities. */
+  readonly ruleConditions?: number;
 }
 
 /** The entities of a type that meet all conditions: in the order of properties with an index, or newest first. */
@@ -141,12 +165,14 @@ interface Scope {
   readonly isAway: boolean;
 }
 
-function touchedIn(where: Conditions, scope: Scope): readonly Touched[] {
+function touchedIn(where: Conditions, outer: Scope): readonly Touched[] {
+  const scope = { ...outer, type: where.find((each) => each.kind === 'type')?.type ?? outer.type };
   return where.flatMap((condition): readonly Touched[] => {
     switch (condition.kind) {
       case undefined:
         return [{ ...propertyIn(scope)(condition), operator: condition.operator }];
       case 'ids':
+      case 'type':
         return [];
       case 'any':
         return condition.of.flatMap((each) => touchedIn(each, scope));

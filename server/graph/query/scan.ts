@@ -1,34 +1,25 @@
-/**
- * Answers indexed queries by looking at entities one by one: for clients that may read only a part of the graph, and for tests, where it is
- * compared with the databases.
- */
+/** Decides conditions in memory, for one entity at a time: in rules, in bulk mutations, and in tests, where it is compared with the databases. */
 import type { ListPrefix } from '../cache-key.ts';
 import { oncePer } from '../once-per.ts';
 import type { PropertyDeclaration } from '../declarations.ts';
-import type { Association, Entity } from '../entity.ts';
-import { assert, GraphError } from '../errors.ts';
+import type { Association, Entity, Properties } from '../entity.ts';
+import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import type {
-  AssociatedCondition,
-  Condition,
-  Conditions,
-  Group,
-  GroupsQuery,
-  IndexCondition,
-} from './indexed-query.ts';
-import { absentValue, indexedProperties, numberOf, valueOfEntity } from './property-indexes.ts';
+import type { AssociatedCondition, Condition, Conditions, IndexCondition } from './indexed-query.ts';
+import { indexedProperties, valueOfEntity } from './property-indexes.ts';
 import type { IndexForm, IndexDeclarations } from './property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
-import { sortInSteps, type Steps } from './steps.ts';
 
 /** Undefined: the value is not known yet. */
 export interface ScannedGraph {
   entity(id: EntityId): Entity | null | undefined;
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
+  association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
 }
 
-export const noOthers: ScannedGraph = { entity: () => null, list: () => ({ edges: [], complete: true }) };
+/** The properties of something that was removed. Conditions on them stay undecided. */
+export const lostProperties: Properties = {};
 
 /** An entity, and the association by which it is in its list; null: it is in none. */
 export interface Scanned {
@@ -38,6 +29,8 @@ export interface Scanned {
 
 /** How many entities of a list are looked at for one condition. */
 export const associatedMax = 10_000;
+/** Most lists are short, or have a match near their head. So this many entries are checked before the rest is loaded. */
+export const headLength = 16;
 
 type Indexed = { readonly property: PropertyDeclaration; readonly form: IndexForm };
 
@@ -68,42 +61,23 @@ export function indexedValue(
   const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
   const index = indexesByKey(declarations).get(keyOf(type, property, isOfAssociation));
   if (index === undefined) return undefined;
-  const { valueOf, wholeOf = valueOf } = index.form;
-  return (operator === 'contains' ? wholeOf : valueOf)(
-    isOfAssociation ? valueIn(index.property, edge?.properties ?? {}) : valueOfEntity(index.property, entity),
-  );
+  return comparedForm(
+    index.form,
+    operator,
+  )(isOfAssociation ? valueIn(index.property, edge?.properties ?? {}) : valueOfEntity(index.property, entity));
 }
 
-/**
- * Conditions that an entity meets in the whole graph if it meets `where` in a part of it. `isOpen`: whether that part has everything that conditions
- * on other entities are about. Otherwise they cannot be negated: an entity that is not in the part would decide them. Null: nothing is known of
- * other entities.
- */
-export function weakened(where: Conditions, isOpen: ((where: Conditions) => boolean) | null): Conditions {
-  return where.flatMap((condition): Conditions => {
-    switch (condition.kind) {
-      case 'any':
-        return [{ ...condition, of: condition.of.map((each) => weakened(each, isOpen)) }];
-      case 'associated': {
-        if (isOpen === null) return [];
-        // A value that is hidden may be any.
-        return [{ ...condition, where: isOpen([condition]) ? condition.where : [] }];
-      }
-      case 'not': {
-        const isKnown = isOpen?.(condition.where) ?? !isAboutOthers(condition.where);
-        return isKnown ? [condition] : [];
-      }
-      default:
-        return [condition];
-    }
-  });
+/** Whether an entity of the type meets the condition if it has no value of the property. */
+export function isMetWithoutValue(declarations: IndexDeclarations, type: string, condition: IndexCondition): boolean {
+  const form = indexesByKey(declarations).get(keyOf(type, condition.property, false))?.form;
+  return isInRange(form && comparedForm(form, condition.operator)(undefined), condition);
 }
 
-export function isAboutOthers(where: Conditions): boolean {
-  return where.some((condition) => {
-    if (condition.kind === 'any') return condition.of.some(isAboutOthers);
-    return condition.kind === 'associated' || (condition.kind === 'not' && isAboutOthers(condition.where));
-  });
+function comparedForm(
+  { valueOf, wholeOf = valueOf }: IndexForm,
+  operator?: IndexCondition['operator'],
+): IndexForm['valueOf'] {
+  return operator === 'contains' ? wholeOf : valueOf;
 }
 
 /** Decides whether entities meet conditions. */
@@ -121,18 +95,30 @@ export class Scan {
     return meets(this.#declarations, scanned, where, (id, condition) => this.#leadsTo(id, condition));
   }
 
-  #leadsTo(id: EntityId, { association, where }: AssociatedCondition): boolean | undefined {
-    const prefix = this.#graph.list(id, association, associatedMax);
+  #leadsTo(id: EntityId, condition: AssociatedCondition, length = condition.newest ?? headLength): boolean | undefined {
+    const { association, where, newest } = condition;
+    const [only] = where;
+    // The list may be long, so the edge itself is looked up.
+    if (only?.kind === 'ids' && only.ids.length === 1 && newest === undefined)
+      return this.#isAny(
+        only.ids.map((to) => this.#graph.association(id, association, to)),
+        where,
+      );
+    const prefix = this.#graph.list(id, association, length);
     if (prefix === undefined) return undefined;
-    const results = prefix.edges.map((edge): boolean | undefined => {
-      const entity = this.#graph.entity(edge.to);
-      if (entity === undefined || entity === null) return entity === null ? false : undefined;
-      return this.meets({ entity, edge }, where);
-    });
-    const isNone = allOf(results.map(negated));
-    if (isNone !== true) return negated(isNone);
-    if (prefix.complete) return false;
+    const isMet = this.#isAny(prefix.edges.slice(0, length), where);
+    if (isMet !== false || newest !== undefined || (prefix.complete && prefix.edges.length <= length)) return isMet;
+    if (length < associatedMax) return this.#leadsTo(id, condition, associatedMax);
     throw tooManyAssociated();
+  }
+
+  /** Whether one of the edges leads to an entity that meets the conditions. */
+  #isAny(edges: readonly (Association | null | undefined)[], where: Conditions): boolean | undefined {
+    const results = edges.map((edge) => {
+      const entity = edge && this.#graph.entity(edge.to);
+      return edge && entity ? this.meets({ entity, edge }, where) : entity === null ? false : undefined;
+    });
+    return negated(allOf(results.map(negated)));
   }
 }
 
@@ -161,7 +147,11 @@ export function meets(
   const meetsOne = (condition: Condition): boolean | undefined => {
     switch (condition.kind) {
       case undefined:
-        return isInRange(valueFor(condition), condition);
+        return (condition.isOfAssociation === true ? scanned.edge : scanned.entity)?.properties === lostProperties
+          ? undefined
+          : isInRange(valueFor(condition), condition);
+      case 'type':
+        return condition.type === scanned.entity.type;
       case 'ids':
         return condition.ids.includes(scanned.entity.id);
       case 'any':
@@ -203,46 +193,3 @@ export function compareValues(left: string, right: string): number {
 }
 
 const highUnits = /[\ud800-\uffff]/;
-
-/** The groups of the entities, the largest ones first. */
-export function* groupsOf(
-  declarations: IndexDeclarations,
-  members: readonly Scanned[],
-  { by, of, length }: Pick<GroupsQuery, 'by' | 'of' | 'length'>,
-): Steps<readonly Group[]> {
-  const valueOf = (each: Scanned, property: string): string => {
-    const value = indexedValue(declarations, each, { property });
-    assert(value !== undefined, `${property} has an index`);
-    return value;
-  };
-  const groups = new Map<string, { -readonly [Field in keyof Group]: Group[Field] }>();
-  for (const member of members) {
-    const { id } = member.entity;
-    const values = by.map((property) => valueOf(member, property));
-    const key = JSON.stringify(values);
-    const group = groups.get(key) ?? { values, example: id, count: 0, present: 0, sum: 0, least: null, greatest: null };
-    groups.set(key, group);
-    group.count += 1;
-    if (id < group.example) group.example = id;
-    const value = of === null ? absentValue : valueOf(member, of);
-    if (value !== absentValue) {
-      group.present += 1;
-      group.sum += numberOf(value);
-      if (group.least === null || compareValues(value, group.least) < 0) group.least = value;
-      if (group.greatest === null || compareValues(value, group.greatest) > 0) group.greatest = value;
-    }
-    yield;
-  }
-  const largestFirst = (left: Group, right: Group): number =>
-    right.count - left.count || compareLists(left.values, right.values);
-  return (yield* sortInSteps([...groups.values()], largestFirst)).slice(0, length);
-}
-
-/** Negative if the first list comes first, by its first different value. */
-export function compareLists(left: readonly string[], right: readonly string[]): number {
-  for (const [position, value] of left.entries()) {
-    const order = compareValues(value, right[position] ?? '');
-    if (order !== 0) return order;
-  }
-  return 0;
-}

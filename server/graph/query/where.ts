@@ -4,7 +4,7 @@ import type { AssociationDeclaration, Computation, EntityDeclaration, PropertyDe
 import type { JsonValue } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import type { Condition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
+import { associated, type Condition, type Conditions, type IndexCondition, type IndexOrder } from './indexed-query.ts';
 import {
   absentValue,
   entityTimes,
@@ -192,8 +192,7 @@ class WhereReader {
         'BAD_INPUT',
         `where can ask about entities that are ${stepsMax} associations away, not more`,
       );
-    const { type: association, toType: type } = declaration;
-    const some = (where: Conditions): Condition => ({ kind: 'associated', association, inverse, type, where });
+    const some = (where: Conditions): Condition => associated(declaration, inverse, where);
     const conditions = (where: Where): Conditions => this.conditions(target(), where, steps);
     if (declaration.single) return filter === null ? not([some([])]) : [some(conditions(filter))];
     return Object.entries(filter ?? {}).flatMap(([quantifier, where]) => {

@@ -59,6 +59,8 @@ interface Find {
   readonly ofPosts?: boolean;
   /** Conditions on the entities. */
   readonly where?: Conditions;
+  /** The word by which the index is read, as in `FindPosition`. Absent: the rarest one. */
+  readonly by?: number;
 }
 
 /** The entities of a type that have the words of a text. */

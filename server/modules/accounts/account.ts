@@ -2,7 +2,7 @@
  * The account of a person. It is a hidden property of their entity, so it is created, backed up and deleted with them, and versions that do not know
  * a part of it keep that part. It shares neither the limits nor the version of the other properties. No query, rule, search or function sees it.
  */
-import type { SubjectProperty } from '#server/graph/access-rules.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';

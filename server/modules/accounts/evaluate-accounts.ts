@@ -16,9 +16,9 @@ import {
 import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import type { SubjectProperty } from '#server/graph/access-rules.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
-import { subjectEntity } from '#server/graph/evaluation/access-paths.ts';
+import { subjectEntity } from '#server/graph/rules/access-paths.ts';
 import type { Command, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { existingEntity, type EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';

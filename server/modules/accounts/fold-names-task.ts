@@ -1,6 +1,6 @@
 import type { LeaderTask, LeaderTools } from '#server/cluster/leader/background-work.ts';
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
-import type { SubjectProperty } from '#server/graph/access-rules.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { nameOfPerson } from './account.ts';
 import { foldedKey, foldedName, foldedNames, foldedUpToKey } from './folded-names.ts';

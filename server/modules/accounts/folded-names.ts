@@ -1,6 +1,6 @@
 /** Finds people whatever the case of their name, so that no two accounts differ only by it. */
 import { hash } from 'node:crypto';
-import type { SubjectProperty } from '#server/graph/access-rules.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 
 /** The same text for all names that differ only by case. Through capitals, so that ß and ss, or ς and σ, are the same. */
 export function foldedName(name: string): string {

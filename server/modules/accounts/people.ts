@@ -1,7 +1,7 @@
 import type { Consistency, NodeService } from '#server/cluster/node-service.ts';
 import { nameOfPerson } from './account.ts';
 import { foldedKey, foldedName, foldedNames } from './folded-names.ts';
-import type { SubjectProperty } from '#server/graph/access-rules.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';

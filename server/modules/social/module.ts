@@ -1,6 +1,7 @@
 import { joined } from '#server/gateway/resolvers/resolver.ts';
 import type { Module } from '../module.ts';
 import { refuseBlankTexts } from './blank-texts.ts';
+import { withBlockedReplies } from './blocked-replies.ts';
 import { friendPathResolvers } from './friend-path.ts';
 import { PeopleFunctions } from './friend-requests.ts';
 import { socialMutations } from './mutations.ts';
@@ -27,6 +28,7 @@ export function socialGraph({ peopleSignIn }: { readonly peopleSignIn: boolean }
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },
     }),
+    ...(peopleSignIn && { extendSchema: withBlockedReplies }),
     checkMutation: refuseBlankTexts,
     // Such a time would keep a status at the top of all feeds.
     refusesFutureTime: ({ fromType, inverse, toType, type }) =>

@@ -2,7 +2,7 @@ import type { CacheKey, CacheValue, StoreQuery, StoreResult } from '#server/grap
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import { indexedAnswer } from '#server/graph/testing/scanned-answers.ts';
+import { indexedAnswer } from '#server/graph/testing/indexed-answer.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
 import type { PagedTable, TableRow } from '#server/graph/query/table-page.ts';

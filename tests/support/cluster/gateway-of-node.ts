@@ -19,7 +19,7 @@ export function gatewayOf(
   served: { readonly schema: GraphQLSchema; readonly declarations: Declarations },
 ): Execute {
   const documents = new DocumentCache({ schema: served.schema, depthMax: 16 });
-  const actors = new Actors(served.declarations.rules);
+  const actors = new Actors(served.declarations);
   const executor = new OperationExecutor({
     ...served,
     service,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { indexedAnswer } from '#server/graph/testing/scanned-answers.ts';
+import { indexedAnswer } from '#server/graph/testing/indexed-answer.ts';
 import { Violation } from '#tests/simulation/consensus/evidence.ts';
 import type { ClusterObservation, ClusterChecker, ObservedRead } from './cluster-observation.ts';
 import { contradiction, isShort } from './same-value.ts';

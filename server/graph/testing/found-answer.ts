@@ -1,21 +1,27 @@
 import type { StoreResult } from '../cache-key.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
-import { compareValues } from './scan.ts';
+import { compareValues } from '../query/scan.ts';
 import { valueIn } from '../schema-names.ts';
-import { sortInSteps, type Steps } from './steps.ts';
-import { findStages } from './word-search.ts';
-import type { FindCountQuery, FindPosition, FindQuery, SearchedType } from './word-search.ts';
-import { indexParts, indexWords, partBeginning, queryWords, type QueryWord, type WordOptions } from './search-words.ts';
-import { nearWords } from './near-words.ts';
+import { findStages } from '../query/word-search.ts';
+import type { FindCountQuery, FindPosition, FindQuery, SearchedType } from '../query/word-search.ts';
+import {
+  indexParts,
+  indexWords,
+  partBeginning,
+  queryWords,
+  type QueryWord,
+  type WordOptions,
+} from '../query/search-words.ts';
+import { nearWords } from '../query/near-words.ts';
 
-/** The answer that a database gives to a search, found by checking every entity: for few entities, and to test databases. */
-export function* foundSteps(
+/** The answer that a database gives to a search, found by checking every entity: to test databases. */
+export function foundAnswer(
   entities: Iterable<Entity>,
   query: FindQuery | FindCountQuery,
   searched: readonly SearchedType[],
   isAsked: (entity: Entity) => boolean = () => true,
-): Steps<StoreResult> {
+): StoreResult {
   const { properties = [], ofPosts } = searched.find(({ type }) => type === query.type) ?? {};
   const asked = queryWords(query.text, query).map((word) => {
     return { ...word, near: new Set(query.isNear ? nearWords(word) : []), count: 0 };
@@ -40,12 +46,14 @@ export function* foundSteps(
         words.filter(beginsWith(word.text)).length + (part === null ? 0 : parts.filter(beginsWith(part)).length);
     }
     if (words.length + parts.length > 0 && isAsked(entity)) all.push({ id: entity.id, words, parts });
-    yield;
   }
   const after = 'length' in query ? query.after : null;
   const counts = asked.map(({ count }) => count);
   // The frequencies may have been others for the page before, and the order depends on them.
-  const by = after?.stage === 'words' || after?.stage === 'beginnings' ? after.by : counts.indexOf(Math.min(...counts));
+  const by =
+    after?.stage === 'words' || after?.stage === 'beginnings'
+      ? after.by
+      : (query.by ?? counts.indexOf(Math.min(...counts)));
   const compare = (left: FindPosition, right: FindPosition): number => compareFound(left, right, query);
   const positions: FindPosition[] = [];
   for (const { id, words, parts } of all) {
@@ -54,10 +62,9 @@ export function* foundSteps(
       : (exactPosition(words, asked, { by, ofPosts: query.ofPosts === true }) ?? partPosition(words, parts, asked));
     if (position !== null && (after === null || compare({ ...position, id }, after) > 0))
       positions.push({ ...position, id });
-    yield;
   }
   if (!('length' in query)) return { kind: 'number', value: positions.length };
-  const sorted = yield* sortInSteps(positions, compare);
+  const sorted = positions.toSorted(compare);
   return { kind: 'found', places: sorted.slice(0, query.length), isPartial: false };
 }
 

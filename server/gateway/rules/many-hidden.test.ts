@@ -123,8 +123,13 @@ test('a list of associations, and a path that goes on after a list', async () =>
   expect(await gateway.data(names('tools(first: 5)'))).toEqual(found(1, 'drill'));
 });
 
-test('who may read too many to find them from there gets a page, and an error instead of a wrong count', async () => {
+test('who may read more than a node checks gets a page and the exact count', async () => {
   gateway.subject = 'bob';
-  expect(await gateway.data('{ tools(first: 1) { nodes { name } } }')).toEqual({ tools: { nodes: [{ name: 'saw' }] } });
-  expect(await gateway.errors('{ tools(first: 1) { totalCount } }')).toEqual(['LIMIT_EXCEEDED tools.totalCount']);
+  expect(await gateway.data(names('tools(first: 1)'))).toEqual(found(hidden, 'saw'));
+  expect(
+    await gateway.data(`{ site(id: "${site}") { tools { totalCount } } toolsAggregate { sum { price } } }`),
+  ).toEqual({
+    site: { tools: { totalCount: hidden } },
+    toolsAggregate: { sum: { price: 4 * hidden } },
+  });
 });

@@ -1,0 +1,52 @@
+/** What `where` can ask of the entities of a list, from the schema and the declarations. `typed/filters.ts` makes the inputs for it. */
+import { isInterfaceType, isObjectType, type GraphQLSchema } from 'graphql';
+import { directiveOf, directiveText } from './type-nodes.ts';
+import { operatorName, operators } from '#schema/logical-operators.ts';
+import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
+import { listProperties, type Filterable, type Meaning } from '#server/graph/query/where.ts';
+
+interface FilterContext extends Pick<Filterable, 'isComputed'> {
+  readonly declarations: Pick<Declarations, 'entities' | 'associations'>;
+  readonly schema: GraphQLSchema;
+  readonly idOf: (id: string, type: string) => EntityId;
+  /** Whether every association of the type has its inverse. */
+  readonly isPaired: (type: AssociationType) => boolean;
+}
+
+export interface FilteredList {
+  readonly type: string;
+  /** By which the entities are in the list. Null: the list has all entities of the type. */
+  readonly association: AssociationDeclaration | null;
+}
+
+export function filterableIn(context: FilterContext, { type, association }: FilteredList): Filterable {
+  const { declarations, schema, isComputed } = context;
+  // A single association has no index: it leads to one entity.
+  const list = association?.single === true ? null : association;
+  const properties = listProperties(declarations.entities.get(type), list);
+  const shown = schema.getType(entityTypeName(declarations, type));
+  const fields = isObjectType(shown) || isInterfaceType(shown) ? shown.getFields() : {};
+  const ofAssociation = shownProperties(list?.properties?.properties ?? new Map());
+  // Only lists with such an index have a filter of their own.
+  const hasOwnFilter = [...ofAssociation.values()].some(({ isIndexed }) => isIndexed === true);
+  const isTaken = (name: string): boolean => Object.hasOwn(fields, name) || (hasOwnFilter && ofAssociation.has(name));
+  const meaningOf = (name: string): Meaning => {
+    const operator = operators.find((each) => operatorName(each, isTaken) === name);
+    if (operator !== undefined) return { kind: operator };
+    if (name === 'id') return { kind: 'id', idOf: (id) => context.idOf(id, type) };
+    const stated = directiveText(directiveOf(fields[name]?.astNode ?? {}, 'association'), 'type');
+    const declaration = stated === null ? undefined : typeNamed(declarations.associations, stated);
+    if (declaration === undefined) throw new GraphError('BAD_INPUT', `there is no property ${name}`);
+    const { inverse, toType } = declaration;
+    return {
+      kind: 'association',
+      declaration,
+      inverse: inverse !== null && context.isPaired(declaration.type) ? inverse : null,
+      target: () => filterableIn(context, { type: toType, association: declaration }),
+    };
+  };
+  return { properties, meaningOf, isComputed };
+}

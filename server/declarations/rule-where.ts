@@ -1,0 +1,84 @@
+/** Reads the `where` of a rule, as that of a query is read. */
+import { buildASTSchema, coerceInputValue, isInputObjectType, isObjectType, Kind, valueFromASTUntyped } from 'graphql';
+import type { ConstValueNode, DocumentNode, GraphQLSchema, ObjectTypeDefinitionNode } from 'graphql';
+import { isDateTime } from '#server/graph/date-time.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import { touchedBy, type Conditions } from '#server/graph/query/indexed-query.ts';
+import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { conditionsOf, type Where } from '#server/graph/query/where.ts';
+import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
+import { filterableIn } from './filterable.ts';
+import { directiveOf } from './type-nodes.ts';
+import { inputsOf } from './typed/filters.ts';
+import { KnownDefinitions } from './typed/known-definitions.ts';
+
+export class RuleWhere {
+  readonly #typeDefs: DocumentNode;
+  readonly #declarations: Pick<Declarations, 'entities' | 'associations'>;
+  /** Undefined: no rule has needed it. Null: it has errors, which others report. */
+  #schema: GraphQLSchema | null | undefined;
+
+  /** `declarations`: with the stored names. */
+  constructor(typeDefs: DocumentNode, declarations: Pick<Declarations, 'entities' | 'associations'>) {
+    this.#typeDefs = typeDefs;
+    this.#declarations = declarations;
+  }
+
+  /** Throws GraphError if the conditions are invalid. `type`: the stored name of `object`. */
+  read(value: ConstValueNode, object: ObjectTypeDefinitionNode, type: string): Conditions {
+    const schema = (this.#schema ??= built(this.#typeDefs));
+    const filter = schema?.getType(inputsOf(object, new KnownDefinitions(this.#typeDefs.definitions)).filter);
+    if (schema === null) return [];
+    if (value.kind !== Kind.OBJECT || !isInputObjectType(filter))
+      throw invalid('it must be an object, such as { isDraft: { eq: false } }');
+    // The input type has checked its form.
+    const where = coerceInputValue(valueFromASTUntyped(value), filter, (path, _, { message }) => {
+      throw invalid(
+        `${path.length === 0 ? '' : `at ${path.join('.')}: `}${message} Conditions are about associations, and properties with @index.`,
+      );
+    }) as Where;
+    const idOf = (): never => {
+      throw invalid('ids differ from one graph to the next: name the entity by a property');
+    };
+    const context = { declarations: this.#declarations, schema, idOf, isPaired: () => true, isComputed: () => true };
+    const conditions = conditionsOf(filterableIn(context, { type, association: null }), where, sortForm, {
+      isStrict: true,
+    });
+    if (conditions.length === 0) throw invalid('it states no condition');
+    this.#refuseComputed(schema, type, conditions);
+    return conditions;
+  }
+
+  /** Their values are incomplete while they are backfilled, and follow a change only after its rules were checked. */
+  #refuseComputed(schema: GraphQLSchema, type: string, where: Conditions): void {
+    for (const each of touchedBy({ kind: 'count-indexed', type, within: null, where })) {
+      const object = schema.getType(entityTypeName(this.#declarations, each.type));
+      if (each.kind !== 'property' || each.isOfAssociation || !isObjectType(object)) continue;
+      for (const property of this.#declarations.entities.get(each.type)?.properties.values() ?? []) {
+        const field = object.getFields()[propertyName(property)]?.astNode ?? {};
+        if (valueForm(property).key === each.property && directiveOf(field, 'computed') !== undefined)
+          throw invalid(`${propertyName(property)} is computed, and rules cannot depend on that`);
+      }
+    }
+  }
+}
+
+function built(typeDefs: DocumentNode): GraphQLSchema | null {
+  try {
+    const schema = buildASTSchema(typeDefs, { assumeValid: true });
+    Object.assign(schema.getType('DateTime') ?? {}, { parseValue: checkedTime });
+    return schema;
+  } catch {
+    return null;
+  }
+}
+
+function checkedTime(value: unknown): unknown {
+  if (typeof value === 'string' && isDateTime(value)) return value;
+  throw new TypeError('A time is written like "2030-01-31T12:00:00Z".');
+}
+
+function invalid(message: string): GraphError {
+  return new GraphError('BAD_INPUT', message);
+}

@@ -1,0 +1,150 @@
+/** Asks the database for what a client may read: the rules become further conditions of the query. */
+import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { AnyIndexedQuery, Conditions, GroupsQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
+import { queryWords } from '#server/graph/query/search-words.ts';
+import type { FindCountQuery, FindQuery } from '#server/graph/query/word-search.ts';
+import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
+import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
+import { isNever, not, type RuleConditions } from '#server/graph/rules/rule-conditions.ts';
+import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import type { ReadAuthorizer, UnfilteredReader } from './read-authorizer.ts';
+
+type QueryWithConditions = AnyIndexedQuery | FindQuery | FindCountQuery;
+
+/** How the rules restrict one query. */
+interface Restriction {
+  readonly conditions: RuleConditions;
+  /** The conditions of the client, as they hold in the graph that it sees. */
+  readonly where: Conditions;
+  /** The rule of the entities, if they have one type. */
+  readonly rule: Rule;
+  /** All other rules that concern the query. */
+  readonly others: Conditions;
+}
+
+/** The most groups that are read to find the numbers of the largest ones. */
+const groupsMax = 10_000;
+
+export class VisibleQueries {
+  readonly #reader: UnfilteredReader;
+  readonly #declarations: Declarations;
+  readonly #rights: ReadRights;
+  readonly #authorizer: ReadAuthorizer;
+
+  constructor(reader: UnfilteredReader, declarations: Declarations, authorizer: ReadAuthorizer) {
+    this.#reader = reader;
+    this.#declarations = declarations;
+    this.#rights = rightsOf(declarations);
+    this.#authorizer = authorizer;
+  }
+
+  /** `ofEdges`: for a list, the rule that its associations leave to the listed entities. */
+  answer(query: QueryWithConditions, ofEdges = noRule): MaybePromise<StoreResult> {
+    return andThen(this.#restriction(query, ofEdges), (restriction) => {
+      if (query.kind === 'count-indexed') return this.#count(query, restriction);
+      const { conditions, where, rule, others } = restriction;
+      const asked = query.kind === 'groups' ? this.#withAllGroups(query) : query;
+      return this.#ask(asked, where, [...others, ...conditions.ofRule(rule)]);
+    });
+  }
+
+  /** Whether the conditions and orders of a query are about nothing that rules may hide. */
+  isPlain(query: QueryWithConditions): MaybePromise<boolean> {
+    const { where = [] } = query;
+    if (this.#rights.guardsOf(query).length > 0) return false;
+    return where.length === 0 || andThen(this.#authorizer.conditions(), (each) => isSame(each.asSeen(where), where));
+  }
+
+  #restriction(query: QueryWithConditions, ofEdges: Rule): MaybePromise<Restriction> {
+    const { type, where = [] } = query;
+    const hasOneType = this.#declarations.entities.has(type);
+    return andThen(this.#authorizer.conditions(), (conditions) =>
+      andThen(hasOneType ? this.#authorizer.inForce(this.#rights.ruleOf(type)) : noRule, (rule) => {
+        // A result would tell about the values by which its entities were found, so the client must be able to read these.
+        const ofOthers = [ofEdges, ...this.#rights.guardsOf(query)].flatMap((each) => conditions.ofRule(each));
+        const others = hasOneType ? ofOthers : [...ofOthers, ...conditions.ofTypes(type)];
+        return { conditions, where: conditions.asSeen(where), rule, others };
+      }),
+    );
+  }
+
+  /**
+   * Most entities may be open to everybody. To check each of them for paths to the client would be slow, so they are counted without. The exceptions
+   * are few, and are found from the end of the client.
+   */
+  #count(query: IndexedCountQuery, { conditions, where, rule, others }: Restriction): MaybePromise<StoreResult> {
+    const { grants, denials } = rule;
+    const [granted, denied] = [grants ?? [], denials].map((clauses) => ({
+      toAll: conditions.ofAny(clauses.filter(({ steps }) => steps === null)),
+      toClient: conditions.ofAny(clauses.filter(({ steps }) => steps !== null)),
+    }));
+    if (isOpen(rule) || granted === undefined || denied === undefined) return this.#ask(query, where, others);
+    const count = (...parts: readonly Conditions[]): MaybePromise<StoreResult> =>
+      this.#ask(query, where, [...others, ...not(denied.toAll), ...parts.flat()]);
+    const toAll = grants === null ? [] : granted.toAll;
+    const counts = [
+      count(toAll),
+      count(toAll, denied.toClient),
+      count(granted.toClient, not(toAll), not(denied.toClient)),
+    ];
+    return andThen(allOf(counts), (results) => {
+      const [open = 0, fewer = 0, more = 0] = results.map((each) => (each.kind === 'number' ? each.value : 0));
+      return results.find(({ kind }) => kind !== 'number') ?? { kind: 'number', value: open - fewer + more };
+    });
+  }
+
+  /** Without the entities whose value is hidden, other groups may be the largest than those that the client has got. */
+  #withAllGroups(query: GroupsQuery): GroupsQuery {
+    const isGuarded = query.of !== null && this.#rights.guardOf(query.type, query.of) !== undefined;
+    return isGuarded && query.by.length > 0 ? { ...query, length: groupsMax } : query;
+  }
+
+  #ask(query: QueryWithConditions, ofClient: Conditions, ofRules: Conditions): MaybePromise<StoreResult> {
+    const where = [...ofClient, ...ofRules];
+    if (isNever(where)) return nothingFor(query);
+    if ('text' in query)
+      return this.#reader.query(
+        isSame(where, query.where ?? []) ? query : { ...query, where, by: longestWordOf(query) },
+      );
+    if (query.kind !== 'count-indexed' || where.length > 0)
+      return this.#reader.query({ ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) });
+    const { type, within } = query;
+    if (within === null) return this.#reader.query({ kind: 'count-of-type', type });
+    return andThen(this.#reader.count(within.from, within.association), (value) => ({ kind: 'number', value }));
+  }
+}
+
+function isSame(one: Conditions, other: Conditions): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
+}
+
+/** A search would begin with its rarest word, which the order and the cursors show. But that depends on hidden entities, too. */
+function longestWordOf(query: FindQuery | FindCountQuery): number {
+  const lengths = queryWords(query.text, query).map(({ text }) => text.length);
+  return Math.max(0, lengths.indexOf(Math.max(...lengths)));
+}
+
+/** The result of a query that finds nothing. */
+export function nothingFor({ kind }: StoreQuery): StoreResult {
+  if (kind === 'page') return { kind, edges: [], complete: true };
+  if (kind === 'groups') return { kind, groups: [] };
+  if (kind === 'find') return { kind: 'found', places: [], isPartial: false };
+  return kind.startsWith('count') ? { kind: 'number', value: 0 } : { kind: 'ids', ids: [] };
+}
+
+/** For queries that had no conditions of their own. Those who ask them expect neither of these results. */
+export function answered(result: StoreResult): StoreResult {
+  if (result.kind === 'index-missing')
+    throw new GraphError('DATABASE_BEHIND', 'the database is still building an index that this list needs: try again');
+  if (result.kind === 'too-many') throw tooManyHidden(result.checked);
+  return result;
+}
+
+export function tooManyHidden(checked: number): GraphError {
+  return new GraphError(
+    'LIMIT_EXCEEDED',
+    `${checked} entities were checked, and you may read none of them: ask for a shorter list, such as what belongs to your own user`,
+  );
+}
