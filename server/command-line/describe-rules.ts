@@ -22,7 +22,7 @@ interface Row {
 export function describeRules(declarations: Declarations): readonly string[] {
   const { entities, rules } = declarations;
   if (rules === undefined) return [];
-  const { subject, types, properties, associations } = rules;
+  const { subject, types, properties, associations, lists } = rules;
   const nameOf = (type: string, name: string): string => {
     const property = entities.get(type)?.properties.get(name);
     return property ? propertyName(property) : name;
@@ -42,8 +42,13 @@ export function describeRules(declarations: Declarations): readonly string[] {
     name: field,
     rules: [read, add, remove],
   }));
-  const clauses = [...ofTypes, ...ofProperties, ...ofAssociations].flatMap((row) => row.rules.flatMap(clausesOf));
-  if (subject === null && clauses.length + properties.size + associations.size === 0)
+  const ofLists = [...lists].flatMap(([type, byName]) =>
+    [...byName].map(([name, read]): Row => ({ name: `${entityTypeName(declarations, type)}.${name}`, rules: [read] })),
+  );
+  const clauses = [...ofLists, ...ofTypes, ...ofProperties, ...ofAssociations].flatMap((row) =>
+    row.rules.flatMap(clausesOf),
+  );
+  if (subject === null && clauses.length + properties.size + associations.size + lists.size === 0)
     return ['', reserved(declarations, rules)];
   const person = subject && entityTypeName(declarations, subject.type);
   return [
@@ -52,6 +57,7 @@ export function describeRules(declarations: Declarations): readonly string[] {
     ...table(['type', ...entityRights], ofTypes, person ? `every ${person}` : 'everybody'),
     ...table(['property', ...propertyRights], ofProperties, 'who may change it'),
     ...table(['association', ...associationRights], ofAssociations, 'who may change it'),
+    ...table(['list', 'read'], ofLists, ''),
     ...(clauses.some(goesOnAfterList)
       ? ['', `Where a path goes on after a list, it follows the newest ${followedMax} entries.`]
       : []),

@@ -57,7 +57,7 @@ export function declarationsOf(
   const builtIn = new Set(modules.flatMap(({ files = [] }) => files.map((file) => basename(file))));
   const rules = readRules(typeDefs, { declared: { entities: written, associations }, errors, builtIn });
   const entities = withComputed(typeDefs, { entities: written, associations, ...(rules && { rules }) }, errors);
-  const through = readThrough(typeDefs, { entities, associations }, errors);
+  const through = readThrough(typeDefs, { entities, associations, ...(rules && { rules }) }, errors);
   errors.end();
   const declarations = { entities, associations, through, ...(rules && { rules }), modules };
   return { declarations: { ...declarations, digest: digestOf(declarations) }, renames: names.renames };

@@ -28,6 +28,7 @@ const rightsTo = {
   type: [...entityRights, 'write'],
   association: associationRights,
   property: propertyRights,
+  list: ['read'],
 } as const;
 /** In a path, the name for the other end of an association. */
 const target = 'target';
@@ -128,6 +129,7 @@ class RuleReader {
   readonly #types = new Map<string, Stated>();
   readonly #properties = new Map<string, Map<string, Stated>>();
   readonly #associations = new Map<string, { readonly field: string; readonly stated: Stated }>();
+  readonly #lists = new Map<string, Map<string, Stated>>();
   readonly #read = new Set<ConstDirectiveNode>();
 
   constructor(options: ReaderOptions) {
@@ -146,6 +148,7 @@ class RuleReader {
       properties: mapValues(this.#properties, (byName) =>
         mapValues(byName, (stated) => ({ read: stated.rule('read'), write: stated.rule('write') })),
       ),
+      lists: mapValues(this.#lists, (byName) => mapValues(byName, (stated) => stated.rule('read'))),
       associations: mapValues(this.#associations, ({ field, stated }) => {
         return { field, read: stated.rule('read'), add: stated.rule('add'), remove: stated.rule('remove') };
       }),
@@ -160,9 +163,11 @@ class RuleReader {
     if (declaration === undefined) return errors.add(directive, `${type} has ${name}, and is not an @entity type`);
     const property = shownProperties(declaration.properties).get(field ?? '');
     const association = field === null ? null : this.#associationAt(declaration.type, field);
-    if (field !== null && property === undefined && association === null)
+    const isList = object.fields?.some((each) => each.name.value === field && directiveOf(each, 'through')) === true;
+    if (field !== null && property === undefined && association === null && !isList)
       return errors.add(directive, `${name}: ${type} has no property or association ${field}`);
-    const rights: readonly string[] = rightsTo[field === null ? 'type' : property ? 'property' : 'association'];
+    const rights: readonly string[] =
+      rightsTo[field === null ? 'type' : property ? 'property' : isList ? 'list' : 'association'];
     const stray = rightsIn(directive).find((each) => !rights.includes(each));
     if (rightsIn(directive).length === 0 || stray !== undefined) {
       const what = field === null ? `the type ${type}` : `${type}.${field}`;
@@ -175,9 +180,9 @@ class RuleReader {
         `${type}.${field} has @search, by which everybody who sees the ${type} could find out its words: use a property without it`,
       );
     if (property === undefined && association !== null) return this.#addAssociation(statement, association);
-    const [all, key] = property
-      ? [present(this.#properties, declaration.type, new Map()), property.name]
-      : [this.#types, declaration.type];
+    const byName = property ? this.#properties : this.#lists;
+    const all = field === null ? this.#types : present(byName, declaration.type, new Map());
+    const key = property?.name ?? field ?? declaration.type;
     this.#addClauses(present(all, key, new Stated()), statement, { type: declaration.type, other: null });
   }
 

@@ -2,15 +2,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Kind, valueFromASTUntyped } from 'graphql';
 import type { ConstDirectiveNode, ConstValueNode, DocumentNode, FieldDefinitionNode } from 'graphql';
-import { isOneOf, joinTypes, typesIn } from '#server/graph/declarations.ts';
+import { isOneOf, joinTypes, typesIn, type Declarations } from '#server/graph/declarations.ts';
+import { noRule } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type { ThroughField, ThroughFields, ThroughPath, ThroughStep } from '#server/graph/through-fields.ts';
 import { memberTypes } from './expand-interfaces.ts';
-import type { Declared } from './former-names.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 import { directiveOf, directiveText, directiveValue, namedType } from './type-nodes.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
+
+type Declared = Pick<Declarations, 'entities' | 'associations' | 'rules'>;
 
 /** The longest path. Each step has to wait for the one before it. */
 const stepsMax = 5;
@@ -81,7 +83,8 @@ class ThroughReader {
     if (typeof repeats !== 'boolean') refuse('whose repeats must be true or false');
     if (!(Number(width) >= 1 && Number(width) <= widthMax)) refuse(`whose width must be from 1 to ${widthMax}`);
     const itemType = typeNamed(this.#declared.entities, item)?.type ?? item;
-    return { itemType, paths, except, repeats: repeats === true, width: Number(width) };
+    const readers = this.#declared.rules?.lists.get(type)?.get(name) ?? noRule;
+    return { readers, itemType, paths, except, repeats: repeats === true, width: Number(width) };
   }
 
   /** `checkEnds`: returns an error message if the path must not end at these types. */

@@ -1,4 +1,5 @@
 import type { AssociationType, EntityType } from './identifiers.ts';
+import type { Rule } from './rules/access-rules.ts';
 
 /** By the stored name of the entity type, then by the name of the field. Nothing of them is stored, so they are not part of the digest. */
 export type ThroughFields = ReadonlyMap<EntityType, ReadonlyMap<string, ThroughField>>;
@@ -14,6 +15,8 @@ export interface ThroughField {
   readonly repeats: boolean;
   /** How many entries of each list are followed. */
   readonly width: number;
+  /** For other clients, the list is empty. */
+  readonly readers: Rule;
 }
 
 export interface ThroughPath {

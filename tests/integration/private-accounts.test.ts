@@ -131,6 +131,19 @@ test('a denial wins over a grant, and a protected property keeps its value', asy
   expect(await outcome('eve', { updatePerson: { id: eve, isVerified: false } })).toBe('FORBIDDEN');
 });
 
+test('a feed has what its owner may read and has not muted, and is empty for others', async () => {
+  const { graph, write, ada, bob, eve } = await startWithPeople();
+  await write([edge('add', ada, 'follows', eve), edge('add', ada, 'follows', bob)]);
+  const homeFor = (subject: string) =>
+    graph.as(subject).query('{ person(handle: "ada") { home { totalCount nodes { title } } } }');
+  expect([await homeFor('ada'), await homeFor('bob')]).toEqual([
+    { person: { home: listed('bob news') } },
+    { person: { home: listed() } },
+  ]);
+  await write([edge('add', ada, 'mutes', bob)]);
+  expect(await homeFor('ada')).toEqual({ person: { home: listed() } });
+});
+
 test('a live query follows a block and a change of privacy', async () => {
   const { graph, write, ada, eve } = await startWithPeople();
   const changes = [[edge('remove', ada, 'blocks', eve)], [{ updatePerson: { id: ada, isPrivate: true } }]];

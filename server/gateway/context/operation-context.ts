@@ -3,10 +3,11 @@ import type { Computation, Declarations, PropertyDeclaration } from '#server/gra
 import { GraphError } from '#server/graph/errors.ts';
 import { isCreation, type Command, type Operation, type Session } from '#server/graph/evaluation/command.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { toStoredNames } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, MutationRequest, NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Actor } from '../rules/actors.ts';
-import { visibleGraph } from '../rules/visible-graph.ts';
+import { VisibleGraph, visibleGraph } from '../rules/visible-graph.ts';
 import { VisibleChanges } from '../rules/visible-changes.ts';
 import { OwnRights } from '../rules/own-rights.ts';
 import { sessionsOf, type ModuleService, type SessionCheck } from './module-services.ts';
@@ -96,6 +97,11 @@ export class OperationContext {
   /** The whole graph, whatever the client may read. Nothing that is read from it may be shown. */
   get unfiltered(): Reader {
     return this.#options.reader;
+  }
+
+  /** Whether a rule for reading at an entity gives the client its right. */
+  allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
+    return !(this.reader instanceof VisibleGraph) || this.reader.allows(rule, id);
   }
 
   /** False: rules hide some entities from the client. */

@@ -110,7 +110,9 @@ export class Walk {
   }
 
   *#findEnds(): Waiting<Ends> {
-    const { paths, except } = this.field;
+    const { paths, except, readers } = this.field;
+    if (!this.#isExcept && !(yield* waitFor(this.#context.allows(readers, this.#start))))
+      return { lists: [], entries: [] };
     const exceptions = allOf(except.map((path) => this.#exceptionOf(path)));
     const ends = yield* waitFor(allOf(paths.map(({ steps }, path) => perform(this.#endsOf(steps, path)))));
     this.#exceptions = (yield* waitFor(exceptions)).filter(({ reached }) => reached.size > 0);

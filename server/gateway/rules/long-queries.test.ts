@@ -102,7 +102,7 @@ test('a long list is checked in time slices', async () => {
   const { found, longestMs, totalMs } = await timed(
     '{ found: tags { nodes { notes(first: 1000) { nodes { tag { notes { totalCount } } } } } } }',
   );
-  expect(at(found, 'nodes', 0, 'notes', 'nodes')).toHaveLength(1_000);
+  expect(found).toMatchObject({ nodes: [{ notes: { nodes: { length: 1_000 } } }] });
   expect(totalMs).toBeGreaterThan(100);
   expect(longestMs).toBeLessThan(40);
 });

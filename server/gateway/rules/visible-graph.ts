@@ -91,6 +91,10 @@ export class VisibleGraph implements GraphReader {
     });
   }
 
+  allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
+    return this.#authorizer.allows(rule, id);
+  }
+
   /** Whether the rule of an association lets the client read it. It need not exist, and its ends are not checked. */
   allowsEdge({ from, type, to }: Pick<Association, 'from' | 'type' | 'to'>): MaybePromise<boolean> {
     const { ofEdges } = this.#rights.listOf(type);

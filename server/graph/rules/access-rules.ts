@@ -11,6 +11,8 @@ export interface AccessRules {
   readonly properties: ReadonlyMap<EntityType, ReadonlyMap<string, Rules<PropertyRight>>>;
   /** By the type of the end that declares them. Associations that are not here follow the rules of the entities that they belong to. */
   readonly associations: ReadonlyMap<AssociationType, AssociationRules>;
+  /** Who may read a list with `@through`, by type and field. */
+  readonly lists: ReadonlyMap<EntityType, ReadonlyMap<string, Rule>>;
 }
 
 /** The property that names the entity of a client: its value is the subject of the client's token. */

@@ -83,7 +83,7 @@ export class ReadRights {
       }),
     );
     const all = [...(rules?.types.values() ?? []), ...(rules?.associations.values() ?? [])];
-    this.hidesAny = this.#guarded.size > 0 || all.some(({ read }) => !isOpen(read));
+    this.hidesAny = this.#guarded.size + (rules?.lists.size ?? 0) > 0 || all.some(({ read }) => !isOpen(read));
   }
 
   /** Nobody may read undeclared types: a missing file may have their rules. */

@@ -17,7 +17,7 @@ const subject = { type: 'User', property: 'handle', space: 'User' };
 const declarations = {
   ...socialDeclarations,
   modules: [storedAccounts],
-  rules: { subject, types: new Map(), properties: new Map(), associations: new Map() },
+  rules: { subject, types: new Map(), properties: new Map(), associations: new Map(), lists: new Map() },
 };
 
 /** A graph of people without accounts, and its leaders. */

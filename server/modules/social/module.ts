@@ -1,10 +1,10 @@
 import { joined } from '#server/gateway/resolvers/resolver.ts';
 import type { Module } from '../module.ts';
 import { refuseBlankTexts } from './blank-texts.ts';
-import { withBlockedReplies } from './blocked-replies.ts';
 import { friendPathResolvers } from './friend-path.ts';
 import { PeopleFunctions } from './friend-requests.ts';
 import { socialMutations } from './mutations.ts';
+import { withLaterRules } from './people-rules.ts';
 import { socialQueries } from './queries.ts';
 import { userResolvers } from './user-fields.ts';
 
@@ -28,7 +28,7 @@ export function socialGraph({ peopleSignIn }: { readonly peopleSignIn: boolean }
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },
     }),
-    ...(peopleSignIn && { extendSchema: withBlockedReplies }),
+    ...(peopleSignIn && { extendSchema: withLaterRules }),
     checkMutation: refuseBlankTexts,
     // Such a time would keep a status at the top of all feeds.
     refusesFutureTime: ({ fromType, inverse, toType, type }) =>

@@ -55,16 +55,41 @@ test('whoever is blocked makes no status a reply, and does not rewrite an earlie
     `mutation { postStatus(input: { author: "${eve.id}", text: "x", inReplyTo: "${asked}" }) { commit { index } } }`,
     `mutation { updateStatus(input: { id: "${own}", inReplyTo: "${asked}" }) { commit { index } } }`,
     `mutation { updateStatuses(input: { where: { id: { eq: "${own}" } }, set: { inReplyTo: "${asked}" } }) { count } }`,
-    `mutation { updateStatus(input: { id: "${earlier}", text: "y" }) { commit { index } } }`,
     ...additions(own, 'repliesto', asked),
     ...additions(asked, 'repliedby', own),
+  ];
+  for (const attempt of attempts) expect([attempt, await codeOf(attempt, eve)]).toEqual([attempt, 'NOT_FOUND']);
+  const changes = [
+    `mutation { updateStatus(input: { id: "${earlier}", text: "y" }) { commit { index } } }`,
     ...additions(earlier, 'repliesto', asked, ', time: "2026-01-01T00:00:00Z"'),
   ];
-  for (const attempt of attempts) expect([attempt, await codeOf(attempt, eve)]).toEqual([attempt, 'FORBIDDEN']);
-  await data(`mutation { likeStatus(input: { user: "${ada.id}", status: "${earlier}" }) { changed } }`, ada);
+  for (const change of changes) expect([change, await codeOf(change, eve)]).toEqual([change, 'FORBIDDEN']);
   await data(`mutation { deleteStatus(input: { id: "${earlier}" }) { deletedId } }`, eve);
   // As an import does.
   await data(additions(own, 'repliesto', asked)[0] ?? '', operator);
+});
+
+test('a block hides the statuses of both from each other, and nobody else sees it', async () => {
+  const { ada, data, eve, post } = await serve();
+  const asked = await post(ada);
+  await post(eve, `, inReplyTo: "${asked}"`);
+  await data(`mutation { befriend(input: { user: "${eve.id}", friend: "${ada.id}" }) { changed } }`, eve);
+  const text = `{ statuses: statusesAggregate { totalCount: count } user(id: "${ada.id}") { blocked { totalCount } friendRequests { totalCount } notices { totalCount } } }`;
+  const counts = (statuses: number, blocked: number, friendRequests: number, notices: number) => ({
+    statuses: { totalCount: statuses },
+    user: {
+      blocked: { totalCount: blocked },
+      friendRequests: { totalCount: friendRequests },
+      notices: { totalCount: notices },
+    },
+  });
+  expect(await data(text, ada)).toEqual(counts(2, 0, 1, 2));
+  await data(additions(ada.id, 'blocks', eve.id)[0] ?? '', ada);
+  expect([await data(text, ada), await data(text, eve), await data(text)]).toEqual([
+    counts(1, 1, 1, 0),
+    counts(1, 0, 1, 0),
+    counts(2, 0, 0, 0),
+  ]);
 });
 
 test('people cannot stay at the top of feeds or of the lists of others by a time in the future', async () => {

@@ -27,7 +27,7 @@ interface Ids {
 const bot = `id: "b", settings: { rate: 1, seed: 1, mix: [], version: 1 }, sent: 0, committed: 0, refused: 0, unanswered: 0, retried: 0, replayed: 0, latencies: [],
   deeds: []`;
 
-/** What Bob tries, by mutation. Ada has written the status, is a friend of Cyd, and has blocked Bob. */
+/** What Bob tries, by mutation. Cyd has written the status. Ada is a friend of Cyd, and has blocked Bob. */
 const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, readonly string[]>> => ({
   createEntity: ['(input: { type: "User", properties: { handle: "dan", name: "Dan" } }) { commit { index } }'],
   updateEntity: [
@@ -43,7 +43,7 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
     `(input: { from: "${ada}", type: "likes", to: "${status}" }) { changed }`,
     `(input: { from: "${bob}", type: "blockedby", to: "${ada}" }) { changed }`,
   ],
-  removeAssociation: [`(input: { from: "${ada}", type: "posted", to: "${status}" }) { changed }`],
+  removeAssociation: [`(input: { from: "${cyd}", type: "posted", to: "${status}" }) { changed }`],
   changeAssociationType: [
     `(input: { from: "${ada}", type: "blocks", to: "${bob}", newType: "friend" }) { changed }`,
     `(input: { from: "${bob}", type: "blockedby", to: "${ada}", newType: "friend" }) { changed }`,
@@ -142,8 +142,8 @@ async function serve() {
     return { id: textAt(made, 'signUp', 'person', 'id'), token: textAt(made, 'signUp', 'token') };
   };
   const [ada, bob, cyd] = [await signUp('ada'), await signUp('bob'), await signUp('cyd')];
-  const post = `mutation { postStatus(input: { author: "${ada.id}", text: "by ada" }) { status { id } } }`;
-  const status = textAt(await data(post, ada), 'postStatus', 'status', 'id');
+  const post = `mutation { postStatus(input: { author: "${cyd.id}", text: "by cyd" }) { status { id } } }`;
+  const status = textAt(await data(post, cyd), 'postStatus', 'status', 'id');
   const block = `mutation { addAssociation(input: { from: "${ada.id}", type: "blocks", to: "${bob.id}" }) { changed } }`;
   await data(block, ada);
   const befriend = (user: string, friend: string): string =>
