@@ -1,5 +1,4 @@
 /** Queries that the database answers by the indexes of properties (`property-indexes.ts`). `where.ts` makes them from what clients ask. */
-import { typesIn, type AssociationDeclaration } from '../declarations.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 
 export const indexOperators = ['=', '<', '<=', '>', '>=', 'contains'] as const;
@@ -44,21 +43,6 @@ export interface AssociatedCondition {
   readonly newest?: number;
   /** Entities of several types have this association, so the edges back also lead to other types than the one that is asked for. */
   readonly isShared?: boolean;
-}
-
-export function associated(
-  { type: association, fromType, toType: type }: Pick<AssociationDeclaration, 'type' | 'fromType' | 'toType'>,
-  inverse: AssociationType | null,
-  where: Conditions,
-): AssociatedCondition {
-  return {
-    kind: 'associated',
-    association,
-    inverse,
-    type,
-    where,
-    ...(typesIn(fromType).length > 1 && { isShared: true }),
-  };
 }
 
 export interface IndexOrder {

@@ -1,10 +1,11 @@
 /** Turns `where` and the orders, as clients give them, into conditions on the values of indexes (`indexed-query.ts`). */
 import { notComputedYet } from '../computed/progress.ts';
+import { typesIn } from '../declarations.ts';
 import type { AssociationDeclaration, Computation, EntityDeclaration, PropertyDeclaration } from '../declarations.ts';
 import type { JsonValue } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import { associated, type Condition, type Conditions, type IndexCondition, type IndexOrder } from './indexed-query.ts';
+import type { AssociatedCondition, Condition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
 import {
   absentValue,
   entityTimes,
@@ -204,6 +205,21 @@ class WhereReader {
       return inner.length === 0 ? this.#stated(quantifier, []) : not([some(not(inner))]);
     });
   }
+}
+
+export function associated(
+  { type: association, fromType, toType: type }: Pick<AssociationDeclaration, 'type' | 'fromType' | 'toType'>,
+  inverse: AssociationType | null,
+  where: Conditions,
+): AssociatedCondition {
+  return {
+    kind: 'associated',
+    association,
+    inverse,
+    type,
+    where,
+    ...(typesIn(fromType).length > 1 && { isShared: true }),
+  };
 }
 
 function isAbsent(value: unknown): value is null | undefined {

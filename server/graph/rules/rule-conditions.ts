@@ -1,7 +1,7 @@
 /** Turns rules for reading into conditions, so that the database finds and counts only what one client may read. */
 import { declaredAssociation, typesIn, type Declarations } from '../declarations.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import { associated } from '../query/indexed-query.ts';
+import { associated } from '../query/where.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition } from '../query/indexed-query.ts';
 import { isMetWithoutValue } from '../query/scan.ts';
 import { followedMax, type AccessStep, type Clause, type Rule } from './access-rules.ts';
