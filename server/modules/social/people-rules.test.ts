@@ -136,3 +136,23 @@ test('people give any time to an association of an app', async () => {
   ))
     expect(await codeOf(attempt, bob)).toBe('done');
 });
+
+test('notices have what others did, but nothing of the user or of people whom they have blocked', async () => {
+  const { ada, data, eve, post, signUp } = await serve();
+  const [bob, asked] = [await signUp('bob'), await post(ada)];
+  for (const person of [ada, bob, eve]) {
+    await data(`mutation { likeStatus(input: { user: "${person.id}", status: "${asked}" }) { changed } }`, person);
+    await post(person, `, inReplyTo: "${asked}"`);
+    if (person !== ada)
+      await data(`mutation { befriend(input: { user: "${person.id}", friend: "${ada.id}" }) { changed } }`, person);
+  }
+  const query = `{ user(id: "${ada.id}") { notices { totalCount edges { path node { ... on User { id } ... on Status { author { id } } } } } } }`;
+  expect(await data(query, ada)).toMatchObject({ user: { notices: { totalCount: 6 } } });
+  await data(additions(ada.id, 'blocks', eve.id)[0] ?? '', ada);
+  const edges = expect.arrayContaining([
+    { path: 'friendRequests', node: { id: bob.id } },
+    { path: 'statuses.replies', node: { author: { id: bob.id } } },
+    { path: 'statuses.likedBy', node: { id: bob.id } },
+  ]) as unknown;
+  expect(await data(query, ada)).toEqual({ user: { notices: { totalCount: 3, edges } } });
+});

@@ -1,0 +1,155 @@
+// Goal: each bound of lists along paths holds at its value, and nothing is left out in silence. Method: graphs in memory of just that size.
+import { expect, test } from 'vitest';
+import { PathGraph, pathSchema, type Link } from '../testing/path-graph.ts';
+import { at, type Data } from '../testing/test-gateway.ts';
+
+const served = pathSchema({
+  person: `
+    feed: [Post!]! @through(paths: "following.posts")
+    narrow: [Post!]! @through(paths: "following.posts", width: 2)
+    both: [Post!]! @through(paths: ["posts", "boosts"], width: 2)
+    own: [Post!]! @through(paths: "posts")
+    fresh: [Post!]! @through(paths: "posts", except: "boosts")
+    unmuted: [Post!]! @through(paths: "boosts", except: "muted.posts")
+    boosted: [Post!]! @through(paths: "following.boosts")`,
+  post: 'above: [Post!]! @through(paths: "replyOf+", width: 2)',
+});
+
+const names = (prefix: string, length: number): readonly string[] =>
+  Array.from({ length }, (_, index) => `${prefix}${index}`);
+
+/** Ada, Bob, Cyd, Dan, and so many posts, of which only the oldest has a rank. */
+async function graphWith(posts: number, linksOf: (post: string, index: number) => readonly Link[]): Promise<PathGraph> {
+  const graph = new PathGraph(served);
+  await graph.create('Person', ['ada', 'bob', 'cyd', 'dan']);
+  await graph.create('Post', names('p', posts), (index) => (index === 0 ? 1 : null));
+  await graph.link(names('p', posts).flatMap(linksOf));
+  return graph;
+}
+
+async function listOf(graph: PathGraph, list: string, owner = 'person(name: "ada")'): Promise<Data> {
+  return at(await graph.data(`{ owner: ${owner} { list: ${list} } }`), 'owner', 'list');
+}
+
+async function errorOf(graph: PathGraph, query: string): Promise<string> {
+  const [error] = (await graph.execute(query)).errors ?? [];
+  return `${String(error?.extensions['code'])}: ${error?.message}`;
+}
+
+const nodes = (...all: readonly string[]) => all.map((name) => ({ name }));
+const timeText = (time: number): string => JSON.stringify(new Date(time));
+
+test('the newest entries of a list are followed up to the width, and the connection says if there are more', async () => {
+  const graph = await graphWith(5, (post, index) => [[['bob', 'cyd'][index] ?? 'dan', 'wrote', post, index]]);
+  await graph.link([
+    ['ada', 'follows', 'bob', 1],
+    ['ada', 'follows', 'dan', 3],
+  ]);
+  const [merged, sorted] = ['narrow', 'narrow(orderBy: { time: DESC })'].map(
+    (list) => `${list} { isCut nodes { name } }`,
+  );
+  expect(await listOf(graph, `${merged}`)).toEqual({ isCut: false, nodes: nodes('p4', 'p3', 'p2', 'p0') });
+  expect(await listOf(graph, `${sorted}`)).toEqual({ isCut: true, nodes: nodes('p4', 'p3', 'p0') });
+  await graph.link([['ada', 'follows', 'cyd', 2]]);
+  expect(await listOf(graph, `${merged}`)).toEqual({ isCut: true, nodes: nodes('p4', 'p3', 'p2', 'p1') });
+});
+
+test('totalCount ends at 1,000', async () => {
+  const graph = await graphWith(1_001, (post, index) => [['ada', 'wrote', post, index]]);
+  expect(await listOf(graph, `own(since: ${timeText(1)}) { totalCount }`)).toEqual({ totalCount: 1_000 });
+  expect(await listOf(graph, 'own { totalCount }')).toEqual({ totalCount: null });
+});
+
+test('a page checks 10,000 entries, and the next one goes on from there', async () => {
+  const graph = await graphWith(10_001, (post, index) => [['ada', 'wrote', post, index]]);
+  const ask = (more: string) =>
+    listOf(
+      graph,
+      `own(where: { rank: { eq: 1 } } ${more}) { totalCount nodes { name } pageInfo { hasNextPage endCursor } }`,
+    );
+  const whole = { nodes: nodes('p0'), pageInfo: { hasNextPage: false } };
+  expect(await ask(`until: ${timeText(10_000)}`)).toMatchObject({ ...whole, totalCount: 1 });
+  const short = await ask('');
+  expect(short).toMatchObject({ totalCount: null, nodes: [], pageInfo: { hasNextPage: true } });
+  expect(await ask(`after: ${JSON.stringify(at(short, 'pageInfo', 'endCursor'))}`)).toMatchObject(whole);
+});
+
+test('except fails beyond 10,000 entities, unless it can be traced back', async () => {
+  const graph = await graphWith(10_002, (post, index) => [
+    [index < 10_001 ? 'bob' : 'ada', 'wrote', post, index],
+    ...(index < 10_000 ? [['ada', 'boosts', post, index] as const] : []),
+  ]);
+  expect(await listOf(graph, 'fresh { nodes { name } }')).toEqual({ nodes: nodes('p10001') });
+  await graph.link([
+    ['ada', 'boosts', 'p10001', 20_000],
+    ['ada', 'mutes', 'bob', 0],
+  ]);
+  expect(await errorOf(graph, '{ person(name: "ada") { fresh { nodes { name } } } }')).toBe(
+    'LIMIT_EXCEEDED: the step boosts in except leads to more than 10000 entities',
+  );
+  expect(await listOf(graph, 'unmuted { nodes { name } }')).toEqual({ nodes: nodes('p10001') });
+});
+
+test('a repeated step reaches 10,000 entities, whatever the width, and fails beyond them', async () => {
+  const graph = await graphWith(10_002, (post, index) =>
+    index === 0 ? [] : [[post, 'answers', `p${index - 1}`, index]],
+  );
+  const root = 'above(orderBy: { distance: DESC }, first: 1) { isCut edges { distance node { name } } }';
+  const edges = [{ distance: 10_000, node: { name: 'p0' } }];
+  expect(await listOf(graph, root, 'post(name: "p10000")')).toEqual({ isCut: false, edges });
+  expect(await errorOf(graph, `{ post(name: "p10001") { ${root} } }`)).toBe(
+    'LIMIT_EXCEEDED: the step replyOf+ leads to more than 10000 entities',
+  );
+});
+
+test('the edges that are read count as look-ups', async () => {
+  const graph = await graphWith(8_000, (post, index) => [['bob', 'boosts', post, index]]);
+  await graph.link([['ada', 'follows', 'bob', 0]]);
+  const many = (length: number): string =>
+    `{ nodes(ids: ${JSON.stringify(Array.from({ length }, () => ada))}) { ... on Person { boosted(orderBy: { pathCount: DESC }, first: 0) { isCut } } } }`;
+  const ada = at(await graph.data('{ person(name: "ada") { id } }'), 'person', 'id');
+  expect(await graph.errors(many(2))).toEqual([]);
+  expect(await errorOf(graph, many(100))).toMatch(/^LIMIT_EXCEEDED: the query (needs more than 100000 look-ups)/);
+});
+
+test('far from the heads of two lists, each end still comes once, and knows all of its ways', async () => {
+  // Every other post is boosted later, so that its entry as a post is far behind.
+  const graph = await graphWith(6_000, (post, index) => [
+    ['ada', 'wrote', post, index],
+    ...(index % 2 === 0 ? [['ada', 'boosts', post, 10_000 + index] as const] : []),
+  ]);
+  const seen: Data[] = [];
+  for (let after: Data = null, more: Data = true; more === true;) {
+    graph.node.forget();
+    const page = await listOf(
+      graph,
+      `both(first: 450, after: ${JSON.stringify(after)}) { isCut edges { pathCount node { name } } pageInfo { hasNextPage endCursor } }`,
+    );
+    expect(at(page, 'isCut')).toBe(false);
+    seen.push(...[at(page, 'edges')].flat());
+    [after, more] = [at(page, 'pageInfo', 'endCursor'), at(page, 'pageInfo', 'hasNextPage')];
+  }
+  const every = (rest: number) =>
+    names('p', 6_000)
+      .filter((_, index) => index % 2 === rest)
+      .toReversed();
+  expect(seen).toEqual([0, 1].flatMap((rest) => every(rest).map((name) => ({ pathCount: 2 - rest, node: { name } }))));
+});
+
+test('a first page reads one edge of most lists, in a few fills', async () => {
+  const graph = new PathGraph(served);
+  const [authors, posts] = [names('a', 500), names('p', 5_000)];
+  await graph.create('Person', ['ada', ...authors]);
+  await graph.create('Post', posts);
+  await graph.link(authors.map((author) => ['ada', 'follows', author, 0]));
+  // All at one time, as after an import.
+  await graph.link(posts.map((post, index) => [`a${index % 500}`, 'wrote', post, 0]));
+  graph.node.forget();
+  expect(await listOf(graph, 'feed { nodes { name } }')).toEqual({ nodes: nodes(...posts.slice(-20).toReversed()) });
+  const { fills } = graph.node.state;
+  const longer = fills
+    .flatMap(({ keys }) => keys)
+    .filter((key) => key.kind === 'list' && key.type === 'wrote' && key.length > 1);
+  expect(longer).toHaveLength(20);
+  expect(fills.length).toBeLessThan(10);
+});
