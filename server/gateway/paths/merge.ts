@@ -55,8 +55,9 @@ export class Merge {
     const isOpen = ({ last, isDone }: Progress): boolean =>
       !isDone && (last === null || limit === undefined || comparePositions(last, limit) < 0);
     // The limit only moves towards the head, so a list that is known far enough stays so.
-    for (let open = this.#lists; ;) {
-      limit = (yield* waitFor(work.finish(firstOf(this.#waiting, count, comparePositions))))[count - 1];
+    for (let open = this.#lists, first: Entry[] = [], ranked = 0; ;) {
+      first = yield* waitFor(work.finish(firstOf(first.concat(this.#waiting.slice(ranked)), count, comparePositions)));
+      [limit, ranked] = [first[count - 1], this.#waiting.length];
       open = open.filter(isOpen);
       if (open.length === 0) break;
       yield* waitFor(work.map(open, (progress) => this.#readMore(progress, count)));

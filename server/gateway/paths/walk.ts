@@ -116,14 +116,12 @@ export class Walk {
     const exceptions = allOf(except.map((path) => this.#exceptionOf(path)));
     const ends = yield* waitFor(allOf(paths.map(({ steps }, path) => perform(this.#endsOf(steps, path)))));
     this.#exceptions = (yield* waitFor(exceptions)).filter(({ reached }) => reached.size > 0);
-    const isRemoved = ({ from, step }: List): boolean =>
-      this.#exceptions.some(
-        ({ reached, steps }) => steps.length === 1 && steps[0]?.type === step.type && reached.has(from),
-      );
-    return {
-      lists: ([] as List[]).concat(...ends.map(({ lists }) => lists.filter((list) => !isRemoved(list)))),
-      entries: ends.flatMap(({ entries }) => entries),
-    };
+    let lists = ends.reduce<readonly List[]>((all, each) => all.concat(each.lists), []);
+    // A list whose entries would all be removed is not read.
+    for (const { reached, steps } of this.#exceptions)
+      if (steps.length === 1)
+        lists = lists.filter(({ from, step }) => step.type !== steps[0]?.type || !reached.has(from));
+    return { lists, entries: ends.flatMap(({ entries }) => entries) };
   }
 
   *#endsOf(steps: readonly ThroughStep[], path: number): Waiting<Ends> {

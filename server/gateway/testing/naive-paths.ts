@@ -49,12 +49,14 @@ export class NaivePaths {
   /** Newest first. `isMerged`: the lists of the last steps have no width. */
   list(field: NaiveField, start: string, isMerged: boolean): readonly Arrival[] {
     const whole = new NaivePaths(this.#graph, null);
-    const removed = field.except.flatMap((path) => whole.#follow(path, start, field, false)).map(({ node }) => node);
+    const removed = new Set(
+      field.except.flatMap((path) => whole.#follow(path, start, field, false)).map(({ node }) => node),
+    );
     const ways = field.paths.flatMap((path) => this.#follow(path, start, field, isMerged)).sort(this.newestFirst);
     const groups = Map.groupBy(ways, ({ node, from, type }) => (field.repeats ? `${node} ${from} ${type}` : node));
     return [...groups.values()].flatMap((group) => {
       const [newest] = group;
-      if (newest === undefined || removed.includes(newest.node)) return [];
+      if (newest === undefined || removed.has(newest.node)) return [];
       return { ...newest, pathCount: group.length, distance: Math.min(...group.map(({ distance }) => distance)) };
     });
   }
