@@ -221,3 +221,28 @@ interface Session {
   readonly token: string;
   readonly person: { readonly id: string };
 }
+
+describePage('docs/paths.md', (page) => {
+  test('reads a feed, notices and suggestions', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Person'));
+    await machine.up();
+    const cyd = await machine.create('Person', { name: 'cyd' });
+    const bob = await machine.create('Person', { name: 'bob', following: [cyd] });
+    const ada = await machine.create('Person', { name: 'ada', following: [bob], followers: [cyd] });
+    const first = await machine.create('Post', { text: 'Hi', author: ada });
+    await machine.create('Post', { text: 'Hello', author: cyd, replyOf: first, boostedBy: [bob] });
+    const edges = [
+      { path: 'following.boosts', from: { name: 'bob' }, node: { text: 'Hello' } },
+      { path: 'posts', from: { name: 'ada' }, node: { text: 'Hi' } },
+    ];
+    expect(await machine.data(page.take('home(first: 20)'))).toMatchObject({
+      person: { home: { isCut: false, edges } },
+    });
+    expect(await machine.data(page.take('query ($seen'), { seen: '2020-01-01T00:00:00Z' })).toEqual({
+      person: { notices: { totalCount: 2 }, suggestions: { edges: [{ pathCount: 1, node: { name: 'cyd' } }] } },
+    });
+    const roots = await machine.data(`{ posts { nodes { thread(where: { replyOf: null }) { nodes { text } } } } }`);
+    expect(roots).toEqual({ posts: { nodes: [0, 1].map(() => ({ thread: { nodes: [{ text: 'Hi' }] } })) } });
+  });
+});
