@@ -1,10 +1,12 @@
 import { GraphError } from '#server/graph/errors.ts';
-import type { Steps } from '#server/graph/query/steps.ts';
 import { allOf, handled, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from './time-slices.ts';
 
 /** How long one operation may work in later time slices, in all of its runs together. */
 export const longWorkMsMax = 5_000;
+
+/** A long computation as a generator, which yields between short steps. */
+export type Steps<Result> = Generator<void, Result, void>;
 
 interface LongWorkOptions {
   /** Called when work is put off. What it reads later must still belong to the log index of its run. */

@@ -2,7 +2,7 @@
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import type { Steps } from '#server/graph/query/steps.ts';
+import type { Steps } from '../context/long-work.ts';
 import type { AssociationStep } from '#server/graph/through-fields.ts';
 
 /** The association of a last step. The path `self` has none: its type is empty. */

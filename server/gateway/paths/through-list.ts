@@ -19,7 +19,7 @@ import type { ListArguments } from '../resolvers/filtered-list.ts';
 import type { Page } from '../resolvers/pages.ts';
 import type { FieldResolvers } from '../resolvers/resolver.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
-import { VisibleConditions } from '../rules/visible-conditions.ts';
+import { VisibleConditions } from './visible-conditions.ts';
 import { compareEntries, firstOf, positionAfter, type Entry, type Position, type Ways } from './entries.ts';
 import { Merge } from './merge.ts';
 import { growth, Walk } from './walk.ts';

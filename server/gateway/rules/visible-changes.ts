@@ -13,6 +13,7 @@ import {
 import { listLengthMax } from '#server/graph/limits.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { lostProperties } from '#server/graph/query/scan.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import { readAtOneIndex } from '../context/read-at-one-index.ts';
 import { Reader } from '../context/reader.ts';
@@ -26,7 +27,7 @@ const deadlineMs = 5_000;
 
 export interface ChangeToCheck {
   /** An entity or an association. */
-  readonly about: Pick<Entity, 'id'> | Pick<Association, 'from' | 'type' | 'to'>;
+  readonly about: Pick<Entity, 'id' | 'type'> | Pick<Association, 'from' | 'type' | 'to'>;
   readonly isRemoval: boolean;
 }
 
@@ -46,6 +47,7 @@ export class VisibleChanges {
    * GraphError if this cannot be decided: HISTORY_GONE, or a passing one, after which the subscriber can continue from this commit.
    */
   async isVisible(change: ChangeToCheck, commit: LogIndex): Promise<boolean> {
+    if (this.#isOpen(change)) return true;
     const session = await this.#service.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex, deadlineMs });
     try {
       await session.advance(commit);
@@ -54,6 +56,14 @@ export class VisibleChanges {
       throw error;
     }
     return readAtOneIndex(session, (reader) => inSlice(() => this.#isVisibleIn(reader, session, change, commit)));
+  }
+
+  /** Whether everybody may read it, so that nothing needs to be looked up. */
+  #isOpen({ about }: ChangeToCheck): boolean {
+    const rights = rightsOf(this.#declarations);
+    if ('id' in about) return rights.isOpen(about.type);
+    const { isFromOpen, isToOpen, ofEdges } = rights.listOf(about.type);
+    return isFromOpen && isToOpen && ofEdges === null;
   }
 
   async #isVisibleIn(

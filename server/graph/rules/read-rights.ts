@@ -58,6 +58,8 @@ const unknownList: ListRules = {
 export class ReadRights {
   /** Whether some entities, properties or associations can be read by some clients only. */
   readonly hidesAny: boolean;
+  /** Whether the app hides something, beyond what modules hide. */
+  readonly hidesByApp: boolean;
   readonly #rules: ReadonlyMap<EntityType, Rule>;
   readonly #guarded = new Map<EntityType, readonly GuardedProperty[]>();
   readonly #entities: Declarations['entities'];
@@ -84,6 +86,7 @@ export class ReadRights {
     );
     const all = [...(rules?.types.values() ?? []), ...(rules?.associations.values() ?? [])];
     this.hidesAny = this.#guarded.size + (rules?.lists.size ?? 0) > 0 || all.some(({ read }) => !isOpen(read));
+    this.hidesByApp = this.#guarded.size > 0 || all.some(({ read }) => isStatedByApp(read));
   }
 
   /** Nobody may read undeclared types: a missing file may have their rules. */

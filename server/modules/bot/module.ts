@@ -2,6 +2,7 @@ import type { MutationReportBotArgs, MutationSetBotArgs } from '#schema/generate
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import { forOperators, withTraits } from '#server/gateway/resolvers/resolver.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { Module } from '../module.ts';
 import { BotControl, SharedBotControl, type ReportedBot } from './bot-control.ts';
 
@@ -26,8 +27,9 @@ export const bot: Module = {
     },
     Bot: {
       heardAt: ({ receivedAtMs }: ReportedBot) => receivedAtMs,
-      /** Deeds name entities, even those that rules hide from the client. */
-      deeds: ({ deeds }: ReportedBot, _args, { seesAll }) => (seesAll ? deeds : []),
+      /** Deeds name entities, even those that the rules of an app hide from the client. */
+      deeds: ({ deeds }: ReportedBot, _args, { seesAll, declarations }) =>
+        seesAll || !rightsOf(declarations).hidesByApp ? deeds : [],
     },
   },
 };

@@ -1,4 +1,5 @@
 import type { Declarations } from '#server/graph/declarations.ts';
+import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { subjectEntity } from '#server/graph/rules/access-paths.ts';
 import type { AppFunctions, EntityChange, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
@@ -11,8 +12,8 @@ export function asksForFriendships({ associations, rules }: Declarations): boole
 }
 
 /**
- * What the rules of the built-in people cannot express: a friendship needs both, and who is blocked cannot ask for one. Runs at the
- * leader, beside the functions of the app.
+ * What the rules of the built-in people cannot express: a friendship needs both, and who is blocked can neither ask for one nor reply. Runs at
+ * the leader, beside the functions of the app.
  */
 export class PeopleFunctions implements AppFunctions {
   readonly #app: AppFunctions | null;
@@ -30,7 +31,7 @@ export class PeopleFunctions implements AppFunctions {
   }
 
   hasTrigger(type: EntityType): boolean {
-    return this.#app?.hasTrigger(type) === true;
+    return type === 'Status' || this.#app?.hasTrigger(type) === true;
   }
 
   call(mutation: Parameters<AppFunctions['call']>[0], context: FunctionContext): readonly EntityId[] {
@@ -42,7 +43,9 @@ export class PeopleFunctions implements AppFunctions {
   }
 
   runTriggers(changes: readonly EntityChange[], context: FunctionContext): void {
-    this.#app?.runTriggers(changes, context);
+    if (context.actor !== undefined) for (const change of changes) refuseBlocked(change, context);
+    const others = changes.filter(({ before, now }) => this.#app?.hasTrigger((now ?? before)?.type ?? '') === true);
+    if (others.length > 0) this.#app?.runTriggers(others, context);
   }
 }
 
@@ -85,4 +88,27 @@ function befriend({ actor, carryOut, draft }: FunctionContext, { user, friend, p
         ]
       : [{ kind: 'add-association', from: user, type: 'asks', to: friend, properties, ...added }],
   );
+}
+
+/**
+ * Refuses a status that becomes a reply to somebody who has blocked its author, and new words or a new time of such a reply. A rule would not do:
+ * rules do not bind the functions of the app.
+ */
+function refuseBlocked({ before, now }: EntityChange, { draft }: FunctionContext): void {
+  if (now?.type !== 'Status' || !draft.declarations.associations.has('blocks')) return;
+  const edgeOf = (from: EntityId, type: string): Association | undefined =>
+    draft.declarations.associations.has(type) ? draft.list(from, type, 1).edges[0] : undefined;
+  const isEdited = before === null || before.version !== now.version;
+  // Most other changes of a status are likes.
+  const isMoved = [...draft.effects].some(
+    (effect) =>
+      effect.kind === 'association-put' &&
+      effect.association.from === now.id &&
+      ['repliesto', 'postedby'].includes(effect.association.type),
+  );
+  const answered = isEdited || isMoved ? edgeOf(now.id, 'repliesto') : undefined;
+  const asked = answered && edgeOf(answered.to, 'postedby');
+  const author = asked && edgeOf(now.id, 'postedby');
+  if (asked && author && draft.association(asked.to, 'blocks', author.to) !== null)
+    throw new Refusal('FORBIDDEN', 'this person takes no replies from you');
 }

@@ -4,7 +4,7 @@ import { refuseBlankTexts } from './blank-texts.ts';
 import { friendPathResolvers } from './friend-path.ts';
 import { PeopleFunctions } from './friend-requests.ts';
 import { socialMutations } from './mutations.ts';
-import { withLaterRules } from './people-rules.ts';
+import { withOwnNotices } from './own-notices.ts';
 import { socialQueries } from './queries.ts';
 import { userResolvers } from './user-fields.ts';
 
@@ -28,7 +28,7 @@ export function socialGraph({ peopleSignIn }: { readonly peopleSignIn: boolean }
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },
     }),
-    ...(peopleSignIn && { extendSchema: withLaterRules }),
+    ...(peopleSignIn && { extendSchema: withOwnNotices }),
     checkMutation: refuseBlankTexts,
     // Such a time would keep a status at the top of all feeds.
     refusesFutureTime: ({ fromType, inverse, toType, type }) =>

@@ -57,13 +57,11 @@ test('whoever is blocked makes no status a reply, and does not rewrite an earlie
     `mutation { updateStatuses(input: { where: { id: { eq: "${own}" } }, set: { inReplyTo: "${asked}" } }) { count } }`,
     ...additions(own, 'repliesto', asked),
     ...additions(asked, 'repliedby', own),
-  ];
-  for (const attempt of attempts) expect([attempt, await codeOf(attempt, eve)]).toEqual([attempt, 'NOT_FOUND']);
-  const changes = [
-    `mutation { updateStatus(input: { id: "${earlier}", text: "y" }) { commit { index } } }`,
     ...additions(earlier, 'repliesto', asked, ', time: "2026-01-01T00:00:00Z"'),
   ];
-  for (const change of changes) expect([change, await codeOf(change, eve)]).toEqual([change, 'FORBIDDEN']);
+  for (const attempt of attempts) expect([attempt, await codeOf(attempt, eve)]).toEqual([attempt, 'NOT_FOUND']);
+  const edit = `mutation { updateStatus(input: { id: "${earlier}", text: "y" }) { commit { index } } }`;
+  expect(await codeOf(edit, eve)).toBe('FORBIDDEN');
   await data(`mutation { deleteStatus(input: { id: "${earlier}" }) { deletedId } }`, eve);
   // As an import does.
   await data(additions(own, 'repliesto', asked)[0] ?? '', operator);

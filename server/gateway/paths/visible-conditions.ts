@@ -2,13 +2,10 @@ import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { AssociatedCondition, Conditions } from '#server/graph/query/indexed-query.ts';
-import { associatedMax, meets, tooManyAssociated, type Scanned } from '#server/graph/query/scan.ts';
+import { associatedMax, headLength, meets, tooManyAssociated, type Scanned } from '#server/graph/query/scan.ts';
 import type { LongWork } from '../context/long-work.ts';
 import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
-
-/** Most lists are short, or have a match near their head. So this many entries are checked before the rest is loaded. */
-const headLength = 16;
 
 /** Decides whether entities meet the conditions of one query, by what the client may read of the entities that these are about. */
 export class VisibleConditions {
