@@ -177,13 +177,13 @@ export class VisibleGraph implements GraphReader {
     otherwise: Value,
     read: (list: List) => MaybePromise<Value>,
   ): MaybePromise<Value> {
-    const { fromType, toType, ofEdges: stated } = this.#rights.listOf(association);
+    const { fromType, ofEdges: stated } = this.#rights.listOf(association);
     return andThen(this.#isVisible(from, fromType), (isVisible) => {
       if (!isVisible) return otherwise;
       return andThen(stated === null ? noRule : this.#authorizer.ofListed(from, stated), (ofEdges) => {
         if (ofEdges.grants?.length === 0) return otherwise;
         return andThen(isOpen(ofEdges) && this.#seesAllListed(from, association), (isWhole) =>
-          andThen(isWhole || this.#authorizer.maySeeSome(toType), (maySee) =>
+          andThen(isWhole || this.#maySeeSomeListed(from, association), (maySee) =>
             maySee ? read({ from, association, ofEdges, isWhole }) : otherwise,
           ),
         );
@@ -196,6 +196,15 @@ export class VisibleGraph implements GraphReader {
     return andThen(
       this.#authorizer.seesAll(toType),
       (seesAll) => seesAll || (ofOwner !== null && this.#isPaired(type) && this.#authorizer.allows(ofOwner, from)),
+    );
+  }
+
+  /** False: no entry needs to be checked, as for the posts of somebody who has blocked the client. */
+  #maySeeSomeListed(from: EntityId, type: AssociationType): MaybePromise<boolean> {
+    const { toType, ofAny } = this.#rights.listOf(type);
+    return andThen(
+      this.#authorizer.maySeeSome(toType),
+      (maySee) => maySee && (!this.#isPaired(type) || this.#authorizer.allows(ofAny, from)),
     );
   }
 

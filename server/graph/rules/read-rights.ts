@@ -20,6 +20,8 @@ export interface ListRules {
   readonly isToOpen: boolean;
   /** A rule at the owner of the list. Who has this right may read all listed entities, because their rule leads through the owner. */
   readonly ofOwner: Rule | null;
+  /** Another rule at the owner. Who lacks this right may read no listed entity, because a denial leads through the owner. */
+  readonly ofAny: Rule;
   /** Who may read the associations themselves. Null: everybody who may read both ends. */
   readonly ofEdges: EdgeRule | null;
 }
@@ -51,6 +53,7 @@ const unknownList: ListRules = {
   isFromOpen: false,
   isToOpen: false,
   ofOwner: null,
+  ofAny: noRule,
   ofEdges: null,
 };
 
@@ -81,7 +84,8 @@ export class ReadRights {
         const ends = { fromType, toType, isFromOpen: this.isOpen(fromType), isToOpen: this.isOpen(toType) };
         const back = associations.get(inverse ?? '');
         const ofOwner = back === undefined ? null : ruleOfOwner(this.ruleOf(toType), back);
-        return [type, { ...ends, ofOwner, ofEdges: edgeRuleOf(association, rules) }];
+        const ofAny = back?.single === true ? ruleOfAny(this.ruleOf(toType), back) : noRule;
+        return [type, { ...ends, ofOwner, ofAny, ofEdges: edgeRuleOf(association, rules) }];
       }),
     );
     const all = [...(rules?.types.values() ?? []), ...(rules?.associations.values() ?? [])];
@@ -146,6 +150,15 @@ function ruleOfOwner({ grants, denials }: Rule, back: AssociationDeclaration): R
     (grant) => isThroughOwner(grant) && grant.where.length === 0 && (back.single || grant.steps?.length === 1),
   );
   return enough?.length === 0 ? null : { grants: enough?.map(atOwner) ?? null, denials: denials.map(atOwner) };
+}
+
+/** The denials that hold for all listed entities or for none. `back` is single. */
+function ruleOfAny({ denials }: Rule, back: AssociationDeclaration): Rule {
+  const throughOwner = denials.filter(({ steps, where }) => steps?.[0]?.type === back.type && where.length === 0);
+  return {
+    grants: null,
+    denials: throughOwner.map((denial) => ({ ...denial, steps: denial.steps?.slice(1) ?? null })),
+  };
 }
 
 function edgeRuleOf(association: AssociationDeclaration, rules: Declarations['rules']): EdgeRule | null {
