@@ -91,7 +91,10 @@ export interface BoundedBranch {
 export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readonly number[]): readonly BoundedBranch[] {
   const { after, length } = query;
   const [first = null, ...others] = ordersOf(query);
-  const source = sourceOf(on.flavour, query, counts);
+  const planned = sourceOf(on.flavour, query, counts);
+  // Rules may hide a million entities in a row. A short read leaves those to a long one.
+  const mayBeLong = on.isShort === true && query.ruleConditions !== undefined && !isFew(fewest(query, counts));
+  const source = mayBeLong ? { ...planned, isBounded: true } : planned;
   const isDescending = (others.at(-1) ?? first)?.isDescending !== false;
   const joined = others.map((order, nth) => joinedValue(query, order, sql.raw(`s${nth}`)));
   const byId = inOrder(sql`v.id`, { isDescending });

@@ -5,9 +5,9 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { AnyIndexedQuery, Conditions, GroupsQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindCountQuery, FindQuery } from '#server/graph/query/word-search.ts';
-import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
+import { isOpen, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { isNever, not, type RuleConditions } from '#server/graph/rules/rule-conditions.ts';
+import { isNever, never, not, type RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { ReadAuthorizer, UnfilteredReader } from './read-authorizer.ts';
 
@@ -76,18 +76,19 @@ export class VisibleQueries {
    */
   #count(query: IndexedCountQuery, { conditions, where, rule, others }: Restriction): MaybePromise<StoreResult> {
     const { grants, denials } = rule;
-    const [granted, denied] = [grants ?? [], denials].map((clauses) => ({
+    if (isOpen(rule)) return this.#ask(query, where, others);
+    const split = (clauses: readonly Clause[]) => ({
       toAll: conditions.ofAny(clauses.filter(({ steps }) => steps === null)),
       toClient: conditions.ofAny(clauses.filter(({ steps }) => steps !== null)),
-    }));
-    if (isOpen(rule) || granted === undefined || denied === undefined) return this.#ask(query, where, others);
+    });
+    const granted = grants === null ? { toAll: [], toClient: never } : split(grants);
+    const denied = split(denials);
     const count = (...parts: readonly Conditions[]): MaybePromise<StoreResult> =>
       this.#ask(query, where, [...others, ...not(denied.toAll), ...parts.flat()]);
-    const toAll = grants === null ? [] : granted.toAll;
     const counts = [
-      count(toAll),
-      count(toAll, denied.toClient),
-      count(granted.toClient, not(toAll), not(denied.toClient)),
+      count(granted.toAll),
+      count(granted.toAll, denied.toClient),
+      count(granted.toClient, not(granted.toAll), not(denied.toClient)),
     ];
     return andThen(allOf(counts), (results) => {
       const [open = 0, fewer = 0, more = 0] = results.map((each) => (each.kind === 'number' ? each.value : 0));
