@@ -1,3 +1,5 @@
+import { withoutForChanges, withoutForReads } from './model/features.ts';
+
 /** What the runs of a test must have exercised together, beside every step. */
 export const kinds = {
   app: [
@@ -16,6 +18,7 @@ export const kinds = {
     'a computed property',
     'a picture',
     'a property of an association',
+    'an association without an inverse',
     'a function of a type',
   ],
   cluster: [
@@ -38,10 +41,14 @@ export const kinds = {
   ],
   way: ['POST', 'GET', 'WebSocket', 'the client', 'start()', 'a retry'],
   query: ['by id', 'by key', 'list', 'search', 'aggregate', 'feed', 'a filter', 'an order'],
+  paths: ['a span of time', 'paths to several types', 'an order by the paths'],
   result: ['callForNothing', 'callForOne', 'callForRequired', 'callForList'],
   outcome: ['done', 'BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'UNAUTHENTICATED', 'REFUSED', 'FUNCTION_FAILED'],
-  event: ['ADDED', 'CHANGED', 'REMOVED'],
-  schema: ['@was', 'a new default', 'a new rule', 'a new computed property'],
+  event: ['ADDED', 'CHANGED', 'REMOVED', 'an association that is reported', 'an association that is not reported'],
+  schema: ['@was', 'a new default', 'a new rule', 'a new list along paths', 'a new computed property'],
 } as const;
+
+/** These count only where they decide an answer. */
+export const features = Object.keys({ ...withoutForReads, ...withoutForChanges });
 
 export type Kind = (typeof kinds)[keyof typeof kinds][number];

@@ -4,7 +4,7 @@ import { inspect } from 'node:util';
 import { drawApp } from './draw/draw-app.ts';
 import { handles } from './draw/draw-changes.ts';
 import { Draws } from './draw/draws.ts';
-import { kinds } from './kinds.ts';
+import { features, kinds } from './kinds.ts';
 import type { App } from './model/app.ts';
 import { Run } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
@@ -13,16 +13,27 @@ import { fileSteps } from './steps/files.ts';
 import { functionSteps } from './steps/functions.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { operationSteps } from './steps/operations.ts';
+import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps } from './steps/people.ts';
 import { checkLive, readSteps } from './steps/reads.ts';
 import { NotApplicable, type Step } from './steps/step.ts';
+import { subscriptionSteps } from './steps/subscriptions.ts';
 import { shrink } from './shrink.ts';
 
 const steps = new Map<string, Step>(
-  Object.entries({ ...mutationSteps, ...functionSteps, ...fileSteps, ...readSteps, ...peopleSteps, ...operationSteps }),
+  Object.entries({
+    ...mutationSteps,
+    ...functionSteps,
+    ...fileSteps,
+    ...readSteps,
+    ...pathSteps,
+    ...subscriptionSteps,
+    ...peopleSteps,
+    ...operationSteps,
+  }),
 );
 const weights = Object.fromEntries([...steps].map(([name, { weight }]) => [name, weight]));
-export const allKinds: readonly string[] = [...Object.values(kinds).flat(), ...steps.keys()];
+export const allKinds: readonly string[] = [...Object.values(kinds).flat(), ...features, ...steps.keys()];
 
 const stepsOfRun = 200;
 /** So many steps fill the graph before the others are drawn. */
@@ -123,6 +134,7 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'a computed property': properties.some(({ computed }) => computed !== undefined),
     'a picture': properties.some(({ kind }) => kind === 'Picture'),
     'a property of an association': app.fields.some(({ hasRank }) => hasRank),
+    'an association without an inverse': app.fields.some(({ isOneWay }) => isOneWay),
     'a function of a type': app.types.some(({ guard }) => guard !== undefined),
     'one node': setup.nodes === 1,
     'three nodes': setup.nodes === 3,

@@ -1,10 +1,12 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import { v7 as newKey } from 'uuid';
 import type { GraphResult } from '#server/client/client.ts';
 import { ChangeDraws, handles, pictures } from './draw/draw-changes.ts';
 import type { Draws } from './draw/draws.ts';
 import type { Kind } from './kinds.ts';
-import { fieldsOf, type App } from './model/app.ts';
+import { readFieldsOf, type App } from './model/app.ts';
+import { appsWithoutFeatures } from './model/features.ts';
 import { Graph, type Actor, type Entity } from './model/graph.ts';
 import { idOf, View, type Query } from './model/reads.ts';
 import type { Outcome } from './model/writes.ts';
@@ -55,11 +57,14 @@ export class Run {
   /** What has been done, for people who read a failure. */
   readonly trace: string[] = [];
   readonly saw: (kind: Kind) => void;
+  readonly #sawFeature: (feature: string) => void;
+  /** For each schema of the run, the features that have not decided an answer yet, with the app that lacks them. */
+  readonly #unseen = new Map<App, Map<string, App>>();
 
   constructor(setup: Setup, app: App, saw: (kind: string) => void) {
     this.site = new Site(setup, app);
     this.graph = new Graph(app);
-    this.saw = saw;
+    this.saw = this.#sawFeature = saw;
   }
 
   get app(): App {
@@ -127,6 +132,18 @@ export class Run {
     deepStrictEqual(got, wanted);
   }
 
+  /** Counts the features without which the model would give another answer, each once for a schema. */
+  noteFeatures(features: object, answerOf: (graph: Graph) => unknown): void {
+    const unseen = this.#unseen.get(this.app) ?? appsWithoutFeatures(this.app);
+    this.#unseen.set(this.app, unseen);
+    const answer = answerOf(this.graph);
+    for (const [feature, app] of unseen) {
+      if (!(feature in features) || isDeepStrictEqual(answerOf(this.graph.under(app)), answer)) continue;
+      unseen.delete(feature);
+      this.#sawFeature(feature);
+    }
+  }
+
   compareRefusal(result: GraphResult, faults: readonly string[]): void {
     const code = codesOf(result).find((each) => faults.includes(each));
     ok(
@@ -192,7 +209,7 @@ export class Run {
   async audit(node = 0): Promise<void> {
     const { length } = this.trace;
     for (const { name: type, properties } of this.app.types) {
-      const fields = fieldsOf(this.app, type).map(({ name }) => ({
+      const fields = readFieldsOf(this.app, type).map(({ name }) => ({
         field: name,
         select: { properties: [], fields: [] },
       }));

@@ -1,5 +1,15 @@
-import { fieldsOf, type App, type EntityType, type Field, type Property, type Rule } from '../model/app.ts';
+import {
+  fieldsOf,
+  type App,
+  type EntityType,
+  type Field,
+  type Property,
+  type Rule,
+  type Through,
+} from '../model/app.ts';
 import { newNames } from '../site/names.ts';
+import { withThrough } from './draw-paths.ts';
+import { withNewRules } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
 
 export function drawApp(draws: Draws): App {
@@ -18,8 +28,10 @@ export function drawApp(draws: Draws): App {
     person,
     types,
     fields,
+    throughs: isSocial ? [notices(hasAccounts)] : [],
     renamed: [],
   };
+  for (let left = draws.between(1, 5); left > 0; left--) app = withThrough(draws, app);
   for (const { name } of types)
     app = withNewRules(draws, draws.chance(0.7) ? withComputed(draws, app, name) : app, name);
   for (const name of draws.some(0.5, own))
@@ -43,6 +55,7 @@ export const schemaChanges = {
       properties: properties.map((each) => (each.name === 'size' ? { ...each, default: draws.below(5) } : each)),
     })),
   'a new rule': (draws: Draws, app: App): App => withNewRules(draws, app, draws.pick(app.types).name),
+  'a new list along paths': withThrough,
   'a new computed property': (draws: Draws, app: App): App => withComputed(draws, app, draws.pick(app.types).name),
 };
 
@@ -56,19 +69,25 @@ const member: EntityType = {
   rules: {},
 };
 
+const grant = (...paths: string[]): Rule => [{ paths }];
+
 function socialTypes(hasAccounts: boolean): readonly EntityType[] {
-  const onlyBy = (path: string) => (hasAccounts ? { create: [path], update: [path], delete: [path] } : {});
+  const ofUser = { write: grant('self') };
+  const ofStatus = {
+    write: grant('author'),
+    read: [{ paths: ['author.blocked', 'author.blockedBy'], isDenial: true }],
+  };
   const properties = [text('handle', true), text('name', true), tag, secret];
   return [
-    { name: 'User', isBuiltIn: true, key: 'handle', properties, rules: onlyBy('self') },
-    { name: 'Status', isBuiltIn: true, properties: [text('text', true), tag], rules: onlyBy('author') },
+    { name: 'User', isBuiltIn: true, key: 'handle', properties, rules: hasAccounts ? ofUser : {} },
+    { name: 'Status', isBuiltIn: true, properties: [text('text', true), tag], rules: hasAccounts ? ofStatus : {} },
   ];
 }
 
 function socialFields(hasAccounts: boolean): readonly Field[] {
   const [self, either] = [
-    { add: ['self'], remove: ['self'] },
-    { add: [], remove: ['self', 'target'] },
+    { add: grant('self'), remove: grant('self') },
+    { add: grant(), remove: grant('self', 'target') },
   ];
   const user = (name: string, association: string, more = {}): End => ({ type: 'User', name, association, ...more });
   const status = (name: string, association: string, more = {}): End => ({
@@ -77,8 +96,14 @@ function socialFields(hasAccounts: boolean): readonly Field[] {
   });
   const friends = user('friends', 'friend', hasAccounts ? either : {});
   const ofAccounts = [
-    ...joined(user('friendRequests', 'askedby', either), user('askedFriends', 'asks')),
-    ...joined(user('blocked', 'blocks', self), user('blockedBy', 'blockedby', { isUndeclared: true })),
+    ...joined(
+      user('friendRequests', 'askedby', { ...either, read: grant('self', 'target') }),
+      user('askedFriends', 'asks'),
+    ),
+    ...joined(
+      user('blocked', 'blocks', { ...self, read: grant('self') }),
+      user('blockedBy', 'blockedby', { isUndeclared: true }),
+    ),
   ];
   return [
     ...joined(friends, friends).slice(1),
@@ -87,6 +112,21 @@ function socialFields(hasAccounts: boolean): readonly Field[] {
     ...joined(status('inReplyTo', 'repliesto', { isSingle: true }), status('replies', 'repliedby')),
     ...(hasAccounts ? ofAccounts : []),
   ].map((field) => ({ ...field, isBuiltIn: true }));
+}
+
+function notices(hasAccounts: boolean): Through {
+  const paths = [...(hasAccounts ? ['friendRequests'] : []), 'friends', 'statuses.likedBy', 'statuses.replies'];
+  const except = ['self', 'statuses', ...(hasAccounts ? ['blocked', 'blocked.statuses'] : [])];
+  return {
+    type: 'User',
+    name: 'notices',
+    to: 'Entity',
+    paths,
+    except,
+    repeats: true,
+    isBuiltIn: true,
+    read: hasAccounts ? grant('self') : undefined,
+  };
 }
 
 type End = Omit<Field, 'to' | 'inverse'>;
@@ -129,6 +169,7 @@ function drawFields(
       name: `${name}Of`,
       association: `${association}back`,
       isSingle: isBackSingle,
+      isUndeclared: own.isOneWay ?? false,
       hasRank: own.hasRank ?? false,
     };
     return joined({ type, name, association, ...own }, back);
@@ -147,6 +188,7 @@ function drawFields(
   return [
     link('Owner', person, dependent()),
     ...draws.some(0.6, [link('Fans', person, { hasRank: draws.chance(0.5) })]),
+    ...draws.some(0.2, [link('Pals', person, { isOneWay: true })]),
     ...draws.some(0.3, [link('Peers', draws.pick([type, ...earlier]), {})]),
     ...(earlier.length === 0 ? [] : [link('Parent', draws.pick(earlier), dependent())]),
     ...draws.some(0.2, [link('Twin', draws.pick([person, ...earlier]), { isSingle: true }, true)]),
@@ -169,38 +211,4 @@ function withComputed(draws: Draws, app: App, type: string): App {
   return withType(app, type, ({ properties }) => ({
     properties: [...properties, ...drawn.filter(({ name }) => properties.every((each) => each.name !== name))],
   }));
-}
-
-function withNewRules(draws: Draws, app: App, type: string): App {
-  if (!app.hasRules) return app;
-  const rule = (probability: number, paths = pathsFrom(app, type, draws.pick([2, 2, 3]))): Rule =>
-    draws.maybe(probability, () => {
-      const [shortest = 'self'] = paths;
-      return [...new Set([...draws.some(0.8, [shortest]), ...draws.some(1 / paths.length, paths)])];
-    });
-  const write = rule(0.7);
-  const rules = {
-    read: rule(type === app.person ? 0.2 : 0.7),
-    create: write,
-    update: write,
-    delete: rule(0.3) ?? write,
-  };
-  const fields = app.fields.map((field) => {
-    if (field.type !== type || field.isBuiltIn || field.name.endsWith('Of')) return field;
-    const ofTarget = pathsFrom(app, field.to, 1).map((path) => (path === 'self' ? 'target' : `target.${path}`));
-    const paths = [...pathsFrom(app, type, 1), ...ofTarget];
-    return { ...field, add: rule(0.3, paths), remove: rule(0.3, paths) };
-  });
-  return withType({ ...app, fields }, type, ({ isBuiltIn, properties, rules: present }) => ({
-    rules: isBuiltIn && app.hasAccounts ? present : rules,
-    properties: properties.map((each) => (each.name === 'secret' ? { ...each, read: rule(0.9) } : each)),
-  }));
-}
-
-/** The paths that lead from a type to people, the shortest first. */
-function pathsFrom(app: App, type: string, stepsMax: number): readonly string[] {
-  const further = (stepsMax === 0 ? [] : fieldsOf(app, type)).flatMap(({ name, to }) =>
-    pathsFrom(app, to, stepsMax - 1).map((path) => (path === 'self' ? name : `${name}.${path}`)),
-  );
-  return [...(type === app.person ? ['self'] : []), ...further];
 }

@@ -1,14 +1,17 @@
-import { fieldsOf, typeOf } from '../model/app.ts';
+import { readFieldsOf, typeOf, type Condition, type Operator } from '../model/app.ts';
 import type { Graph } from '../model/graph.ts';
-import type { Condition, List, Operator, Query, Selection } from '../model/reads.ts';
+import { measures, type List, type Query, type Selection } from '../model/reads.ts';
 import { drawValue, words } from './draw-changes.ts';
 import type { Draws } from './draws.ts';
 
 export class QueryDraws {
   readonly #draws: Draws;
   readonly #graph: Graph;
+  /** A condition of a rule may be about private properties of any entity, but not about computed ones. */
+  readonly #isForRule: boolean;
 
-  constructor(draws: Draws, graph: Graph) {
+  constructor(draws: Draws, graph: Graph, { isForRule = false } = {}) {
+    this.#isForRule = isForRule;
     this.#draws = draws;
     this.#graph = graph;
   }
@@ -34,24 +37,37 @@ export class QueryDraws {
     return draws.pick([...candidates, ...candidates.slice(0, 1)]);
   }
 
+  /** One list along paths, of each entity that has it. Undefined: the app has none whose entities are of one type. */
+  alongPaths(): Query | undefined {
+    const lists = this.#graph.app.throughs.filter(({ to }) => to !== 'Entity');
+    if (lists.length === 0) return undefined;
+    const { name: field, type, to } = this.#draws.pick(lists);
+    return { kind: 'list', type, select: { properties: [], fields: [{ field, ...this.#list(to, 0, 0.3, measures) }] } };
+  }
+
   selection(type: string, depth: number): Selection {
     const draws = this.#draws;
     const { app } = this.#graph;
     const properties = draws.some(0.5, typeOf(app, type).properties).map(({ name }) => name);
-    const fields = draws.shuffled(fieldsOf(app, type)).slice(0, depth === 0 ? 0 : draws.below(3));
-    return {
-      properties,
-      fields: fields.map(({ name: field, isSingle, to }) =>
+    const fields = draws.shuffled(readFieldsOf(app, type)).slice(0, depth === 0 ? 0 : draws.below(3));
+    const throughs = app.throughs.filter((list) => depth > 0 && list.type === type && list.to !== 'Entity');
+    const lists = [
+      ...draws
+        .some(0.25 * depth, throughs)
+        .map(({ name: field, to }) => ({ field, ...this.#list(to, depth - 1, 0.3, measures) })),
+      ...fields.map(({ name: field, isSingle, to }) =>
         isSingle ? { field, select: this.selection(to, depth - 1) } : { field, ...this.#list(to, depth - 1, 0.25) },
       ),
-    };
+    ];
+    // With more, the estimated size of the answer may be beyond its limit.
+    return { properties, fields: lists.slice(0, 2) };
   }
 
   /** `stepsLeft`: how many associations away it may look. Only the entities of the list itself are filtered by private properties. */
   condition(type: string, stepsLeft = 2, isCombined = false): Condition {
     const draws = this.#draws;
     const { app } = this.#graph;
-    const fields = fieldsOf(app, type);
+    const fields = readFieldsOf(app, type);
     if (!isCombined && draws.chance(0.3)) {
       const [one, other] = [this.condition(type, stepsLeft, true), this.condition(type, stepsLeft, true)];
       return draws.pick<Condition>([
@@ -67,33 +83,38 @@ export class QueryDraws {
       return { kind, field, to: this.condition(to, stepsLeft - 1) };
     }
     const indexed = typeOf(app, type).properties.filter(
-      ({ name, isIndexed }) => isIndexed && name !== 'tag' && (name !== 'secret' || stepsLeft === 2),
+      ({ name, computed, isIndexed }) =>
+        isIndexed && name !== 'tag' && (this.#isForRule ? !computed : name !== 'secret' || stepsLeft === 2),
     );
     const entity = draws.among(this.#graph.all(type));
     if (indexed.length === 0 || draws.chance(0.1))
       return entity
         ? { kind: 'id', tag: entity.tag }
-        : { kind: 'value', property: 'tag', operator: 'eq', value: 'none' };
+        : { kind: 'value', property: 'tag', operator: 'contains', value: String(draws.between(1, 4)) };
     const property = draws.pick(indexed);
     const isText = property.kind === 'String';
     const operator = draws.pick<Operator>(
       isText ? ['eq', 'startsWith', 'contains'] : property.kind === 'Shade' ? ['eq'] : ['eq', 'lt', 'gte'],
     );
+    if (operator === 'eq' && draws.chance(0.1))
+      return { kind: 'value', property: property.name, operator, value: null };
     const present = entity && operator === 'eq' ? this.#graph.value(entity, property.name) : undefined;
     const value = present === undefined ? (isText ? draws.pick(words) : drawValue(draws, property)) : present;
     return { kind: 'value', property: property.name, operator, value };
   }
 
-  #list(type: string, depth: number, likelihood = 0.6): List {
+  #list(type: string, depth: number, likelihood = 0.6, otherOrders: readonly string[] = []): List {
     const draws = this.#draws;
-    const sortable = typeOf(this.#graph.app, type).properties.filter(
-      ({ kind, isIndexed }) => isIndexed && kind !== 'String',
-    );
+    const { properties } = typeOf(this.#graph.app, type);
+    const sortable = [
+      ...properties.filter(({ kind, isIndexed }) => isIndexed && kind !== 'String').map(({ name }) => name),
+      ...otherOrders,
+    ];
     return {
       select: this.selection(type, depth),
       where: draws.maybe(likelihood, () => this.condition(type)),
       order: draws.maybe(sortable.length === 0 ? 0 : likelihood, () => ({
-        by: draws.pick(sortable).name,
+        by: draws.pick(sortable),
         isDescending: draws.chance(0.5),
         first: draws.between(1, 5),
       })),

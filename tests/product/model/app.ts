@@ -2,8 +2,25 @@
 
 export type Value = string | number | null;
 
-/** The paths of a rule, as the schema writes them. Undefined: the schema states none. */
-export type Rule = readonly string[] | undefined;
+export type Operator = 'eq' | 'lt' | 'gte' | 'startsWith' | 'contains';
+
+export type Condition =
+  | { readonly kind: 'value'; readonly property: string; readonly operator: Operator; readonly value: Value }
+  | { readonly kind: 'id'; readonly tag: string }
+  | { readonly kind: 'some' | 'none' | 'every' | 'leadsTo'; readonly field: string; readonly to: Condition }
+  | { readonly kind: 'unset'; readonly field: string }
+  | { readonly kind: 'and' | 'or'; readonly of: readonly Condition[] }
+  | { readonly kind: 'not'; readonly of: readonly [Condition] };
+
+/** What one `@access` or `@deny` says about one right. */
+export interface Statement {
+  readonly paths: readonly string[];
+  readonly where?: Condition | undefined;
+  readonly isDenial?: boolean;
+}
+
+/** Undefined: the schema states nothing. */
+export type Rule = readonly Statement[] | undefined;
 
 export interface Property {
   readonly name: string;
@@ -16,6 +33,7 @@ export interface Property {
   readonly max?: number | undefined;
   readonly default?: Value | undefined;
   readonly read?: Rule;
+  readonly write?: Rule;
   /** Sums and averages are those of `size`. */
   readonly computed?: { readonly by: 'count' | 'sum' | 'avg'; readonly list: string };
 }
@@ -31,13 +49,30 @@ export interface Field {
   readonly isBuiltIn?: boolean;
   /** The schema has no field at this end. */
   readonly isUndeclared?: boolean;
+  /** The association has no inverse. It stays when its end is deleted, which the model does not describe, so only rules read it. */
+  readonly isOneWay?: boolean;
   readonly isSingle?: boolean;
   readonly isRequired?: boolean;
   /** The association has the property `rank`. */
   readonly hasRank?: boolean;
   readonly onDelete?: 'CASCADE' | 'DETACH' | 'RESTRICT';
+  /** At most one of the two ends has it. */
+  readonly read?: Rule;
   readonly add?: Rule;
   readonly remove?: Rule;
+}
+
+/** A list along paths. No association has its name. */
+export interface Through {
+  readonly type: string;
+  readonly name: string;
+  /** `Entity`, if the paths end at several types. */
+  readonly to: string;
+  readonly paths: readonly string[];
+  readonly except: readonly string[];
+  readonly isBuiltIn?: boolean;
+  readonly repeats: boolean;
+  readonly read?: Rule;
 }
 
 export interface EntityType {
@@ -45,7 +80,7 @@ export interface EntityType {
   readonly isBuiltIn?: boolean;
   readonly key?: string | undefined;
   readonly properties: readonly Property[];
-  readonly rules: { readonly [Right in 'read' | 'create' | 'update' | 'delete']?: Rule };
+  readonly rules: { readonly [Right in 'read' | 'write' | 'create' | 'update' | 'delete']?: Rule };
   /** A function of the type refuses the size `refusedSize`, and more than `lengthMax` entities in the list `counted`. */
   readonly guard?: { readonly counted: string | undefined } | undefined;
 }
@@ -59,6 +94,7 @@ export interface App {
   readonly person: string;
   readonly types: readonly EntityType[];
   readonly fields: readonly Field[];
+  readonly throughs: readonly Through[];
   readonly renamed: readonly string[];
 }
 
@@ -70,8 +106,22 @@ export const typeOf = (app: App, name: string): EntityType => named(app.types, n
 export const fieldOf = (app: App, name: string): Field => named(app.fields, name);
 export const propertyOf = (app: App, type: string, name: string): Property => named(typeOf(app, type).properties, name);
 
+export const throughOf = (app: App, name: string): Through | undefined =>
+  app.throughs.find((each) => each.name === name);
+
+/** A denial wins over every grant. The default counts if there is no grant. */
+export function permits(rule: Rule, applies: (statement: Statement) => boolean, byDefault: boolean): boolean {
+  const { denials = [], grants } = Object.groupBy(rule ?? [], ({ isDenial }) => (isDenial ? 'denials' : 'grants'));
+  return !denials.some(applies) && (grants?.some(applies) ?? byDefault);
+}
+
 export function fieldsOf(app: App, type: string): readonly Field[] {
   return app.fields.filter((field) => field.type === type && field.isUndeclared !== true);
+}
+
+/** The fields that queries ask for. */
+export function readFieldsOf(app: App, type: string): readonly Field[] {
+  return fieldsOf(app, type).filter(({ isOneWay }) => !isOneWay);
 }
 
 function named<Item extends { readonly name: string }>(items: readonly Item[], name: string): Item {

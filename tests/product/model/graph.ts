@@ -1,4 +1,5 @@
-import { fieldOf, propertyOf, typeOf, type App, type EntityType, type Rule, type Value } from './app.ts';
+import { fieldOf, permits, propertyOf, typeOf, type App, type Rule, type Statement, type Value } from './app.ts';
+import { meets } from './conditions.ts';
 
 export interface Entity {
   /** Names the entity in the test, where the product has an id. It is a property too, so it survives an export. */
@@ -17,11 +18,19 @@ export type Actor = 'operator' | { readonly handle: string | null };
 /** The entities of an app, and who has which right to them. */
 export class Graph {
   readonly app: App;
-  readonly entities: Map<string, Entity>;
+  readonly entities = new Map<string, Entity>();
 
   constructor(app: App, entities = new Map<string, Entity>()) {
     this.app = app;
-    this.entities = structuredClone(entities);
+    for (const { tag, type, values, ends, ranks } of entities.values())
+      this.entities.set(tag, { tag, type, values: { ...values }, ends: { ...ends }, ranks: { ...ranks } });
+  }
+
+  /** The same entities, and no copies of them, under another schema. */
+  under(app: App): Graph {
+    const graph = new Graph(app);
+    for (const [tag, entity] of this.entities) graph.entities.set(tag, entity);
+    return graph;
   }
 
   all(type?: string): Entity[] {
@@ -50,21 +59,39 @@ export class Graph {
     return actor === 'operator' ? undefined : this.find(this.app.person, 'handle', actor.handle);
   }
 
-  may(actor: Actor, right: keyof EntityType['rules'], entity: Entity): boolean {
-    const rule = typeOf(this.app, entity.type).rules[right];
-    if (rule !== undefined || right === 'read') return this.allows(actor, rule, entity);
+  may(actor: Actor, right: 'read' | 'create' | 'update' | 'delete', entity: Entity): boolean {
+    const { [right]: own = [], write = [] } = typeOf(this.app, entity.type).rules;
+    if (right === 'read') return this.allows(actor, own, entity);
+    // Grants of the right itself replace those of `write`. Denials add up.
+    const ofWrite = write.filter(({ isDenial }) => isDenial || own.every((statement) => statement.isDenial));
+    return this.canChange(actor) && this.allows(actor, [...own, ...ofWrite], entity);
+  }
+
+  /** Without an entity, a client has no right to any change, not even as `everybody`. */
+  canChange(actor: Actor): boolean {
     return actor === 'operator' || this.personOf(actor) !== undefined;
   }
 
-  /** Whether a path of the rule leads from the entity to the actor. */
-  allows(actor: Actor, rule: Rule, from: Entity): boolean {
-    if (actor === 'operator' || rule === undefined) return true;
+  /** For a rule of an association, `target` is the entity at the other end. */
+  allows(actor: Actor, rule: Rule, from: Entity, target = from): boolean {
+    const applies = ({ paths, where }: Statement): boolean =>
+      paths.some((path) => this.leads(path, path.startsWith('target') ? target : from, actor)) &&
+      (where === undefined || meets(this, from, where));
+    return actor === 'operator' || permits(rule, applies, true);
+  }
+
+  /** Whether the rule of an association lets the actor read it. It is stated at one end, and valid for both. */
+  shows(actor: Actor, from: Entity, field: string, to: Entity): boolean {
+    const { inverse, read } = fieldOf(this.app, field);
+    return this.allows(actor, read, from, to) && this.allows(actor, fieldOf(this.app, inverse).read, to, from);
+  }
+
+  leads(path: string, from: Entity, actor: Actor): boolean {
+    if (path === 'everybody') return true;
+    const fields = path.split('.').filter((step) => step !== 'self' && step !== 'target');
+    const reached = fields.reduce((at, field) => at.flatMap((entity) => this.ends(entity, field)), [from]);
     const person = this.personOf(actor);
-    return rule.some((path) => {
-      const fields = path.split('.').filter((step) => step !== 'self' && step !== 'target');
-      const reached = fields.reduce((at, field) => at.flatMap((entity) => this.ends(entity, field)), [from]);
-      return reached.some((entity) => entity === person);
-    });
+    return reached.some((entity) => entity === person);
   }
 
   link(from: Entity, field: string, to: Entity, rank: Value): void {

@@ -1,19 +1,22 @@
 /** The answers to queries, as `docs/queries.md` and `docs/rules.md` describe them. */
-import { fieldOf, fieldsOf, propertyOf, shades, typeOf, type Value } from './app.ts';
+import {
+  fieldOf,
+  fieldsOf,
+  propertyOf,
+  throughOf,
+  typeOf,
+  type App,
+  type Condition,
+  type Through,
+  type Value,
+} from './app.ts';
+import { meets, partsOf, rankOf } from './conditions.ts';
 import { sum, type Actor, type Entity, type Graph } from './graph.ts';
-
-export type Operator = 'eq' | 'lt' | 'gte' | 'startsWith' | 'contains';
-
-export type Condition =
-  | { readonly kind: 'value'; readonly property: string; readonly operator: Operator; readonly value: Value }
-  | { readonly kind: 'id'; readonly tag: string }
-  | { readonly kind: 'some' | 'none' | 'every' | 'leadsTo'; readonly field: string; readonly to: Condition }
-  | { readonly kind: 'unset'; readonly field: string }
-  | { readonly kind: 'and' | 'or'; readonly of: readonly Condition[] }
-  | { readonly kind: 'not'; readonly of: readonly [Condition] };
+import { entriesOf, type Entry } from './paths.ts';
 
 export interface Selection {
   readonly properties: readonly string[];
+  /** Associations, and lists along paths. */
   readonly fields: readonly (List & { readonly field: string })[];
 }
 
@@ -28,6 +31,16 @@ export interface List {
 export function isReadByEdges({ select }: Pick<List, 'select'>): boolean {
   return select.properties.length % 2 === 0;
 }
+
+/** Whether the aggregate of a list of associations is read beside it. It is for about a third of them. */
+export function isAggregated(app: App, { field, select }: Selection['fields'][number]): boolean {
+  return !throughOf(app, field) && !fieldOf(app, field).isSingle && select.properties.length % 3 === 1;
+}
+
+/** What only the edges of a list along paths have. Such a list can be sorted by them. */
+export const measures = ['pathCount', 'distance'] as const;
+
+type Row = Pick<Entry, 'end'> & Partial<Entry>;
 
 export type Query = { readonly type: string } & (
   | { readonly kind: 'by id' | 'feed'; readonly tag: string; readonly select: Selection }
@@ -67,10 +80,10 @@ export class View {
           query.select,
         );
       case 'list':
-        return this.#list(all, query, query.type !== 'Status');
+        return this.#list(rowsOf(all), query, query.type !== 'Status');
       case 'search': {
         const found = all.filter((entity) => String(this.#value(entity, 'title')).split(' ').includes(query.word));
-        return this.#list(found, { select: query.select }, true);
+        return this.#list(rowsOf(found), { select: query.select }, true);
       }
       case 'aggregate': {
         const groups = [...Map.groupBy(all, (entity) => this.#value(entity, 'shade'))];
@@ -79,8 +92,8 @@ export class View {
       }
       case 'feed': {
         const user = all.find(({ tag }) => tag === query.tag);
-        const statuses = user && this.#ends(user, 'friends').flatMap((friend) => this.#ends(friend, 'statuses'));
-        return statuses ? { feed: this.#list(statuses, query, false) } : null;
+        const statuses = user && this.ends(user, 'friends').flatMap((friend) => this.ends(friend, 'statuses'));
+        return statuses ? { feed: this.#list(rowsOf(statuses), query, false) } : null;
       }
     }
   }
@@ -93,17 +106,37 @@ export class View {
     return entity !== undefined && this.#graph.may(this.#actor, 'read', entity);
   }
 
+  ends(entity: Entity, field: string): Entity[] {
+    return this.#graph
+      .ends(entity, field)
+      .filter((end) => this.sees(end) && this.#graph.shows(this.#actor, entity, field, end));
+  }
+
+  entries(entity: Entity, list: Through, where?: Condition): Entry[] {
+    const mayRead = ({ read }: Through, at: Entity): boolean => this.#graph.allows(this.#actor, read, at);
+    return entriesOf(this.#graph, { ends: this.ends.bind(this), mayRead }, entity, list).filter(({ end }) =>
+      this.#passes(end, where),
+    );
+  }
+
   /** Null also if a required association leads to a hidden entity. */
   select(entity: Entity | undefined, { fields, properties }: Selection): object | null {
     if (!this.sees(entity)) return null;
     const selected: Record<string, unknown> = { id: idOf(entity.tag), tag: entity.tag };
     for (const name of properties) selected[name] = this.#value(entity, name);
     for (const list of fields) {
-      const { name, hasRank, isRequired, isSingle } = fieldOf(this.#graph.app, list.field);
-      const ends = this.#ends(entity, name).filter((end) => this.#passes(end, list.where));
-      selected[name] = isSingle ? this.select(ends[0], list.select) : this.#list(ends, list, true);
+      const through = throughOf(this.#graph.app, list.field);
+      if (through !== undefined) {
+        selected[list.field] = this.#list(this.entries(entity, through, list.where), list, true);
+        continue;
+      }
+      const { name, hasRank, inverse, isRequired, isSingle, read } = fieldOf(this.#graph.app, list.field);
+      const ends = this.ends(entity, name).filter((end) => this.#passes(end, list.where));
+      selected[name] = isSingle ? this.select(ends[0], list.select) : this.#list(rowsOf(ends), list, true);
+      if (isAggregated(this.#graph.app, list)) selected[`${name}Aggregate`] = { count: ends.length };
       if (hasRank) selected[`${name}Ranks`] = { unordered: this.#edges(entity, name) };
-      if (isRequired && selected[name] === null) {
+      // With a rule for reading, the field is nullable.
+      if (isRequired && !read && !fieldOf(this.#graph.app, inverse).read && selected[name] === null) {
         this.codes.add('NOT_FOUND');
         return null;
       }
@@ -120,17 +153,27 @@ export class View {
       .map((entity) => [
         typeOf(app, entity.type).properties.map(({ name }) => [this.#reads(entity, name), this.#value(entity, name)]),
         fieldsOf(app, entity.type).map(({ name }) => this.#edges(entity, name)),
+        // `except` sees the whole graph, so these lists may tell more.
+        app.throughs
+          .filter(({ type }) => type === entity.type)
+          .map((list) => this.entries(entity, list).map(({ end, pathCount }) => [end.tag, pathCount])),
       ]);
   }
 
-  #list(entities: readonly Entity[], { order, select }: List, isCounted: boolean): object {
-    const listed = order === undefined ? entities : entities.filter((entity) => this.#reads(entity, order.by));
+  #list(rows: readonly Row[], { order, select }: List, isCounted: boolean): object {
+    const measure = measures.find((name) => name === order?.by);
+    const listed = order === undefined || measure ? rows : rows.filter(({ end }) => this.#reads(end, order.by));
     const counted = isCounted ? { totalCount: listed.length } : {};
-    const itemOf = (entity: Entity): object | null =>
-      isReadByEdges({ select }) ? { node: this.select(entity, select) } : this.select(entity, select);
+    const itemOf = ({ end, pathCount, distance }: Row): object | null => {
+      const node = this.select(end, select);
+      // The repeats of an end tie in every order that the model knows, so it cannot say which of them is on the page.
+      if (isReadByEdges({ select })) return order ? { node } : { node, pathCount, distance };
+      return node;
+    };
     if (order === undefined) return { ...counted, unordered: listed.map(itemOf) };
-    const orderOf = (entity: Entity): number => rankOf(this.#value(entity, order.by)) * (order.isDescending ? -1 : 1);
-    const sorted = listed.toSorted((a, b) => orderOf(a) - orderOf(b) || (a.tag < b.tag ? -1 : 1));
+    const orderOf = (row: Row): number =>
+      rankOf(measure ? (row[measure] ?? null) : this.#value(row.end, order.by)) * (order.isDescending ? -1 : 1);
+    const sorted = listed.toSorted((a, b) => orderOf(a) - orderOf(b) || (a.end.tag < b.end.tag ? -1 : 1));
     return {
       ...counted,
       items: sorted.slice(0, order.first).map(itemOf),
@@ -147,28 +190,13 @@ export class View {
   /** A list that is filtered by a private property has only the entities whose value the actor may read. */
   #passes(entity: Entity, where: Condition | undefined): boolean {
     if (where === undefined) return true;
-    return propertiesIn(where).every((name) => this.#reads(entity, name)) && this.#meets(entity, where);
-  }
-
-  #meets(entity: Entity, condition: Condition): boolean {
-    if (condition.kind === 'id') return entity.tag === condition.tag;
-    if (condition.kind === 'value')
-      return compares(this.#value(entity, condition.property), condition.operator, condition.value);
-    if (condition.kind === 'unset') return this.#ends(entity, condition.field).length === 0;
-    const met =
-      'of' in condition
-        ? condition.of.map((each) => this.#meets(entity, each))
-        : this.#ends(entity, condition.field).map((end) => this.#meets(end, condition.to));
-    if (condition.kind === 'and' || condition.kind === 'every') return !met.includes(false);
-    return condition.kind === 'not' || condition.kind === 'none' ? !met.includes(true) : met.includes(true);
-  }
-
-  #ends(entity: Entity, field: string): Entity[] {
-    return this.#graph.ends(entity, field).filter((end) => this.sees(end));
+    const sight = { ends: this.ends.bind(this), value: this.#value.bind(this) };
+    const isReadable = partsOf(where).every((part) => part.kind !== 'value' || this.#reads(entity, part.property));
+    return isReadable && meets(sight, entity, where);
   }
 
   #edges(entity: Entity, field: string): object[] {
-    return this.#ends(entity, field).map(({ tag }) => ({
+    return this.ends(entity, field).map(({ tag }) => ({
       node: { tag },
       properties: { rank: entity.ranks[`${field} ${tag}`] },
     }));
@@ -183,20 +211,6 @@ export class View {
   }
 }
 
-function propertiesIn(condition: Condition): readonly string[] {
-  if (condition.kind === 'value') return [condition.property];
-  return 'of' in condition ? condition.of.flatMap(propertiesIn) : [];
-}
-
-function compares(own: Value, operator: Operator, value: Value): boolean {
-  if (operator === 'eq' || own === null) return operator === 'eq' && own === value;
-  if (operator === 'startsWith') return String(own).startsWith(String(value));
-  if (operator === 'contains') return String(own).includes(String(value));
-  return rankOf(own) < rankOf(value) === (operator === 'lt');
-}
-
-/** Missing values come first. No number is negative. */
-function rankOf(value: Value): number {
-  if (typeof value !== 'string') return value ?? -1;
-  return shades.includes(value) ? shades.indexOf(value) : Date.parse(value);
+function rowsOf(entities: readonly Entity[]): Row[] {
+  return entities.map((end) => ({ end }));
 }

@@ -1,6 +1,7 @@
 /** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
-import { fieldOf, propertyOf, type Field } from './app.ts';
-import type { Actor, Graph } from './graph.ts';
+import { fieldOf, permits, propertyOf, type Field, type Statement } from './app.ts';
+import { meets } from './conditions.ts';
+import type { Actor, Entity, Graph } from './graph.ts';
 import type { Change, Link } from './changes.ts';
 
 interface Commit {
@@ -21,6 +22,7 @@ export function* faultsOfRights(commit: Commit, changes: readonly Change[]): Ite
     for (const name of Object.keys(values))
       if (!mayUpdate(commit, tag) || (old && !before.allows(actor, propertyOf(before.app, type, name).read, old)))
         yield 'FORBIDDEN';
+    if (!Object.keys(values).every((name) => mayWrite(commit, tag, name))) yield 'FORBIDDEN';
     if (!links.every((link) => mayLink(commit, tag, link))) yield 'FORBIDDEN';
   }
   if (repliesToBlocker(commit)) yield 'FORBIDDEN';
@@ -38,6 +40,15 @@ function mayUpdate({ actor, after, before }: Commit, tag: string): boolean {
   return before.may(actor, 'update', old) && (now === undefined || after.may(actor, 'update', now));
 }
 
+/** The rule of a property is only asked if the property gets another value than it had, or than its default. */
+function mayWrite({ actor, after, before }: Commit, tag: string, name: string): boolean {
+  const [old, now] = [before.entities.get(tag), after.entities.get(tag)];
+  if (now === undefined) return true;
+  const { write, default: fallback = null } = propertyOf(after.app, now.type, name);
+  if (after.value(now, name) === (old ? before.value(old, name) : fallback)) return true;
+  return old ? before.allows(actor, write, old) : after.allows(actor, write, now);
+}
+
 function mayLink(commit: Commit, from: string, { how, field: name, to }: Link): boolean {
   const { app, entities } = commit.before;
   const field = fieldOf(app, name);
@@ -52,17 +63,25 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
   const [from, to] = ends;
   const inverse = fieldOf(before.app, field.inverse);
   if (!hasRules(field) && hasRules(inverse)) return mayChangeEnds(commit, act, inverse, [to, from]);
-  const rule = field[act];
-  if (rule !== undefined)
-    return rule.some((path) => {
-      const tag = path.startsWith('target') ? to : from;
-      const graph = before.entities.has(tag) ? before : after;
-      const start = graph.entities.get(tag);
-      return start !== undefined && graph.allows(actor, [path], start);
-    });
-  // An association belongs to its single end, or else to both.
-  const owners = Boolean(field.isSingle) === Boolean(inverse.isSingle) ? ends : [field.isSingle ? from : to];
-  return owners.every((tag) => !isHidden(commit, tag) && mayUpdate(commit, tag));
+  // An entity is asked as it was before the commit, unless it is new.
+  const ask = (tag: string, question: (graph: Graph, entity: Entity) => boolean): boolean => {
+    const graph = before.entities.has(tag) ? before : after;
+    const entity = graph.entities.get(tag);
+    return entity !== undefined && question(graph, entity);
+  };
+  const applies = ({ paths, where }: Statement): boolean =>
+    paths.some((path) =>
+      ask(path.startsWith('target') ? to : from, (graph, start) => graph.leads(path, start, actor)),
+    ) &&
+    (where === undefined || ask(from, (graph, entity) => meets(graph, entity, where)));
+  // By default, an association belongs to its single end, or else to both. Without an inverse, it belongs to its start.
+  const owners = field.isOneWay
+    ? [from]
+    : Boolean(field.isSingle) === Boolean(inverse.isSingle)
+      ? ends
+      : [field.isSingle ? from : to];
+  const byDefault = owners.every((tag) => !isHidden(commit, tag) && mayUpdate(commit, tag));
+  return (before.canChange(actor) || after.canChange(actor)) && permits(field[act], applies, byDefault);
 }
 
 function hasRules({ add, remove }: Field): boolean {

@@ -1,7 +1,8 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fieldOf, fieldsOf, lengthMax, refusedSize, shades } from '../model/app.ts';
-import type { App, EntityType, Field, Property, Rule } from '../model/app.ts';
+import type { App, EntityType, Field, Property, Rule, Through } from '../model/app.ts';
+import { filterOf, literal } from './documents.ts';
 import { withNewNames } from './names.ts';
 
 /** Writes the schema and the functions of an app, as its author would. */
@@ -26,7 +27,7 @@ export function schemaOf(app: App): string {
 }
 
 /** A `Mark` tells a subscriber that it has got all earlier commits. The mutations are those of `functions.mjs`. */
-const fixedPart = `type Mark @entity { text: String }
+const fixedPart = `type Mark @entity { text: String, next: [Mark!]! @association(type: "marks") }
 extend type Mutation {
   callForNothing(calls: JSON!): Boolean
   callForOne(calls: JSON!): Entity
@@ -54,17 +55,23 @@ function typeText(app: App, { name, isBuiltIn, key, properties, rules }: EntityT
     isBuiltIn ? `extend type ${name}` : `type ${name} @entity${key === undefined ? '' : `(key: "${key}")`}`,
     hasOwnRules && name === app.person ? ' @subject' : '',
     hasOwnRules ? access(rules) : '',
+    ...fieldsOf(app, name).map((field) =>
+      hasOwnRules && field.isBuiltIn ? access({ read: field.read }, field.name) : '',
+    ),
   ];
   const ownFields = fieldsOf(app, name).filter((field) => !field.isBuiltIn);
   const lines = [
     ...properties.filter((each) => !each.isBuiltIn).map((each) => declared(app, each.name, propertyText(each))),
     ...ownFields.map((field) => declared(app, field.association, fieldText(app, field))),
+    ...app.throughs
+      .filter(({ type, isBuiltIn: isGiven }) => type === name && !isGiven)
+      .map((list) => withNewNames(app, throughText(list))),
   ];
   return `${declared(app, name, head.join(''))} {\n  ${lines.join('\n  ')}\n}`;
 }
 
 function propertyText(property: Property): string {
-  const { name, kind, computed, max, read, default: fallback } = property;
+  const { name, kind, computed, max, read, write, default: fallback } = property;
   const source = computed && `${computed.by}: "${computed.list}${computed.by === 'count' ? '' : '.size'}"`;
   return [
     `${name}: ${kind}${property.isRequired ? '!' : ''}`,
@@ -74,20 +81,40 @@ function propertyText(property: Property): string {
     max === undefined ? '' : ` @constraint(max: ${max})`,
     fallback === undefined ? '' : ` @default(value: ${fallback})`,
     source === undefined ? '' : ` @computed(${source}, includeHidden: true)`,
-    access({ read }),
+    access({ read, write }),
   ].join('');
 }
 
 function fieldText(
   app: App,
-  { name, to, association, inverse, hasRank, isSingle, isRequired, onDelete, add, remove }: Field,
+  { name, to, association, inverse, hasRank, isOneWay, isSingle, isRequired, onDelete, read, add, remove }: Field,
 ): string {
   const type = isSingle ? `${to}${isRequired ? '!' : ''}` : `[${to}!]!`;
-  const types = `type: "${association}", inverse: "${fieldOf(app, inverse).association}"${hasRank ? ', properties: "Standing"' : ''}`;
-  return `${name}: ${type} @association(${types}${onDelete ? `, onDelete: ${onDelete}` : ''})${access({ add, remove })}`;
+  const back = isOneWay ? '' : `, inverse: "${fieldOf(app, inverse).association}"`;
+  const types = `type: "${association}"${back}${hasRank ? ', properties: "Standing"' : ''}`;
+  return `${name}: ${type} @association(${types}${onDelete ? `, onDelete: ${onDelete}` : ''})${access({ read, add, remove })}`;
 }
 
-function access(rules: Readonly<Record<string, Rule>>): string {
-  const stated = Object.entries(rules).flatMap(([right, rule]) => (rule ? [`${right}: ${JSON.stringify(rule)}`] : []));
-  return stated.length === 0 ? '' : ` @access(${stated.join(', ')})`;
+function throughText({ name, to, paths, except, repeats, read }: Through): string {
+  const more = `${except.length === 0 ? '' : `, except: ${literal(except)}`}${repeats ? ', repeats: true' : ''}`;
+  return `${name}: [${to}!]! @through(paths: ${literal(paths)}${more})${access({ read })}`;
+}
+
+/** Statements with the same condition share a directive. `field`: they stand at a type, and are about this field of it. */
+function access(rules: Readonly<Record<string, Rule>>, field?: string): string {
+  const statements = Object.entries(rules).flatMap(([right, rule = []]) => rule.map((each) => ({ ...each, right })));
+  const about = field === undefined ? '' : `field: "${field}", `;
+  const directives = Map.groupBy(
+    statements,
+    ({ isDenial, where }) =>
+      ` @${isDenial ? 'deny' : 'access'}(${about}${where ? `where: ${literal(filterOf(where))}, ` : ''}`,
+  );
+  const texts = [...directives].map(([beginning, shared]) => {
+    const rights = [...Map.groupBy(shared, ({ right }) => right)];
+    const stated = rights.map(
+      ([right, all]) => `${right}: ${literal([...new Set(all.flatMap(({ paths }) => paths))])}`,
+    );
+    return `${beginning}${stated.join(', ')})`;
+  });
+  return texts.join('');
 }

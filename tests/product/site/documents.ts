@@ -1,6 +1,6 @@
 /** Writes the queries and changes of the model as GraphQL. Names are the first ones, and ids are placeholders: `Site` replaces both. */
-import { fieldOf, shades, type App } from '../model/app.ts';
-import { idOf, isReadByEdges, type Condition, type List, type Query, type Selection } from '../model/reads.ts';
+import { fieldOf, shades, throughOf, type App, type Condition } from '../model/app.ts';
+import { idOf, isAggregated, isReadByEdges, measures, type List, type Query, type Selection } from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
 import { plural, uncapitalized } from './names.ts';
 
@@ -36,9 +36,8 @@ export function queryRequest(app: App, query: Query): Request {
       };
     case 'aggregate': {
       const numbers = 'count sum { size } max { size }';
-      const where = query.where === undefined ? '' : `(where: ${literal(filterOf(query.where))})`;
       return {
-        query: `{ it: ${all}Aggregate${where} { ${numbers} unordered: groups(by: [shade]) { keys { shade } ${numbers} } } }`,
+        query: `{ it: ${all}Aggregate${whereText(query.where)} { ${numbers} unordered: groups(by: [shade]) { keys { shade } ${numbers} } } }`,
       };
     }
   }
@@ -52,21 +51,31 @@ export function afterList({ query, variables }: Request, type: string, first: nu
 }
 
 export function selectionText(app: App, { fields, properties }: Selection): string {
-  const nested = fields.map((list) =>
-    fieldOf(app, list.field).isSingle
-      ? `${list.field} ${selectionText(app, list.select)}`
-      : list.field + listText(app, list),
-  );
+  const nested = fields.map((list) => {
+    if (throughOf(app, list.field)) return list.field + listText(app, list, true, list.order ? [] : measures);
+    return (
+      list.field + (fieldOf(app, list.field).isSingle ? ` ${selectionText(app, list.select)}` : listText(app, list))
+    );
+  });
   const ranks = fields
-    .filter(({ field }) => fieldOf(app, field).hasRank)
+    .filter(({ field }) => !throughOf(app, field) && fieldOf(app, field).hasRank)
     .map(({ field }) => `${field}Ranks: ${field}(${whole}) { unordered: edges { node { tag } properties { rank } } }`);
-  return `{ ${['id', 'tag', ...properties, ...nested, ...ranks].join(' ')} }`;
+  const aggregates = fields
+    .filter((list) => isAggregated(app, list))
+    .map(({ field, where }) => `${field}Aggregate${whereText(where)} { count }`);
+  return `{ ${['id', 'tag', ...properties, ...nested, ...ranks, ...aggregates].join(' ')} }`;
 }
 
-function listText(app: App, { order, select, where }: List, isCounted = true): string {
+function whereText(where: Condition | undefined): string {
+  return where === undefined ? '' : `(where: ${literal(filterOf(where))})`;
+}
+
+function listText(app: App, { order, select, where }: List, isCounted = true, ofEdge: readonly string[] = []): string {
   const filter = where === undefined ? '' : `, where: ${literal(filterOf(where))}`;
   const [count, selected] = [isCounted ? 'totalCount ' : '', selectionText(app, select)];
-  const items = isReadByEdges({ select }) ? `edges { node ${selected} }` : `nodes ${selected}`;
+  const items = isReadByEdges({ select })
+    ? `edges { ${[...ofEdge, 'node'].join(' ')} ${selected} }`
+    : `nodes ${selected}`;
   if (order === undefined) return `(${whole}${filter}) { ${count}unordered: ${items} }`;
   const sorted = `orderBy: { ${order.by}: ${order.isDescending ? 'DESC' : 'ASC'} }, thenBy: [{ tag: ASC }]`;
   return `(first: ${order.first}${filter}, ${sorted}) { ${count}items: ${items} pageInfo { hasNextPage } }`;
@@ -92,7 +101,7 @@ export function filterOf(condition: Condition): object {
   }
 }
 
-function literal(value: unknown): string {
+export function literal(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(literal).join(', ')}]`;
   if (typeof value === 'string' && shades.includes(value)) return value;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { waitFor } from '#tests/support/wait.ts';
 import type { Draws } from '../draw/draws.ts';
 import { kinds } from '../kinds.ts';
-import { fieldsOf, typeOf } from '../model/app.ts';
+import { readFieldsOf, typeOf } from '../model/app.ts';
 import { idOf, type View } from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
 import { write, writeInFunction } from '../model/writes.ts';
@@ -62,7 +62,7 @@ export const functionSteps = {
       const { app, graph } = run;
       const entity = draws.among(graph.all());
       if (entity === undefined) throw new NotApplicable();
-      const [{ properties }, fields] = [typeOf(app, entity.type), fieldsOf(app, entity.type)];
+      const [{ properties }, fields] = [typeOf(app, entity.type), readFieldsOf(app, entity.type)];
       const names = JSON.stringify([...properties, ...fields].map(({ name }) => name));
       const query = `mutation { it: describe(query: "${uncapitalized(entity.type)}", id: "${idOf(entity.tag)}", fields: ${names}) }`;
       const result = await run.ask(run.operator(), { query }, { node: draws.below(3) });

@@ -2,9 +2,10 @@
 import { drawValue } from '../draw/draw-changes.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, typeOf } from '../model/app.ts';
+import { fieldOf, typeOf, type Condition } from '../model/app.ts';
+import { withoutForChanges } from '../model/features.ts';
 import type { Actor } from '../model/graph.ts';
-import { idOf, View, type Condition } from '../model/reads.ts';
+import { idOf, View } from '../model/reads.ts';
 import type { Change, Link } from '../model/changes.ts';
 import { befriend, write } from '../model/writes.ts';
 import type { Client, Run } from '../run.ts';
@@ -28,13 +29,29 @@ export const mutationSteps = {
     async play(run, draws) {
       const client = run.drawClient(draws);
       const { actor } = client();
-      const wanted = draws.pick(['BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'REFUSED', 'REFUSED']);
+      const wanted = draws.pick(['BAD_INPUT', 'NOT_FOUND', 'CONFLICT', 'FORBIDDEN', 'FORBIDDEN', 'REFUSED', 'REFUSED']);
       for (let tries = 0; tries < 100; tries++) {
         const change = run.changes(draws, actor).any(run.graph);
         if ([...new Set(write(run.graph, actor, [change]).faults)].join() !== wanted) continue;
         if (draws.chance(0.5) || change.links.some(({ how }) => how === 'set'))
           return sendTyped(run, draws, client, change);
         return sendBatch(run, draws, client, [change], genericOperations);
+      }
+      throw new NotApplicable();
+    },
+  },
+  'a mutation that one feature of the rules decides': {
+    weight: 4,
+    async play(run, draws) {
+      const client = run.drawClient(draws, 0);
+      const { actor } = client();
+      const without = run.graph.under(draws.pick(Object.values(withoutForChanges))(run.app));
+      for (let tries = 0; tries < 60; tries++) {
+        const change = run.changes(draws, actor).any(run.graph);
+        const [isDone, wouldBeDone] = [run.graph, without].map(
+          (graph) => write(graph, actor, [change]).faults.length === 0,
+        );
+        if (isDone !== wouldBeDone) return sendTyped(run, draws, client, change);
       }
       throw new NotApplicable();
     },
@@ -177,7 +194,10 @@ export async function sendTyped(run: Run, draws: Draws, client: Client, change: 
   const operation = typedOperation(run.app, change);
   const mutation =
     change.act === 'delete' ? { request: mutationRequest(operation) } : withPayload(run, draws, operation, change);
-  await run.mutate(draws, client, write(run.graph, client().actor, [change]), mutation);
+  const { actor, refusal } = client();
+  if (refusal === undefined)
+    run.noteFeatures(withoutForChanges, (graph) => write(graph, actor, [change]).faults.length === 0);
+  await run.mutate(draws, client, write(run.graph, actor, [change]), mutation);
 }
 
 export async function sendBatch(

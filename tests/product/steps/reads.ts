@@ -1,15 +1,16 @@
-import { deepStrictEqual, ok } from 'node:assert/strict';
+import { deepStrictEqual } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import type { GraphResult } from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldsOf, typeOf } from '../model/app.ts';
+import { readFieldsOf, typeOf } from '../model/app.ts';
+import { appsWithoutFeatures, withoutForReads } from '../model/features.ts';
 import type { Entity, Graph } from '../model/graph.ts';
-import { idOf, View, type Query } from '../model/reads.ts';
+import { measures, View, type Query, type Selection } from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
-import { itOf, type Client, type Run } from '../run.ts';
+import { itOf, sorted, type Client, type Run } from '../run.ts';
 import { afterList, filterOf, mutationRequest, queryRequest, typedOperation } from '../site/documents.ts';
 import { plural, uncapitalized } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
@@ -28,9 +29,12 @@ export const readSteps = {
       await run.read(client, query, asking);
       await run.read(client, query, asking);
       run.favourites = [...run.favourites.slice(-5), { client, query }];
+      noteRead(run, client, query);
       run.saw(query.kind);
       if ('where' in query && query.where) run.saw('a filter');
       if ('order' in query && query.order) run.saw('an order');
+      if (listsOf(query).some(({ order }) => measures.some((name) => name === order?.by)))
+        run.saw('an order by the paths');
     },
   },
   'earlier queries again': { weight: 8, play: askFavourites },
@@ -56,7 +60,7 @@ export const readSteps = {
       const change = findChange(run, draws, (after) => lostIn(after) !== undefined);
       const lost = change && lostIn(write(run.graph, 'operator', [change]).after);
       // A list in which the entity stays.
-      const fields = fieldsOf(run.app, lost?.type ?? '').filter(({ name }) => lost?.ends[name]?.length);
+      const fields = readFieldsOf(run.app, lost?.type ?? '').filter(({ name }) => lost?.ends[name]?.length);
       if (change === undefined || lost === undefined || fields.length === 0) throw new NotApplicable();
       const { inverse, to } = draws.pick(fields);
       const select = { properties: [], fields: [{ field: inverse, select: { properties: [], fields: [] } }] };
@@ -97,14 +101,37 @@ export const readSteps = {
     async play(run, draws) {
       const [client, query] = [run.drawClient(draws), new QueryDraws(draws, run.graph).query()];
       if (client().isRefused) throw new NotApplicable();
-      const request = queryRequest(run.app, query);
-      run.trace.push(`${JSON.stringify(client().actor)}, live: ${request.query}`);
-      run.live.push({ client, query, ...run.site.watch(client(), request) });
-      if (run.live.length > 3) run.live.shift()?.stop();
-      await checkLive(run);
+      await watch(run, client, query);
     },
   },
-  'a subscription that resumes': { weight: 2, play: resume },
+  'a query that one feature decides': {
+    weight: 6,
+    async play(run, draws) {
+      const apps = [...appsWithoutFeatures(run.app)].filter(([feature]) => feature in withoutForReads);
+      for (const [, app] of draws.shuffled(apps).slice(0, 4))
+        for (let tries = 0; tries < 15; tries++) {
+          const [client, queries] = [run.drawClient(draws, 0.1), new QueryDraws(draws, run.graph)];
+          const query = draws.maybe(0.4, () => queries.alongPaths()) ?? queries.query();
+          const [answer, other] = [run.graph, run.graph.under(app)].map((graph) => answerIn(graph, client, query));
+          if (client().isRefused || isDeepStrictEqual(answer, other)) continue;
+          noteRead(run, client, query);
+          return void (await run.read(client, query, { node: draws.below(3) }));
+        }
+      throw new NotApplicable();
+    },
+  },
+  'a watched list along paths changes': {
+    weight: 3,
+    async play(run, draws) {
+      const query = new QueryDraws(draws, run.graph).alongPaths();
+      if (query === undefined) throw new NotApplicable();
+      await watchChange(run, draws, run.drawClient(draws), query);
+    },
+  },
+  'a watched answer changes': {
+    weight: 3,
+    play: (run, draws) => watchChange(run, draws, run.drawClient(draws, 0), new QueryDraws(draws, run.graph).query()),
+  },
   'a change of what is hidden': {
     weight: 3,
     async play(run, draws) {
@@ -113,8 +140,13 @@ export const readSteps = {
       const change = findChange(
         run,
         draws,
-        (after) =>
-          isDeepStrictEqual(known(after), known(run.graph)) && !isDeepStrictEqual(after.entities, run.graph.entities),
+        (after, { tag, links }) =>
+          isDeepStrictEqual(known(after), known(run.graph)) &&
+          !isDeepStrictEqual(after.entities, run.graph.entities) &&
+          // An association that is added again gets a new time, which the model does not know.
+          !links.some(
+            ({ how, field, to }) => how !== 'remove' && run.graph.entities.get(tag)?.ends[field]?.includes(to ?? ''),
+          ),
       );
       if (change === undefined || client().isRefused) throw new NotApplicable();
       const queries = Array.from({ length: 3 }, () => queryRequest(run.app, new QueryDraws(draws, run.graph).query()));
@@ -139,6 +171,18 @@ interface Page {
   readonly pageInfo: { readonly endCursor: string | null; readonly hasNextPage: boolean };
 }
 
+function noteRead(run: Run, client: Client, query: Query): void {
+  if (!client().isRefused) run.noteFeatures(withoutForReads, (graph) => answerIn(graph, client, query));
+}
+
+function answerIn(graph: Graph, client: Client, query: Query): unknown {
+  return sorted(new View(graph, client().actor).answer(query));
+}
+
+function listsOf(query: Query): Selection['fields'] {
+  return 'select' in query ? query.select.fields : [];
+}
+
 /** Asks until the parts of the answer are cached, makes a change, and asks again. */
 async function readAround(
   run: Run,
@@ -153,6 +197,27 @@ async function readAround(
   for (const first of [50, 51, 52]) await read(first);
   await change();
   await read(53);
+}
+
+async function watch(run: Run, client: Client, query: Query): Promise<void> {
+  const request = queryRequest(run.app, query);
+  run.trace.push(`${JSON.stringify(client().actor)}, live: ${request.query}`);
+  run.live.push({ client, query, ...run.site.watch(client(), request) });
+  if (run.live.length > 3) run.live.shift()?.stop();
+  await checkLive(run);
+}
+
+/** A query is live and its answer is cached. Then a change alters that answer, often only by the rules. */
+async function watchChange(run: Run, draws: Draws, client: Client, query: Query): Promise<void> {
+  const answer = answerIn(run.graph, client, query);
+  const change = findChange(run, draws, (after) => !isDeepStrictEqual(answerIn(after, client, query), answer));
+  if (change === undefined || client().isRefused) throw new NotApplicable();
+  await watch(run, client, query);
+  for (let times = 0; times < 2; times++) await run.read(client, query);
+  noteRead(run, client, query);
+  await sendTyped(run, draws, run.operator, change);
+  await run.read(client, query);
+  await checkLive(run);
 }
 
 async function askFavourites(run: Run): Promise<void> {
@@ -175,11 +240,11 @@ export async function checkLive(run: Run): Promise<void> {
 }
 
 /** A change by an operator that leads to such a graph. */
-function findChange(run: Run, draws: Draws, isWanted: (after: Graph) => boolean): Change | undefined {
+function findChange(run: Run, draws: Draws, isWanted: (after: Graph, change: Change) => boolean): Change | undefined {
   for (let tries = 0; tries < 30; tries++) {
     const change = run.changes(draws, 'operator').one(run.graph);
     const { after, faults } = write(run.graph, 'operator', [change]);
-    if (faults.length === 0 && isWanted(after)) return change;
+    if (faults.length === 0 && isWanted(after, change)) return change;
   }
   return undefined;
 }
@@ -189,77 +254,4 @@ const ofMoment = new Set(['index', 'commit', 'node', 'role', 'term', 'leaderHear
 
 function withoutMoment(result: GraphResult): unknown {
   return JSON.parse(JSON.stringify(result), (name, value: unknown) => (ofMoment.has(name) ? undefined : value));
-}
-
-/** A subscriber comes back after some commits. It hears of what it sees now, and of the removal of what it saw then. */
-async function resume(run: Run, draws: Draws): Promise<void> {
-  const { site } = run;
-  await site.catchUp();
-  const from = site.atLeast + 1;
-  const graphs = [run.graph];
-  const client = run.drawClient(draws, 0.15);
-  const seen = draws.among(
-    run.graph.all().filter((entity) => entity.type !== run.app.person && run.graph.may(client().actor, 'read', entity)),
-  );
-  const self = run.graph.personOf(client().actor);
-  const changes = [
-    seen &&
-      (() =>
-        sendTyped(run, draws, run.operator, { act: 'delete', type: seen.type, tag: seen.tag, values: {}, links: [] })),
-    self && (() => sendTyped(run, draws, run.operator, run.changes(draws, 'operator').update(run.graph, self))),
-    () => changeSomething(run, draws),
-    () => changeSomething(run, draws),
-  ];
-  for (const change of draws.shuffled(draws.some(0.6, changes))) {
-    await change?.();
-    graphs.push(run.graph);
-  }
-  const { actor, isRefused } = client();
-  if (isRefused || graphs.some((graph) => graph.personOf(actor)?.tag !== run.graph.personOf(actor)?.tag))
-    throw new NotApplicable();
-  await site.ask(site.operator, { query: 'mutation { createMark(input: {}) { __typename } }' });
-  const types = JSON.stringify([...run.app.types.map(({ name }) => name), 'Mark']);
-  const query = `subscription { it: entitiesChanged(types: ${types}, fromCommit: "${from}") { entityId kind entity { __typename } } }`;
-  run.trace.push(`${JSON.stringify(actor)}: ${query}`);
-  const watched = site.watch(client(), { query });
-  const isOver = (): boolean =>
-    watched.results.some((result) => result.errors || JSON.stringify(result).includes('"Mark"'));
-  await waitFor('the last event', isOver, waitMsMax).finally(() => watched.stop());
-  deepStrictEqual(
-    watched.results.flatMap(({ errors = [] }) => errors),
-    [],
-  );
-  const events = watched.results.slice(0, -1).map((result) => itOf(result) as { entityId: string; kind: string });
-  const received = events.map(({ entityId, kind }) => `${kind} ${entityId}`);
-  const visible = run.graph
-    .all()
-    .filter((entity) => run.graph.may(actor, 'read', entity))
-    .map(({ tag }) => tag);
-  const expected = graphs.slice(1).flatMap((after, nth) => {
-    const before = graphs[nth] ?? after;
-    const removed = before
-      .all()
-      .filter((entity) => !after.entities.has(entity.tag) && before.may(actor, 'read', entity));
-    const put = after
-      .all()
-      .filter(
-        ({ tag, values }) => visible.includes(tag) && !isDeepStrictEqual(values, before.entities.get(tag)?.values),
-      );
-    const kindOf = (tag: string) =>
-      !after.entities.has(tag) ? 'REMOVED' : before.entities.has(tag) ? 'CHANGED' : 'ADDED';
-    for (const { tag } of [...removed, ...put]) run.saw(kindOf(tag));
-    return [...removed, ...put].map(({ tag }) => site.translate(`${kindOf(tag)} ${idOf(tag)}`));
-  });
-  // Computed properties cause further changes. An entity whose removal is received may have been added or changed before it.
-  const gone = [...new Set(graphs.flatMap((graph) => graph.all().map(({ tag }) => tag)))].filter((tag) =>
-    expected.includes(site.translate(`REMOVED ${idOf(tag)}`)),
-  );
-  const possible = [
-    ...[...visible, ...gone].map((tag) => `CHANGED ${idOf(tag)}`),
-    ...gone.filter((tag) => !graphs[0]?.entities.has(tag)).map((tag) => `ADDED ${idOf(tag)}`),
-  ].map((event) => site.translate(event));
-  const isRight =
-    expected.every((event) => received.includes(event)) &&
-    received.every((event) => [...expected, ...possible].includes(event));
-  ok(isRight, `received ${received.join(', ')}, and expected ${expected.join(', ')}`);
 }

@@ -1,0 +1,108 @@
+import { fieldOf, fieldsOf, type App, type Field, type Property, type Rule, type Statement } from '../model/app.ts';
+import { Graph } from '../model/graph.ts';
+import { QueryDraws } from './draw-queries.ts';
+import type { Draws } from './draws.ts';
+
+/** Draws the rules of a type anew, with those of its properties, associations and lists along paths. */
+export function withNewRules(draws: Draws, app: App, name: string): App {
+  if (!app.hasRules) return app;
+  const rule = (probability: number, richness = 1): Rule =>
+    drawRule(draws, app, { type: name, paths: pathsFrom(app, name, draws.pick([2, 2, 3])), probability, richness });
+  // If people cannot sign up, little else happens.
+  const rarely = name === app.person ? 0.3 : 1;
+  const rules = {
+    read: rule(0.7 * rarely, rarely),
+    write: rule(0.7, 0.6 * rarely),
+    create: rule(0.1, 0.3 * rarely),
+    update: rule(0.1, 0.5),
+    delete: rule(0.3, 0.6),
+  };
+  const withRules = (property: Property): Property => ({
+    ...property,
+    read: property.name === 'secret' ? rule(0.9) : undefined,
+    write: ['size', 'shade', 'secret'].includes(property.name) ? rule(0.25 * rarely, 0.5 * rarely) : undefined,
+  });
+  const types = app.types.map((type) =>
+    type.name === name
+      ? {
+          ...type,
+          rules: type.isBuiltIn && app.hasAccounts ? type.rules : rules,
+          properties: type.properties.map(withRules),
+        }
+      : type,
+  );
+  const drawn = fieldsOf(app, name).flatMap((field) => endsWithRules(draws, app, field));
+  return {
+    ...app,
+    types,
+    fields: app.fields.map((field) => drawn.find((each) => each.name === field.name) ?? field),
+    throughs: app.throughs.map((list) =>
+      list.type === name && !list.isBuiltIn ? { ...list, read: rule(0.3, 0.4) } : list,
+    ),
+  };
+}
+
+/** Both ends of an association with new rules. Nothing, if its rules are drawn at the other end or are built in. */
+function endsWithRules(draws: Draws, app: App, field: Field): readonly Field[] {
+  if (field.isBuiltIn ? app.hasAccounts || !['likes', 'author'].includes(field.name) : field.name.endsWith('Of'))
+    return [];
+  const rule = ({ type, to }: Field, probability: number, richness: number): Rule => {
+    const ofTarget = pathsFrom(app, to, 1).map((path) => (path === 'self' ? 'target' : `target.${path}`));
+    return drawRule(draws, app, { type, paths: [...pathsFrom(app, type, 1), ...ofTarget], probability, richness });
+  };
+  const ends = [field, fieldOf(app, field.inverse)].map((end) => ({
+    ...end,
+    read: undefined,
+    add: undefined,
+    remove: undefined,
+  }));
+  // All rules of an association stand at one end.
+  const stating = draws.pick(ends.filter(({ isUndeclared }) => !isUndeclared));
+  const changing = field.isBuiltIn ? {} : { add: rule(stating, 0.3, 0.5), remove: rule(stating, 0.3, 0.5) };
+  return ends.map((end) => (end === stating ? { ...end, ...changing, read: rule(end, 0.3, 0.5) } : end));
+}
+
+interface Place {
+  /** The type that conditions are about. */
+  readonly type: string;
+  readonly paths: readonly string[];
+  /** That of a grant without a condition. */
+  readonly probability: number;
+  /** Multiplies the probabilities of the other statements. */
+  readonly richness: number;
+}
+
+function drawRule(draws: Draws, app: App, { type, paths, probability, richness }: Place): Rule {
+  const condition = () => new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(type);
+  const some = (among: readonly string[]): string[] => [
+    ...new Set([...draws.some(0.8, among.slice(0, 1)), ...draws.some(1 / among.length, among)]),
+  ];
+  const conditional = (among: readonly string[]): Statement => ({
+    paths: among.length === 0 || draws.chance(0.5) ? ['everybody'] : some(among),
+    where: condition(),
+  });
+  // The path of a denial cannot go on after a list.
+  const deniable = draws.shuffled(paths).filter((path) =>
+    path
+      .split('.')
+      .slice(0, -1)
+      .every((step) => step === 'target' || fieldOf(app, step).isSingle),
+  );
+  const isGranted = draws.chance(probability);
+  const statements = [
+    isGranted ? { paths: draws.chance(0.05) ? ['everybody'] : some(paths) } : undefined,
+    draws.maybe(richness * (isGranted ? 0.6 : 0.2), () => conditional(paths)),
+    draws.maybe(richness * (isGranted ? 0.2 : 0), () => conditional(paths)),
+    draws.maybe(richness * 0.2, () => ({ paths: some(deniable), isDenial: true })),
+    draws.maybe(richness * 0.2, () => ({ ...conditional(deniable), isDenial: true })),
+  ].filter((statement) => statement !== undefined);
+  return statements.length === 0 ? undefined : statements;
+}
+
+/** The paths that lead from a type to people, the shortest first. */
+function pathsFrom(app: App, type: string, stepsMax: number): readonly string[] {
+  const further = (stepsMax === 0 ? [] : fieldsOf(app, type)).flatMap(({ name, to }) =>
+    pathsFrom(app, to, stepsMax - 1).map((path) => (path === 'self' ? name : `${name}.${path}`)),
+  );
+  return [...(type === app.person ? ['self'] : []), ...further];
+}

@@ -1,0 +1,87 @@
+/** Apps without one of their features. A feature has only been tested if the model would have answered otherwise without it. */
+import { throughOf, type App, type Rule, type Statement, type Through } from './app.ts';
+import { partsOf } from './conditions.ts';
+
+type Place = 'type' | 'property' | 'association' | 'list';
+type Without = (app: App) => App;
+
+export const withoutForReads = {
+  'a read by a condition on a property': withoutConditions(['value']),
+  'a read by a condition on a single association': withoutConditions(['leadsTo', 'unset']),
+  'a read by a condition on a list': withoutConditions(['some', 'none', 'every']),
+  'a read by a condition with or or not': withoutConditions(['or', 'not']),
+  'a read by everybody': withoutPaths(/^everybody$/),
+  'a denied entity': withoutRules('type', ({ isDenial }) => isDenial === true),
+  'a denied property': withoutRules('property', ({ isDenial }) => isDenial === true),
+  'a denied association': withoutRules('association', ({ isDenial }) => isDenial === true),
+  'a hidden association': withoutRules('association'),
+  'an association that its target reads': withoutPaths(/^target/),
+  'an association that a condition hides': withoutRules('association', ({ where }) => where !== undefined),
+  'a hidden list along paths': withoutRules('list'),
+  'several paths': withLists(({ paths }) => ({ paths: paths.slice(0, 1) })),
+  except: withLists(() => ({ except: [] })),
+  repeats: withLists(() => ({ repeats: false })),
+  'a repeated step': withLists(({ paths }) => ({ paths: paths.map((path) => path.replaceAll('+', '')) })),
+  'a step along other paths': withLists(({ paths }, app) => ({
+    paths: paths.filter((path) => !path.split('.').some((step) => throughOf(app, step))),
+  })),
+} satisfies Record<string, Without>;
+
+export const withoutForChanges = {
+  'a change by a condition': withoutStatements((right, { where }) => right !== 'read' && where !== undefined),
+  'a change by everybody': withoutStatements((right, { paths }) => right !== 'read' && paths.includes('everybody')),
+  'a denied change of an entity': withoutDenials(['write', 'create', 'update', 'delete'], 'type'),
+  'a denied change of an association': withoutDenials(['add', 'remove'], 'association'),
+  'a protected property': withoutStatements((right, _, place) => right === 'write' && place === 'property'),
+} satisfies Record<string, Without>;
+
+/** For each feature that the app has, the app without it. */
+export function appsWithoutFeatures(app: App): Map<string, App> {
+  const whole = JSON.stringify(withRules((rule) => rule)(app));
+  const all = Object.entries({ ...withoutForReads, ...withoutForChanges });
+  const apps = all.map(([feature, without]) => [feature, without(app)] as const);
+  return new Map(apps.filter(([, lacking]) => JSON.stringify(withRules((rule) => rule)(lacking)) !== whole));
+}
+
+function withoutConditions(kinds: readonly string[]): Without {
+  return withoutStatements(
+    (_, { where }) => where !== undefined && partsOf(where).some(({ kind }) => kinds.includes(kind)),
+  );
+}
+
+function withoutPaths(pattern: RegExp): Without {
+  return withRules((rule) =>
+    rule?.map((each) => ({ ...each, paths: each.paths.filter((path) => !pattern.test(path)) })),
+  );
+}
+
+function withoutRules(at: Place, isDropped: (statement: Statement) => boolean = () => true): Without {
+  return withoutStatements((_, statement, place) => place === at && isDropped(statement));
+}
+
+function withoutDenials(rights: readonly string[], at: Place): Without {
+  return withoutStatements((right, { isDenial }, place) => place === at && isDenial === true && rights.includes(right));
+}
+
+function withoutStatements(isDropped: (right: string, statement: Statement, place: Place) => boolean): Without {
+  return withRules((rule, right, place) => rule?.filter((statement) => !isDropped(right, statement, place)));
+}
+
+function withRules(change: (rule: Rule, right: string, place: Place) => Rule): Without {
+  const at = <Right extends string>(place: Place, rules: { readonly [Each in Right]?: Rule }, ...rights: Right[]) =>
+    Object.fromEntries(rights.map((right) => [right, change(rules[right], right, place)]));
+  return (app) => ({
+    ...app,
+    types: app.types.map((type) => ({
+      ...type,
+      rules: at('type', type.rules, 'read', 'write', 'create', 'update', 'delete'),
+      properties: type.properties.map((property) => ({ ...property, ...at('property', property, 'read', 'write') })),
+    })),
+    fields: app.fields.map((field) => ({ ...field, ...at('association', field, 'read', 'add', 'remove') })),
+    throughs: app.throughs.map((list) => ({ ...list, ...at('list', list, 'read') })),
+  });
+}
+
+function withLists(change: (list: Through, app: App) => Partial<Through>): Without {
+  return (app) => ({ ...app, throughs: app.throughs.map((list) => ({ ...list, ...change(list, app) })) });
+}

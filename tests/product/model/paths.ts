@@ -1,0 +1,82 @@
+/** Lists along paths, as `docs/paths.md` describes them. */
+import { throughOf, type Through } from './app.ts';
+import { sum, type Entity, type Graph } from './graph.ts';
+
+/** The ways on which a path reaches an entity by one last association. */
+export interface Arrival {
+  readonly end: Entity;
+  /** Null: the path is `self`. */
+  readonly by: { readonly from: Entity; readonly field: string } | null;
+  readonly path: string;
+  readonly pathCount: number;
+  readonly distance: number;
+}
+
+export interface Entry extends Pick<Arrival, 'end' | 'pathCount' | 'distance'> {
+  /** The newest of them gives the entry its time. */
+  readonly arrivals: readonly Arrival[];
+}
+
+/** What somebody sees of a graph. */
+export interface Walker {
+  ends(entity: Entity, field: string): readonly Entity[];
+  mayRead(list: Through, entity: Entity): boolean;
+}
+
+/** In no order, since the model does not know the times. */
+export function entriesOf(graph: Graph, walker: Walker, start: Entity, list: Through): Entry[] {
+  if (!walker.mayRead(list, start)) return [];
+  const whole: Walker = { ends: graph.ends.bind(graph), mayRead: () => true };
+  const excepted = new Set(list.except.flatMap((path) => follow(graph, whole, start, path)).map(({ end }) => end));
+  const arrivals = list.paths
+    .flatMap((path) => follow(graph, walker, start, path))
+    .filter(({ end }) => !excepted.has(end));
+  return merged(arrivals, list.repeats);
+}
+
+function merged(all: readonly Arrival[], repeats: boolean): Entry[] {
+  const groups = Map.groupBy(all, ({ end, by }) => (repeats ? `${end.tag} ${by?.from.tag} ${by?.field}` : end.tag));
+  return [...groups.values()].flatMap((arrivals) =>
+    arrivals.slice(0, 1).map(({ end }) => ({
+      end,
+      arrivals,
+      pathCount: sum(arrivals.map(({ pathCount }) => pathCount)),
+      distance: Math.min(...arrivals.map(({ distance }) => distance)),
+    })),
+  );
+}
+
+function follow(graph: Graph, walker: Walker, start: Entity, path: string): readonly Arrival[] {
+  const step = (arrivals: readonly Arrival[], field: string): Arrival[] =>
+    merged(arrivals, false).flatMap(({ end: from, pathCount, distance }) => {
+      const list = throughOf(graph.app, field);
+      if (list === undefined)
+        return walker
+          .ends(from, field)
+          .map((end) => ({ end, by: { from, field }, path, pathCount, distance: distance + 1 }));
+      // Each entry of the other list is one way, however many lead to it there.
+      return entriesOf(graph, walker, from, list).flatMap((entry) =>
+        entry.arrivals.map((inner, nth) => ({
+          ...inner,
+          path,
+          pathCount: nth === 0 ? pathCount : 0,
+          distance: distance + entry.distance,
+        })),
+      );
+    });
+  // The step is taken once from each entity that it reaches, however many ways lead there.
+  const repeat = (first: readonly Arrival[], field: string): Arrival[] => {
+    const nearest = new Map<Entity, Arrival>();
+    for (let found = first; found.length > 0;) {
+      const nearer = found.filter(({ end, distance }) => distance < (nearest.get(end)?.distance ?? Infinity));
+      for (const each of nearer.toSorted((a, b) => b.distance - a.distance))
+        nearest.set(each.end, { ...each, pathCount: 1 });
+      found = step(nearer, field);
+    }
+    return step([...nearest.values()], field);
+  };
+  let arrivals: readonly Arrival[] = [{ end: start, by: null, path, pathCount: 1, distance: 0 }];
+  for (const name of path === 'self' ? [] : path.split('.'))
+    arrivals = name.endsWith('+') ? repeat(arrivals, name.slice(0, -1)) : step(arrivals, name);
+  return arrivals;
+}

@@ -1,0 +1,164 @@
+import { deepStrictEqual, ok } from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
+import { waitFor } from '#tests/support/wait.ts';
+import type { Draws } from '../draw/draws.ts';
+import { fieldOf, permits, typeOf } from '../model/app.ts';
+import { meets } from '../model/conditions.ts';
+import type { Actor, Entity, Graph } from '../model/graph.ts';
+import { idOf, View } from '../model/reads.ts';
+import { write } from '../model/writes.ts';
+import { itOf, type Run, type Who } from '../run.ts';
+import { waitMsMax } from '../site/site.ts';
+import { changeSomething, sendTyped } from './mutations.ts';
+import { NotApplicable, type Steps } from './step.ts';
+
+export const subscriptionSteps = {
+  'a subscription that resumes': { weight: 2, play: resume },
+  'a subscription to a list': { weight: 3, play: followList },
+} satisfies Steps;
+
+/** The events of a subscription before the one that has `last` in it. */
+async function eventsOf<Event>(run: Run, who: Who, query: string, last: string): Promise<Event[]> {
+  run.trace.push(`${JSON.stringify(who.actor)}: ${query}`);
+  const { results, stop } = run.site.watch(who, { query });
+  const isOver = (): boolean => results.some((result) => result.errors || JSON.stringify(result).includes(last));
+  await waitFor('the last event', isOver, waitMsMax).finally(stop);
+  deepStrictEqual(
+    results.flatMap(({ errors = [] }) => errors),
+    [],
+  );
+  return results.slice(0, -1).map((result) => itOf(result) as Event);
+}
+
+/** One association is added or removed. A subscriber hears of it if it may read it, and not if it never could. */
+async function followList(run: Run, draws: Draws): Promise<void> {
+  const { site, graph: before } = run;
+  const who = run.drawClient(draws, 0.1)();
+  const entity = draws.among(before.all().filter((each) => before.may(who.actor, 'read', each)));
+  if (entity === undefined || who.isRefused) throw new NotApplicable();
+  const drawn = run.changes(draws, 'operator').update(before, entity);
+  const change = { ...drawn, values: {}, links: drawn.links.slice(0, 1) };
+  const [link] = change.links;
+  const { after, faults } = write(before, 'operator', [change]);
+  if (link === undefined || faults.length > 0) throw new NotApplicable();
+  await site.catchUp();
+  const fromCommit = site.atLeast + 1;
+  await sendTyped(run, draws, run.operator, change);
+  const marks =
+    'mutation { it: batch(input: { operations: [{ createMark: {} }, { createMark: { next: ["#0"] } }] }) { ids } }';
+  const { ids } = itOf(await site.ask(site.operator, { query: marks })) as { readonly ids: readonly string[] };
+  const lists = `from: ["${idOf(entity.tag)}", "${ids[1]}"], types: ["${fieldOf(run.app, link.field).association}", "marks"]`;
+  const query = `subscription { it: associationsChanged(${lists}, fromCommit: "${fromCommit}") { kind type to totalCount } }`;
+  const events = await eventsOf<{ kind: string; to: string; totalCount: number }>(run, who, query, '"marks"');
+  const endsIn = (graph: Graph): readonly string[] => graph.entities.get(entity.tag)?.ends[link.field] ?? [];
+  const isShownIn = (graph: Graph, tag: string): boolean => {
+    const [view, from, to] = [new View(graph, who.actor), graph.entities.get(entity.tag), graph.entities.get(tag)];
+    return view.sees(from) && view.sees(to) && graph.shows(who.actor, from, link.field, to);
+  };
+  const received = new Set(events.map(({ kind, to }) => `${kind} ${to}`));
+  for (const tag of new Set([...endsIn(before), ...endsIn(after)])) {
+    const [was, is] = [before, after].map((graph) => endsIn(graph).includes(tag));
+    if (was && is && tag !== link.to) continue;
+    const kind = was && is ? 'CHANGED' : is ? 'ADDED' : 'REMOVED';
+    const isReported = received.delete(site.translate(`${kind} ${idOf(tag)}`));
+    const [wasShown, isShown] = [isShownIn(before, tag), isShownIn(after, tag)];
+    // An association that is added again may not change at all. One whose removal changes the rights is left open.
+    const allowed = kind === 'CHANGED' ? [false, isShown] : kind === 'ADDED' ? [isShown] : [wasShown, isShown];
+    ok(
+      allowed.includes(isReported),
+      `${kind} ${tag} is ${isReported ? '' : 'not '}reported: ${JSON.stringify(events)}`,
+    );
+    if (kind !== 'CHANGED')
+      run.saw(isReported ? 'an association that is reported' : 'an association that is not reported');
+  }
+  deepStrictEqual([...received], []);
+  if (fieldOf(run.app, link.field).isOneWay) return;
+  const { length } = endsIn(after).filter((tag) => isShownIn(after, tag));
+  if (new View(after, who.actor).sees(after.entities.get(entity.tag)))
+    for (const { totalCount } of events) deepStrictEqual(totalCount, length);
+}
+
+/** The properties of removed entities are no longer known. So a removal may be reported if they alone have hidden the entity. */
+function mayHaveRead(graph: Graph, actor: Actor, entity: Entity, isRemoved: (entity: Entity) => boolean): boolean {
+  const sight = {
+    ends: graph.ends.bind(graph),
+    value: (of: Entity, name: string) => (isRemoved(of) ? undefined : graph.value(of, name)),
+  };
+  return permits(
+    typeOf(graph.app, entity.type).rules.read,
+    ({ paths, where, isDenial }) =>
+      paths.some((path) => graph.leads(path, entity, actor)) &&
+      (where === undefined || meets(sight, entity, where, !isDenial)),
+    true,
+  );
+}
+
+/** A subscriber comes back after some commits. It hears of what it sees now, and of the removal of what it saw then. */
+async function resume(run: Run, draws: Draws): Promise<void> {
+  const { site } = run;
+  await site.catchUp();
+  const from = site.atLeast + 1;
+  const graphs = [run.graph];
+  const client = run.drawClient(draws, 0.15);
+  const seen = draws.among(
+    run.graph.all().filter((entity) => entity.type !== run.app.person && run.graph.may(client().actor, 'read', entity)),
+  );
+  const self = run.graph.personOf(client().actor);
+  const changes = [
+    seen &&
+      (() =>
+        sendTyped(run, draws, run.operator, { act: 'delete', type: seen.type, tag: seen.tag, values: {}, links: [] })),
+    self && (() => sendTyped(run, draws, run.operator, run.changes(draws, 'operator').update(run.graph, self))),
+    () => changeSomething(run, draws),
+    () => changeSomething(run, draws),
+  ];
+  for (const change of draws.shuffled(draws.some(0.6, changes))) {
+    await change?.();
+    graphs.push(run.graph);
+  }
+  const { actor, isRefused } = client();
+  if (isRefused || graphs.some((graph) => graph.personOf(actor)?.tag !== run.graph.personOf(actor)?.tag))
+    throw new NotApplicable();
+  await site.ask(site.operator, { query: 'mutation { createMark(input: {}) { __typename } }' });
+  const types = JSON.stringify([...run.app.types.map(({ name }) => name), 'Mark']);
+  const query = `subscription { it: entitiesChanged(types: ${types}, fromCommit: "${from}") { entityId kind entity { __typename } } }`;
+  const events = await eventsOf<{ entityId: string; kind: string }>(run, client(), query, '"Mark"');
+  const received = events.map(({ entityId, kind }) => `${kind} ${entityId}`);
+  const visible = run.graph
+    .all()
+    .filter((entity) => run.graph.may(actor, 'read', entity))
+    .map(({ tag }) => tag);
+  const expected = graphs.slice(1).flatMap((after, nth) => {
+    const before = graphs[nth] ?? after;
+    const removed = before
+      .all()
+      .filter((entity) => !after.entities.has(entity.tag) && before.may(actor, 'read', entity));
+    const put = after
+      .all()
+      .filter(
+        ({ tag, values }) => visible.includes(tag) && !isDeepStrictEqual(values, before.entities.get(tag)?.values),
+      );
+    const kindOf = (tag: string) =>
+      !after.entities.has(tag) ? 'REMOVED' : before.entities.has(tag) ? 'CHANGED' : 'ADDED';
+    for (const { tag } of [...removed, ...put]) run.saw(kindOf(tag));
+    return [...removed, ...put].map(({ tag }) => site.translate(`${kindOf(tag)} ${idOf(tag)}`));
+  });
+  // Computed properties cause further changes. An entity whose removal is received may have been added or changed before it.
+  const isRemoved = ({ tag }: Entity): boolean => !run.graph.entities.has(tag);
+  const gone = graphs.flatMap((before, nth) =>
+    before
+      .all()
+      .filter(({ tag }) => graphs[nth + 1]?.entities.has(tag) === false)
+      .filter((entity) => actor === 'operator' || mayHaveRead(before, actor, entity, isRemoved))
+      .map(({ tag }) => tag),
+  );
+  const possible = [
+    ...[...visible, ...gone].map((tag) => `CHANGED ${idOf(tag)}`),
+    ...gone.map((tag) => `REMOVED ${idOf(tag)}`),
+    ...gone.filter((tag) => !graphs[0]?.entities.has(tag)).map((tag) => `ADDED ${idOf(tag)}`),
+  ].map((event) => site.translate(event));
+  const isRight =
+    expected.every((event) => received.includes(event)) &&
+    received.every((event) => [...expected, ...possible].includes(event));
+  ok(isRight, `received ${received.join(', ')}, and expected ${expected.join(', ')}`);
+}
