@@ -34,7 +34,7 @@ export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations 
   const scalars = [...scalarsOf(options.modules ?? []).keys()];
   const further = [...sdlErrors(document, broken, scalars), ...(options.check?.(document) ?? [])];
   const declared = declarationsOf(document, [...errors, ...further], options.modules);
-  const typeDefs = withNullableProperties(document);
+  const typeDefs = withNullableProperties(document, declared.declarations);
   if (options.path || options.text) checkTypes(typeDefs);
   return { typeDefs, ...declared };
 }

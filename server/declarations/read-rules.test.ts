@@ -1,6 +1,8 @@
 // Goal: a schema with contradictory or impossible rules is rejected, with the line of each mistake. Method: small schemas.
+import { print } from 'graphql';
 import { expect, test } from 'vitest';
 import { schemaWith } from '#server/gateway/testing/test-gateway.ts';
+import { readDeclarations } from './read-declarations.ts';
 
 const described = (sdl: string): string => sdl.replaceAll(/^( *)(type|\w+: |\w+\()/gm, '$1"Something." $2');
 
@@ -112,6 +114,19 @@ test.each([
   ],
 ])('refuses %s', (_name, sdl, fault) => {
   expect(faultsIn(sdl).join('\n')).toContain(fault);
+});
+
+test.each([
+  ['@access(read: ["owner"])', '', 'Person'],
+  ['', '@access(read: ["self"])', 'Person'],
+  ['', '@deny(read: ["self"])', 'Person'],
+  ['', '@access(add: ["self"])', 'Person!'],
+])('with "%s" at a required association and "%s" at its other end, its type is %s', (own, other, type) => {
+  const text = `${person}
+    extend type Person { notes: [Note!]! @association(type: "owns", inverse: "ownedby") ${other} }
+    type Note @entity { owner: Person! @association(type: "ownedby", inverse: "owns") ${own} }
+  `;
+  expect(print(readDeclarations({ text }).typeDefs)).toContain(`owner: ${type} @association`);
 });
 
 test('the built-in types take rules by extensions', () => {

@@ -5,7 +5,14 @@ import { directiveOf, directiveText, directiveValue } from './type-nodes.ts';
 import { isOneOf, typesIn, keySpaces } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { associationRights, entityRights, goesOnAfterList, propertyRights } from '#server/graph/rules/access-rules.ts';
+import {
+  associationRights,
+  entityRights,
+  goesOnAfterList,
+  isOpen,
+  noRule,
+  propertyRights,
+} from '#server/graph/rules/access-rules.ts';
 import type { AccessRules, AccessStep, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
 import { RuleWhere } from './rule-where.ts';
@@ -311,7 +318,11 @@ function mapValues<Value, Result>(
 }
 
 /** The schema as clients see it: properties and single associations with a rule for reading can be null for them, even if every entity has a value. */
-export function withNullableProperties(typeDefs: DocumentNode): DocumentNode {
+export function withNullableProperties(typeDefs: DocumentNode, { associations, rules }: Declarations): DocumentNode {
+  const isGuardedAtOtherEnd = (field: FieldDefinitionNode): boolean => {
+    const association = typeNamed(associations, directiveText(directiveOf(field, 'association'), 'type') ?? '');
+    return !isOpen(rules?.associations.get(association?.inverse ?? '')?.read ?? noRule);
+  };
   const definitions = typeDefs.definitions.map((definition) => {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) return definition;
     const guarded = new Set(
@@ -320,7 +331,9 @@ export function withNullableProperties(typeDefs: DocumentNode): DocumentNode {
         .map(({ field }) => field),
     );
     const fields = definition.fields?.map((field) =>
-      guarded.has(field.name.value) && (field.arguments ?? []).length === 0 && field.type.kind === Kind.NON_NULL_TYPE
+      (guarded.has(field.name.value) || isGuardedAtOtherEnd(field)) &&
+      (field.arguments ?? []).length === 0 &&
+      field.type.kind === Kind.NON_NULL_TYPE
         ? { ...field, type: field.type.type }
         : field,
     );
