@@ -179,6 +179,8 @@ export class EdgeLists {
   newest(owner: Owner, list: number, length: number): Association[] {
     const packed = this.#get(list);
     const properties = this.#properties.get(list);
+    // A feed asks thousands of lists for one edge each. An array that grows by `push` would take more memory than that edge.
+    if (length === 1 && packed.length > 0) return [unpack(owner, packed, packed.length - numbersPerEdge, properties)];
     const edges: Association[] = [];
     const end = Math.max(0, packed.length - length * numbersPerEdge);
     for (let offset = packed.length - numbersPerEdge; offset >= end; offset -= numbersPerEdge) {

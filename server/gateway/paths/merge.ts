@@ -6,7 +6,7 @@ import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { andThen, isPromise, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { prefixLengthMax, readPage } from '../resolvers/pages.ts';
 import { compareEntries, distinct, entryOf, firstOf, type Entry, type List, type Position } from './entries.ts';
 import { growth, type Ends, type Walk } from './walk.ts';
@@ -79,13 +79,17 @@ export class Merge {
   }
 
   #readMore(progress: Progress, count: number): MaybePromise<void> {
-    const { list, last } = progress;
+    const { from, step } = progress.list;
     progress.length = progress.length === 0 ? Math.ceil(count / this.#lists.length) : growth * progress.length;
-    if (progress.length <= prefixLengthMax)
-      return andThen(this.#walk.reader.list(list.from, list.step.type, progress.length), (prefix) =>
-        this.#take(progress, prefix),
-      );
-    // So far from the head, the list is read page by page, and what lies before the range is skipped.
+    if (progress.length > prefixLengthMax) return this.#readPage(progress, count);
+    const prefix = this.#walk.reader.list(from, step.type, progress.length);
+    // This runs for each of thousands of lists, so it creates no closure while they are in memory.
+    return isPromise(prefix) ? andThen(prefix, this.#take.bind(this, progress)) : this.#take(progress, prefix);
+  }
+
+  /** Far from its head, a list is read page by page, and what lies before the range is skipped. */
+  #readPage(progress: Progress, count: number): MaybePromise<void> {
+    const { list, last } = progress;
     const { start } = this.#range;
     const beforeStart = start && { time: start.time, to: (start.to + 1) as EntityId };
     const skips = beforeStart !== null && (last === null || comparePositions(last, beforeStart) < 0);
