@@ -149,3 +149,15 @@ test('a property keeps its name in the order, and the field of the edge gets an 
   expect(await edgesOf('all(orderBy: { time: ASC })')).toEqual(['new ada posts 1 1', 'old ada posts 1 1']);
   expect(await edgesOf('all(orderBy: { time_: ASC })')).toEqual(['old ada posts 1 1', 'new ada posts 1 1']);
 });
+
+test('a value that the client may not read neither finds nor sorts its entity', async () => {
+  const person =
+    'all: [Person!]! @through(paths: ["self", "following"]) plan: String! @default(value: "free") @index @access(read: "self")';
+  graph = new PathGraph(pathSchema({ person, rules: ['@subject', ''] }));
+  await graph.create('Person', ['ada', 'bob']);
+  await graph.link([['ada', 'follows', 'bob', 1]]);
+  graph.subject = 'bob';
+  expect(await edgesOf('all')).toHaveLength(2);
+  for (const list of ['all(where: { plan: { eq: "free" } })', 'all(orderBy: { plan: ASC })'])
+    expect(await edgesOf(list)).toEqual(['bob ada following 1 1']);
+});
