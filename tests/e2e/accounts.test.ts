@@ -176,6 +176,61 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
     },
   );
 
+  it('hides statuses and notifications in both directions of a block', { timeout: testBoundMs }, async () => {
+    const [ida, bob, cyd] = [await openPage(suite.browser, wide), await openPage(suite.browser, phone), await openPage(suite.browser, wide)];
+    const home = byName(suite.cluster.urls[0]);
+    const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true, disabled: false }).click();
+    const goHome = (page: Page) => page.getByRole('link', { name: 'Home', exact: true }).click();
+    const post = async (page: Page, text: string, action = 'Post'): Promise<void> => {
+      await page.getByLabel(`${action} as`).fill(text);
+      await press(page, action);
+      await cardOf(page, text).getByRole('button', { name: 'Delete' }).waitFor();
+    };
+    for (const [name, { page }] of Object.entries({ Ida: ida, Bob: bob, Cyd: cyd })) {
+      await page.goto(home);
+      await createAccount(page, name);
+      await post(page, `I am ${name}`);
+    }
+    await cardOf(bob.page, 'I am Ida').getByRole('button', { name: 'Like, 0 likes' }).click();
+    await cardOf(bob.page, 'I am Ida').getByRole('link', { name: 'I am Ida' }).click();
+    await post(bob.page, 'Bob answers', 'Reply');
+    await cardOf(cyd.page, 'I am Bob').getByRole('link', { name: 'I am Bob' }).click();
+    await post(cyd.page, 'Cyd answers', 'Reply');
+    await ida.page.getByRole('button', { name: 'Notifications, 2 new' }).waitFor();
+    await ida.page.reload();
+    await cardOf(ida.page, 'Cyd answers').getByRole('link', { name: 'to Bob' }).waitFor();
+
+    await cardOf(ida.page, 'I am Bob').getByRole('link', { name: 'Bob', exact: true }).click();
+    await cardOf(ida.page, 'I am Bob').waitFor();
+    await press(ida.page, 'Block');
+    await ida.page.getByText('neither of you sees the other’s statuses').waitFor();
+    await cardOf(ida.page, 'I am Bob').waitFor({ state: 'detached' });
+    await cardOf(ida.page, 'I am Ida').getByRole('link', { name: 'Reply', exact: true }).waitFor();
+    await bob.page.getByRole('heading', { name: 'Status not found' }).waitFor();
+    expect(await axeViolations(ida.page)).toEqual([]);
+
+    await goHome(bob.page);
+    await post(bob.page, '@ida still here');
+    expect(await cardOf(bob.page, 'I am Ida').count()).toBe(0);
+    await goHome(cyd.page);
+    await post(cyd.page, '@ida good morning');
+    await goHome(ida.page);
+    await cardOf(ida.page, '@ida good morning').waitFor();
+    await ida.page.getByRole('button', { name: 'Notifications, 1 new' }).click();
+    await expect.poll(() => ida.page.locator('.notification').allTextContents()).toEqual([expect.stringContaining('Cyd mentioned you')]);
+    await ida.page.keyboard.press('Escape');
+    // The reply to a hidden status stays, without its link.
+    await cardOf(ida.page, 'Cyd answers').waitFor();
+    await expect.poll(() => ida.page.locator('[data-card]').filter({ hasText: 'Bob' }).count()).toBe(0);
+
+    await ida.page.goBack();
+    await press(ida.page, 'Unblock');
+    await cardOf(ida.page, '@ida still here').waitFor();
+    await cardOf(ida.page, 'I am Ida').getByRole('link', { name: '1 reply' }).waitFor();
+    expect([ida, bob, cyd].flatMap(({ troubles }) => troubles)).toEqual([]);
+    for (const { close } of [ida, bob, cyd]) await close();
+  });
+
   it('signs in with a passkey that the account has added', { timeout: testBoundMs }, async () => {
     const { close, page } = await openPage(suite.browser, wide);
     const device = await page.context().newCDPSession(page);

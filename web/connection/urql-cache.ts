@@ -1,4 +1,5 @@
 import { cacheExchange } from '@urql/exchange-graphcache';
+import type { BatchInput } from '../generated/later/graphql.ts';
 import { hasAccounts } from './session.ts';
 import type { Cache, DataField, OptimisticMutationResolver, Variables } from '@urql/exchange-graphcache';
 
@@ -55,6 +56,7 @@ export const graphCache = cacheExchange({
       // Queries that hold the entity are sent again.
       deleteStatus: (_result, args, cache) => cache.invalidate({ __typename: 'Status', id: idIn(args) }),
       deleteUser: (_result, args, cache) => cache.invalidate({ __typename: 'User', id: idIn(args) }),
+      batch: (_result, args, cache) => forgetBlocked(args, cache),
     },
   },
   optimistic: {
@@ -67,6 +69,16 @@ export const graphCache = cacheExchange({
     updateStatus: updateAnswer('Status', ['text']),
   },
 });
+
+/** A block hides statuses in any list, and its end shows them again. So all lists of statuses are read again, and those of the other person. */
+function forgetBlocked(args: Variables, cache: Cache): void {
+  for (const { addAssociation, removeAssociation } of (args['input'] as BatchInput).operations) {
+    const edge = addAssociation ?? removeAssociation;
+    if (edge?.type !== 'blocks') continue;
+    cache.invalidate('Status');
+    cache.invalidate({ __typename: 'User', id: edge.to });
+  }
+}
 
 /** The entity that a query names, also if only other queries have read it. Null if a node has answered that there is none. */
 function byId(type: 'User' | 'Status', args: Variables, cache: Cache): DataField {

@@ -248,7 +248,7 @@ function View(props: {
               <StatusCard status={status} {...(kind === 'LIKED' ? { liked: { name, time } } : {})} />
             )
           }
-          empty="No activity yet."
+          empty="No activity to show."
           skeleton="card"
           list={list}
         />
@@ -263,7 +263,7 @@ function View(props: {
           variables={{ id }}
           pick={(data) => data.user?.likes}
           render={(status, time) => <StatusCard status={status} liked={{ name, time }} />}
-          empty="No likes yet."
+          empty="No likes to show."
           skeleton="card"
           list={list}
         />

@@ -120,7 +120,7 @@ export class Conversations extends ExternalStore {
   }
 
   /** Only the statuses that are still shown are read again. Until then, the data from earlier queries stays. */
-  private askAgain(ids: readonly string[]): void {
+  askAgain(ids: Iterable<string> = this.known.keys()): void {
     this.unread = new Set(ids);
     this.notify();
     this.unread = new Set();

@@ -136,7 +136,7 @@ function NoStatus(props: NoStatusProps): ReactNode {
     <EmptyPanel>
       <h1>Status not found</h1>
       <p>
-        No status has the id <span className="figure">{props.id}</span>.
+        The status <span className="figure">{props.id}</span> does not exist, or is hidden from you.
       </p>
       <Link to="/">Back to home</Link>
     </EmptyPanel>

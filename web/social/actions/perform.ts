@@ -36,7 +36,7 @@ export type Mistakes = Readonly<Record<string, string>>;
 
 /** The usual explanations of refused changes, by error code. */
 const MISTAKES: Mistakes = {
-  NOT_FOUND: 'This was deleted in the meantime.',
+  NOT_FOUND: 'This was deleted or hidden in the meantime.',
   CONFLICT: 'This was changed in the meantime. Check it and try again.',
   TOO_LARGE: 'This is too long.',
 };

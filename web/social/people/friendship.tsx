@@ -15,6 +15,7 @@ import { rememberOwnFriend, settle, type Repeated, useOwnEdge } from '../actions
 import type { OwnEdgeType } from '../actions/own-edges.ts';
 import { deleting } from '../actions/own-tools.tsx';
 import { perform } from '../actions/perform.ts';
+import { conversations } from '../replies.tsx';
 import { useAsksForFriends } from '../use-declared.ts';
 
 /** What the reader can do about a friendship with another person. */
@@ -75,9 +76,14 @@ function AskedFriendship({ person }: { readonly person: PersonLineFragment }): R
     </button>
   );
   if (blocks.isPresent === true)
-    return button('Unblock', (my) =>
-      changeEdges(my, id, { add: [], remove: ['blocks'], done: `${name} is no longer blocked` }),
-    );
+    return [
+      <span key="blocked" className="faint">
+        Blocked: neither of you sees the other’s statuses.
+      </span>,
+      button('Unblock', (my) =>
+        changeEdges(my, id, { add: [], remove: ['blocks'], done: `${name} is no longer blocked` }),
+      ),
+    ];
   const block = button('Block', (my) =>
     changeEdges(my, id, { add: ['blocks'], remove: ['friend', 'asks', 'askedby'], done: `${name} is blocked` }),
   );
@@ -178,6 +184,8 @@ function changeEdges(me: ActingPerson, to: string, { add, done, remove }: EdgeCh
     ...remove.map((type) => ({ removeAssociation: edgeOf(type) })),
   ];
   const sent = perform({ document: ChangeEntitiesDocument, input: { operations }, done, refused: 'Not changed' });
+  // A block hides replies.
+  if ([...add, ...remove].includes('blocks')) void sent.then(() => conversations.askAgain());
   for (const type of add) settle(sent, { me, type, to, isPresent: true });
   for (const type of remove) settle(sent, { me, type, to, isPresent: false });
 }
