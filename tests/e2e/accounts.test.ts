@@ -177,9 +177,14 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
   );
 
   it('hides statuses and notifications in both directions of a block', { timeout: testBoundMs }, async () => {
-    const [ida, bob, cyd] = [await openPage(suite.browser, wide), await openPage(suite.browser, phone), await openPage(suite.browser, wide)];
+    const [ida, bob, cyd] = [
+      await openPage(suite.browser, wide),
+      await openPage(suite.browser, phone),
+      await openPage(suite.browser, wide),
+    ];
     const home = byName(suite.cluster.urls[0]);
-    const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true, disabled: false }).click();
+    const press = (page: Page, name: string) =>
+      page.getByRole('button', { name, exact: true, disabled: false }).click();
     const goHome = (page: Page) => page.getByRole('link', { name: 'Home', exact: true }).click();
     const post = async (page: Page, text: string, action = 'Post'): Promise<void> => {
       await page.getByLabel(`${action} as`).fill(text);
@@ -217,7 +222,9 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
     await goHome(ida.page);
     await cardOf(ida.page, '@ida good morning').waitFor();
     await ida.page.getByRole('button', { name: 'Notifications, 1 new' }).click();
-    await expect.poll(() => ida.page.locator('.notification').allTextContents()).toEqual([expect.stringContaining('Cyd mentioned you')]);
+    await expect
+      .poll(() => ida.page.locator('.notification').allTextContents())
+      .toEqual([expect.stringContaining('Cyd mentioned you')]);
     await ida.page.keyboard.press('Escape');
     // The reply to a hidden status stays, without its link.
     await cardOf(ida.page, 'Cyd answers').waitFor();

@@ -137,14 +137,14 @@ function PageOf<Data, Variables, Node>(props: PageProps<Data, Variables, Node>):
       </Aside>
     );
   }
-  if (isHead && page.edges.length === 0) {
+  const { hasNextPage, endCursor } = page.pageInfo;
+  if (isHead && page.edges.length === 0 && (!hasNextPage || endCursor === null)) {
     return (
       <Aside columns={columns}>
         <EmptyPanel>{props.empty}</EmptyPanel>
       </Aside>
     );
   }
-  const { hasNextPage, endCursor } = page.pageInfo;
   return (
     <>
       {/* Some values may have failed, for example those from before a change of the schema. */}
