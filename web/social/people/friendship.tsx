@@ -15,7 +15,7 @@ import { rememberOwnFriend, settle, type Repeated, useOwnEdge } from '../actions
 import type { OwnEdgeType } from '../actions/own-edges.ts';
 import { deleting } from '../actions/own-tools.tsx';
 import { perform } from '../actions/perform.ts';
-import { conversations } from '../replies.tsx';
+import { conversations } from '../conversations.ts';
 import { useAsksForFriends } from '../use-declared.ts';
 
 /** What the reader can do about a friendship with another person. */

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { ConversationFragment } from '../generated/later/graphql.ts';
-import { Conversations } from './replies.tsx';
+import { Conversations } from './conversations.ts';
 
 const conversation = (id: string, totalCount: number): ConversationFragment => ({
   id,
