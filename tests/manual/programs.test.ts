@@ -27,7 +27,7 @@ describePage('docs/clients.md', (page) => {
       cluster: { nodes: [1, 2, 3].map((nth) => ({ id: `n${nth}`, publicUrl: `http://127.0.0.1:${3999 + nth}` })) },
     });
 
-    machine.write('client.js', page.take("from 'instaface/client'"));
+    machine.write('client.js', page.take('import { connect }'));
     const client = machine.start('node client.js');
     await client.prints('Hello');
     const post = async (text: string): Promise<void> => {
