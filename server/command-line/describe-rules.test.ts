@@ -21,7 +21,38 @@ test('the table names everybody who may do something, as the schema calls them',
     'User    everybody  self    self    self',
     'Status  nobody     author  author  author',
     '',
-    'association   add   remove',
-    'User.friends  self  self, target',
+    'association   read       add   remove',
+    'User.friends  everybody  self  self, target',
+  ]);
+});
+
+test('conditions and denials have lines of their own, and properties and lists their own tables', () => {
+  const types = `
+    type Person @entity(key: "login") @subject {
+      login: String!
+      role: String @access(write: [])
+      foes: [Person!]! @association(type: "foe") @access(read: ["self"])
+      allies: [Person!]! @through(paths: ["foes.foes"]) @access(read: ["self"])
+    }
+    type Note @entity @access(read: ["by"]) @access(read: ["everybody"], where: { open: { eq: true } }) @deny(read: ["by.foes"]) {
+      open: Boolean @index
+      by: Person @association(type: "by")
+    }`;
+  const lines = describeRules(readNodeSchema({ ...own, social: false }, types).declarations);
+  expect(lines.slice(3).map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))).toEqual([
+    'type | read | create | update | delete',
+    'Person | everybody | every Person | every Person | every Person',
+    'Note | by | every Person | every Person | every Person',
+    'everybody where {open: {eq: true}}',
+    'but not by.foes',
+    '',
+    'property | read | write',
+    'Person.role | everybody | nobody',
+    '',
+    'association | read | add | remove',
+    'Person.foes | self | who may change it | who may change it',
+    '',
+    'list | read',
+    'Person.allies | self',
   ]);
 });

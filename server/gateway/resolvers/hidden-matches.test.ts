@@ -30,7 +30,7 @@ test('a search that finds too many hidden matches fails, and does not answer tha
   };
   const { id: hidden } = decodeGlobalId(await write('bob', 'other'));
   await write('ada', 'secret');
-  // The database seems to find the hidden note any number of times.
+  // The database seems to find the hidden note any number of times. With the rules, it gives up before it has found another one.
   let isFoundNear = false;
   const open = gateway.node.openRead.bind(gateway.node);
   gateway.node.openRead = (options) => {
@@ -39,6 +39,7 @@ test('a search that finds too many hidden matches fails, and does not answer tha
     session.query = (wanted) => {
       const result = query(wanted);
       if (result?.kind !== 'found' || wanted.kind !== 'find' || wanted.isNear !== isFoundNear) return result;
+      if (wanted.where !== undefined) return { ...result, places: [], isPartial: true };
       const position = { stage: isFoundNear ? 'near' : 'words', by: 0, word: wanted.text, id: hidden } as const;
       return { ...result, places: Array.from({ length: wanted.length }, () => position) };
     };

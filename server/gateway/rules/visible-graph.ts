@@ -247,7 +247,7 @@ export class VisibleGraph implements GraphReader {
       (all) => pageOfList(all, { ...query, length: checkedMax }).edges,
     );
     return andThen(found, ({ edges, complete }) => {
-      if (edges.length === 0 && !complete) throw tooManyHidden(checkedMax);
+      if (edges.length === 0 && !complete) throw tooManyHidden();
       return { kind: 'page', edges: edges.slice(0, query.length), complete: complete && edges.length <= query.length };
     });
   }

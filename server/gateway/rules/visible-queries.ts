@@ -105,10 +105,13 @@ export class VisibleQueries {
   #ask(query: QueryWithConditions, ofClient: Conditions, ofRules: Conditions): MaybePromise<StoreResult> {
     const where = [...ofClient, ...ofRules];
     if (isNever(where)) return nothingFor(query);
+    if ('text' in query && isSame(where, query.where ?? [])) return this.#reader.query(query);
     if ('text' in query)
-      return this.#reader.query(
-        isSame(where, query.where ?? []) ? query : { ...query, where, by: longestWordOf(query) },
-      );
+      return andThen(this.#reader.query({ ...query, where, by: longestWordOf(query) }), (result) => {
+        // An empty page has no cursor to go on from, and would look like the end.
+        if (result.kind === 'found' && result.isPartial && result.places.length === 0) throw tooManyHidden();
+        return result;
+      });
     if (query.kind !== 'count-indexed' || where.length > 0)
       return this.#reader.query({ ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) });
     const { type, within } = query;
@@ -139,13 +142,13 @@ export function nothingFor({ kind }: StoreQuery): StoreResult {
 export function answered(result: StoreResult): StoreResult {
   if (result.kind === 'index-missing')
     throw new GraphError('DATABASE_BEHIND', 'the database is still building an index that this list needs: try again');
-  if (result.kind === 'too-many') throw tooManyHidden(result.checked);
+  if (result.kind === 'too-many') throw tooManyHidden();
   return result;
 }
 
-export function tooManyHidden(checked: number): GraphError {
+export function tooManyHidden(): GraphError {
   return new GraphError(
     'LIMIT_EXCEEDED',
-    `${checked} entities were checked, and you may read none of them: ask for a shorter list, such as what belongs to your own user`,
+    'too many entities would have to be checked for those that you may read: ask for a shorter list, such as what belongs to your own user',
   );
 }
