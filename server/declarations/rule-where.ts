@@ -4,7 +4,8 @@ import type { ConstValueNode, DocumentNode, GraphQLSchema, ObjectTypeDefinitionN
 import { isDateTime } from '#server/graph/date-time.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { touchedBy, type Conditions } from '#server/graph/query/indexed-query.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
 import { conditionsOf, type Where } from '#server/graph/query/where.ts';
 import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';

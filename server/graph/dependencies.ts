@@ -12,7 +12,8 @@
 import type { CacheKey, StoreQuery } from './cache-key.ts';
 import { typesIn } from './declarations.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
-import { touchedBy, type AnyIndexedQuery } from './query/indexed-query.ts';
+import type { AnyIndexedQuery } from './query/indexed-query.ts';
+import { touchedBy } from './query/touched-by.ts';
 import { hashOfName, hashOfText, mix } from './mix.ts';
 import type { EffectHead, ScannedRecord } from './payload/log-payload.ts';
 

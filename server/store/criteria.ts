@@ -169,16 +169,19 @@ function isAssociated(
   const other = { id: sql`${edge}.to_id`, list: { from: id, association } };
   // An edge without an inverse outlives the entity to which it leads.
   const isThere = inverse === null ? [isAny(sql`entity as o`, [sql`o.id = ${other.id}`])] : [];
-  const conditions = [sql`${edge}.from_id = ${id}`, sql`${edge}.type = ${association}`, ...isThere];
-  const checks = criteria.map((each) => meets(each, other, depth));
-  if (newest !== undefined) checks.push(isAmongNewest(edge, newest));
-  return isAny(sql`association as ${edge}`, [...conditions, ...checks]);
+  const isListed = (row: Expression): Expression => sql`${row}.from_id = ${id} and ${row}.type = ${association}`;
+  const checks = [...isThere, meetsAll(criteria, other, depth)];
+  if (newest === undefined) return isAny(sql`association as ${edge}`, [isListed(edge), ...checks]);
+  // In MariaDB, a derived table cannot refer to the outer row. So the list is read up to a match, or to the first edge that is too old.
+  const isTooOld = sql`${other.id} = (select n.to_id from association as n where ${isListed(sql`n`)}
+    ${newestFirst(sql`n`)} limit 1 offset ${newest})`;
+  return sql`(select case when ${isTooOld} then null else 1 end from association as ${edge}
+    where ${isListed(edge)} and (${sql.join(checks, sql` and `)} or ${isTooOld}) ${newestFirst(edge)} limit 1) is not null`;
 }
 
-/** Whether fewer than `count` edges come before this one in its list. */
-function isAmongNewest(edge: Expression, count: number): Expression {
-  return sql`(select 1 from association as n where n.from_id = ${edge}.from_id and n.type = ${edge}.type and n.time >= ${edge}.time
-    and (n.time > ${edge}.time or n.to_id > ${edge}.to_id) limit 1 offset ${count - 1}) is null`;
+/** The order of the index. Without `from_id` MySQL would sort the whole list, and with `type` MariaDB would. */
+function newestFirst(edge: Expression): Expression {
+  return sql`order by ${edge}.from_id, ${edge}.time desc, ${edge}.to_id desc`;
 }
 
 function isAny(rows: Expression, conditions: readonly Expression[]): Expression {

@@ -3,6 +3,7 @@ import { sql } from 'kysely';
 import { typesIn } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { narrowedType } from '#server/graph/query/touched-by.ts';
 import { criteriaOf, isRange, listOf, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, EntityRow } from './criteria.ts';
 
@@ -39,7 +40,7 @@ interface Scope {
 }
 
 function choicesIn(criteria: Criteria, outer: Scope): readonly Choice[] {
-  const scope = { ...outer, type: criteria.find((each) => each.kind === 'type')?.type ?? outer.type };
+  const scope = { ...outer, type: narrowedType(outer.type, criteria) };
   return criteria.flatMap((criterion): readonly Choice[] => {
     switch (criterion.kind) {
       case 'value': {
@@ -86,7 +87,9 @@ function ledFrom(choice: Choice, association: string, types: readonly string[] |
   const ofTypes =
     types === null ? sql`` : sql`where (select o.type from entity as o where o.id = e.to_id) in (${sql.join(types)})`;
   const ids = (limit: number | null): Expression => {
-    const edges = sql`select e.to_id as id from (${choice.ids(limit)}) as f
+    // Many entities may have led to the same one, whose list would then be read once for each of them.
+    const owners = limit === null ? idsOf({ starts: [choice] }) : choice.ids(limit);
+    const edges = sql`select e.to_id as id from (${owners}) as f
       inner join association as e on e.from_id = f.id and e.type = ${association} ${ofTypes}`;
     return limit === null ? edges : sql`${edges} limit ${limit}`;
   };
@@ -123,7 +126,7 @@ export function fewest(query: AnyIndexedQuery, counts: readonly number[]): Chose
 }
 
 /** Selects the ids of all entities from which a choice starts, each once. */
-export function idsOf({ starts }: Chosen): Expression {
+export function idsOf({ starts }: Pick<Chosen, 'starts'>): Expression {
   const [only, ...others] = starts;
   if (only === undefined) return sql`select i.id from entity as i where 1 = 0`;
   if (others.length === 0 && only.meets !== null) return only.ids(null);

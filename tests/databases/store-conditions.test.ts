@@ -74,6 +74,12 @@ const is = (of: PropertyDeclaration, operator: '=' | '<' | '>', value: string | 
   const form = operator === '=' ? valueForm(of) : sortForm(of);
   return { property: form.key, operator, values: [form.valueOf(value)] };
 };
+/** The owner has a tool in this state among the newest ones. */
+const ownerHas = (value: string, newest: number): Condition => {
+  const owns = { kind: 'associated', association: 'owns', inverse: 'ownedby', type: 'Tool', newest } as const;
+  const where = [{ ...owns, where: [is(state, '=', value)] }];
+  return { kind: 'associated', association: 'ownedby', inverse: 'owns', type: 'Person', where };
+};
 const operators = fc.constantFrom('=' as const, '<' as const, '>' as const);
 const ofPeople = fc.array(
   fc.tuple(operators, fc.constantFrom(...cities)).map(([operator, value]) => is(city, operator, value)),
@@ -99,12 +105,7 @@ const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions 
       return { kind: 'associated', association: 'ownedby', inverse, type: 'Person', where };
     }),
     fc.constantFrom('Tool', 'Person').map((type): Condition => ({ kind: 'type', type })),
-    // The owner has such a tool among the newest ones.
-    fc.tuple(fc.constantFrom('NEW', 'USED'), fc.integer({ min: 1, max: 4 })).map(([value, newest]): Condition => {
-      const owns = { kind: 'associated', association: 'owns', inverse: 'ownedby', type: 'Tool', newest } as const;
-      const where = [{ ...owns, where: [is(state, '=', value)] }];
-      return { kind: 'associated', association: 'ownedby', inverse: 'owns', type: 'Person', where };
-    }),
+    fc.tuple(fc.constantFrom('NEW', 'USED'), fc.integer({ min: 1, max: 4 })).map((drawn) => ownerHas(...drawn)),
     fc.array(tie('conditions'), { maxLength: 3 }).map((of): Condition => ({ kind: 'any', of })),
     tie('conditions').map((where): Condition => ({ kind: 'not', where })),
   ),
@@ -167,8 +168,9 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
   ];
   const lists = Map.groupBy(edges.toSorted(comparePositions), ({ from, type }) => `${from} ${type}`);
   const listOf = (from: EntityId, type: string) => lists.get(`${from} ${type}`) ?? [];
+  const byId = new Map(entities.map((entity) => [entity.id, entity]));
   const graph: ScannedGraph = {
-    entity: (id) => entities.find((entity) => entity.id === id) ?? null,
+    entity: (id) => byId.get(id) ?? null,
     association: (from, type, to) => listOf(from, type).find((edge) => edge.to === to) ?? null,
     list: (from, type) => ({ edges: listOf(from, type), complete: true }),
   };
@@ -249,6 +251,8 @@ await describeEveryPrivateStore('a store', (databases) => {
         [is(entityTimes.updatedAt, '>', 0)],
         [is(entityTimes.updatedAt, '>', 0), used],
         [{ kind: 'not', where: [used] }],
+        // This exceeds the timeout if the database reads the whole list of the owner for each tool.
+        [ownerHas('USED', 2), { kind: 'not', where: [ownerHas('NEW', 2)] }],
       ];
       await withStore(
         databases.freshUrl(),

@@ -4,7 +4,8 @@ import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeCursor, decodeIndexCursor, encodeCursor, encodeIndexCursor } from '#server/graph/opaque-text.ts';
-import { touchedBy, type Conditions, type IndexOrder } from '#server/graph/query/indexed-query.ts';
+import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
+import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
 import { compareValues, indexedValue } from '#server/graph/query/scan.ts';
 import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
@@ -132,8 +133,8 @@ export class ThroughList {
     const { mayOverlap } = source;
     const found: Sorted<Entry>[] = [];
     let last: Sorted<Entry> | null = null;
-    for (let count = wanted, left = checkedMax; found.length < wanted; count = Math.min(growth * count, checkedMax)) {
-      const entries = yield* source.next(count);
+    for (let factor = 1, left = checkedMax; found.length < wanted; factor *= growth) {
+      const entries = yield* source.next(Math.min(factor * (wanted - found.length), checkedMax));
       if (entries === null) break;
       const checked = entries.slice(0, left);
       found.push(...(yield* this.#matching(yield* waitFor(this.#walk.kept(checked)), conditions)));

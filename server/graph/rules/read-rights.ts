@@ -6,7 +6,7 @@ import type { Entity } from '../entity.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
 import { spellingsOf } from '../key-text.ts';
 import { oncePer } from '../once-per.ts';
-import { touchedBy } from '../query/indexed-query.ts';
+import { touchedBy } from '../query/touched-by.ts';
 import { sortForm, valueForm } from '../query/property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 import { clausesOf, isOpen, noRule, type Clause, type Rule } from './access-rules.ts';

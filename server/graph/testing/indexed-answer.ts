@@ -5,12 +5,12 @@ import { assert } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import {
   ordersOf,
-  touchedBy,
   type AnyIndexedQuery,
   type Group,
   type GroupsQuery,
   type IndexedList,
 } from '../query/indexed-query.ts';
+import { touchedBy } from '../query/touched-by.ts';
 import { absentValue, indexedProperties, numberOf, type IndexDeclarations } from '../query/property-indexes.ts';
 import { compareValues, indexedValue, Scan, type Scanned, type ScannedGraph } from '../query/scan.ts';
 
