@@ -203,7 +203,7 @@ async function pageRows(bench: Bench, { count, target }: (typeof pageGoals)[numb
       name: 'that page under rules with a condition and a denial, against without',
       measured: bound / without,
       unit: '×',
-      target: atMost({ goal: 3, bound: 4.5 }),
+      target: atMost({ goal: 3, bound: 3 }),
       note: `${bound.toFixed(2)} ms`,
     },
     {

@@ -1,15 +1,23 @@
 /**
  * Merges the lists of the last steps, newest first, and reads as little of them as it can. It begins with the head of each list. Then it reads
  * more only of the lists whose known part ends before the last entry that is wanted.
+ *
+ * Rules are checked only for the entries that reach the page, so their cost does not grow with the number of lists.
  */
 import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import { andThen, isPromise, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { andThen, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import type { GraphReader } from '../context/reader.ts';
 import { prefixLengthMax, readPage } from '../resolvers/pages.ts';
 import { compareEntries, distinct, entryOf, firstOf, type Entry, type List, type Position } from './entries.ts';
 import { growth, type Ends, type Walk } from './walk.ts';
+
+/** After so many hidden entries, the rest of a list is read under the rules, which can skip long runs of them. */
+const hiddenMax = 16;
+/** The time of the head of an empty list. */
+const noHead = Number.NEGATIVE_INFINITY;
 
 /** The part of the merged list that is asked for. */
 export interface Range {
@@ -32,11 +40,20 @@ export class Merge {
   readonly mayOverlap: boolean;
   readonly #walk: Walk;
   readonly #range: Range;
-  readonly #lists: readonly Progress[];
+  readonly #lists: readonly List[];
+  /** For each list, the time of its newest edge. Most lists never reach the page, so no object is kept for them. */
+  #headTimes: readonly number[] | undefined;
+  /** The lists whose head is at least as new as `#begunSince`. */
+  readonly #begun: Progress[] = [];
+  #begunSince = Number.POSITIVE_INFINITY;
   /** The entries in the range that were read and not yet returned. */
   #waiting: Entry[] = [];
-  /** The ends that were returned, or come before the range. */
-  readonly #seen = new Set<EntityId>();
+  /** The ends that this page or an earlier one has had. */
+  readonly #returned = new Set<EntityId>();
+  /** The entries before the range, by their ends. Only if entries may overlap. */
+  readonly #before = new Map<EntityId, Entry[]>();
+  /** How many entries were hidden, by the owners of their lists. */
+  readonly #hidden = new Map<EntityId, number>();
   /** Lists of which a part before the range was skipped. */
   readonly #skipped: List[] = [];
 
@@ -44,18 +61,19 @@ export class Merge {
     this.mayOverlap = walk.mayOverlap(ends);
     this.#walk = walk;
     this.#range = range;
-    this.#lists = ends.lists.map((list) => ({ list, length: 0, last: null, isDone: false }));
+    this.#lists = ends.lists;
     for (const entry of ends.entries) this.#add(entry);
   }
 
-  /** The next entries: about `count`, or fewer if ends occur again. Null: there are no more. */
+  /** The next entries: about `count`, or fewer if some are hidden or their ends occur again. Null: there are no more. */
   *next(count: number): Waiting<readonly Entry[] | null> {
     const { work, field } = this.#walk;
+    yield* this.#beginMore(count);
     let limit: ListPosition | undefined;
     const isOpen = ({ last, isDone }: Progress): boolean =>
       !isDone && (last === null || limit === undefined || comparePositions(last, limit) < 0);
     // The limit only moves towards the head, so a list that is known far enough stays so.
-    for (let open = this.#lists, first: Entry[] = [], ranked = 0; ;) {
+    for (let open = this.#begun, first: Entry[] = [], ranked = 0; ;) {
       first = yield* waitFor(work.finish(firstOf(first.concat(this.#waiting.slice(ranked)), count, comparePositions)));
       [limit, ranked] = [first[count - 1], this.#waiting.length];
       open = open.filter(isOpen);
@@ -66,13 +84,39 @@ export class Merge {
     for (const entry of this.#waiting) (limit && comparePositions(entry, limit) > 0 ? later : due).push(entry);
     this.#waiting = later;
     if (due.length === 0) return null;
-    const entries = yield* waitFor(work.finish(distinct(due.sort(compareEntries), field.repeats)));
+    const onHidden = ({ from }: Entry): void => void this.#hidden.set(from, (this.#hidden.get(from) ?? 0) + 1);
+    const visible = yield* waitFor(this.#walk.visible(due.sort(compareEntries), onHidden));
+    const entries = yield* waitFor(work.finish(distinct(visible, field.repeats)));
     return this.mayOverlap ? yield* this.#unseen(entries) : entries;
   }
 
+  /** Begins further lists, until `count` of their heads are in the range. The other lists have only older entries than these. */
+  *#beginMore(count: number): Waiting<void> {
+    const { work } = this.#walk;
+    const [lists, before] = [this.#lists, this.#begunSince];
+    // A few lists are all begun, whatever their heads are.
+    const timeOf = lists.length <= count ? () => Number.MAX_VALUE : (list: List) => this.#headTime(list);
+    const times = (this.#headTimes ??= yield* waitFor(work.map(lists, timeOf)));
+    const until = Math.min(before, this.#range.start?.time ?? before);
+    const inRange = times.filter((time) => time < until);
+    const newest = yield* waitFor(work.finish(firstOf(inRange, count, (left, right) => right - left)));
+    const since = Math.max(newest[count - 1] ?? noHead, this.#range.since ?? -Number.MAX_VALUE);
+    this.#begunSince = since;
+    lists.forEach((list, index) => {
+      const time = times[index] ?? noHead;
+      if (time >= since && time < before) this.#begun.push({ list, length: 0, last: null, isDone: false });
+    });
+  }
+
+  #headTime({ from, step }: List): MaybePromise<number> {
+    return andThen(this.#walk.unfiltered.list(from, step.type, 1), headTimeOf);
+  }
+
   *#unseen(entries: readonly Entry[]): Waiting<readonly Entry[]> {
-    const unseen = entries.filter(({ to }) => !this.#seen.has(to));
-    for (const { to } of unseen) this.#seen.add(to);
+    const earlier = yield* waitFor(this.#walk.visible(entries.flatMap(({ to }) => this.#before.get(to) ?? [])));
+    for (const { to } of earlier) this.#returned.add(to);
+    const unseen = entries.filter(({ to }) => !this.#returned.has(to));
+    for (const { to } of unseen) this.#returned.add(to);
     if (this.#skipped.length === 0) return unseen;
     const others = yield* waitFor(this.#walk.work.map(unseen, ({ to }) => this.#walk.entriesTo(to, this.#skipped)));
     return unseen.filter((_, index) => others[index]?.some((other) => this.#isBefore(other)) !== true);
@@ -82,9 +126,8 @@ export class Merge {
     const { from, step } = progress.list;
     progress.length = progress.length === 0 ? Math.ceil(count / this.#lists.length) : growth * progress.length;
     if (progress.length > prefixLengthMax) return this.#readPage(progress, count);
-    const prefix = this.#walk.reader.list(from, step.type, progress.length);
-    // This runs for each of thousands of lists, so it creates no closure while they are in memory.
-    return isPromise(prefix) ? andThen(prefix, this.#take.bind(this, progress)) : this.#take(progress, prefix);
+    const prefix = this.#readerOf(progress).list(from, step.type, progress.length);
+    return andThen(prefix, (known) => this.#take(progress, known));
   }
 
   /** Far from its head, a list is read page by page, and what lies before the range is skipped. */
@@ -95,12 +138,18 @@ export class Merge {
     const skips = beforeStart !== null && (last === null || comparePositions(last, beforeStart) < 0);
     if (skips) this.#skipped.push(list);
     const request = { from: list.from, type: list.step.type, first: count + 1 };
-    const page = readPage(this.#walk.reader, { ...request, after: skips ? beforeStart : last });
+    const page = readPage(this.#readerOf(progress), { ...request, after: skips ? beforeStart : last });
     return andThen(page, ({ edges, hasNextPage }) => {
       // Later commits have removed all edges of the page, so nothing shows where the list goes on.
       if (edges.length === 0 && hasNextPage) this.#walk.isCut = true;
       this.#take(progress, { edges, complete: !hasNextPage || edges.length === 0 });
     });
+  }
+
+  /** The head is read even if it is hidden, because `#beginMore` has counted it. */
+  #readerOf({ list, last }: Progress): GraphReader {
+    const { reader, unfiltered } = this.#walk;
+    return last === null || (this.#hidden.get(list.from) ?? 0) < hiddenMax ? unfiltered : reader;
   }
 
   #take(progress: Progress, { edges, complete }: ListPrefix): void {
@@ -116,7 +165,11 @@ export class Merge {
   #add(entry: Entry): void {
     if (this.#isTooOld(entry)) return;
     if (!this.#isBefore(entry)) this.#waiting.push(entry);
-    else if (this.mayOverlap) this.#seen.add(entry.to);
+    else if (this.mayOverlap) {
+      const others = this.#before.get(entry.to);
+      if (others === undefined) this.#before.set(entry.to, [entry]);
+      else others.push(entry);
+    }
   }
 
   #isBefore(entry: Entry): boolean {
@@ -128,4 +181,8 @@ export class Merge {
     const { since } = this.#range;
     return since !== null && time < since;
   }
+}
+
+function headTimeOf({ edges }: ListPrefix): number {
+  return edges[0]?.time ?? noHead;
 }

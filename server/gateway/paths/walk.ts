@@ -14,6 +14,7 @@ import type { LongWork } from '../context/long-work.ts';
 import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import type { GraphReader } from '../context/reader.ts';
+import { VisibleGraph } from '../rules/visible-graph.ts';
 import { compareEntries, distinct, entryOf, firstOf, joined, positionAfter } from './entries.ts';
 import type { Entry, List } from './entries.ts';
 
@@ -40,6 +41,8 @@ interface Exception {
 export class Walk {
   readonly field: ThroughField;
   readonly reader: GraphReader;
+  /** Reads hidden associations too. They must pass `visible` before they are used. */
+  readonly unfiltered: GraphReader;
   readonly work: LongWork;
   /** Whether a list was longer than what was followed of it. */
   isCut = false;
@@ -56,6 +59,7 @@ export class Walk {
   constructor(context: OperationContext, field: ThroughField, start: EntityId, isExcept = false) {
     this.field = field;
     this.reader = isExcept ? context.unfiltered : context.reader;
+    this.unfiltered = context.unfiltered;
     this.work = context.unfiltered.work;
     this.#context = context;
     this.#start = start;
@@ -79,6 +83,17 @@ export class Walk {
       allOf(this.#exceptions.map((each) => this.#removes(each, entry))),
     );
     return andThen(removed, (by) => entries.filter((_, index) => by[index]?.includes(true) !== true));
+  }
+
+  /** The entries that the client may read. */
+  visible(entries: readonly Entry[], onHidden?: (entry: Entry) => void): MaybePromise<readonly Entry[]> {
+    const { reader } = this;
+    if (!(reader instanceof VisibleGraph)) return entries;
+    const checks = this.work.map(entries, (entry) => entry.type === '' || reader.sees(entry));
+    return andThen(checks, (areVisible) => {
+      for (const [index, entry] of entries.entries()) if (!areVisible[index]) onHidden?.(entry);
+      return entries.filter((_, index) => areVisible[index]);
+    });
   }
 
   /** Whether entries of different lists may have to become one. */
@@ -246,9 +261,7 @@ export class Walk {
     const traceBack = (id: EntityId | undefined, done: number): MaybePromise<boolean> => {
       const step = steps[done];
       if (id === undefined || step === undefined) return id !== undefined && reached.has(id);
-      return andThen(this.#context.unfiltered.list(id, step.inverse, 1), ({ edges }) =>
-        traceBack(edges[0]?.to, done + 1),
-      );
+      return andThen(this.unfiltered.list(id, step.inverse, 1), ({ edges }) => traceBack(edges[0]?.to, done + 1));
     };
     return steps[0]?.type === entry.type ? traceBack(entry.from, 1) : traceBack(entry.to, 0);
   }

@@ -83,12 +83,18 @@ export class VisibleGraph implements GraphReader {
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
-    return andThen(this.#reader.association(from, type, to), (edge) => {
-      if (edge === null) return null;
-      const { fromType, toType } = this.#rights.listOf(type);
-      const checks = [this.#isVisible(from, fromType), this.#isVisible(to, toType), this.allowsEdge(edge)];
-      return andThen(allOf(checks), (results) => (results.every(Boolean) ? edge : null));
-    });
+    return andThen(
+      this.#reader.association(from, type, to),
+      (edge) => edge && andThen(this.sees(edge), (isVisible) => (isVisible ? edge : null)),
+    );
+  }
+
+  /** Whether the client may read an association and both of its ends. */
+  sees(edge: Pick<Association, 'from' | 'type' | 'to'>): MaybePromise<boolean> {
+    const { fromType, toType } = this.#rights.listOf(edge.type);
+    const seesEnd = andThen(this.#authorizer.seesAll(toType), (seesAll) => seesAll || this.#isVisible(edge.to, toType));
+    const checks = [this.#isVisible(edge.from, fromType), seesEnd, this.allowsEdge(edge)];
+    return andThen(allOf(checks), (results) => results.every(Boolean));
   }
 
   allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
