@@ -168,9 +168,30 @@ describePage('docs/rules.md', (page) => {
     await machine.data('mutation ($id: ID!) { deletePhoto(input: { id: $id }) { commit { index } } }', { id }, asAda);
   });
 
+  test('shows the articles of a private account in a feed after an approval, and until a block', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Article'));
+    await machine.up();
+    const [asAda, asBob] = [{ token: 'as:ada' }, { token: 'as:bob' }];
+    const bob = await machine.create('Person', { handle: 'bob', isPrivate: true }, asBob);
+    const ada = await machine.create('Person', { handle: 'ada', following: [bob] }, asAda);
+    await machine.create('Article', { title: 'News', author: bob }, asBob);
+    await machine.create('Article', { title: 'Draft', isDraft: true, author: bob }, asBob);
+    const home = () => machine.data('{ person(handle: "ada") { home { nodes { title } } } }', {}, asAda);
+    const addAdaTo = (field: string) => {
+      const input = `{ id: "${bob}", ${field}: { connect: ["${ada}"] } }`;
+      return machine.data(`mutation { updatePerson(input: ${input}) { commit { index } } }`, {}, asBob);
+    };
+    expect(await home()).toEqual({ person: { home: { nodes: [] } } });
+    await addAdaTo('approved');
+    expect(await home()).toEqual({ person: { home: { nodes: [{ title: 'News' }] } } });
+    await addAdaTo('blocked');
+    expect(await home()).toEqual({ person: { home: { nodes: [] } } });
+  });
+
   test('hides a property', async () => {
     const machine = await newMachine();
-    machine.write('instaface.graphql', page.take('type Person'));
+    machine.write('instaface.graphql', page.take('account: String!'));
     await machine.up();
     for (const handle of ['ada', 'bob']) await machine.create('Person', { handle, account: `${handle}.mail` });
     const query = '{ persons { nodes { account } } person(account: "ada.mail") { handle } }';

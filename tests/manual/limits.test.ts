@@ -26,6 +26,10 @@ const types = `
   type Club @entity { admin: User @association(type: "ledby", inverse: "leads") }
   type Diary @entity @access(read: ["owner.clubs.admin"]) { owner: User @association(type: "of", inverse: "keeps") }
   type Letter @entity @access(read: ["reader"]) { reader: User @association(type: "readby") }
+  type Box @entity @access(read: ["everybody"], where: { beads: { none: { isRed: { eq: true } } } }) {
+    beads: [Bead!]! @association(type: "holds", inverse: "heldby")
+  }
+  type Bead @entity { isRed: Boolean @index, box: Box @association(type: "heldby", inverse: "holds") }
   type Note @entity { code: String @unique, words: String @search, batch: Int @index }
   type Grain @entity { kind: String @index @search }
   extend type Mutation { run(code: String!, padding: [String!]): [Note!] }`;
@@ -128,13 +132,10 @@ async function readsThroughClubs(count: number): Promise<void> {
   expect(await graph.as(`admin${count}`).query(`{ diary(id: "${id}") { id } }`), 'hidden').toEqual({ diary: { id } });
 }
 
-/** The rule has no inverse, so the hidden letters are candidates too. */
-async function countsAmongLetters(count: number): Promise<void> {
-  const [reader] = await write([{ createUser: { handle: `reader${count}`, name: 'Reader' } }]);
-  await write([{ createLetter: { reader } }]);
-  await write(times(count - (await countOf('letters')), () => ({ createLetter: {} })));
-  const answer = await graph.as(`reader${count}`).query('{ lettersAggregate { count } }');
-  expect(answer).toEqual({ lettersAggregate: { count: 1 } });
+async function readsBoxOf(count: number): Promise<void> {
+  const [box] = await write([{ createBox: {} }]);
+  await write(times(count, () => ({ createBead: { box } })));
+  expect(await graph.as('visitor').query(`{ box(id: "${box}") { id } }`)).toEqual({ box: { id: box } });
 }
 
 async function checksGrains(count: number): Promise<void> {
@@ -230,7 +231,7 @@ const tried: readonly (readonly [string, string, (figure: number) => unknown, st
   ],
   ['queries', 'lines of a document | #', (n) => graph.mutate(withTokens(n)), 'tokens'],
   ['rules', 'follows the newest #', readsThroughClubs, 'hidden'],
-  ['rules', 'at most # candidates', countsAmongLetters, 'LIMIT_EXCEEDED'],
+  ['rules', 'on a list checks at most #', readsBoxOf, 'LIMIT_EXCEEDED'],
   ['functions', 'and a result | #', (n) => run(`return Array(${n}).fill(graph.createNote({}))`), 'has failed'],
   ['functions', '# lines of log', logsLines, 'left out'],
   ['accounts', 'account from one address | # at once, then one every 30 s', attemptsOf('same', 'same'), 'in 30 s'],
@@ -267,6 +268,12 @@ test.for(tried)('%s: %s', { timeout: 180_000 }, async ([page, phrase, attempt, e
       ({ code, message }) => `${code} ${message}`,
     ),
   ).resolves.toContain(error);
+});
+
+test('a count under rules has no limit, even if the rule has no inverse', async () => {
+  const [reader] = await write([{ createUser: { handle: 'reader', name: 'Reader' } }]);
+  await write([{ createLetter: { reader } }, ...times(10_001, () => ({ createLetter: {} }))]);
+  expect(await graph.as('reader').query('{ lettersAggregate { count } }')).toEqual({ lettersAggregate: { count: 1 } });
 });
 
 test.each<[string, string, number]>([
