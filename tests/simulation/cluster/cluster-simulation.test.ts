@@ -9,20 +9,18 @@ import { clusterCoverageGaps } from './cluster-coverage.ts';
 import { runClusterSeed, type ClusterSeedResult } from './run-cluster-seed.ts';
 
 const { declarations } = readNodeSchema();
-const seedCount = 40;
-/** Time limit on two shared cores. Takes about ten seconds on an idle machine. */
+const seeds = [...keptSeeds('cluster'), ...Array.from({ length: 40 }, (_, nth) => nth + 1)];
+/** Most seeds take a second, and the slowest 15 s on a busy machine. */
 const runMsMax = 120_000;
+const results: ClusterSeedResult[] = [];
 
-test(
-  'seeds that once failed pass, and a run of fixed seeds has every expected kind of event',
-  { timeout: runMsMax },
-  async () => {
-    const results: ClusterSeedResult[] = [];
-    for (const seed of keptSeeds('cluster')) results.push(await runClusterSeed(seed, { declarations }));
-    for (let seed = 1; seed <= seedCount; seed++) results.push(await runClusterSeed(seed, { declarations }));
-    expect(clusterCoverageGaps(results)).toEqual([]);
-  },
-);
+test.for(seeds)('seed %i passes', { timeout: runMsMax }, async (seed) => {
+  results.push(await runClusterSeed(seed, { declarations }));
+});
+
+test('these seeds have every expected kind of event', () => {
+  expect(clusterCoverageGaps(results)).toEqual([]);
+});
 
 test('a seed replays exactly', { timeout: runMsMax }, async () => {
   for (const seed of [3, 9, 15]) {
