@@ -7,7 +7,7 @@ import { sharedPackage } from '#tests/support/installed-package.ts';
 test('a random app with accounts runs from the package', { timeout: 600_000 }, async () => {
   const program = join((await sharedPackage()).app, 'node_modules/instaface/server/instaface.mjs');
   const seen = new Map<string, number>();
-  await play({ seed: 2, setup: { host: { program }, nodes: 3, lagMs: 0 }, seen });
+  await play({ seed: 412, setup: { host: { program }, nodes: 3, lagMs: 0 }, seen });
   const wanted = [
     'accounts',
     'the social graph',
