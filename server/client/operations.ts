@@ -62,6 +62,10 @@ export class GraphError extends Error {
   override readonly name = 'GraphError';
   /** One of `docs/errors.md`; `NO_ANSWER` if no node has answered. */
   readonly code: string;
+  /** The property or argument that is wrong, if the error names one. */
+  readonly field: string | undefined;
+  /** A code for the cause, such as the one with which a function of the app has refused. */
+  readonly reason: string | undefined;
   /** False: no node has given a final answer in time. A mutation may still take effect, once at most. */
   readonly isFinal: boolean;
   readonly errors: readonly GraphResultError[];
@@ -70,6 +74,9 @@ export class GraphError extends Error {
     const [first = failure('the answer is empty')] = errors;
     super(first.message);
     this.code = first.extensions.code;
+    const { field, reason } = first.extensions;
+    this.field = typeof field === 'string' ? field : undefined;
+    this.reason = typeof reason === 'string' ? reason : undefined;
     this.isFinal = !isPassing(first);
     this.errors = errors;
   }

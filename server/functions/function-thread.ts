@@ -4,7 +4,7 @@
  */
 import { format, inspect, types } from 'node:util';
 import { parentPort, workerData } from 'node:worker_threads';
-import type { ErrorCode } from '#server/graph/errors.ts';
+import { refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
 import { keyBytesMax, operationsMax } from '#server/graph/limits.ts';
 import { EntityObjects, forAll, ValueUnknown, type Ask } from './entity-objects.ts';
 import { loadFile } from './functions-file.ts';
@@ -38,7 +38,7 @@ const ask: Ask = (request) => {
     // An earlier answer is left over if the stack of the function overflowed before it was read.
     if (answer === null || !('to' in answer) || answer.to !== number) continue;
     if (answer.kind === 'unknown') throw new ValueUnknown();
-    if (answer.kind === 'refused') throw new GraphRefusal(answer.code, answer.message);
+    if (answer.kind === 'refused') throw Object.assign(new GraphRefusal(answer.code, answer.message), answer.details);
     // The leader answers each kind of request as `Answers` says.
     return answer.value as never;
   }
@@ -150,6 +150,7 @@ function thrown(error: unknown): FromFunction {
       message: cut(message, messageCharactersMax),
       stack: cut(stack, lineCharactersMax),
       code: codeOf(error),
+      details: refusalDetails(error ?? {}),
     };
   } catch {
     return { kind: 'thrown', message: '', stack: 'it has thrown a value that cannot be read', code: null };

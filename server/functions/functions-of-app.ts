@@ -6,7 +6,7 @@ import { SchemaError } from '#server/declarations/schema-errors.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
-import { GraphError } from '#server/graph/errors.ts';
+import { GraphError, refusalDetails } from '#server/graph/errors.ts';
 import { subjectEntity } from '#server/graph/rules/access-paths.ts';
 import { FunctionFailed } from '#server/graph/evaluation/app-functions.ts';
 import type { AppFunctions, EntityChange, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
@@ -183,10 +183,10 @@ export class FunctionsOfApp implements AppFunctions {
     throw this.#late(limit);
   }
 
-  #thrown(name: string, { code, message, stack }: Extract<RunEnd, { kind: 'thrown' }>): Error {
+  #thrown(name: string, { code, details = {}, message, stack }: Extract<RunEnd, { kind: 'thrown' }>): Error {
     // A refusal is logged, so a retry with the same key would get it again.
     if (code === 'DATABASE_BEHIND') return new FunctionFailed(message);
-    return code === null ? this.#failed(name, stack) : new Refusal(code, message);
+    return code === null ? this.#failed(name, stack) : new Refusal(code, message).about(details);
   }
 
   #failed(name: string, stack: string): Error {
@@ -255,7 +255,7 @@ class VoidedRun {
       return { kind: 'answer', value: find() };
     } catch (error) {
       if (error instanceof Refusal || error instanceof GraphError)
-        return { kind: 'refused', code: error.code, message: error.message };
+        return { kind: 'refused', code: error.code, message: error.message, details: refusalDetails(error.details) };
       if (error instanceof KeysMissing && error.keys.length > 0) this.#missing.push(...error.keys);
       else this.#reason = { error };
       return { kind: 'unknown' };

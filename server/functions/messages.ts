@@ -3,7 +3,7 @@
  * the size of all that it sends, because the leader answers nobody while it reads a message.
  */
 import type { Properties } from '#server/graph/entity.ts';
-import type { ErrorCode } from '#server/graph/errors.ts';
+import type { ErrorCode, RefusalDetails } from '#server/graph/errors.ts';
 
 /** An entity with the names of the schema. */
 export interface SentEntity {
@@ -40,7 +40,7 @@ export type Answer =
   | { readonly kind: 'answer'; readonly value: Answers[GraphRequest['kind']] }
   /** The run does not count, usually because a value must be loaded first. */
   | { readonly kind: 'unknown' }
-  | { readonly kind: 'refused'; readonly code: ErrorCode; readonly message: string };
+  | { readonly kind: 'refused'; readonly code: ErrorCode; readonly message: string; readonly details: RefusalDetails };
 
 /** `to`: the number of the request. */
 export type ToFunction = FunctionCall | (Answer & { readonly to: number });
@@ -87,7 +87,13 @@ export type FromFunction =
   | { readonly kind: 'log'; readonly text: string }
   | { readonly kind: 'done'; readonly ids: readonly string[]; readonly jobs: readonly AskedJob[] }
   /** `code`: the function has refused. Null: it has a bug. */
-  | { readonly kind: 'thrown'; readonly message: string; readonly stack: string; readonly code: ErrorCode | null };
+  | {
+      readonly kind: 'thrown';
+      readonly message: string;
+      readonly stack: string;
+      readonly code: ErrorCode | null;
+      readonly details?: RefusalDetails;
+    };
 
 /** What the thread has found in the file of the functions. */
 export interface LoadedFile {

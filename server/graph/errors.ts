@@ -50,3 +50,18 @@ export class AssertionFailed extends Error {
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionFailed(message);
 }
+
+/** What programs learn of a refusal beside its code: the field that is wrong, and the app's own code for the cause. */
+export type RefusalDetails = { readonly field?: string; readonly reason?: string };
+
+/** Takes those two from any object. They are recorded in the log, so only short names count. */
+export function refusalDetails({
+  field,
+  reason,
+}: {
+  readonly field?: unknown;
+  readonly reason?: unknown;
+}): RefusalDetails {
+  const isName = (value: unknown): value is string => typeof value === 'string' && /^[\w.[\]-]{1,100}$/.test(value);
+  return { ...(isName(field) && { field }), ...(isName(reason) && { reason }) };
+}

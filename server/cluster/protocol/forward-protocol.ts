@@ -1,7 +1,7 @@
 /** Messages on the `forward` channel: commands on their way to the leader, and requests about their outcome. */
 import * as is from '#consensus/collections/checks.ts';
 import { type Command, type CommandRequest, isOperationKind } from '#server/graph/evaluation/command.ts';
-import { errorCodes, GraphError, type ErrorCode } from '#server/graph/errors.ts';
+import { errorCodes, GraphError, type ErrorCode, type RefusalDetails } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
@@ -82,7 +82,12 @@ function receivedCommand(request: CommandRequest): CommandRequest {
 export type CommandAnswer =
   | { readonly kind: 'done'; readonly commit: Commit; readonly results: readonly OperationResult[] }
   /** Refused by the rules of the graph, and recorded in the log: every copy of the command gets this answer. */
-  | { readonly kind: 'refused'; readonly commit: Commit; readonly code: ErrorCode; readonly message: string }
+  | ({
+      readonly kind: 'refused';
+      readonly commit: Commit;
+      readonly code: ErrorCode;
+      readonly message: string;
+    } & RefusalDetails)
   /** Not appended, and this copy never will be. `details`: those of the error. */
   | {
       readonly kind: 'rejected';

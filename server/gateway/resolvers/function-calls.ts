@@ -75,5 +75,5 @@ function callOf(field: FieldDefinitionNode, known: KnownDefinitions): Resolver {
       });
     });
   };
-  return withTraits({ callsFunction: true }, resolver);
+  return withTraits({ callsFunction: true, ...(directiveOf(field, 'visitors') && { role: 'read' }) }, resolver);
 }

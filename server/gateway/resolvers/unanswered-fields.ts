@@ -18,6 +18,9 @@ export function unansweredFields(
       isRoot ||
       ((field.arguments ?? []).length > 0 &&
         ['association', 'aggregateOf', 'through'].every((name) => directiveOf(field, name) === undefined));
+    const misplaced = (definition.fields ?? [])
+      .filter((field) => directiveOf(field, 'visitors') && !resolvers[type]?.[field.name.value]?.callsFunction)
+      .map((field) => new GraphQLError('@visitors must be at a mutation that a function answers', { nodes: field }));
     return (definition.fields ?? [])
       .filter((field) => {
         const resolver = resolvers[type]?.[field.name.value];
@@ -32,6 +35,7 @@ export function unansweredFields(
               : 'leave its arguments out, or declare it with @association';
         const message = `${type}.${field.name.value} is neither a property nor an association, and no code answers it: ${advice}`;
         return new GraphQLError(message, { nodes: field });
-      });
+      })
+      .concat(misplaced);
   });
 }

@@ -3,7 +3,7 @@
  */
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Effect, RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import { GraphError } from '#server/graph/errors.ts';
+import { GraphError, refusalDetails } from '#server/graph/errors.ts';
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { evaluate } from '#server/graph/evaluation/evaluate.ts';
 import { hashCommand } from '#server/graph/evaluation/command.ts';
@@ -34,7 +34,7 @@ import { EventFeed } from '#server/cluster/telemetry/event-feed.ts';
 import { clusterOfOne } from './cluster-of-one.ts';
 import { MemoryReadSession, type MemoryState } from './memory-read-session.ts';
 
-const startMs = Date.parse('2026-11-22T09:00:00.000Z');
+export const startMs = Date.parse('2026-11-22T09:00:00.000Z');
 
 export class MemoryNode implements NodeService {
   /** Those that the leader calls. */
@@ -260,7 +260,7 @@ export class MemoryNode implements NodeService {
 }
 
 function answerOf({ index, term, leader, time, outcome }: RecordedMutation, replayed: boolean): MutationAnswer {
-  if (outcome.kind === 'refused') throw new GraphError(outcome.code, outcome.message);
+  if (outcome.kind === 'refused') throw new GraphError(outcome.code, outcome.message, refusalDetails(outcome));
   if (outcome.kind === 'pending') throw new Error('the node in memory does no large deletions');
   return { commit: { index, term, leader, time, replayed }, results: outcome.results };
 }

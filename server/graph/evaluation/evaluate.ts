@@ -2,7 +2,7 @@ import { associationsFrom, isBound, type Declarations } from '../declarations.ts
 import { oncePer } from '../once-per.ts';
 import type { Effect, OperationResult, Outcome } from '../payload/log-payload.ts';
 import { followComputed } from '../computed/follow-changes.ts';
-import { GraphError } from '../errors.ts';
+import { GraphError, refusalDetails } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { isCall, type Command, type Operation, type OperationOf } from './command.ts';
@@ -106,7 +106,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     if (error instanceof FunctionFailed || (!(error instanceof Refusal) && !(error instanceof GraphError))) throw error;
     const isForSubject = authorization !== null && error instanceof Refusal;
     const message = prefixed(position, isForSubject ? error.messageForSubjects : error.message, command);
-    return { outcome: { kind: 'refused', code: error.code, message }, effects: [] };
+    return { outcome: { kind: 'refused', code: error.code, message, ...refusalDetails(error.details) }, effects: [] };
   }
   for (const [at, { reference, type }] of present) {
     const id = typeof reference === 'number' ? reference : (results[reference.created]?.id ?? null);

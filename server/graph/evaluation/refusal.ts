@@ -1,6 +1,6 @@
 import type { EntityId } from '../identifiers.ts';
 import { typesIn, type Declarations } from '../declarations.ts';
-import type { ErrorCode } from '../errors.ts';
+import type { ErrorCode, RefusalDetails } from '../errors.ts';
 import { encodeGlobalId } from '../opaque-text.ts';
 import { entityTypeName } from '../schema-names.ts';
 
@@ -10,11 +10,17 @@ export class Refusal extends Error {
   readonly code: ErrorCode;
   /** For clients that are bound by rules: it tells nothing of what they may not read. */
   readonly messageForSubjects: string;
+  details: RefusalDetails = {};
 
   constructor(code: ErrorCode, message: string, messageForSubjects = message) {
     super(message);
     this.code = code;
     this.messageForSubjects = messageForSubjects;
+  }
+
+  about(details: RefusalDetails): this {
+    this.details = details;
+    return this;
   }
 }
 

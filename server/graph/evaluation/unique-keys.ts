@@ -61,7 +61,9 @@ export function refuseTakenKeys(draft: GraphDraft, wanted: EntityKeys<EntityId |
 export function takenKey(declaration: EntityDeclaration, property: string, key: string): Refusal {
   const name = declaration.properties.get(property)?.renamed ?? property;
   const { type, renamed = type } = declaration;
-  return new Refusal('CONFLICT', `another ${renamed} already has the ${name} ${JSON.stringify(key)}`);
+  return new Refusal('CONFLICT', `another ${renamed} already has the ${name} ${JSON.stringify(key)}`).about({
+    field: name,
+  });
 }
 
 /** The spaces in which an entity may hold a key, also while another property becomes the key. */

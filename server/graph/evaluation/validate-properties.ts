@@ -70,19 +70,25 @@ export function checkEntityProperties(options: {
   for (const property of declaration.properties.values()) {
     const value = Object.hasOwn(properties, property.name) ? properties[property.name] : undefined;
     const path = `${options.path}.${propertyName(property)}`;
-    if (property.computed !== undefined && value !== undefined)
-      throw new GraphError('BAD_INPUT', `${path} is computed and cannot be written`);
-    if (value === undefined || value === null) {
-      if (!property.required) continue;
-      if (value === null) throw new GraphError('BAD_INPUT', `${path} is required and cannot be null`);
-      if (create && property.defaultValue === undefined) throw new GraphError('BAD_INPUT', `${path} is required`);
-      continue;
+    try {
+      if (property.computed !== undefined && value !== undefined)
+        throw new GraphError('BAD_INPUT', `${path} is computed and cannot be written`);
+      if (value === undefined || value === null) {
+        if (!property.required) continue;
+        if (value === null) throw new GraphError('BAD_INPUT', `${path} is required and cannot be null`);
+        if (create && property.defaultValue === undefined) throw new GraphError('BAD_INPUT', `${path} is required`);
+        continue;
+      }
+      const before = kept[property.name];
+      if (before !== undefined && jsonEqual(before, value)) continue;
+      checkDeclaredValue(property, value, path);
+      if (property.name === declaration.key || declaration.unique?.includes(property.name) === true)
+        checkKey(value, path);
+    } catch (error) {
+      throw error instanceof GraphError
+        ? new GraphError(error.code, error.message, { field: propertyName(property) })
+        : error;
     }
-    const before = kept[property.name];
-    if (before !== undefined && jsonEqual(before, value)) continue;
-    checkDeclaredValue(property, value, path);
-    if (property.name === declaration.key || declaration.unique?.includes(property.name) === true)
-      checkKey(value, path);
   }
 }
 

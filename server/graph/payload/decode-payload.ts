@@ -2,7 +2,7 @@
  * Reads the format of `encode-payload.ts` in place, without the arrays that the bytes describe. Every node scans every entry, and decodes only
  * those records and effects that it needs. Both check the type of every value that they read.
  */
-import { assert, errorCodes } from '../errors.ts';
+import { assert, errorCodes, refusalDetails } from '../errors.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type TimeMs, type Term } from '../identifiers.ts';
 import type { Association } from '../entity.ts';
 import { payloadVersion } from './encode-payload.ts';
@@ -212,8 +212,9 @@ function readOutcome(reader: PackedReader, context: EntryContext): Outcome {
       const code = errorCodes.find((known) => known === name);
       if (code === undefined) throw new Error(`unknown error code ${JSON.stringify(name)}`);
       const message = reader.text();
-      reader.skipRest(fields, 3);
-      return { kind: 'refused', code, message };
+      const details = fields < 5 ? null : refusalDetails({ field: reader.text(), reason: reader.text() });
+      reader.skipRest(fields, details === null ? 3 : 5);
+      return { kind: 'refused', code, message, ...details };
     }
     case 2:
       reader.skipRest(fields, 1);

@@ -151,10 +151,14 @@ function writeOutcome(writer: PackedWriter, outcome: Outcome, context: WrittenEn
         else writeType(writer, type, context);
       }
       return;
-    case 'refused':
-      writer.tagged(3, 1);
-      writer.text(outcome.code);
-      return writer.text(outcome.message);
+    case 'refused': {
+      const { code, message, field = '', reason = '' } = outcome;
+      // For mixed nodes of 0.2.1: they skip what follows the message.
+      const texts = field === '' && reason === '' ? [code, message] : [code, message, field, reason];
+      writer.tagged(1 + texts.length, 1);
+      for (const text of texts) writer.text(text);
+      return;
+    }
     case 'pending':
       writer.list(1);
       return writer.number(2);

@@ -1,4 +1,4 @@
-import type { ErrorCode } from '../errors.ts';
+import type { ErrorCode, RefusalDetails } from '../errors.ts';
 import type { EntityId, EntityType, LogIndex, NodeId, Term, TimeMs, AssociationType } from '../identifiers.ts';
 import type { CacheKey } from '../cache-key.ts';
 import type { Association, Entity } from '../entity.ts';
@@ -14,7 +14,7 @@ export interface OperationResult {
 /** The outcome of a command. A refusal that depends on the graph is logged like a result, without effects. */
 export type Outcome = (
   | { readonly kind: 'done'; readonly results: readonly OperationResult[] }
-  | { readonly kind: 'refused'; readonly code: ErrorCode; readonly message: string }
+  | ({ readonly kind: 'refused'; readonly code: ErrorCode; readonly message: string } & RefusalDetails)
   /** The first commit of a large deletion. Its last commit has the same key, and the outcome `done`. */
   | { readonly kind: 'pending' }
 ) & {

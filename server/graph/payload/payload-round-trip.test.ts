@@ -66,7 +66,16 @@ const record: fc.Arbitrary<CommandRecord> = fc.record({
         maxLength: 4,
       }),
     }),
-    fc.record({ kind: fc.constant('refused' as const), code: fc.constantFrom(...errorCodes), message: fc.string() }),
+    fc.record(
+      {
+        kind: fc.constant('refused' as const),
+        code: fc.constantFrom(...errorCodes),
+        message: fc.string(),
+        field: fc.constant('days'),
+        reason: fc.constant('TOO_LONG'),
+      },
+      { requiredKeys: ['kind', 'code', 'message'] },
+    ),
     fc.constant({ kind: 'pending' as const }),
   ),
   effects: fc.array(effect, { maxLength: 8 }),

@@ -32,7 +32,10 @@ export function describe({ query, id, fields }, graph) {
     if (value === null || typeof value !== 'object' || value instanceof Date) return value;
     return value.tag ?? { totalCount: value.count, unordered: value.first(100).map(({ tag }) => tag) };
   };
-  throw new Error(JSON.stringify(fields.map((name) => plain(entity[name]))));
+  throw Object.assign(new Error(JSON.stringify(fields.map((name) => plain(entity[name])))), {
+    reason: 'READ',
+    field: query,
+  });
 }
 
 export function orderJobs({ jobs }, graph) {

@@ -67,6 +67,8 @@ export const functionSteps = {
       const query = `mutation { it: describe(query: "${uncapitalized(entity.type)}", id: "${idOf(entity.tag)}", fields: ${names}) }`;
       const result = await run.ask(run.operator(), { query }, { node: draws.below(3) });
       run.compareRefusal(result, ['REFUSED']);
+      const extensions = result.errors?.[0]?.extensions;
+      deepStrictEqual([extensions?.['reason'], extensions?.['field']], ['READ', uncapitalized(entity.type)]);
       const ends = fields.map(({ name, isSingle }) => {
         const unordered = graph.ends(entity, name).map(({ tag }) => tag);
         return isSingle ? (unordered[0] ?? null) : { totalCount: unordered.length, unordered };
