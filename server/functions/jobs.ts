@@ -9,9 +9,9 @@ import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionsOfApp } from './functions-of-app.ts';
 import { afterFailure, attemptOf, keyOf, type Job } from './job-attempts.ts';
-import type { JobError, LeaderCalls, SentByJob } from './job-process.ts';
+import type { JobCall, JobError, LeaderCalls, SentByJob } from './job-process.ts';
 import { receiptsIn, receiptsMax, type Receipts } from './job-receipts.ts';
-import { JobRunner } from './job-runner.ts';
+import { JobRunner, type JobOutcome } from './job-runner.ts';
 import { nextTime } from './open-functions.ts';
 import type { ExecuteAsOperator } from './operator-calls.ts';
 
@@ -88,6 +88,11 @@ export class Jobs {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#interrupt();
+  }
+
+  /** Calls a function once, without a job in the graph. This node need not lead. */
+  async runUnstored(call: JobCall): Promise<JobOutcome> {
+    return this.#isClosed ? { kind: 'interrupted' } : this.#runner.run(call, null);
   }
 
   /** The next leader does the jobs now. */

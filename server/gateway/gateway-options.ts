@@ -4,6 +4,7 @@ import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { ResponseCacheStats } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
+import type { ModuleHost } from './context/module-services.ts';
 import type { GatewayConfig } from './gateway-config.ts';
 import type { GatewayModule } from './gateway-module.ts';
 import type { ClientCounts } from './http/client-counts.ts';
@@ -43,6 +44,8 @@ export interface GatewayOptions {
   /** Null: nothing is traced. */
   readonly tracing: Tracing | null;
   readonly webFiles: StaticFiles;
+  /** Absent: the gateway has no port, or nobody takes deliveries. */
+  readonly deliver?: ModuleHost['deliver'];
   /** Set if other threads of the node serve clients too. */
   readonly thread?: GatewayThread;
 }

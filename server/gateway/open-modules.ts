@@ -6,7 +6,7 @@ import { newClientCounts } from './http/client-counts.ts';
 
 /** What the modules keep in one gateway. */
 export function openModules(
-  options: Pick<GatewayOptions, 'config' | 'declarations' | 'modules' | 'service' | 'thread'>,
+  options: Pick<GatewayOptions, 'config' | 'declarations' | 'deliver' | 'modules' | 'service' | 'thread'>,
   isAllowedOrigin: ModuleHost['isAllowedOrigin'] = null,
 ): readonly ModuleService[] {
   const { config, declarations, modules, service, thread } = options;
@@ -17,6 +17,7 @@ export function openModules(
     service,
     declarations,
     config,
+    deliver: options.deliver ?? (() => undefined),
     rateLimit: rateLimitsOfModules(counts),
     isAllowedOrigin,
     threadChannel: thread === undefined ? null : threadChannel,

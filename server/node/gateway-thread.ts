@@ -78,6 +78,8 @@ const gateway = await startGateway(
     counters: metrics.gateway,
     metrics: { contentType: metrics.registry.contentType, metrics: () => host.metrics() },
     webFiles,
+    // Without the other thread, this one ends anyway.
+    deliver: (delivery) => void host.deliver(delivery).catch(() => undefined),
     thread: { position, clients: shared.clients },
   },
   port,

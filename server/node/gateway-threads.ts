@@ -11,6 +11,7 @@ import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Config } from '#server/config/config.ts';
 import type { ExecuteAsOperator } from '#server/functions/operator-calls.ts';
 import type { Credentials } from '#server/config/watch-credentials.ts';
+import type { Delivery } from '#server/gateway/context/module-services.ts';
 import { newClientCounts, type ClientCounts } from '#server/gateway/http/client-counts.ts';
 import type { PublicPort } from '#server/gateway/http/public-port.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
@@ -41,6 +42,7 @@ export interface HostCalls extends MemberCalls {
   mayListen(): Promise<void>;
   isServing(): Promise<void>;
   metrics(): Promise<string>;
+  deliver(delivery: Delivery): void;
 }
 
 export interface ThreadCalls extends ReadViewCalls {
@@ -56,6 +58,7 @@ interface GatewayThreadsOptions extends Pick<ThreadStart, 'config' | 'clusterId'
   readonly count: number;
   readonly service: InstafaceNode;
   readonly metrics: Metrics;
+  readonly deliver: HostCalls['deliver'];
   readonly log: Log;
   /** Held by this thread until the first gateway thread takes it over. */
   readonly port: PublicPort;
@@ -171,6 +174,7 @@ export class GatewayThreads {
       mayListen: () => this.#freePort(),
       isServing: () => Promise.resolve(onServing()),
       metrics: () => this.#metrics(),
+      deliver: this.#options.deliver,
     };
     const calls = callsBetween<ThreadCalls, Partial<HostCalls>>(worker, own, threadEvents);
     let failure: Error & { readonly code?: string } = new Error('the thread has ended');

@@ -15,6 +15,7 @@ import { keepTicksFast, letThreadsSetHeapLimits } from './v8-tuning.ts';
 import { handleStopSignals, type StopSignal } from './stop-signals.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { startNode } from './start-node.ts';
+import { sendTerminalLine } from './terminal-line.ts';
 
 /** The exit code of a node that cannot start or continue, or that did not stop in order. */
 const failureCode = 1;
@@ -62,7 +63,7 @@ async function startAndServe(flags: Flags): Promise<void> {
   const ending = endOnSignal(log, stop, lock);
   const { signal } = stop;
   const parts = { config, input, schema, log, metrics, lock, directory, version, signal, ended, ...diskOfTest };
-  const node = await startNode({ ...parts, isServed: true }).catch((error: unknown) => {
+  const node = await startNode({ ...parts, isServed: true, say: sendTerminalLine }).catch((error: unknown) => {
     // The node was stopped while it waited.
     if (signal.aborted) process.exit(0);
     if (isDiskFailure(error)) ended(error);

@@ -11,7 +11,8 @@ import type { OpenedConfig } from '#server/config/open-config.ts';
 import { watchPeerTls } from '#server/config/peer-certificates.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { watchCredentials } from '#server/config/watch-credentials.ts';
-import type { JobsOptions } from '#server/functions/jobs.ts';
+import { Deliveries } from '#server/functions/deliveries.ts';
+import type { Jobs, JobsOptions } from '#server/functions/jobs.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
@@ -42,6 +43,8 @@ interface StartNodeOptions extends Pick<
   readonly directory: OpenedConfig['directory'];
   /** False: the node opens no port for clients. */
   readonly isServed: boolean;
+  /** Shows a line in the terminal of `up`. */
+  readonly say?: (line: string) => void;
 }
 
 export interface StartedNode {
@@ -119,14 +122,9 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   if (options.alone !== undefined) await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
   const counters = metrics.gateway;
   const { clusterId, service } = node;
-  const parts = { ...schema, service, config, log, tracing, counters };
+  const { deliver, doJobs } = openJobs({ ...options, functions, service }, opened);
+  const parts = { ...schema, service, config, log, tracing, counters, deliver };
   const stop = () => opened.close();
-  const doJobs = async (execute: JobsOptions['execute']): Promise<void> => {
-    if (functions === null || !config.doesJobs) return;
-    const { Jobs } = await import('#server/functions/jobs.ts');
-    const jobs = new Jobs({ functions, service, execute, timings: config.timings, log });
-    opened.add(() => jobs.close());
-  };
   if (http === null || port === null || webFiles === null) {
     const engine = new OperationEngine(parts);
     opened.add(() => engine.close());
@@ -137,7 +135,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
     const { GatewayThreads } = await import('./gateway-threads.ts');
     // Only Linux divides the connections to a port between threads.
     const count = process.platform === 'linux' ? config.limits.gatewayThreads : 1;
-    const started = new GatewayThreads({ config, clusterId, version, count, service, metrics, log, port });
+    const started = new GatewayThreads({ config, clusterId, version, count, service, metrics, log, port, deliver });
     threads = started;
     opened.add(() => started.stop());
     opened.add(watchCredentials({ input, config, log, onChange: started.renewCredentials }));
@@ -152,6 +150,25 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   await doJobs(operatorAt(gateway.engine, nodeId));
   log.info({ url: config.publicUrl, port: gateway.port, clusterId }, 'listening');
   return { service, engine: gateway.engine, url: config.publicUrl, stop };
+}
+
+/** Runs the async functions of the app, once `doJobs` has the gateway that executes their operations. */
+function openJobs(
+  options: StartNodeOptions & { readonly functions: JobsOptions['functions'] | null; readonly service: InstafaceNode },
+  opened: OpenedParts,
+) {
+  const { config, functions, log, say, service } = options;
+  let jobs: Jobs | null = null;
+  const run: Jobs['runUnstored'] = async (call) => jobs?.runUnstored(call) ?? { kind: 'interrupted' };
+  const deliveries = new Deliveries({ names: functions?.loaded.jobs ?? [], run, say, log });
+  opened.add(() => deliveries.close());
+  const doJobs = async (execute: JobsOptions['execute']): Promise<void> => {
+    if (functions === null || !config.doesJobs) return;
+    const { Jobs } = await import('#server/functions/jobs.ts');
+    jobs = new Jobs({ functions, service, execute, timings: config.timings, log });
+    opened.add(() => jobs?.close());
+  };
+  return { deliver: deliveries.deliver, doJobs };
 }
 
 /** Why the node does not serve yet, as clients at its port get it. */

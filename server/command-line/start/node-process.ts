@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { healthAt, type Health } from '#server/client/node-health.ts';
 import { readNumber, variableOf, type SettingName } from '#server/config/number-settings.ts';
 import { readExitReport, type ExitReport } from '#server/node/exit-report.ts';
+import { readTerminalLine } from '#server/node/terminal-line.ts';
 import { compiledFolder, ownProgram } from '#server/config/program-folder.ts';
 import { cacheBytesFor, heapMbFor } from '#server/config/memory.ts';
 import { machineShare } from '#server/observability/machine.ts';
@@ -43,6 +44,8 @@ export interface NodeProcessOptions {
   readonly under?: readonly string[];
   /** The program to run, such as another version or one with other entity types. Default: the program of this process. */
   readonly program?: string;
+  /** Takes the lines that the node has for the terminal. */
+  readonly say?: (line: string) => void;
   readonly onExit?: (exit: NodeExit) => void;
 }
 
@@ -126,6 +129,8 @@ export class NodeProcess {
     let exitReport: ExitReport | null = null;
     child.on('message', (message) => {
       exitReport = readExitReport(message) ?? exitReport;
+      const line = readTerminalLine(message);
+      if (line !== null) this.options.say?.(line);
     });
     child.on('exit', (code, signal) => {
       if (this.#child === child) this.#child = null;

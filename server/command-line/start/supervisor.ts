@@ -182,7 +182,7 @@ export class Supervisor {
 
   #supervise(options: NodeProcessOptions, { isPlanned }: Pick<Supervised, 'isPlanned'>): Supervised {
     const supervised: Supervised = {
-      node: new NodeProcess({ ...options, onExit: (exit) => this.#onExit(supervised, exit) }),
+      node: new NodeProcess({ ...options, say: this.#options.say, onExit: (exit) => this.#onExit(supervised, exit) }),
       isPlanned,
       pauseMs: restartPauseMsMin,
       startedAt: 0,

@@ -9,7 +9,19 @@ import type { RateLimit } from '../http/rate-limit.ts';
 import type { Exchange } from '../http/reply.ts';
 import type { MaybePromise } from './maybe-promise.ts';
 
+/** A secret that an async function of the app passes on to a person. It cannot be a job, whose input is in the log. */
+export interface Delivery {
+  readonly function: string;
+  readonly input: Readonly<Record<string, string>>;
+  /** It is removed from the errors of the function before they are logged. */
+  readonly secret: string;
+  /** What `up` prints if the app has no such function. */
+  readonly line: string;
+}
+
 export interface ModuleHost {
+  /** Returns at once. The delivery is stored nowhere, so it is lost if this node ends. */
+  readonly deliver: (delivery: Delivery) => void;
   readonly service: NodeService;
   readonly declarations: Declarations;
   readonly config: GatewayConfig;

@@ -6,6 +6,7 @@ import { brotliCompressSync, gzipSync } from 'node:zlib';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionsOf } from '#server/modules/module.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
+import type { Delivery } from '../context/module-services.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import { PublicPort, waitingHandlers, type PublicPortOptions } from '../http/public-port.ts';
 import { readWebClient, startGateway } from '../http-server.ts';
@@ -59,6 +60,7 @@ export async function serveGateway(
   service.functions = functionsOf(read.modules, null);
   const log = recordingLog();
   const errorCodes: string[] = [];
+  const deliveries: Delivery[] = [];
   const counted = { polls: 0 };
   const { listen } = { ...gatewayConfig, ...config };
   const waiting = waitingHandlers('n1', () => ({ reason: 'starting' }));
@@ -75,6 +77,7 @@ export async function serveGateway(
       liveQueryPolled: () => void counted.polls++,
     },
     tracing: null,
+    deliver: (delivery: Delivery) => void deliveries.push(delivery),
     config: { ...gatewayConfig, ...config },
   };
   const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
@@ -91,6 +94,7 @@ export async function serveGateway(
     /** The codes of all counted errors, in order. */
     errorCodes,
     counted,
+    deliveries,
     renewCredentials: gateway.renewCredentials,
     fetch: (path: string, options: FetchOptions = {}) => fetchText(gateway.port, path, options),
     post: (query: string, more: object = {}, headers: Record<string, string> = {}) =>
