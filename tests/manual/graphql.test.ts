@@ -206,7 +206,7 @@ describePage('docs/accounts.md', (page) => {
   test('signs people in, who ask each other for friendship, and makes one an operator', async () => {
     const machine = await newMachine();
     // The bot could delete the people of this test.
-    await machine.up(`${page.take('npm start -- --accounts').trim()} --no-bot`);
+    const up = await machine.up(`${page.take('npm start -- --accounts').trim()} --no-bot`);
     const signUp = async (handle: string) => {
       const mutation = `mutation { signUp(input: { handle: "${handle}", name: "${handle}" }, password: "a first password") { token person { id } } }`;
       const { token, person } = (await machine.data<{ signUp: Session }>(mutation)).signUp;
@@ -235,6 +235,17 @@ describePage('docs/accounts.md', (page) => {
     expect(signIn.person.id).toBe(ada.id);
     await machine.create('Status', { author: bob.id, text: 'Only an operator writes for others' }, signIn);
     expect(await machine.run(page.take('openssl rand'))).toMatch(/^\w{32}\n$/);
+
+    const askLink = 'mutation { requestEmailConfirmation(email: "bob@example.org", password: "a first password") }';
+    await machine.data(askLink, {}, bob);
+    await up.prints('Link for bob <bob@example.org>: http://127.0.0.1:4000/#confirm-email=');
+    machine.write(
+      'mail.mts',
+      `${page.take('function sendAccountLink')}
+      globalThis.fetch = async (_, { body }) => new Response(console.log(body));
+      await sendAccountLink({ purpose: 'confirm-email', name: 'bob', email: 'bob@example.org', link: 'LINK' });`,
+    );
+    expect(await machine.run('node mail.mts')).toContain('Hello bob, please open LINK');
   });
 });
 

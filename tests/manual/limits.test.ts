@@ -169,9 +169,9 @@ function attemptsOf(address: 'same' | 'any', name: 'same' | 'any'): (count: numb
 }
 
 function addPasskeys(count: number): void {
-  let account: Account = changedAccount(null, { password: 'a hash' });
+  let account: Account = changedAccount(null, { password: 'a hash' }, 0);
   for (const id of times(count, String))
-    account = changedAccount(account, { newPasskey: { id, publicKey: id, site: 'localhost' } });
+    account = changedAccount(account, { newPasskey: { id, publicKey: id, site: 'localhost' } }, 0);
 }
 
 function configure(env: Readonly<Record<string, string>>, file = ''): void {

@@ -9,9 +9,9 @@ export interface AccountLimitsOptions extends Pick<ModuleHost, 'rateLimit'> {
   readonly limits: Pick<GatewayConfig['limits'], 'signUpsPerHourMax'>;
 }
 
-type Counted = 'attemptsFromAddress' | 'attemptsOfPair' | 'attemptsForAccount' | 'signUps';
+type Counted = 'attemptsFromAddress' | 'attemptsOfPair' | 'attemptsForAccount' | 'signUps' | 'links' | 'recipients';
 
-/** How often somebody may try a password or create an account. All threads of a node count together. */
+/** How often somebody may try a password, ask for a link or create an account. All threads of a node count together. */
 export class AccountLimits {
   readonly #limits: Readonly<Record<Counted, RateLimit>>;
 
@@ -21,15 +21,30 @@ export class AccountLimits {
       attemptsOfPair: rateLimit(10, 300),
       attemptsForAccount: rateLimit(100, 300),
       signUps: rateLimit(limits.signUpsPerHourMax, 3_600),
+      links: rateLimit(30, 3_600),
+      recipients: rateLimit(10, 3_600),
     };
   }
 
   /** Throws RATE_LIMITED. The address counts first, so that one address cannot fill the other tables with invented names. */
   countAttempt({ address, name }: { readonly address: string; readonly name: string }): void {
     const account = foldedName(name.slice(0, keyBytesMax));
-    this.#count('attemptsFromAddress', address, 'attempts to sign in');
+    this.countAttemptFrom(address);
     this.#count('attemptsOfPair', `${address} ${account}`, 'attempts to sign in');
     this.#count('attemptsForAccount', account, 'attempts to sign in');
+  }
+
+  /** For secrets that cannot be guessed. A limit for the account would only let others lock its person out. */
+  countAttemptFrom(address: string): void {
+    this.#count('attemptsFromAddress', address, 'attempts to sign in');
+  }
+
+  countLink(address: string): void {
+    this.#count('links', address, 'requests for links');
+  }
+
+  countRecipient(email: string): void {
+    this.#count('recipients', foldedName(email), 'links to this email address');
   }
 
   /** Throws RATE_LIMITED. */

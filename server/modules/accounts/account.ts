@@ -7,6 +7,7 @@ import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { TimeMs } from '#server/graph/identifiers.ts';
+import { changedCodes, type CodeChange, type StoredCode } from './one-time-codes.ts';
 
 export type Account = {
   /** The hash in the PHC format. */
@@ -21,6 +22,9 @@ export type Account = {
   readonly passkeys?: readonly Passkey[];
   /** The challenges of passkeys that were answered and end last, in the order of their ends. */
   readonly challenges?: readonly Challenge[];
+  /** The confirmed address. Several accounts may have the same one. */
+  readonly email?: string | null;
+  readonly codes?: readonly StoredCode[];
   /** For mixed nodes of 0.2.1: it counts the changes, so that one which such a node has computed from an earlier state is refused. */
   readonly version?: number;
   /**
@@ -42,7 +46,8 @@ export type Passkey = {
 export type Challenge = { readonly id: string; readonly untilMs: TimeMs };
 
 /** What is left out stays as it is. */
-export type AccountChange = {
+export type AccountChange = CodeChange & {
+  readonly email?: string | null;
   readonly password?: string;
   readonly operates?: boolean;
   /** All sessions end. The next one has at least this number. */
@@ -81,7 +86,7 @@ export function sessionEnded(): GraphError {
 }
 
 /** `present` null: the change creates the account. Throws GraphError. */
-export function changedAccount(present: Account | null, change: AccountChange): Account {
+export function changedAccount(present: Account | null, change: AccountChange, nowMs: number): Account {
   const { challenge, operates = present?.operates ?? false, password = present?.password } = change;
   if (password === undefined) throw new GraphError('BAD_INPUT', 'the person has no account yet: give it a password');
   const { challenges = [], passkeys = [], session = 0, version = 0 } = present ?? {};
@@ -92,6 +97,11 @@ export function changedAccount(present: Account | null, change: AccountChange): 
     session: change.session === undefined ? session : Math.max(session + 1, change.session),
     passkeys: changedPasskeys(passkeys, change),
     ...(challenge && { challenges: withChallenge(challenges, challenge) }),
+    ...(change.email !== undefined && { email: change.email }),
+    ...(present &&
+      (present.codes ?? change.newCode ?? change.usedCode) !== undefined && {
+        codes: changedCodes(present, change, nowMs),
+      }),
     version: version + 1,
   };
 }

@@ -1,41 +1,28 @@
 /** What people and operators do with accounts, in clusters that issue their own tokens. `account.ts` says what is stored. */
 import type { ModuleService } from '#server/gateway/context/module-services.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
-import { accountOf, changedAccount, sessionEnded, type Account, type AccountChange } from './account.ts';
+import { accountOf, changedAccount } from './account.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { Operation, PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
+import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { storedKey } from '#server/graph/key-text.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import { AccountLimits, type AccountLimitsOptions } from './account-limits.ts';
 import { AccountTokens } from './account-tokens.ts';
+import { AccountWriter, type Caller } from './account-writer.ts';
+import { MailedLinks, type LinkSettings } from './mailed-links.ts';
 import { Passkeys, personIn, type PasskeysOptions } from './passkeys.ts';
 import { checkNewPassword, hashPassword, verifyPassword } from './passwords.ts';
 import { People, type PeopleOptions } from './people.ts';
 import { Sessions, type SignedIn } from './sessions.ts';
 
-interface AccountsOptions extends PeopleOptions, AccountLimitsOptions, Pick<PasskeysOptions, 'isAllowedOrigin'> {
+interface AccountsOptions
+  extends PeopleOptions, AccountLimitsOptions, LinkSettings, Pick<PasskeysOptions, 'isAllowedOrigin'> {
   readonly clusterSecret: string;
-}
-
-/** The client that asks. */
-export interface Caller {
-  /** Its attempts are counted by this, whichever token it sends. */
-  readonly address: string;
-  /** The header `Origin` of its request. */
-  readonly origin: string | null;
-  /** Null: it has no token of an account. Its token may still have a subject. */
-  readonly session: Session | null;
-  readonly subject: string | null;
-  readonly isOperator: boolean;
-  readonly requestId: string;
-  readonly traceparent: string | null;
 }
 
 /** An import may take hours. */
 const operatorSeconds = 24 * 3_600;
-/** For mixed nodes of 0.2.1: how often a change is sent to such a leader, which refuses it if the profile has changed in the meantime. */
-const formerAttemptsMax = 5;
 
 /** A token for commands on a machine with the secret of the cluster: whoever may read that may do everything. */
 export function operatorToken(clusterSecret: string): Promise<string> {
@@ -45,6 +32,8 @@ export function operatorToken(clusterSecret: string): Promise<string> {
 
 export class Accounts implements ModuleService {
   readonly sessions: Sessions;
+  readonly links: MailedLinks;
+  readonly #writer: AccountWriter;
   readonly #limits: AccountLimits;
   readonly #options: AccountsOptions;
   readonly #people: People;
@@ -57,6 +46,9 @@ export class Accounts implements ModuleService {
     this.#passkeys = new Passkeys({ ...options, tokens });
     this.sessions = new Sessions({ ...options, people: this.#people, tokens });
     this.#limits = new AccountLimits(options);
+    const parts = { ...options, people: this.#people, sessions: this.sessions, limits: this.#limits };
+    this.#writer = new AccountWriter(parts);
+    this.links = new MailedLinks({ ...parts, writer: this.#writer });
   }
 
   /** `properties`: those of the new person, by their stored names. `create` commits them with the account, acting under the name. */
@@ -71,7 +63,7 @@ export class Accounts implements ModuleService {
     const name = storedKey(given);
     await checkNewPassword(password, name);
     if (!caller.isOperator) this.#limits.countSignUp(caller.address);
-    const account = changedAccount(null, { password: await hashPassword(password), session: Date.now() });
+    const account = changedAccount(null, { password: await hashPassword(password), session: Date.now() }, Date.now());
     try {
       const person = await create({ ...properties, [credentialsProperty]: account }, name);
       return await this.sessions.begin({ person, number: account.session, name });
@@ -99,12 +91,29 @@ export class Accounts implements ModuleService {
     // The leader takes the change only while the session goes on, so this is the number that the account gets.
     const number = Math.max(session.number + 1, Date.now());
     const change = { password: await hashPassword(next), session: number };
-    await this.#commit({ ...caller, session }, session.person, change);
+    await this.#writer.commit({ ...caller, session }, session.person, change);
     return this.sessions.begin({ ...session, number });
   }
 
   async signOutEverywhere(caller: Caller): Promise<void> {
-    await this.#commit(caller, (await this.#own(caller)).id, { session: Date.now() });
+    await this.#writer.commit(caller, (await this.#own(caller)).id, { session: Date.now() });
+  }
+
+  /** It needs the password, since the address outlives the session. */
+  async requestEmailConfirmation(
+    caller: Caller,
+    { email, password }: { readonly email: string; readonly password: string },
+  ): Promise<void> {
+    await this.links.requestConfirmation(caller, await this.#ownWith(caller, password), email);
+  }
+
+  /** It needs the session. Otherwise whoever owns a mistyped address could confirm it, and then reset the password. */
+  async confirmEmail(caller: Caller, code: string): Promise<void> {
+    await this.links.confirm(caller, await this.#own(caller), code);
+  }
+
+  async emailOf({ session }: Caller): Promise<string | null> {
+    return session && (accountOf(await this.sessions.confirm(session))?.email ?? null);
   }
 
   /** For operators. All sessions of the person end. */
@@ -121,9 +130,9 @@ export class Accounts implements ModuleService {
     if (password === null && accountOf(person) === null)
       throw new GraphError('BAD_INPUT', `${name} has no account yet: give it a password`);
     if (password !== null) await checkNewPassword(password, name);
-    await this.#commit(caller, person.id, {
-      // The passkeys may be those of somebody who has stolen the account.
-      ...(password !== null && { password: await hashPassword(password), removesPasskeys: true }),
+    await this.#writer.commit(caller, person.id, {
+      // The other ways into the account may be those of somebody who has stolen it.
+      ...(password !== null && { password: await hashPassword(password), removesPasskeys: true, email: null }),
       ...(operates !== null && { operates }),
       session: Date.now(),
     });
@@ -142,18 +151,18 @@ export class Accounts implements ModuleService {
     const person = await this.#people.latest(id);
     const change = await this.#passkeys.used(answer, { ...caller, passkeys: accountOf(person)?.passkeys ?? [] });
     // The log records the challenge, so that no thread or node takes the answer again.
-    await this.#commit({ ...caller, session: null }, id, change);
+    await this.#writer.commit({ ...caller, session: null }, id, change);
     return this.sessions.begin(this.sessions.of(person));
   }
 
   async addPasskey(caller: Caller, answer: unknown): Promise<void> {
     const session = this.sessions.of(await this.#own(caller));
     const change = await this.#passkeys.created(answer, { origin: caller.origin, session });
-    await this.#commit({ ...caller, session }, session.person, change);
+    await this.#writer.commit({ ...caller, session }, session.person, change);
   }
 
   async removePasskeys(caller: Caller): Promise<void> {
-    await this.#commit(caller, (await this.#own(caller)).id, { removesPasskeys: true });
+    await this.#writer.commit(caller, (await this.#own(caller)).id, { removesPasskeys: true });
   }
 
   /** The person as whom the client acts, as the last commit of the cluster left them. */
@@ -179,46 +188,5 @@ export class Accounts implements ModuleService {
     const person = await attempt.find();
     if ((await verifyPassword(attempt.password, accountOf(person)?.password ?? null)) && person !== null) return person;
     throw new GraphError('UNAUTHENTICATED', 'the name or the password is wrong');
-  }
-
-  async #commit(caller: Caller, id: EntityId, change: AccountChange): Promise<void> {
-    try {
-      await this.#send(caller, { kind: 'module', name: 'change-account', input: { id, change } });
-    } catch (error) {
-      if (!(error instanceof GraphError) || error.code !== 'SCHEMA_DIFFERS') throw error;
-      await this.#commitAsUpdate(caller, id, change);
-    }
-  }
-
-  /** For mixed nodes of 0.2.1: such a leader takes an account only as a whole, in an update of the person, and does not check the session. */
-  async #commitAsUpdate(caller: Caller, id: EntityId, change: AccountChange): Promise<void> {
-    for (let attempt = 1; ; attempt++) {
-      const { session } = caller;
-      const own = session && (await this.sessions.confirm(session));
-      const person = own?.id === id ? own : await this.#people.latest(id);
-      if (person === null) throw sessionEnded();
-      const present = accountOf(person);
-      // The version that was read, as 0.2.1 sends it: the next leader may run this version.
-      const account: Account = { ...changedAccount(present, change), version: present?.version ?? 0 };
-      const update = { id, expectedType: person.type, ifVersion: person.version };
-      try {
-        return await this.#send(caller, {
-          kind: 'update-entity',
-          ...update,
-          properties: { [credentialsProperty]: account },
-        });
-      } catch (error) {
-        if (!(error instanceof GraphError) || error.code !== 'CONFLICT' || attempt === formerAttemptsMax) throw error;
-      }
-    }
-  }
-
-  /**
-   * Neither rules nor triggers apply: none may keep a person from changing their password. It is not sent under the idempotency key of the client,
-   * with which a replayed answer of a passkey would count as a success.
-   */
-  async #send({ requestId, session, traceparent }: Caller, operation: Operation): Promise<void> {
-    const command = { operations: [operation], skipsFunctions: true, ...(session && { session }) };
-    await this.#options.service.mutate({ command, idempotencyKey: null, requestId, traceparent });
   }
 }

@@ -34,6 +34,7 @@ export const accountOperations: Readonly<Record<string, ModuleOperation>> = {
     },
     evaluate: changeAccount,
   },
+  'change-no-account': { check: () => undefined, evaluate: () => undefined },
   'fold-names': {
     check: ({ ids, upTo }, declarations) => {
       if (!Array.isArray(ids) || ids.length > operationsMax)
@@ -81,7 +82,7 @@ function changeAccount(
 ): void {
   const { draft } = context;
   const person = existingEntity(context, id, subjectOf(draft).type);
-  putAccount(draft, person, changedAccount(accountOf(person), change));
+  putAccount(draft, person, changedAccount(accountOf(person), change, draft.now));
 }
 
 /**
@@ -152,7 +153,8 @@ function refuseOtherCase(draft: GraphDraft, { id, type }: Entity, name: string):
   if (holders.every((holder) => holder === null || holder === id)) return;
   const declaration = draft.declarations.entities.get(type);
   assert(declaration !== undefined, `the entity type ${type} is not declared`);
-  throw new Refusal('CONFLICT', `${takenKey(declaration, property, name).message}, apart from capital letters`);
+  const { details, message } = takenKey(declaration, property, name);
+  throw new Refusal('CONFLICT', `${message}, apart from capital letters`).about(details);
 }
 
 function putFoldedKey(draft: GraphDraft, person: Entity): void {

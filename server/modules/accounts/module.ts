@@ -20,11 +20,11 @@ export const accounts: Module = {
     const subject = leader.declarations.rules?.subject;
     return subject ? [new FoldNamesTask(leader, subject)] : [];
   },
-  open: ({ config, declarations, isAllowedOrigin, rateLimit, service }) => {
+  open: ({ config, declarations, isAllowedOrigin, ...host }) => {
     const subject = declarations.rules?.subject;
     if (!subject || isAllowedOrigin === null) return null;
-    const { clusterSecret = '', limits, timings } = config;
+    const { clusterSecret = '', limits, publicUrl, timings } = config;
     const { readDeadlineMs } = timings;
-    return new Accounts({ clusterSecret, subject, service, readDeadlineMs, rateLimit, limits, isAllowedOrigin });
+    return new Accounts({ ...host, clusterSecret, subject, publicUrl, readDeadlineMs, limits, isAllowedOrigin });
   },
 };

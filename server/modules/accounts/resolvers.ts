@@ -4,7 +4,8 @@ import type { KnownDefinitions } from '#server/declarations/typed/known-definiti
 import { withTraits, forOperators } from '#server/gateway/resolvers/resolver.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import { storedCommand, type OperationContext } from '#server/gateway/context/operation-context.ts';
-import { Accounts, type Caller } from './accounts.ts';
+import type { Caller } from './account-writer.ts';
+import { Accounts } from './accounts.ts';
 import type { SignedIn } from './sessions.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
 import { payloadEntity } from '#server/gateway/resolvers/graph-mutation.ts';
@@ -30,8 +31,9 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
   const create = resolver?.readInput;
   if (create === undefined || known.field('Mutation', 'signUp') === undefined) return {};
   return {
-    Query: { me: (_, _args, context) => personOf(context) },
+    Query: { me: (_, _args, context) => personOf(context), ...besideApp(known, 'Query', { myEmail }) },
     Mutation: {
+      ...besideApp(known, 'Mutation', linkMutations),
       signUp: forVisitors(signUpWith(create)),
       signIn: forVisitors(
         accountMutation((accounts, caller, { name, password }: Password & { readonly name: string }) =>
@@ -69,6 +71,29 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
       },
     },
   };
+}
+
+const myEmail: Resolver = (_, _args, context, info) =>
+  context.once(info, () => accountsOf(context).emailOf(callerOf(context)));
+
+const linkMutations: FieldResolvers = {
+  requestEmailConfirmation: accountMutation((accounts, caller, args: Password & { readonly email: string }) =>
+    accounts.requestEmailConfirmation(caller, args),
+  ),
+  confirmEmail: accountMutation((accounts, caller, { code }: { readonly code: string }) =>
+    accounts.confirmEmail(caller, code),
+  ),
+  requestPasswordReset: forVisitors(
+    accountMutation(({ links }, caller, { name }: { readonly name: string }) => links.requestReset(caller, name)),
+  ),
+  resetPassword: forVisitors(
+    accountMutation(({ links }, caller, args: Password & { readonly code: string }) => links.reset(caller, args)),
+  ),
+};
+
+/** For clients of 0.2.1: leaves out the fields that the app declares itself. Only those have a location in a file. */
+function besideApp(known: KnownDefinitions, type: string, resolvers: FieldResolvers): FieldResolvers {
+  return Object.fromEntries(Object.entries(resolvers).filter(([name]) => known.field(type, name)?.loc === undefined));
 }
 
 /** Declared as a method, like `Resolver`, so that TypeScript lets each mutation declare its arguments. */

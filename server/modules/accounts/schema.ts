@@ -14,7 +14,30 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
   const text = operationsText(person, session) + sessionText(person.type, session);
   for (const definition of parse(text, { noLocation: true }).definitions)
     if (definition.kind === Kind.OBJECT_TYPE_DEFINITION) known.extend(definition);
+  for (const definition of parse(linksText(session), { noLocation: true }).definitions) {
+    if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) continue;
+    const { fields = [], name: type } = definition;
+    known.extend({ ...definition, fields: fields.filter(({ name }) => !known.field(type.value, name.value)) });
+  }
   return { ...schema, definitions: known.all };
+}
+
+function linksText(session: string): string {
+  return `
+    type Query {
+      "The confirmed address of one's own account."
+      myEmail: String
+    }
+    type Mutation {
+      "Sends a link with a code for \`confirmEmail\`. Until then the account keeps its present address."
+      requestEmailConfirmation("The new address." email: String! "The own password." password: String!): Boolean
+      "Gives one's own account the address to which the code was sent."
+      confirmEmail("The code of the link." code: String!): Boolean
+      "Sends a link with a code for \`resetPassword\` to the confirmed address. The answer is the same if there is no such account or address."
+      requestPasswordReset("The name of the account." name: String!): Boolean
+      "Sets a new password, and signs in. All other sessions and ways to sign in end."
+      resetPassword("The code of the link." code: String! "The new password." password: String!): ${session}
+    }`;
 }
 
 function operationsText(person: PersonOperations, session: string): string {

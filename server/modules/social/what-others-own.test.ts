@@ -87,6 +87,10 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   passkeyOptions: ['(site: "localhost", password: "battery staple")'],
   signInWithPasskey: ['(answer: {}) { token }', '(answer: { id: "x", response: { userHandle: "NDA5Ng" } }) { token }'],
   addPasskey: ['(answer: {})', '(answer: { id: "x", response: { clientDataJSON: "e30" } })'],
+  requestEmailConfirmation: ['(email: "bob@example.org", password: "a wrong password")'],
+  confirmEmail: ['(code: "x")'],
+  resetPassword: [`(code: "4096-${'0'.repeat(64)}", password: "battery staple") { token }`],
+  requestPasswordReset: ['(name: "ada")'],
   renewSession: ['(renewal: "x") { token }'],
 });
 

@@ -1,0 +1,103 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { startMs } from '#server/gateway/testing/memory-node.ts';
+import { password, serveWithAccounts } from './testing/gateway-with-accounts.ts';
+
+const setEmail = (email: string, given = password) =>
+  `mutation { requestEmailConfirmation(email: ${JSON.stringify(email)}, password: "${given}") }`;
+const confirm = (code: string) => `mutation { confirmEmail(code: "${code}") }`;
+const forgot = (name: string) => `mutation { requestPasswordReset(name: "${name}") }`;
+const reset = (code: string, next = 'another long phrase') =>
+  `mutation { resetPassword(code: "${code}", password: "${next}") { name } }`;
+
+/** Ada has a confirmed address. */
+async function serve() {
+  // The log of a node in memory begins at this time, and moves on a second with each commit.
+  vi.setSystemTime(startMs);
+  onTestFinished(() => void vi.useRealTimers());
+  const gateway = await serveWithAccounts();
+  const ada = await gateway.signUp('ada');
+  const mailed = async (...asked: Parameters<typeof gateway.data>): Promise<string> => {
+    await gateway.data(...asked);
+    expect(gateway.deliveries).toHaveLength(1);
+    return gateway.deliveries.pop()?.secret ?? '';
+  };
+  await gateway.data(confirm(await mailed(setEmail('ada@example.org'), ada)), ada);
+  return { ...gateway, ada, mailed };
+}
+
+test('a code sets a password once, and ends the sessions and the other codes', async () => {
+  const { ada, begin, codeOf, mailed } = await serve();
+  const [code, other] = [await mailed(forgot('ADA')), await mailed(forgot('ada'))];
+  expect(await codeOf(reset(code, 'password'))).toBe('BAD_INPUT');
+  expect(new Set(await Promise.all([codeOf(reset(code)), codeOf(reset(code))]))).toEqual(
+    new Set(['done', 'BAD_INPUT']),
+  );
+  expect(await codeOf(reset(other))).toBe('BAD_INPUT');
+  expect(await codeOf('{ myEmail }', ada)).toBe('UNAUTHENTICATED');
+  expect((await begin('signIn(name: "ada", password: "another long phrase")')).id).toBe(ada.id);
+});
+
+test('the link leads to the public URL, whichever host was asked', async () => {
+  const { deliveries, post } = await serve();
+  await post(forgot('ada'), {}, { host: 'n2.example:4001', origin: 'https://shop.example' });
+  const code = deliveries[0]?.secret;
+  const link = `http://127.0.0.1:4000/#reset-password=${code}`;
+  expect(deliveries[0]?.input).toEqual({
+    purpose: 'reset-password',
+    name: 'ada',
+    email: 'ada@example.org',
+    code,
+    link,
+  });
+});
+
+test('the answer is the same without an account, without a confirmed address, and beyond three links', async () => {
+  const { codeOf, data, deliveries, mailed, service, signUp } = await serve();
+  await mailed(setEmail('bob@example.org'), await signUp('bob'));
+  for (const name of ['nobody', 'bob', 'ada', 'ada', 'ada', 'ada']) {
+    const before = service.raftStatus().appliedIndex;
+    expect(await data(forgot(name))).toEqual({ requestPasswordReset: true });
+    expect(service.raftStatus().appliedIndex).toBe(before + 1);
+  }
+  expect(deliveries.map(({ input }) => input['name'])).toEqual(['ada', 'ada', 'ada']);
+  for (let asked = 8; asked < 30; asked++) await data(forgot('nobody'));
+  expect(await codeOf(forgot('nobody'))).toBe('RATE_LIMITED');
+  expect(await codeOf(reset(deliveries[0]?.secret ?? ''))).toBe('done');
+});
+
+test('a code ends with a new address, with the sessions, and after 30 minutes', async () => {
+  const { ada, codeOf, data, mailed } = await serve();
+  const toFormer = await mailed(forgot('ada'));
+  await data(confirm(await mailed(setEmail('new@example.org'), ada)), ada);
+  expect(await codeOf(reset(toFormer))).toBe('BAD_INPUT');
+  const beforeSignOut = await mailed(forgot('ada'));
+  await data('mutation { signOutEverywhere }', ada);
+  expect(await codeOf(reset(beforeSignOut))).toBe('BAD_INPUT');
+  const late = await mailed(forgot('ada'));
+  vi.setSystemTime(Date.now() + 31 * 60_000);
+  expect(await codeOf(reset(late))).toBe('BAD_INPUT');
+});
+
+test('a new address needs the password, the code and the session of its person', async () => {
+  const { ada, codeOf, data, mailed, signUp } = await serve();
+  expect(await codeOf(setEmail('new@example.org', 'a wrong one'), ada)).toBe('UNAUTHENTICATED');
+  for (const email of ['', 'a@b.example,c@d.example', 'a@b.example\n', `${'a'.repeat(250)}@b.example`])
+    expect(await codeOf(setEmail(email), ada)).toBe('BAD_INPUT');
+  const code = await mailed(setEmail('new@example.org'), ada);
+  expect(await codeOf(confirm(code))).toBe('FORBIDDEN');
+  expect(await codeOf(confirm(code), await signUp('bob'))).toBe('BAD_INPUT');
+  for (const wrong of [code, '', `9${code}`]) expect(await codeOf(reset(wrong))).toBe('BAD_INPUT');
+  expect(await data('{ myEmail }', ada)).toEqual({ myEmail: 'ada@example.org' });
+  expect([await codeOf(confirm(code), ada), await codeOf(confirm(code), ada)]).toEqual(['done', 'BAD_INPUT']);
+  expect([await data('{ myEmail }', ada), await data('{ myEmail }')]).toEqual([
+    { myEmail: 'new@example.org' },
+    { myEmail: null },
+  ]);
+});
+
+test('the password of an operator removes the address, which may be that of a thief', async () => {
+  const { data, deliveries, operator } = await serve();
+  await data('mutation { setAccount(name: "ada", password: "another long phrase") }', operator);
+  await data(forgot('ada'));
+  expect(deliveries).toEqual([]);
+});

@@ -1,0 +1,88 @@
+/** Codes that prove that somebody reads the mail of an address. An account stores only their hashes. */
+import { hash, randomBytes } from 'node:crypto';
+import { GraphError } from '#server/graph/errors.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+
+export type Purpose = 'reset-password' | 'confirm-email';
+
+export type StoredCode = {
+  readonly hash: string;
+  readonly purpose: Purpose;
+  /** Where it was sent. */
+  readonly email: string;
+  readonly untilMs: number;
+  /** It ends with the sessions of this number. */
+  readonly session: number;
+};
+
+export type CodeChange = {
+  readonly newCode?: Omit<StoredCode, 'untilMs'>;
+  /** The hash of a code that must still be valid. All codes of the account end. */
+  readonly usedCode?: string;
+};
+
+/** The part of an account that decides on its codes. */
+interface Holder {
+  readonly session: number;
+  readonly email?: string | null;
+  readonly codes?: readonly StoredCode[];
+}
+
+const codeMs = 30 * 60_000;
+/** For each purpose. A further one is refused: if it replaced the oldest, anybody could end the code that a person is about to use. */
+const codesMax = 3;
+
+/** It names its person, so no index is needed to find them. */
+export function newCode(person: EntityId): string {
+  return `${person}-${randomBytes(32).toString('hex')}`;
+}
+
+/** A code has 256 random bits, so a fast hash is enough. */
+export function hashOfCode(code: string): string {
+  return hash('sha256', code, 'base64url');
+}
+
+export function personOfCode(code: string): EntityId {
+  const id = Number(/^([1-9]\d{0,15})-[\da-f]{64}$/.exec(code)?.[1]);
+  if (!Number.isSafeInteger(id)) throw wrongCode();
+  return id as EntityId;
+}
+
+/** Throws BAD_INPUT unless the account has this code, and it is valid. */
+export function findCode(holder: Holder | null, code: string, purpose: Purpose): StoredCode {
+  const wanted = hashOfCode(code);
+  const found = holder && validCodes(holder, Date.now()).find((each) => each.hash === wanted);
+  if (found?.purpose !== purpose) throw wrongCode();
+  return found;
+}
+
+/** The leader calls it on the latest state, so a code is used once in the whole cluster. Throws GraphError. */
+export function changedCodes(
+  holder: Holder,
+  { newCode: added, usedCode }: CodeChange,
+  nowMs: number,
+): readonly StoredCode[] {
+  const valid = validCodes(holder, nowMs);
+  if (usedCode !== undefined) {
+    if (!valid.some((each) => each.hash === usedCode)) throw wrongCode();
+    return [];
+  }
+  if (added === undefined) return valid;
+  if (valid.filter(({ purpose }) => purpose === added.purpose).length >= codesMax)
+    throw new GraphError(
+      'LIMIT_EXCEEDED',
+      `${codesMax} links were sent already: use one, or try again in ${codeMs / 60_000} minutes`,
+    );
+  return [...valid, { ...added, untilMs: nowMs + codeMs }];
+}
+
+export function wrongCode(): GraphError {
+  return new GraphError('BAD_INPUT', 'the code is wrong, used or expired: ask for a new one', { field: 'code' });
+}
+
+function validCodes({ codes = [], email, session }: Holder, nowMs: number): readonly StoredCode[] {
+  return codes.filter(
+    (code) =>
+      code.untilMs > nowMs && code.session === session && (code.purpose === 'confirm-email' || code.email === email),
+  );
+}
