@@ -15,8 +15,10 @@ import {
   type Operations,
   type TypedDocument,
 } from './operations.ts';
+import { sessionFields, SessionKeeper, type Session, type SessionStore } from './session.ts';
 
 export * from './operations.ts';
+export { sessionFields, type Session, type SessionStore } from './session.ts';
 export type { Connection, ConnectionState, Endpoint, Sink } from './connection.ts';
 
 /** The text of a document, or a document of one of these tools, also as a syntax tree. */
@@ -44,6 +46,8 @@ export interface ClientOptions {
    * refused the last token, so get another one. Default: INSTAFACE_TOKEN, in Node.
    */
   readonly token?: string | ((isRefused: boolean) => Token | Promise<Token>) | undefined;
+  /** Where the session is kept, such as `localStorage`. Default: in memory. */
+  readonly storage?: SessionStore | undefined;
   /** How long a query or a mutation is tried, at all nodes together. Default: 30 seconds. */
   readonly patienceMs?: number | undefined;
   /** How long one node may take to answer. Default: 10 seconds. */
@@ -83,6 +87,7 @@ export class Client implements Operations {
   /** The node in use, and the WebSocket for everything that has several answers. */
   readonly connection: Connection;
   readonly #options: ClientOptions;
+  readonly #sessions: SessionKeeper;
   readonly #learnsAddresses: boolean;
   /** From when on the cluster may be asked for its nodes. */
   #askNodesAtMs = 0;
@@ -104,6 +109,46 @@ export class Client implements Operations {
         void this.#askNodes();
       },
     });
+    this.#sessions = new SessionKeeper(options.storage, (renewal) => {
+      const query = `mutation ($renewal: String!) { renewSession(renewal: $renewal) { ${sessionFields} } }`;
+      return this.#send({ query, variables: { renewal } }, { token: null, isAnyState: true });
+    });
+    this.onSession(() => this.connection.onToken(this.session?.token ?? null));
+  }
+
+  /** Null: nobody is signed in. */
+  get session(): Session | null {
+    return this.#sessions.current;
+  }
+
+  /** Calls back after each change of `session`, also by another tab. Returns a function that ends this. */
+  readonly onSession = (listener: () => void): (() => void) => {
+    this.#sessions.listeners.add(listener);
+    return () => void this.#sessions.listeners.delete(listener);
+  };
+
+  /** From now on the client acts as this person, and renews their token by itself. Rejects with `GraphError`. */
+  signIn(name: string, password: string): Promise<Session> {
+    const query = `mutation ($name: String!, $password: String!) { signIn(name: $name, password: $password) { ${sessionFields} } }`;
+    return this.signInWith(query, { name, password });
+  }
+
+  /** The same with another mutation for visitors, such as `signUp` or `resetPassword`. It must select `sessionFields`. */
+  signInWith(query: AnyDocument, variables?: object): Promise<Session> {
+    return this.#sessions.begin(() => this.#send({ query, variables }, { token: null }));
+  }
+
+  /** Ends all other sessions of the person. This client and its tabs stay signed in. */
+  async changePassword(password: string, next: string): Promise<Session> {
+    const query = `mutation ($password: String!, $next: String!) { changePassword(password: $password, next: $next) { ${sessionFields} } }`;
+    // A fresh one, since no renewal can run beside the change.
+    const token = await this.#sessions.token(true);
+    return this.#sessions.begin(() => this.#send({ query, variables: { password, next } }, { token }));
+  }
+
+  /** Forgets the session on this device. The client goes on as a visitor. */
+  signOut(): void {
+    this.#sessions.end();
   }
 
   readonly query: Answer = async (document: AnyDocument, variables?: object, signal?: AbortSignal) =>
@@ -148,7 +193,11 @@ export class Client implements Operations {
   };
 
   /** Sends a query or a mutation until a node gives a final answer. Errors are in the result. Rejects only if `signal` aborts. */
-  async ask(operation: Operation, signal?: AbortSignal): Promise<GraphResult> {
+  ask(operation: Operation, signal?: AbortSignal): Promise<GraphResult> {
+    return this.#send(operation, { signal });
+  }
+
+  async #send(operation: Operation, options: RequestOptions): Promise<GraphResult> {
     const request = requestOf(operation);
     const body = JSON.stringify(request);
     const { addsKeys = true } = this.#options;
@@ -158,7 +207,7 @@ export class Client implements Operations {
     if (this.#learnsAddresses) void this.#askNodes();
     const { keepalive = false, unansweredMs } = operation;
     const asked = { hasKey: keys !== 'all', hasOwnKeys: keys === 'some' };
-    return this.#ask(body, { ...asked, isMutation, signal, unansweredMs, keepalive });
+    return this.#ask(body, { ...options, ...asked, isMutation, unansweredMs, keepalive });
   }
 
   async *#follow(operation: Operation, signal: AbortSignal | undefined): AsyncGenerator<never, void, void> {
@@ -207,9 +256,20 @@ export class Client implements Operations {
     let key = hasKey ? this.#newKey() : null;
     let { endpoint } = connection.state;
     let isCured = false;
+    const { changes } = this.#sessions;
+    let last: GraphResult = { errors: [{ message: 'the session has ended', extensions: { code: 'UNAUTHENTICATED' } }] };
     for (let attempt = 1; ; attempt++) {
       const { origin } = endpoint;
-      const result = await this.#post(origin, body, { ...options, key });
+      const {
+        token = await this.#token().catch((error: unknown) => failure(`there is no access token: ${String(error)}`)),
+      } = options;
+      // What one person has asked for is never done as another one, or as a visitor.
+      if (options.isMutation && options.token === undefined && changes !== this.#sessions.changes) return last;
+      const hasFailed = token !== null && typeof token !== 'string';
+      if (!hasFailed && options.token === undefined) connection.onToken(token);
+      const result = (last = hasFailed
+        ? { errors: [token] }
+        : await this.#post(origin, body, { ...options, key, token }));
       throwIfAborted(signal);
       const [error] = result.errors ?? [];
       const { kind } = connection.state;
@@ -226,7 +286,7 @@ export class Client implements Operations {
         continue;
       }
       if (!isCured) {
-        isCured = this.#cure(code);
+        isCured = this.#cure(code, options);
         if (isCured) continue;
       }
       const isAnswered = code !== 'NO_ANSWER';
@@ -246,8 +306,8 @@ export class Client implements Operations {
   }
 
   /** Removes the cause of an error that lies with this client. False: the cause is another one. */
-  #cure(code: string): boolean {
-    const isRefused = code === 'UNAUTHENTICATED' && typeof this.#options.token === 'function';
+  #cure(code: string, { token }: RequestOptions): boolean {
+    const isRefused = code === 'UNAUTHENTICATED' && token === undefined && typeof this.#tokenSource === 'function';
     if (isRefused) void this.#token(true).catch(() => null);
     // The log that the latest answer belongs to is gone.
     if (code === 'HISTORY_GONE') this.connection.forget();
@@ -259,6 +319,7 @@ export class Client implements Operations {
     body: string | Blob,
     {
       key,
+      token = null,
       signal,
       keepalive = false,
       isAnyState = false,
@@ -266,9 +327,6 @@ export class Client implements Operations {
     }: RequestOptions & { readonly key: string | null },
   ): Promise<GraphResult> {
     const { timeoutMs = 10_000, atLeast = () => String(this.connection.seen) } = this.#options;
-    const token = await this.#token().catch((error: unknown) => failure(`there is no access token: ${String(error)}`));
-    if (token !== null && typeof token !== 'string') return { errors: [token] };
-    this.connection.onToken(token);
     const state = isAnyState ? null : atLeast();
     const isPicture = typeof body !== 'string';
     const headers = {
@@ -321,9 +379,16 @@ export class Client implements Operations {
     return newKey({ msecs, random: Uint8Array.from({ length: 16 }, () => 256 * Math.random()) });
   }
 
+  /** After a session the client is a visitor. The token of its options may have more rights than the person had. */
+  get #tokenSource(): ClientOptions['token'] | null {
+    if (this.#sessions.changes > 0) return this.session && ((isRefused) => this.#sessions.token(isRefused));
+    const { token = typeof process === 'undefined' ? null : process.env['INSTAFACE_TOKEN'] } = this.#options;
+    return token;
+  }
+
   /** Requests that are refused at the same time share the next token. */
   #token(isRefused = false): Promise<string | null> {
-    const { token = typeof process === 'undefined' ? null : process.env['INSTAFACE_TOKEN'] } = this.#options;
+    const token = this.#tokenSource;
     if (isRefused && typeof token === 'function')
       this.#renewal ??= this.#afterMutations(() => tokenOf(() => token(true))).finally(() => (this.#renewal = null));
     return this.#renewal ?? tokenOf(typeof token === 'function' ? () => token(false) : () => token);
@@ -351,6 +416,8 @@ export class Client implements Operations {
 }
 
 interface RequestOptions {
+  /** Sent instead of the client's token; null: none. */
+  readonly token?: string | null;
   /** Sends a new idempotency key, the same for all attempts. */
   readonly hasKey?: boolean;
   /** Some fields of the mutation have a key in their input, which the node uses for them. */

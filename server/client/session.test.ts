@@ -1,0 +1,45 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { SessionKeeper } from './session.ts';
+import { failure, type GraphResult } from './operations.ts';
+
+const answer = (token: string): GraphResult => ({
+  data: {
+    it: { token, renewal: 'r', name: 'ada', person: null, expiresAt: new Date(Date.now() + 600_000).toISOString() },
+  },
+});
+
+test('a token is renewed once shortly before its end, and an outage does not end the session', async () => {
+  const renew = vi.fn(async (): Promise<GraphResult> => ({ errors: [failure('away')] }));
+  const keeper = new SessionKeeper(undefined, renew);
+  await keeper.begin(async () => answer('first'));
+  expect([await keeper.token(false), renew.mock.calls]).toEqual(['first', []]);
+  onTestFinished(() => void vi.useRealTimers());
+  vi.setSystemTime(Date.now() + 580_000);
+  expect(await keeper.token(false)).toBe('first');
+  await expect(keeper.token(true)).rejects.toThrow('away');
+  renew.mockResolvedValue(answer('next'));
+  expect(await Promise.all([keeper.token(false), keeper.token(false)])).toEqual(['next', 'next']);
+  expect(renew).toHaveBeenCalledTimes(3);
+});
+
+test('an answer that arrives after signing out signs nobody in', async () => {
+  const late = async (): Promise<GraphResult> => {
+    keeper.end();
+    return answer('late');
+  };
+  const keeper = new SessionKeeper(undefined, late);
+  await keeper.begin(late);
+  expect(keeper.current).toBeNull();
+  await keeper.begin(async () => answer('first'));
+  expect(await keeper.token(true)).toBeNull();
+});
+
+test.each(['{', '7', '{"token":"x"}'])('a full storage that holds %s does no harm', async (text) => {
+  const refuse = (): never => {
+    throw new Error('full');
+  };
+  const keeper = new SessionKeeper({ getItem: () => text, setItem: refuse, removeItem: refuse }, refuse);
+  expect(await keeper.token(false)).toBeNull();
+  await keeper.begin(async () => answer('first'));
+  expect(await keeper.token(false)).toBe('first');
+});

@@ -1,0 +1,61 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { connect, type ClientOptions } from '#server/client/client.ts';
+import { password, serveWithAccounts } from '#server/modules/accounts/testing/gateway-with-accounts.ts';
+
+const me = '{ me { handle } }';
+const asAda = { me: { handle: 'ada' } };
+
+async function serve() {
+  const gateway = await serveWithAccounts();
+  const open = (options: ClientOptions = {}) => {
+    const client = connect([gateway.url], options);
+    onTestFinished(() => client.close());
+    return client;
+  };
+  return { ...gateway, open, ada: await gateway.signUp('ada') };
+}
+
+test('a live query follows who is signed in, also across a new password', async () => {
+  const client = (await serve()).open();
+  let shown: unknown;
+  client.watch(
+    { query: me },
+    { next: ({ data }) => (shown = data), error: (error) => (shown = error), complete: () => undefined },
+  );
+  const shows = (data: unknown) => expect.poll(() => shown, { timeout: 10_000 }).toEqual(data);
+  await shows({ me: null });
+  await expect(client.signIn('ada', 'a wrong one')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
+  await client.signIn('ada', password);
+  await shows(asAda);
+  await client.changePassword(password, 'another long phrase');
+  expect(await client.query(me)).toEqual(asAda);
+  client.signOut();
+  await shows({ me: null });
+});
+
+test('clients with the same storage share the session, and renew a refused token', async () => {
+  const { open } = await serve();
+  let text: string | null = null;
+  const storage = {
+    getItem: () => text,
+    setItem: (_: string, value: string) => (text = value),
+    removeItem: () => (text = null),
+  };
+  const first = open({ storage });
+  text = JSON.stringify({ ...(await first.signIn('ada', password)), token: 'refused' });
+  const second = open({ storage });
+  expect(await second.query(me)).toEqual(asAda);
+  second.signOut();
+  expect([await first.query(me), text]).toEqual([{ me: null }, null]);
+});
+
+test('after its session has ended, a client is a visitor and does not fall back to its token', async () => {
+  const { ada, data, open, operator } = await serve();
+  const client = open(operator);
+  await client.signIn('ada', password);
+  await data('mutation { signOutEverywhere }', ada);
+  const post = `mutation { postStatus(input: { author: "${ada.id}", text: "x" }) { __typename } }`;
+  await expect(client.mutate(post)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
+  expect(client.session).toBeNull();
+  await expect(client.mutate(post)).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});
