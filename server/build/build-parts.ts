@@ -82,7 +82,7 @@ export async function buildClient(): Promise<void> {
 const publicFiles = [
   'server/embedded/library.ts',
   'server/embedded/start.ts',
-  ...['client', 'connection', 'graph-client', 'live-list', 'operations', 'react'].map(
+  ...['client', 'connection', 'graph-client', 'live-list', 'operations', 'react', 'session'].map(
     (name) => `server/client/${name}.ts`,
   ),
 ];
