@@ -2,8 +2,8 @@ import { RouterProvider } from '@tanstack/react-router';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { Provider } from 'urql';
-import { connection, urqlClient, pagePath } from './connection/page-client.ts';
-import { followSession } from './connection/session.ts';
+import { takeArrival } from './account/arrival.ts';
+import { connection, followSession, urqlClient, pagePath } from './connection/page-client.ts';
 import { actAs, followOtherTabs } from './social/actions/acting-person.ts';
 import { DeclaredDocument } from './generated/graphql.ts';
 import { loadClusterNow, loadChunksSoon } from './chunks.tsx';
@@ -20,6 +20,8 @@ import './styles/page.css';
 import './styles/people.css';
 import './styles/statuses.css';
 
+takeArrival();
+addEventListener('hashchange', takeArrival);
 followSession(actAs);
 followOtherTabs();
 // Before anything asks for it, so that the state of the cluster is shown soon.

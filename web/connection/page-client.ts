@@ -1,9 +1,9 @@
 import { Client, mapExchange, subscriptionExchange } from 'urql';
 import { useMemo, useSyncExternalStore } from 'react';
-import { connect, type ConnectionState, type Endpoint, type Operation } from '#server/client/client.ts';
+import { connect, type ConnectionState, type Endpoint, type Operation, type Session } from '#server/client/client.ts';
 import { compareNodeNames } from '../parts/format.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
-import { hasAccounts, isSignedIn, sessionToken } from './session.ts';
+import { hasAccounts, sessionStore } from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';
 import { graphCache } from './urql-cache.ts';
 
@@ -71,10 +71,8 @@ function beginAnew(): void {
 
 /** The client of the cluster that apps use, too. */
 export const graph = connect(pageRoot, {
-  token: async (isRefused) => {
-    if (isSignedIn()) return sessionToken(pageRoot, isRefused);
-    return isRefused ? waitForToken() : currentToken();
-  },
+  token: (isRefused) => (isRefused ? waitForToken() : currentToken()),
+  storage: sessionStore,
   onOpen,
   atLeast: wantedIndex,
   patienceMs: QUERY_TIMEOUT_MS,
@@ -83,6 +81,19 @@ export const graph = connect(pageRoot, {
   // Readers may watch a node that is cut off. The page says so, and offers another one.
   leavesSilent: false,
 });
+
+/** Acts as the person who has signed in. If any tab signs in or out, the page is loaded again, so that it shows only what the reader may see. Drafts survive that. */
+export function followSession(actAs: (person: Session['person']) => void): void {
+  const whoIsIn = (): string | undefined => graph.session?.person?.id ?? graph.session?.name;
+  const first = whoIsIn();
+  if (graph.session !== null) actAs(graph.session.person);
+  const stop = graph.onSession(() => {
+    if (whoIsIn() === first) return;
+    stop();
+    if (graph.session === null) actAs(null);
+    location.reload();
+  });
+}
 
 /** The page's one connection. */
 export const { connection } = graph;

@@ -1,6 +1,6 @@
 import { browserSupportsWebAuthn, startAuthentication, startRegistration } from '@simplewebauthn/browser';
-import { graph, connection } from './page-client.ts';
-import { askAsVisitor, SESSION_FIELDS, type Answer, type NewSession } from './session.ts';
+import { sessionFields } from '#server/client/client.ts';
+import { graph } from './page-client.ts';
 
 type CreationOptions = Parameters<typeof startRegistration>[0]['optionsJSON'];
 type RequestOptions = Parameters<typeof startAuthentication>[0]['optionsJSON'];
@@ -14,21 +14,16 @@ const site = location.hostname;
 export const canUsePasskeys = isSecureContext && !/^\[|^[\d.]+$/.test(site) && browserSupportsWebAuthn();
 
 /** Asks the reader for a passkey of this site, and signs in with it. */
-export async function signInWithPasskey(): Promise<Answer<NewSession>> {
-  const { data, errors } = await askAsVisitor<{ readonly options: RequestOptions }>(connection.origin, OPTIONS, {
-    site,
+export async function signInWithPasskey(): Promise<void> {
+  const { options } = await graph.mutate<{ readonly options: RequestOptions }>(OPTIONS, { site });
+  const answer = await startAuthentication({ optionsJSON: options });
+  await graph.signInWith(`mutation ($answer: JSON!) { signInWithPasskey(answer: $answer) { ${sessionFields} } }`, {
+    answer,
   });
-  if (!data) return { errors: errors ?? [] };
-  const answer = await startAuthentication({ optionsJSON: data.options });
-  const query = `mutation ($answer: JSON!) { session: signInWithPasskey(answer: $answer) { ${SESSION_FIELDS} } }`;
-  return askAsVisitor(connection.origin, query, { answer });
 }
 
 /** Creates a passkey for the person who is signed in. */
-export async function addPasskey(password: string): Promise<Answer<unknown>> {
-  const { data, errors } = await graph.ask({ query: OPTIONS, variables: { site, password } });
-  if (!data) return { errors: errors ?? [] };
-  const { options } = data as { readonly options: CreationOptions };
-  const answer = await startRegistration({ optionsJSON: options });
-  return graph.ask({ query: ADD, variables: { answer } });
+export async function addPasskey(password: string): Promise<void> {
+  const { options } = await graph.mutate<{ readonly options: CreationOptions }>(OPTIONS, { site, password });
+  await graph.mutate(ADD, { answer: await startRegistration({ optionsJSON: options }) });
 }

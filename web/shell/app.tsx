@@ -1,5 +1,6 @@
 import { Outlet, useMatches, useRouterState } from '@tanstack/react-router';
 import { useEffect, useRef, type ReactNode } from 'react';
+import { arrival } from '../account/arrival.ts';
 import { useClusterFeed } from '../cluster/telemetry/cluster-feed.ts';
 import {
   AccountDialog,
@@ -108,13 +109,14 @@ function Dialogs(): ReactNode {
   const isChoosing = useObservable(personPrompt) !== null;
   const mayWrite = useMay('write');
   const isOfAccounts = useHasAccounts();
+  const hasArrived = useObservable(arrival) !== null;
   const hasOwnTask = useObservable(ownTask) !== null;
   const needsToken = useObservable(tokenNeed) === 'asked' || (isChoosing && !mayWrite && !isOfAccounts);
   const hasHelp = useObservable(isHelpOpen);
   const hasPalette = useObservable(isPaletteOpen);
   return (
     <>
-      {isChoosing && isOfAccounts ? <AccountDialog /> : null}
+      {(isChoosing || hasArrived) && isOfAccounts ? <AccountDialog /> : null}
       {isChoosing && mayWrite && !isOfAccounts ? <ActingPersonDialog /> : null}
       {hasOwnTask ? <OwnTaskDialog /> : null}
       {hasHelp ? <Help /> : null}

@@ -1,4 +1,4 @@
-export { AccountDialog } from './account-dialog.tsx';
+export { AccountDialog } from '../account/account-dialog.tsx';
 export { ActingPersonDialog } from '../social/actions/acting-person-dialog.tsx';
 export { OwnTaskDialog } from '../social/actions/own-task-dialog.tsx';
 export { Palette } from './palette.tsx';

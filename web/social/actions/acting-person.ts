@@ -33,7 +33,7 @@ export function actAs(person: ActingPerson | null): void {
 }
 
 /** For mixed nodes of 0.2.1: the page that they serve fails if a stored person has no `name`. This page never reads it. */
-export function asStored({ id }: ActingPerson) {
+function asStored({ id }: ActingPerson) {
   return { id, name: '' };
 }
 

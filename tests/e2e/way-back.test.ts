@@ -1,0 +1,102 @@
+// Goal: a person gets into their account without their password, and no secret is stored on the way. Method: a real browser at three nodes with gateway
+// threads. The app's function writes the links to a file, after it has failed once with the link in its error.
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { connect } from '#server/client/client.ts';
+import { describeWithService } from '../support/services/services.ts';
+import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
+import { serveClient } from './served-client.ts';
+
+const [password, next] = ['correct horse battery', 'another long phrase'];
+const functions = `
+  import { appendFileSync } from 'node:fs';
+  const tried = new Set();
+  export async function sendAccountLink({ link }, { key }) {
+    if (!tried.has(key) && tried.add(key)) throw new Error('cannot send ' + link);
+    appendFileSync(new URL('links', import.meta.url), link + ' ');
+  }`;
+
+describeWithService('a person without their password', findChromium(), (chromium: ChromiumService) => {
+  it('gets back into their account', { timeout: 240_000 }, async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'instaface-links-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    writeFileSync(join(folder, 'functions.mjs'), functions);
+    const env = {
+      INSTAFACE_ACCOUNTS: '1',
+      INSTAFACE_GATEWAY_THREADS: '1',
+      INSTAFACE_FUNCTIONS: join(folder, 'functions.mjs'),
+    };
+    const served = await serveClient(chromium, { env });
+    onTestFinished(() => served.close());
+    const { browser, cluster } = served;
+    const [home = '', other = ''] = (await cluster.followers()).map(({ url }) => url);
+    const { page } = await openPage(browser, { viewport: { width: 390, height: 844 }, colorScheme: 'light' });
+    const dialog = page.getByRole('dialog');
+    const send = async (name: string, fields: Readonly<Record<string, string>> = {}): Promise<void> => {
+      for (const [label, text] of Object.entries(fields))
+        await dialog.getByLabel(label, { exact: true }).filter({ visible: true }).fill(text);
+      await dialog.getByRole('button', { name, exact: true }).click();
+    };
+    const openSignIn = () => page.getByRole('button', { name: 'Sign in', exact: true }).click();
+    const openAccount = async (name: string): Promise<void> => {
+      await page.getByRole('link', { name: `Your profile: ${name}` }).waitFor();
+      await page
+        .getByRole('button', { name: /account/i })
+        .first()
+        .click();
+    };
+    const mailed = async (nth: number): Promise<string> => {
+      const read = (): string => readFileSync(join(folder, 'links'), 'utf8').split(' ')[nth] ?? '';
+      await expect.poll(read, { timeout: 30_000 }).toContain(home);
+      return read();
+    };
+
+    await connect([home]).mutate(
+      `mutation { signUp(input: { handle: "ada", name: "Ada" }, password: "${password}") { name } }`,
+    );
+    await page.goto(home);
+    await openSignIn();
+    await send('Sign in', { Handle: 'ada', Password: password });
+    await openAccount('Ada');
+    await dialog.getByText('Set your email address').click();
+    expect(await axeViolations(page)).toEqual([]);
+    await send('Send me a link', { 'New address': 'ada@example.org', Password: password });
+    // At another node, she has not signed in yet.
+    await page.goto((await mailed(0)).replace(home, other));
+    await send('Sign in', { Handle: 'ada', Password: password });
+    await send('Confirm');
+    await page.getByText('Your address is confirmed.').waitFor();
+
+    await page.goto(home);
+    await openAccount('Ada');
+    await send('Sign out');
+    await openSignIn();
+    await send('Reset your password');
+    await send('Send me a link', { Handle: 'ada' });
+    const link = await mailed(1);
+    const leader = await cluster.leader();
+    leader.signal('SIGKILL');
+    await page.goto(link);
+    await send('Set the password', { 'New password': next });
+    await openAccount('Ada');
+    expect(page.url()).not.toContain('#');
+    await page.goto(link.replace(home, other));
+    // The page finds that its session has ended, and loads again.
+    await expect
+      .poll(() => page.evaluate(`performance.getEntriesByType('navigation')[0].type`), { timeout: 30_000 })
+      .toBe('reload');
+    await send('Set the password', { 'New password': next });
+    await dialog.getByText('This link is used').waitFor();
+
+    const stored = readdirSync(dirname(leader.folder), { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ name, parentPath }) => readFileSync(join(parentPath, name)));
+    const [harmless, secrets] = [
+      ['ada@example.org', 'cannot send'],
+      [password, next, link.slice(-64), (await mailed(0)).slice(-64)],
+    ];
+    expect([...harmless, ...secrets].filter((text) => stored.some((file) => file.includes(text)))).toEqual(harmless);
+  });
+});

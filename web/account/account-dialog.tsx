@@ -1,0 +1,88 @@
+import { useState, type ReactNode } from 'react';
+import { sessionFields } from '#server/client/client.ts';
+import { graph } from '../connection/page-client.ts';
+import { canUsePasskeys, signInWithPasskey } from '../connection/passkeys.ts';
+import { Field } from '../parts/form-parts.tsx';
+import { Modal } from '../parts/modal.tsx';
+import { useObservable } from '../parts/observable.ts';
+import { useUnsaved } from '../parts/unsaved.tsx';
+import { ProfileFields } from '../social/actions/acting-person-dialog.tsx';
+import { useIsSocial } from '../social/use-declared.ts';
+import { AccountForm, closeAccountDialog, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
+import { arrival } from './arrival.ts';
+import { ConfirmForm, ForgottenForm, NameField, ResetForm } from './link-forms.tsx';
+import { OwnAccount } from './own-account.tsx';
+
+const SIGN_UP = `mutation ($input: CreateUserInput!, $password: String!) { signUp(input: $input, password: $password) { ${sessionFields} } }`;
+
+const FORMS = { 'Sign in': SignInForm, 'Create an account': SignUpForm, 'Reset your password': ForgottenForm };
+type Title = keyof typeof FORMS;
+
+/** Signs the reader in, or lets them change their account. */
+export function AccountDialog(): ReactNode {
+  const [title, setTitle] = useState<Title>('Sign in');
+  // The page is loaded again when this changes.
+  const [isSignedIn] = useState(graph.session !== null);
+  const { purpose, code = '' } = useObservable(arrival) ?? {};
+  // What a person of another type consists of, only the app knows.
+  const canSignUp = useIsSocial() !== false;
+  if (purpose === 'reset-password') return dialog('Choose a new password', <ResetForm code={code} />);
+  if (isSignedIn && purpose === 'confirm-email') return dialog('Confirm your address', <ConfirmForm code={code} />);
+  if (isSignedIn) return dialog('Your account', <OwnAccount />);
+  const offer = (question: string, other: Title): ReactNode => (
+    <p className="faint">
+      {question}{' '}
+      <button type="button" className="act" onClick={() => setTitle(other)}>
+        {other}
+      </button>
+    </p>
+  );
+  const Form = FORMS[title];
+  return dialog(
+    title,
+    <>
+      {purpose === 'confirm-email' && <p className="faint">Sign in to confirm your address.</p>}
+      <Form />
+      {title === 'Sign in'
+        ? offer('You cannot sign in?', 'Reset your password')
+        : offer('You have a password?', 'Sign in')}
+      {title === 'Sign in' && canSignUp && offer('You are new here?', 'Create an account')}
+    </>,
+  );
+}
+
+function dialog(title: string, content: ReactNode): ReactNode {
+  return (
+    <Modal title={title} isWrittenIn onClose={closeAccountDialog}>
+      {content}
+    </Modal>
+  );
+}
+
+function SignInForm(): ReactNode {
+  const [name, setName] = useState('');
+  const [password, setPassword] = useState('');
+  const others = { ...(canUsePasskeys && { 'Sign in with a passkey': signInWithPasskey }) };
+  return (
+    <AccountForm does="Sign in" act={() => graph.signIn(name.trim(), password)} others={others}>
+      <NameField value={name} onWrite={setName} />
+      <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
+    </AccountForm>
+  );
+}
+
+function SignUpForm(): ReactNode {
+  const unsaved = useUnsaved('new profile', { name: '', handle: '' });
+  const [password, setPassword] = useState('');
+  const input = { name: unsaved.fields.name.trim(), handle: unsaved.fields.handle.trim() };
+  const signUp = async (): Promise<void> => {
+    await graph.signInWith(SIGN_UP, { input, password });
+    unsaved.forget();
+  };
+  return (
+    <AccountForm does="Create the account" act={signUp}>
+      <ProfileFields profile={unsaved.fields} onChange={unsaved.write} />
+      <Field label="Password" {...NEW_PASSWORD} value={password} onWrite={setPassword} />
+    </AccountForm>
+  );
+}

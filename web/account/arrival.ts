@@ -1,0 +1,26 @@
+import { Observable } from '../parts/observable.ts';
+import { store, stored } from '../parts/stored.ts';
+
+/** The code with which the reader has come to the page, and what it is for. */
+export interface Arrival {
+  readonly purpose: string;
+  readonly code: string;
+}
+
+const STORAGE_KEY = 'instaface.arrival';
+
+/** The tab keeps it until it is used or dismissed, since signing in loads the page again. */
+export const arrival = new Observable(stored(sessionStorage, STORAGE_KEY) as Arrival | null);
+
+export function setArrival(next: Arrival | null): void {
+  store(sessionStorage, STORAGE_KEY, next);
+  arrival.set(next);
+}
+
+/** Takes the code out of the address, so that it is not bookmarked or shared. */
+export function takeArrival(): void {
+  const [, purpose, code = ''] = /^#(reset-password|confirm-email)=(.*)/.exec(location.hash) ?? [];
+  if (purpose === undefined) return;
+  setArrival({ purpose, code });
+  history.replaceState(history.state, '', location.pathname);
+}

@@ -1,0 +1,81 @@
+/** The forms that ask for a link by mail, and those to which the links lead. */
+import { useEffect, useState, type ReactNode } from 'react';
+import { sessionFields } from '#server/client/client.ts';
+import { graph } from '../connection/page-client.ts';
+import { Field } from '../parts/form-parts.tsx';
+import { useIsSocial } from '../social/use-declared.ts';
+import { AccountForm, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
+import type { Arrival } from './arrival.ts';
+
+const REQUEST_RESET = `mutation ($name: String!) { requestPasswordReset(name: $name) }`;
+const RESET = `mutation ($code: String!, $password: String!) { resetPassword(code: $code, password: $password) { ${sessionFields} } }`;
+const REQUEST_CONFIRMATION = `mutation ($email: String!, $password: String!) { requestEmailConfirmation(email: $email, password: $password) }`;
+const CONFIRM = `mutation ($code: String!) { confirmEmail(code: $code) }`;
+
+export function NameField(props: { readonly value: string; readonly onWrite: (name: string) => void }): ReactNode {
+  const label = useIsSocial() === false ? 'Name' : 'Handle';
+  return <Field label={label} autoFocus autoComplete="username" className="figure" {...props} />;
+}
+
+export function ForgottenForm(): ReactNode {
+  const [name, setName] = useState('');
+  const ask = async (): Promise<void> => {
+    await graph.mutate(REQUEST_RESET, { name: name.trim() });
+    done('If this account has a confirmed address, a link is on its way.');
+  };
+  return (
+    <AccountForm does="Send me a link" act={ask}>
+      <NameField value={name} onWrite={setName} />
+    </AccountForm>
+  );
+}
+
+export function ResetForm({ code }: Pick<Arrival, 'code'>): ReactNode {
+  const [password, setPassword] = useState('');
+  const reset = async (): Promise<void> => {
+    await graph.signInWith(RESET, { code, password });
+    done('Your password is changed.');
+  };
+  return (
+    <AccountForm does="Set the password" act={reset}>
+      <Field label="New password" {...NEW_PASSWORD} value={password} onWrite={setPassword} />
+    </AccountForm>
+  );
+}
+
+export function EmailForm(): ReactNode {
+  const [present, setPresent] = useState<string | null>(null);
+  const [email, setEmail] = useState('');
+  const [password, setPassword] = useState('');
+  useEffect(() => {
+    // The form also works without the present address.
+    graph.query<{ readonly myEmail: string | null }>('{ myEmail }').then(
+      ({ myEmail }) => setPresent(myEmail),
+      () => undefined,
+    );
+  }, []);
+  const ask = async (): Promise<void> => {
+    await graph.mutate(REQUEST_CONFIRMATION, { email, password });
+    done(`Open the link that is on its way to ${email}.`);
+  };
+  return (
+    <AccountForm does="Send me a link" act={ask}>
+      <KnownName />
+      <p className="faint">If you forget your password, you get a link at {present ?? 'this address'}.</p>
+      <Field label="New address" type="email" autoComplete="email" value={email} onWrite={setEmail} />
+      <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
+    </AccountForm>
+  );
+}
+
+export function ConfirmForm({ code }: Pick<Arrival, 'code'>): ReactNode {
+  const confirm = async (): Promise<void> => {
+    await graph.mutate(CONFIRM, { code });
+    done('Your address is confirmed.');
+  };
+  return (
+    <AccountForm does="Confirm" act={confirm}>
+      <p className="faint">Whoever reads the mail of this address can then reset your password.</p>
+    </AccountForm>
+  );
+}

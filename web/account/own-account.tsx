@@ -1,0 +1,82 @@
+import { useState, type ReactNode } from 'react';
+import { graph } from '../connection/page-client.ts';
+import { addPasskey, canUsePasskeys } from '../connection/passkeys.ts';
+import { Field } from '../parts/form-parts.tsx';
+import { useActingPerson } from '../social/actions/acting-person.ts';
+import { usePerson } from '../social/people/use-person.ts';
+import { AccountForm, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
+import { EmailForm } from './link-forms.tsx';
+
+/** What a reader who has signed in can do with their account. */
+export function OwnAccount(): ReactNode {
+  const me = useActingPerson();
+  const name = usePerson(me)?.name ?? graph.session?.name;
+  const signOutEverywhere = async (): Promise<void> => {
+    const { errors } = await graph.ask({ query: 'mutation { signOutEverywhere }' });
+    if (errors === undefined) graph.signOut();
+  };
+  return (
+    <>
+      <p className="faint">
+        You are signed in as <bdi>{me === null ? 'somebody who was deleted' : name}</bdi>.
+      </p>
+      <details name="account">
+        <summary>Change the password</summary>
+        <PasswordForm />
+      </details>
+      <details name="account">
+        <summary>Set your email address</summary>
+        <EmailForm />
+      </details>
+      {canUsePasskeys && (
+        <details name="account">
+          <summary>Add a passkey</summary>
+          <PasskeyForm />
+        </details>
+      )}
+      <p className="buttons">
+        <button type="button" className="button" onClick={() => graph.signOut()}>
+          Sign out
+        </button>
+        <button type="button" className="button" onClick={() => void signOutEverywhere()}>
+          Sign out everywhere
+        </button>
+      </p>
+    </>
+  );
+}
+
+function PasswordForm(): ReactNode {
+  const [password, setPassword] = useState('');
+  const [next, setNext] = useState('');
+  const change = async (): Promise<void> => {
+    await graph.changePassword(password, next);
+    location.reload();
+  };
+  return (
+    <AccountForm does="Change password" act={change}>
+      <KnownName />
+      <Field label="Present password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
+      <Field label="New password" {...NEW_PASSWORD} value={next} onWrite={setNext} />
+    </AccountForm>
+  );
+}
+
+function PasskeyForm(): ReactNode {
+  const [password, setPassword] = useState('');
+  const add = async (): Promise<void> => {
+    await addPasskey(password);
+    done('You can sign in with your passkey now.');
+  };
+  const removeAll = async (): Promise<void> => {
+    await graph.mutate('mutation { removePasskeys }');
+    done('Your passkeys no longer sign anybody in.');
+  };
+  return (
+    <AccountForm does="Add a passkey" act={add} others={{ 'Remove all passkeys': removeAll }}>
+      <KnownName />
+      <p className="faint">Sign in with your fingerprint, your face or the PIN of this device.</p>
+      <Field label="Your password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
+    </AccountForm>
+  );
+}
