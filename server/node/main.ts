@@ -9,13 +9,12 @@ import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import type { BuildNodeOptions } from './build-node.ts';
-import { sendExitReport } from './exit-report.ts';
+import { sendExitReport, sendTerminalLine } from './exit-report.ts';
 import { lockNodeFolder, type FolderLock } from './folder-lock.ts';
 import { keepTicksFast, letThreadsSetHeapLimits } from './v8-tuning.ts';
 import { handleStopSignals, type StopSignal } from './stop-signals.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { startNode } from './start-node.ts';
-import { sendTerminalLine } from './terminal-line.ts';
 
 /** The exit code of a node that cannot start or continue, or that did not stop in order. */
 const failureCode = 1;
