@@ -53,6 +53,8 @@ export interface Config {
     readonly roleClaim: string;
     readonly rolePrefix: string;
   } | null;
+  /** The provider through which people may sign in. `secret` null: the client is public. Never logged. */
+  readonly openId?: { readonly issuer: string; readonly clientId: string; readonly secret: string | null };
   /** Documents that clients may name by id. `only`: all others are reserved for operators. Null: there are none. */
   readonly trustedDocuments: { readonly texts: ReadonlyMap<string, string>; readonly only: boolean } | null;
   readonly peerListen: PeerAddress;

@@ -16,7 +16,7 @@ import { machineShare } from '#server/observability/machine.ts';
 import { logLevels, ConfigError, type Config, type PeerAddress } from './config.ts';
 import { ConfigSource, type ConfigInput, type TextSetting } from './config-source.ts';
 import { limitSettings, numberSettings, readNumber, timingSettings, type SettingName } from './number-settings.ts';
-import { readJsonWebTokens } from './read-json-web-tokens.ts';
+import { readJsonWebTokens, readOpenId } from './read-json-web-tokens.ts';
 import { readClusterSecret } from './secret-files.ts';
 import { signInSetting, peopleSignIn, signingSecretProblem, describeSwitches } from './module-settings.ts';
 import { checkDates, readPeerTls } from './peer-certificates.ts';
@@ -61,6 +61,7 @@ export function readConfig(input: ConfigInput): Config {
       ) ?? [],
     ...readTokens(source),
     jsonWebTokens: readJsonWebTokens(source),
+    ...readOpenId(source),
     trustedDocuments: readTrustedDocuments(source),
     peerListen: Object.freeze(peerListen),
     peerAddress: Object.freeze(peers.get(nodeId) ?? peerListen),
@@ -220,6 +221,8 @@ function checkTogether(source: ConfigSource, config: Config): void {
   checkDocuments(source, config);
   checkWhoMayAsk(source, config);
   checkSecret(source, config);
+  if (config.openId && !peopleSignIn(config.schema))
+    source.problems.push(`INSTAFACE_OIDC_ISSUER needs ${signInSetting}`);
 }
 
 function checkTimings(source: ConfigSource, { timings }: Config): void {
