@@ -58,6 +58,26 @@ async function usePasskeyTwice(url: string, handle: string): Promise<readonly un
   return [await use(), await use()];
 }
 
+/** `lines`: what the node has for the terminal of `up`. */
+async function useResetLinkTwice(url: string, handle: string, lines: string[]): Promise<readonly unknown[]> {
+  const { token } = await begin(url, signUp(handle));
+  const mailed = async (field: string) => {
+    await askForData(url, `mutation { ${field} }`, {}, bearing(token));
+    await waitFor('the link', () => lines.length > 0, stepMsMax);
+    return lines.pop()?.split('=').at(-1);
+  };
+  const code = await mailed(`requestEmailConfirmation(email: "a@example.org", password: "${password}")`);
+  await askForData(
+    url,
+    `mutation { confirmEmail(code: "${code}") requestPasswordReset(name: "nobody") }`,
+    {},
+    bearing(token),
+  );
+  const next = await mailed(`requestPasswordReset(name: "${handle}")`);
+  const use = () => codeOf(url, `mutation { resetPassword(code: "${next}", password: "${password}!") { name } }`);
+  return [await use(), await use()];
+}
+
 test('accounts go on while the nodes of the former release are replaced', { timeout: 300_000 }, async () => {
   const fixture = readFixture(formerRelease);
   const old = unpackProgram(fixture.program);
@@ -83,13 +103,17 @@ test('accounts go on while the nodes of the former release are replaced', { time
   await askForData(last, post, {}, bearing(noor.token));
   const befriend = `mutation { befriend(input: { user: "${noor.person.id}", friend: "${capitals.person.id}", properties: { met: 1 } }) { changed } }`;
 
+  const lines: string[] = [];
   await cluster.replaceEach(
-    (options) => ({ ...options, program: ownProgram }),
+    (options) => ({ ...options, program: ownProgram, say: (line) => void lines.push(line) }),
     async ({ options: { id } }) => {
       if (id !== 'n1') return;
       for (const leader of ['n3', 'n1']) {
         await lead(leader);
         await changeAccountAtEach([first, last], `under.${leader}`);
+        expect(await useResetLinkTwice(first, `link.${leader}`, lines)).toEqual(['done', 'BAD_INPUT']);
+        // A leader of this version logs the field of the refusal, which the former one skips.
+        expect(await codeOf(last, `mutation { ${signUp(`link.${leader}`)} { name } }`)).toBe('CONFLICT');
         expect(await usePasskeyTwice(first, `passkey.${leader}`)).toEqual(['done', 'UNAUTHENTICATED']);
         expect(await askForData(first, post, {}, bearing(noor.token))).toEqual({
           postStatus: { commit: { replayed: true } },
