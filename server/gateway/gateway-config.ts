@@ -9,6 +9,7 @@ type Settings =
   | 'tokenRoles'
   | 'tokenNames'
   | 'jsonWebTokens'
+  | 'openId'
   | 'trustedDocuments'
   | 'publicUrl'
   | 'publicUrls';

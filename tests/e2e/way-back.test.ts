@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect } from '#server/client/client.ts';
+import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveClient } from './served-client.ts';
@@ -23,7 +24,12 @@ describeWithService('a person without their password', findChromium(), (chromium
     const folder = mkdtempSync(join(tmpdir(), 'instaface-links-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     writeFileSync(join(folder, 'functions.mjs'), functions);
+    const { openId, register } = await serveProvider();
+    writeFileSync(join(folder, 'secret'), openId.secret);
     const env = {
+      INSTAFACE_OIDC_ISSUER: openId.issuer,
+      INSTAFACE_OIDC_CLIENT_ID: openId.clientId,
+      INSTAFACE_OIDC_SECRET_FILE: join(folder, 'secret'),
       INSTAFACE_ACCOUNTS: '1',
       INSTAFACE_GATEWAY_THREADS: '1',
       INSTAFACE_FUNCTIONS: join(folder, 'functions.mjs'),
@@ -37,6 +43,7 @@ describeWithService('a person without their password', findChromium(), (chromium
     const send = async (name: string, fields: Readonly<Record<string, string>> = {}): Promise<void> => {
       for (const [label, text] of Object.entries(fields))
         await dialog.getByLabel(label, { exact: true }).filter({ visible: true }).fill(text);
+      expect(await dialog.filter({ hasText: name }).evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
       await dialog.getByRole('button', { name, exact: true }).click();
     };
     const openSignIn = () => page.getByRole('button', { name: 'Sign in', exact: true }).click();
@@ -71,6 +78,16 @@ describeWithService('a person without their password', findChromium(), (chromium
 
     await page.goto(home);
     await openAccount('Ada');
+    register(`${home}/`);
+    const withProvider = `Sign in with ${new URL(openId.issuer).host}`;
+    await dialog.getByText(withProvider).click();
+    await send('Connect', { Password: password });
+    await page.getByText('Your account is connected.').waitFor();
+    await openAccount('Ada');
+    await send('Sign out');
+    await openSignIn();
+    await send(withProvider);
+    await openAccount('Ada');
     await send('Sign out');
     await openSignIn();
     await send('Reset your password');
@@ -90,12 +107,21 @@ describeWithService('a person without their password', findChromium(), (chromium
     await send('Set the password', { 'New password': next });
     await dialog.getByText('This link is used').waitFor();
 
+    // The reset has removed the identity, and the same address does not bring it back.
+    await page.goto(home);
+    await openAccount('Ada');
+    await send('Sign out');
+    await openSignIn();
+    await send(withProvider);
+    await send('Create the account', { Name: 'Augusta', Handle: 'augusta' });
+    await openAccount('Augusta');
+
     const stored = readdirSync(dirname(leader.folder), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map(({ name, parentPath }) => readFileSync(join(parentPath, name)));
     const [harmless, secrets] = [
       ['ada@example.org', 'cannot send'],
-      [password, next, link.slice(-64), (await mailed(0)).slice(-64)],
+      [openId.secret, password, next, link.slice(-64), (await mailed(0)).slice(-64)],
     ];
     expect([...harmless, ...secrets].filter((text) => stored.some((file) => file.includes(text)))).toEqual(harmless);
   });

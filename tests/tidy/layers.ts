@@ -101,7 +101,16 @@ export const layers: Readonly<Record<string, Layer>> = {
   // Features on top of the engine.
   'server/modules': {
     imports: [...engine, 'server/client'],
-    packages: ['node:', 'graphql', 'jose', 'lru-cache', '@simplewebauthn/', '@zxcvbn-ts/', 'hash-wasm'],
+    packages: [
+      'node:',
+      'graphql',
+      'jose',
+      'lru-cache',
+      '@simplewebauthn/',
+      '@zxcvbn-ts/',
+      'hash-wasm',
+      'openid-client',
+    ],
   },
 
   // Programs.

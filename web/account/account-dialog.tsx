@@ -2,6 +2,7 @@ import { useState, type ReactNode } from 'react';
 import { sessionFields } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { canUsePasskeys, signInWithPasskey } from '../connection/passkeys.ts';
+import { providerHost } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Modal } from '../parts/modal.tsx';
 import { useObservable } from '../parts/observable.ts';
@@ -11,6 +12,7 @@ import { useIsSocial } from '../social/use-declared.ts';
 import { AccountForm, closeAccountDialog, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
 import { arrival } from './arrival.ts';
 import { ConfirmForm, ForgottenForm, NameField, ResetForm } from './link-forms.tsx';
+import { BackFromProvider, goToProvider, TicketForm } from './open-id.tsx';
 import { OwnAccount } from './own-account.tsx';
 
 const SIGN_UP = `mutation ($input: CreateUserInput!, $password: String!) { signUp(input: $input, password: $password) { ${sessionFields} } }`;
@@ -27,6 +29,15 @@ export function AccountDialog(): ReactNode {
   // What a person of another type consists of, only the app knows.
   const canSignUp = useIsSocial() !== false;
   if (purpose === 'reset-password') return dialog('Choose a new password', <ResetForm code={code} />);
+  if (purpose === 'open-id') return dialog('Sign in', <BackFromProvider code={code} />);
+  if (purpose === 'sign-up')
+    return dialog(
+      'You are new here',
+      <>
+        <p className="faint">If you have an account already, sign in with its password and connect it.</p>
+        {canSignUp && <TicketForm code={code} />}
+      </>,
+    );
   if (isSignedIn && purpose === 'confirm-email') return dialog('Confirm your address', <ConfirmForm code={code} />);
   if (isSignedIn) return dialog('Your account', <OwnAccount />);
   const offer = (question: string, other: Title): ReactNode => (
@@ -62,7 +73,11 @@ function dialog(title: string, content: ReactNode): ReactNode {
 function SignInForm(): ReactNode {
   const [name, setName] = useState('');
   const [password, setPassword] = useState('');
-  const others = { ...(canUsePasskeys && { 'Sign in with a passkey': signInWithPasskey }) };
+  const provider = useObservable(providerHost);
+  const others = {
+    ...(provider !== null && { [`Sign in with ${provider}`]: () => goToProvider() }),
+    ...(canUsePasskeys && { 'Sign in with a passkey': signInWithPasskey }),
+  };
   return (
     <AccountForm does="Sign in" act={() => graph.signIn(name.trim(), password)} others={others}>
       <NameField value={name} onWrite={setName} />

@@ -8,6 +8,8 @@ export interface Arrival {
 }
 
 const STORAGE_KEY = 'instaface.arrival';
+/** Holds the attempt while the browser is at the provider. */
+export const ATTEMPT_KEY = 'instaface.open-id';
 
 /** The tab keeps it until it is used or dismissed, since signing in loads the page again. */
 export const arrival = new Observable(stored(sessionStorage, STORAGE_KEY) as Arrival | null);
@@ -20,7 +22,9 @@ export function setArrival(next: Arrival | null): void {
 /** Takes the code out of the address, so that it is not bookmarked or shared. */
 export function takeArrival(): void {
   const [, purpose, code = ''] = /^#(reset-password|confirm-email)=(.*)/.exec(location.hash) ?? [];
-  if (purpose === undefined) return;
-  setArrival({ purpose, code });
+  if (purpose !== undefined) setArrival({ purpose, code });
+  else if (/[?&]state=/.test(location.search) && stored(sessionStorage, ATTEMPT_KEY) !== null)
+    setArrival({ purpose: 'open-id', code: location.search });
+  else return;
   history.replaceState(history.state, '', location.pathname);
 }

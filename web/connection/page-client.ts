@@ -3,7 +3,7 @@ import { useMemo, useSyncExternalStore } from 'react';
 import { connect, type ConnectionState, type Endpoint, type Operation, type Session } from '#server/client/client.ts';
 import { compareNodeNames } from '../parts/format.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
-import { hasAccounts, sessionStore } from './session.ts';
+import { hasAccounts, providerHost, sessionStore } from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';
 import { graphCache } from './urql-cache.ts';
 
@@ -47,12 +47,14 @@ interface Acknowledgement {
   readonly role: Role;
   /** People sign in with a password. */
   readonly accounts?: boolean;
+  readonly provider?: string;
   readonly instaface: { readonly cluster: string };
 }
 
 function onOpen(acknowledged: unknown): void {
-  const { accounts = false, role, instaface } = acknowledged as Acknowledgement;
+  const { accounts = false, provider = null, role, instaface } = acknowledged as Acknowledgement;
   ownRole.set(role);
+  providerHost.set(provider);
   hasAccounts.set(accounts);
   clusterId ??= instaface.cluster;
   if (instaface.cluster !== clusterId) beginAnew();

@@ -5,6 +5,9 @@ import { stored } from '../parts/stored.ts';
 /** Whether the cluster signs people in itself. Null until a node has accepted a connection of this page. */
 export const hasAccounts = new Observable<boolean | null>(null);
 
+/** The host of the provider through which people can sign in. Null: there is none. */
+export const providerHost = new Observable<string | null>(null);
+
 export function useHasAccounts(): boolean {
   return useObservable(hasAccounts) === true;
 }

@@ -4,7 +4,7 @@ import { errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 const issuer = 'instaface';
 
 /** What a token is for. None is accepted in place of another. */
-export type TokenUse = 'requests' | 'renewal' | 'operator' | 'passkey';
+export type TokenUse = 'requests' | 'renewal' | 'operator' | 'passkey' | 'open-id attempt' | 'open-id ticket';
 
 /** Signs and reads tokens. All nodes have the same secret, so each accepts those of the others. */
 export class AccountTokens {

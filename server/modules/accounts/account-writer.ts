@@ -51,6 +51,8 @@ export class AccountWriter {
       await this.#send(caller, { kind: 'module', name: 'change-account', input: { id, change } });
     } catch (error) {
       if (!(error instanceof GraphError) || error.code !== 'SCHEMA_DIFFERS') throw error;
+      // For mixed nodes of 0.2.1: such a leader would not give the identity its key.
+      if (typeof change.identity === 'string') throw error;
       await this.#commitAsUpdate(caller, id, change);
     }
   }

@@ -24,6 +24,8 @@ export type Account = {
   readonly challenges?: readonly Challenge[];
   /** The confirmed address. Several accounts may have the same one. */
   readonly email?: string | null;
+  /** Who the person is at a provider of OpenID Connect: a key in `identities`. */
+  readonly identity?: string | null;
   readonly codes?: readonly StoredCode[];
   /** For mixed nodes of 0.2.1: it counts the changes, so that one which such a node has computed from an earlier state is refused. */
   readonly version?: number;
@@ -47,6 +49,7 @@ export type Challenge = { readonly id: string; readonly untilMs: TimeMs };
 
 /** What is left out stays as it is. */
 export type AccountChange = CodeChange & {
+  readonly identity?: string | null;
   readonly email?: string | null;
   readonly password?: string;
   readonly operates?: boolean;
@@ -59,6 +62,9 @@ export type AccountChange = CodeChange & {
   /** A challenge that must not have been answered before. */
   readonly challenge?: Challenge;
 };
+
+/** The keys that find a person by their identity. For mixed nodes of 0.2.1: a key may outlive it, so whoever finds a person compares it. */
+export const identities = '__Identity';
 
 export const passkeysMax = 10;
 const challengesMax = 8;
@@ -97,6 +103,7 @@ export function changedAccount(present: Account | null, change: AccountChange, n
     session: change.session === undefined ? session : Math.max(session + 1, change.session),
     passkeys: changedPasskeys(passkeys, change),
     ...(challenge && { challenges: withChallenge(challenges, challenge) }),
+    ...(change.identity !== undefined && { identity: change.identity }),
     ...(change.email !== undefined && { email: change.email }),
     ...(present &&
       (present.codes ?? change.newCode ?? change.usedCode) !== undefined && {

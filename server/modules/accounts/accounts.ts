@@ -1,4 +1,5 @@
 /** What people and operators do with accounts, in clusters that issue their own tokens. `account.ts` says what is stored. */
+import { randomUUID } from 'node:crypto';
 import type { ModuleService } from '#server/gateway/context/module-services.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { accountOf, changedAccount } from './account.ts';
@@ -11,6 +12,7 @@ import { AccountLimits, type AccountLimitsOptions } from './account-limits.ts';
 import { AccountTokens } from './account-tokens.ts';
 import { AccountWriter, type Caller } from './account-writer.ts';
 import { MailedLinks, type LinkSettings } from './mailed-links.ts';
+import { OpenId, type OpenIdAnswer, type OpenIdOptions } from './open-id.ts';
 import { Passkeys, personIn, type PasskeysOptions } from './passkeys.ts';
 import { checkNewPassword, hashPassword, verifyPassword } from './passwords.ts';
 import { People, type PeopleOptions } from './people.ts';
@@ -19,7 +21,11 @@ import { Sessions, type SignedIn } from './sessions.ts';
 interface AccountsOptions
   extends PeopleOptions, AccountLimitsOptions, LinkSettings, Pick<PasskeysOptions, 'isAllowedOrigin'> {
   readonly clusterSecret: string;
+  readonly openId: OpenIdOptions['openId'];
 }
+
+/** Commits a new person with their account, acting under the name. */
+type CreatePerson = (withAccount: PropertyChanges, name: string) => Promise<EntityId>;
 
 /** An import may take hours. */
 const operatorSeconds = 24 * 3_600;
@@ -37,12 +43,14 @@ export class Accounts implements ModuleService {
   readonly #limits: AccountLimits;
   readonly #options: AccountsOptions;
   readonly #people: People;
+  readonly #openId: OpenId;
   readonly #passkeys: Passkeys;
 
   constructor(options: AccountsOptions) {
     const tokens = new AccountTokens(options.clusterSecret);
     this.#options = options;
     this.#people = new People(options);
+    this.#openId = new OpenId({ ...options, tokens });
     this.#passkeys = new Passkeys({ ...options, tokens });
     this.sessions = new Sessions({ ...options, people: this.#people, tokens });
     this.#limits = new AccountLimits(options);
@@ -51,16 +59,13 @@ export class Accounts implements ModuleService {
     this.links = new MailedLinks({ ...parts, writer: this.#writer });
   }
 
-  /** `properties`: those of the new person, by their stored names. `create` commits them with the account, acting under the name. */
+  /** `properties`: those of the new person, by their stored names. */
   async signUp(
     caller: Caller,
     { password, properties }: { readonly password: string; readonly properties: PropertyChanges },
-    create: (withAccount: PropertyChanges, name: string) => Promise<EntityId>,
+    create: CreatePerson,
   ): Promise<SignedIn> {
-    const given = properties[this.#options.subject.property];
-    if (typeof given !== 'string') throw new GraphError('BAD_INPUT', 'the input lacks the name of the account');
-    if (given.length > keyBytesMax) throw new GraphError('TOO_LARGE', 'the name of the account is too long');
-    const name = storedKey(given);
+    const name = this.#nameIn(properties);
     await checkNewPassword(password, name);
     if (!caller.isOperator) this.#limits.countSignUp(caller.address);
     const account = changedAccount(null, { password: await hashPassword(password), session: Date.now() }, Date.now());
@@ -132,7 +137,12 @@ export class Accounts implements ModuleService {
     if (password !== null) await checkNewPassword(password, name);
     await this.#writer.commit(caller, person.id, {
       // The other ways into the account may be those of somebody who has stolen it.
-      ...(password !== null && { password: await hashPassword(password), removesPasskeys: true, email: null }),
+      ...(password !== null && {
+        password: await hashPassword(password),
+        removesPasskeys: true,
+        email: null,
+        identity: null,
+      }),
       ...(operates !== null && { operates }),
       session: Date.now(),
     });
@@ -163,6 +173,57 @@ export class Accounts implements ModuleService {
 
   async removePasskeys(caller: Caller): Promise<void> {
     await this.#writer.commit(caller, (await this.#own(caller)).id, { removesPasskeys: true });
+  }
+
+  /** Where the browser goes to sign in at the provider. With a password, it is for `addOpenId`: an identity outlives the session. */
+  async openIdRequest(caller: Caller, returnTo: string, password: string | null): Promise<object> {
+    this.#limits.countAttemptFrom(caller.address);
+    return this.#openId.request(
+      returnTo,
+      password === null ? null : this.sessions.of(await this.#ownWith(caller, password)),
+    );
+  }
+
+  async signInWithOpenId(caller: Caller, answer: OpenIdAnswer): Promise<SignedIn> {
+    this.#limits.countAttemptFrom(caller.address);
+    const identified = await this.#openId.identify(answer, null);
+    const person = await this.#people.withIdentity(identified.identity);
+    if (person !== null) return this.sessions.begin(this.sessions.of(person));
+    const ticket = await this.#openId.ticketFor(identified);
+    throw new GraphError('NOT_FOUND', 'this identity has no account yet', { ticket });
+  }
+
+  async signUpWithOpenId(
+    caller: Caller,
+    { properties, ticket }: { readonly ticket: string; readonly properties: PropertyChanges },
+    create: CreatePerson,
+  ): Promise<SignedIn> {
+    const [name, identified] = [this.#nameIn(properties), await this.#openId.readTicket(ticket)];
+    this.#limits.countSignUp(caller.address);
+    // Every account has a password. Nobody knows this one.
+    const change = { ...identified, password: await hashPassword(randomUUID()), session: Date.now() };
+    const account = changedAccount(null, change, Date.now());
+    const person = await create({ ...properties, [credentialsProperty]: account }, name);
+    return this.sessions.begin({ person, number: account.session, name });
+  }
+
+  async addOpenId(caller: Caller, answer: OpenIdAnswer): Promise<void> {
+    this.#limits.countAttemptFrom(caller.address);
+    const session = this.sessions.of(await this.#own(caller));
+    const { identity } = await this.#openId.identify(answer, session);
+    await this.#writer.commit({ ...caller, session }, session.person, { identity });
+  }
+
+  /** It needs the password, so that nobody removes their only way in. */
+  async removeOpenId(caller: Caller, password: string): Promise<void> {
+    await this.#writer.commit(caller, (await this.#ownWith(caller, password)).id, { identity: null });
+  }
+
+  #nameIn(properties: PropertyChanges): string {
+    const given = properties[this.#options.subject.property];
+    if (typeof given !== 'string') throw new GraphError('BAD_INPUT', 'the input lacks the name of the account');
+    if (given.length > keyBytesMax) throw new GraphError('TOO_LARGE', 'the name of the account is too long');
+    return storedKey(given);
   }
 
   /** The person as whom the client acts, as the last commit of the cluster left them. */

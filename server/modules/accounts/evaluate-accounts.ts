@@ -7,6 +7,7 @@ import { operationsMax } from '#server/graph/limits.ts';
 import {
   accountOf,
   changedAccount,
+  identities,
   isCurrentSession,
   nameOfPerson,
   sessionEnded,
@@ -116,6 +117,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
   for (const id of ids) {
     const [before, now] = [draft.view.hasCreated(id) ? null : (view.entity(id) ?? null), draft.entity(id)];
     const [former, name] = [nameOfPerson(before, subject), nameOfPerson(now, subject)];
+    followIdentity(draft, id, accountOf(before)?.identity ?? null);
     const account = accountOf(now ?? before);
     if (account === null || name === former) continue;
     if (former !== null && former !== foldedName(former) && draft.unique(foldedNames, foldedKey(former)) === id)
@@ -141,6 +143,18 @@ function foldNames(
   draft.need(keys.flatMap((key) => draft.unique(foldedNames, key) ?? []).map((id) => ({ kind: 'entity', id })));
   for (const person of people) putFoldedKey(draft, person);
   if (upTo !== null) draft.putKey(foldedNames, foldedUpToKey(subject), upTo);
+}
+
+/** An identity belongs to one account. `former`: that of the person before the command. */
+function followIdentity(draft: GraphDraft, id: EntityId, former: string | null): void {
+  const identity = accountOf(draft.entity(id))?.identity ?? null;
+  if (identity === former) return;
+  if (former !== null && draft.unique(identities, former) === id) draft.removeKey(identities, former);
+  if (identity === null) return;
+  const holder = draft.unique(identities, identity);
+  if (holder !== null && holder !== id && accountOf(draft.entity(holder))?.identity === identity)
+    throw new Refusal('CONFLICT', 'this identity already signs in to another account');
+  draft.putKey(identities, identity, id);
 }
 
 function refuseOtherCase(draft: GraphDraft, { id, type }: Entity, name: string): void {

@@ -25,7 +25,7 @@ interface LinksOptions extends LinkSettings {
 const emailCharactersMax = 254;
 
 /** Whether the text is one address, with nothing that could add a recipient or a header to a mail. */
-function isEmail(text: string): boolean {
+export function isEmail(text: string): boolean {
   return text.length <= emailCharactersMax && /^[\p{L}\p{M}\p{N}.#$&'*+/=^_~-]+@[\p{L}\p{M}\p{N}.-]+$/u.test(text);
 }
 
@@ -80,6 +80,7 @@ export class MailedLinks {
       password: await hashPassword(password),
       session: number,
       removesPasskeys: true,
+      identity: null,
     } as const;
     await writer.commit({ ...caller, session }, session.person, change).catch((error: unknown) => {
       throw error instanceof GraphError && error.code === 'UNAUTHENTICATED' ? wrongCode() : error;

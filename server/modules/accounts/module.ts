@@ -23,8 +23,17 @@ export const accounts: Module = {
   open: ({ config, declarations, isAllowedOrigin, ...host }) => {
     const subject = declarations.rules?.subject;
     if (!subject || isAllowedOrigin === null) return null;
-    const { clusterSecret = '', limits, publicUrl, timings } = config;
+    const { clusterSecret = '', limits, openId, publicUrl, timings } = config;
     const { readDeadlineMs } = timings;
-    return new Accounts({ ...host, clusterSecret, subject, publicUrl, readDeadlineMs, limits, isAllowedOrigin });
+    return new Accounts({
+      ...host,
+      clusterSecret,
+      subject,
+      openId,
+      publicUrl,
+      readDeadlineMs,
+      limits,
+      isAllowedOrigin,
+    });
   },
 };

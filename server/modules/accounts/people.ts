@@ -1,5 +1,5 @@
 import type { Consistency, NodeService } from '#server/cluster/node-service.ts';
-import { nameOfPerson } from './account.ts';
+import { accountOf, identities, nameOfPerson } from './account.ts';
 import { foldedKey, foldedName, foldedNames } from './folded-names.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { Entity } from '#server/graph/entity.ts';
@@ -51,6 +51,14 @@ export class People {
       const person = id === null ? null : await reader.entity(id);
       const found = nameOfPerson(person, subject);
       return found !== null && foldedName(found) === foldedName(name) ? person : null;
+    });
+  }
+
+  async withIdentity(identity: string): Promise<Entity | null> {
+    return this.#read('LINEARIZABLE', async (reader) => {
+      const id = await reader.unique(identities, identity);
+      const person = id === null ? null : await reader.entity(id);
+      return accountOf(person)?.identity === identity ? person : null;
     });
   }
 

@@ -3,9 +3,12 @@ import { personOperations } from '#server/declarations/typed/entity-operations.t
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { withTraits, forOperators } from '#server/gateway/resolvers/resolver.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
+import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import { storedCommand, type OperationContext } from '#server/gateway/context/operation-context.ts';
 import type { Caller } from './account-writer.ts';
 import { Accounts } from './accounts.ts';
+import type { OpenIdAnswer } from './open-id.ts';
 import type { SignedIn } from './sessions.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
 import { payloadEntity } from '#server/gateway/resolvers/graph-mutation.ts';
@@ -17,6 +20,11 @@ interface Password {
 
 interface PasskeySite {
   readonly site: string;
+  readonly password?: string | null;
+}
+
+interface OpenIdPage {
+  readonly returnTo: string;
   readonly password?: string | null;
 }
 
@@ -34,6 +42,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
     Query: { me: (_, _args, context) => personOf(context), ...besideApp(known, 'Query', { myEmail }) },
     Mutation: {
       ...besideApp(known, 'Mutation', linkMutations),
+      ...besideApp(known, 'Mutation', { ...openIdMutations, signUpWithOpenId: forVisitors(signUpWith(create)) }),
       signUp: forVisitors(signUpWith(create)),
       signIn: forVisitors(
         accountMutation((accounts, caller, { name, password }: Password & { readonly name: string }) =>
@@ -91,6 +100,19 @@ const linkMutations: FieldResolvers = {
   ),
 };
 
+const openIdMutations: FieldResolvers = {
+  openIdRequest: forVisitors(
+    accountMutation((accounts, caller, { password = null, returnTo }: OpenIdPage) =>
+      accounts.openIdRequest(caller, returnTo, password),
+    ),
+  ),
+  signInWithOpenId: forVisitors(
+    accountMutation((accounts, caller, args: OpenIdAnswer) => accounts.signInWithOpenId(caller, args)),
+  ),
+  addOpenId: accountMutation((accounts, caller, args: OpenIdAnswer) => accounts.addOpenId(caller, args)),
+  removeOpenId: accountMutation((accounts, caller, { password }: Password) => accounts.removeOpenId(caller, password)),
+};
+
 /** For clients of 0.2.1: leaves out the fields that the app declares itself. Only those have a location in a file. */
 function besideApp(known: KnownDefinitions, type: string, resolvers: FieldResolvers): FieldResolvers {
   return Object.fromEntries(Object.entries(resolvers).filter(([name]) => known.field(type, name)?.loc === undefined));
@@ -107,22 +129,33 @@ function accountMutation(act: Act): Resolver {
 
 /** `read`: reads the input of the mutation that creates a person. */
 function signUpWith(read: ReadInput): Resolver {
-  return (_, { input, password }: Password & { readonly input: object }, context, info) =>
+  return (
+    _,
+    { input, ...proof }: (Password | { readonly ticket: string }) & { readonly input: object },
+    context,
+    info,
+  ) =>
     context.once(info, async () => {
       const { declarations } = context;
       const { operations } = read(input, declarations);
       const [first, ...others] = storedCommand({ operations }, declarations).operations;
       if (first?.kind !== 'create-entity') throw new GraphError('BAD_INPUT', 'the input creates nobody');
-      return accountsOf(context).signUp(
+      const create = async (properties: PropertyChanges, actor: string): Promise<EntityId> => {
+        // For mixed nodes of 0.2.1: such a leader would not give an identity its key.
+        const upgrade = 'ticket' in proof && ({ needsUpgrade: true } as const);
+        const command = { operations: [{ ...first, properties }, ...others], actor, ...upgrade };
+        const id = (await context.mutate(info, command, null)).results[0]?.id ?? null;
+        assert(id !== null, 'the result of a creation has an id');
+        return id;
+      };
+      const [accounts, caller, given] = [
+        accountsOf(context),
         callerOf(context),
-        { password, properties: first.properties },
-        async (properties, actor) => {
-          const command = { operations: [{ ...first, properties }, ...others], actor };
-          const id = (await context.mutate(info, command, null)).results[0]?.id ?? null;
-          assert(id !== null, 'the result of a creation has an id');
-          return id;
-        },
-      );
+        { ...proof, properties: first.properties },
+      ];
+      return 'ticket' in given
+        ? accounts.signUpWithOpenId(caller, given, create)
+        : accounts.signUp(caller, given, create);
     });
 }
 

@@ -14,7 +14,7 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
   const text = operationsText(person, session) + sessionText(person.type, session);
   for (const definition of parse(text, { noLocation: true }).definitions)
     if (definition.kind === Kind.OBJECT_TYPE_DEFINITION) known.extend(definition);
-  for (const definition of parse(linksText(session), { noLocation: true }).definitions) {
+  for (const definition of parse(linksText(session) + openIdText(person, session), { noLocation: true }).definitions) {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) continue;
     const { fields = [], name: type } = definition;
     known.extend({ ...definition, fields: fields.filter(({ name }) => !known.field(type.value, name.value)) });
@@ -37,6 +37,23 @@ function linksText(session: string): string {
       requestPasswordReset("The name of the account." name: String!): Boolean
       "Sets a new password, and signs in. All other sessions and ways to sign in end."
       resetPassword("The code of the link." code: String! "The new password." password: String!): ${session}
+    }`;
+}
+
+function openIdText(person: PersonOperations, session: string): string {
+  const answer = `"That of the request." attempt: String! "The query with which the browser has returned." answer: String!`;
+  return `
+    type Mutation {
+      "Returns the \`url\` at the provider of OpenID Connect, and an \`attempt\`, which the page keeps until the browser returns."
+      openIdRequest("The page to return to." returnTo: String! "The own password, for \`addOpenId\`." password: String): JSON
+      "Signs in. NOT_FOUND: the identity has no account, and the error has a \`ticket\` to create one."
+      signInWithOpenId(${answer}): ${session}
+      "Creates a ${person.type} with an account for an identity, and signs in."
+      signUpWithOpenId("The new ${person.type}." input: ${person.createInput}! "That of the error." ticket: String!): ${session}
+      "Lets the identity sign in to one's own account, in place of any other."
+      addOpenId(${answer}): Boolean
+      "Ends the use of the provider for one's own account."
+      removeOpenId("The own password." password: String!): Boolean
     }`;
 }
 

@@ -32,6 +32,7 @@ interface SessionToken {
 interface SessionsOptions extends Pick<PeopleOptions, 'service' | 'subject'> {
   readonly people: People;
   readonly tokens: AccountTokens;
+  readonly openId: { readonly issuer: string } | undefined;
 }
 
 const tokenSeconds = 10 * 60;
@@ -49,13 +50,14 @@ const operator: KnownClient = {
 };
 
 export class Sessions implements SessionCheck {
-  readonly greeting = { accounts: true };
+  readonly greeting: object;
   readonly #options: SessionsOptions;
   /** Tokens whose signature was verified, which takes longer than a query. */
   readonly #known = new LRUCache<string, SessionToken>({ max: tokensMax });
 
   constructor(options: SessionsOptions) {
     this.#options = options;
+    this.greeting = { accounts: true, ...(options.openId && { provider: new URL(options.openId.issuer).host }) };
   }
 
   async begin({ name, number, person }: Session): Promise<SignedIn> {

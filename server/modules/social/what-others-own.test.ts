@@ -91,11 +91,24 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   confirmEmail: ['(code: "x")'],
   resetPassword: [`(code: "4096-${'0'.repeat(64)}", password: "battery staple") { token }`],
   requestPasswordReset: ['(name: "ada")'],
+  openIdRequest: ['(returnTo: "http://127.0.0.1:4000/")'],
+  signInWithOpenId: ['(attempt: "x", answer: "") { token }'],
+  signUpWithOpenId: ['(input: { handle: "dan", name: "Dan" }, ticket: "x") { token }'],
+  addOpenId: ['(attempt: "x", answer: "")'],
+  removeOpenId: ['(password: "a wrong password")'],
   renewSession: ['(renewal: "x") { token }'],
 });
 
 /** They concern only the person who sends them. */
 const ofOneself = new Set(['changePassword', 'signOutEverywhere', 'removePasskeys']);
+
+/** How these answer instead of refusing the sender. A request for a link never fails, so that it tells nothing. */
+const otherAnswers: Readonly<Record<string, string>> = {
+  confirmEmail: 'BAD_INPUT',
+  resetPassword: 'BAD_INPUT',
+  openIdRequest: 'BAD_INPUT',
+  requestPasswordReset: 'done',
+};
 
 interface Person {
   readonly token?: string;
@@ -180,8 +193,8 @@ test.each(Object.entries(protocols))('nobody changes what is not theirs by %s', 
     for (const input of inputs)
       for (const who of [bob, {}]) {
         const { errors } = await send(gateway, who, `mutation { ${mutation}${input} }`);
-        const code = String(errors?.[0]?.extensions['code']);
-        if (!['FORBIDDEN', 'UNAUTHENTICATED', 'CONFLICT'].includes(code))
+        const code = errors === undefined ? 'done' : String(errors[0]?.extensions['code']);
+        if (!['FORBIDDEN', 'UNAUTHENTICATED', 'CONFLICT', otherAnswers[mutation]].includes(code))
           succeeded.push(`${who === bob ? 'bob' : 'visitor'}: ${mutation}${input}: ${errors?.[0]?.message}`);
       }
   expect(succeeded).toEqual([]);

@@ -13,15 +13,15 @@ export interface Person {
   readonly renewal: string;
 }
 
-interface Options {
+interface Options extends Pick<GatewayConfig, 'openId'> {
   /** Added to the built-in types. */
   readonly types?: string;
   readonly limits?: Partial<GatewayConfig['limits']>;
 }
 
 /** A gateway with accounts over a graph in memory. It ends with the test. */
-export async function serveWithAccounts({ limits, types }: Options = {}) {
-  const config = { schema: { social: true, accounts: true as const }, clusterSecret };
+export async function serveWithAccounts({ limits, types, ...more }: Options = {}) {
+  const config = { schema: { social: true, accounts: true as const }, clusterSecret, ...more };
   const gateway = await serveGateway({ ...config, limits: { ...gatewayConfig.limits, ...limits } }, {}, types);
   onTestFinished(() => gateway.close());
   /** `who` absent: a visitor. */

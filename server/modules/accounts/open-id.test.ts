@@ -1,0 +1,88 @@
+import { expect, test } from 'vitest';
+import { readConfig } from '#server/config/read-config.ts';
+import { textAt } from '#server/gateway/testing/test-gateway.ts';
+import { password, serveWithAccounts, type Person } from './testing/gateway-with-accounts.ts';
+import { serveProvider } from './testing/provider.ts';
+
+const returnTo = 'https://shop.example/back';
+type Back = { readonly attempt: string; readonly answer: string };
+const signIn = ({ answer, attempt }: Back) =>
+  `mutation { it: signInWithOpenId(attempt: "${attempt}", answer: "${answer}") { name } }`;
+const add = ({ answer, attempt }: Back) => `mutation { addOpenId(attempt: "${attempt}", answer: "${answer}") }`;
+const signUpAs = (handle: string, ticket: string) =>
+  `signUpWithOpenId(input: { handle: "${handle}", name: "x" }, ticket: "${ticket}")`;
+
+async function serve() {
+  const { openId, register, state, visit } = await serveProvider();
+  register(returnTo);
+  const gateway = await serveWithAccounts({ openId });
+  /** Goes to the provider and back. `who`: wants to add the identity. */
+  const trip = async (who?: Person): Promise<Back> => {
+    const data = await gateway.data(
+      `mutation { it: openIdRequest(returnTo: "${returnTo}" ${who ? `password: "${password}"` : ''}) }`,
+      who,
+    );
+    return { attempt: textAt(data, 'it', 'attempt'), answer: await visit(textAt(data, 'it', 'url')) };
+  };
+  const newTicket = async () => String((await gateway.ask(signIn(await trip()))).errors?.[0]?.extensions['ticket']);
+  return { ...gateway, state, trip, newTicket };
+}
+
+test('an identity has one account, and the same address does not lead to it', async () => {
+  const { begin, codeOf, data, newTicket, state, trip } = await serve();
+  const ticket = await newTicket();
+  const ada = await begin(signUpAs('ada', ticket));
+  expect(await data('{ myEmail }', ada)).toEqual({ myEmail: 'ada@example.org' });
+  for (const handle of ['ada', 'twin'])
+    expect(await codeOf(`mutation { ${signUpAs(handle, ticket)} { name } }`)).toBe('CONFLICT');
+  expect(await data(signIn(await trip()))).toEqual({ it: { name: 'ada' } });
+  state.user = 'bob';
+  expect(await codeOf(signIn(await trip()))).toBe('NOT_FOUND');
+  state.isVerified = false;
+  const bob = await begin(signUpAs('bob', await newTicket()));
+  expect(await data('{ myEmail }', bob)).toEqual({ myEmail: null });
+  await data(`mutation { deleteUser(input: { id: "${bob.id}" }) { __typename } }`, bob);
+  await begin(signUpAs('robert', await newTicket()));
+});
+
+test('a person adds an identity with their password, and they or an operator remove it', async () => {
+  const { codeOf, data, operator, signUp, trip } = await serve();
+  const [ada, bob] = [await signUp('ada'), await signUp('bob')];
+  for (const back of [await trip(), await trip(bob)]) expect(await codeOf(add(back), ada)).toBe('UNAUTHENTICATED');
+  await data(add(await trip(ada)), ada);
+  expect(await codeOf(add(await trip(bob)), bob)).toBe('CONFLICT');
+  await data(`mutation { removeOpenId(password: "${password}") }`, ada);
+  await data(add(await trip(bob)), bob);
+  expect(await data(signIn(await trip()))).toEqual({ it: { name: 'bob' } });
+  await data('mutation { setAccount(name: "bob", password: "another long phrase") }', operator);
+  expect(await codeOf(signIn(await trip()))).toBe('NOT_FOUND');
+});
+
+test('an answer counts once, and only for its own attempt', async () => {
+  const { codeOf, trip } = await serve();
+  const [one, other] = [await trip(), await trip()];
+  for (const wrong of [{ attempt: other.attempt }, { attempt: 'x' }, { answer: '' }])
+    expect(await codeOf(signIn({ ...one, ...wrong }))).toBe('UNAUTHENTICATED');
+  expect([await codeOf(signIn(one)), await codeOf(signIn(one))]).toEqual(['NOT_FOUND', 'UNAUTHENTICATED']);
+  expect(await codeOf(`mutation { ${signUpAs('ada', one.attempt)} { name } }`)).toBe('UNAUTHENTICATED');
+  for (const page of ['', 'https://other.example/', `${returnTo}?x`])
+    expect(await codeOf(`mutation { openIdRequest(returnTo: "${page}") }`)).toBe('BAD_INPUT');
+});
+
+test('a provider that was down is asked again, and its tokens need one of its keys', async () => {
+  const { codeOf, state, trip } = await serve();
+  state.isDown = true;
+  expect(await codeOf(`mutation { openIdRequest(returnTo: "${returnTo}") }`)).toBe('BUSY');
+  Object.assign(state, { isDown: false, hasKeys: false });
+  expect(await codeOf(signIn(await trip()))).toBe('UNAUTHENTICATED');
+});
+
+test.each([
+  ['', 'needs both'],
+  ['http://id.example', 'an https address'],
+  ['https://id.example/.well-known/openid-configuration', 'an https address'],
+  ['https://id.example', 'needs --accounts'],
+])('the issuer "%s" is refused: %s', (issuer, problem) => {
+  const env = { INSTAFACE_OIDC_ISSUER: issuer, INSTAFACE_OIDC_CLIENT_ID: 'app' };
+  expect(() => readConfig({ flags: { id: 'n1' }, env })).toThrow(problem);
+});

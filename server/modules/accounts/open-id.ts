@@ -1,0 +1,147 @@
+import { hash } from 'node:crypto';
+import type { Configuration } from 'openid-client';
+import type { Config } from '#server/config/config.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { Session } from '#server/graph/evaluation/command.ts';
+import type { AccountTokens } from './account-tokens.ts';
+import { isEmail } from './mailed-links.ts';
+
+/** Loaded when somebody uses the provider, since most nodes have none. */
+const library = () => import('openid-client');
+
+export interface OpenIdOptions {
+  readonly openId: Config['openId'];
+  readonly tokens: AccountTokens;
+  readonly isAllowedOrigin: (origin: string) => boolean;
+}
+
+export interface OpenIdAnswer {
+  readonly attempt: string;
+  /** The query with which the provider has sent the browser back. */
+  readonly answer: string;
+}
+
+/** Whom the provider has signed in. */
+export interface Identified {
+  /** Made of issuer and subject, the only stable identifier (OpenID Connect Core, 5.7). */
+  readonly identity: string;
+  /** Null unless the provider has verified it. Nobody is ever found by it. */
+  readonly email: string | null;
+}
+
+/** For an attempt, and for a ticket. */
+const validSeconds = 10 * 60;
+const timeoutSeconds = 3;
+const metadataMs = 3_600_000;
+const urlCharactersMax = 8_192;
+
+/**
+ * The authorization code flow of OpenID Connect, with PKCE. The page keeps the state of an attempt as a signed token. So any node can take the answer, and
+ * only from the page that has asked.
+ */
+export class OpenId {
+  readonly #options: OpenIdOptions;
+  #discovered: { readonly provider: Promise<Configuration>; readonly untilMs: number } | null = null;
+
+  constructor(options: OpenIdOptions) {
+    this.#options = options;
+  }
+
+  /** `session`: the one whose account gets the identity. Null: the attempt is for signing in. */
+  async request(
+    returnTo: string,
+    session: Session | null,
+  ): Promise<{ readonly url: string; readonly attempt: string }> {
+    const page = returnTo.length > urlCharactersMax ? null : URL.parse(returnTo);
+    if (page === null || page.href !== page.origin + page.pathname || !this.#options.isAllowedOrigin(page.origin))
+      throw new GraphError('BAD_INPUT', 'returnTo must be a page of a node or of --allowed-origins, without a query', {
+        field: 'returnTo',
+      });
+    const [provider, client] = [await this.#provider(), await library()];
+    const [state, nonce, verifier] = [client.randomState(), client.randomNonce(), client.randomPKCECodeVerifier()];
+    const url = client.buildAuthorizationUrl(provider, {
+      redirect_uri: page.href,
+      scope: 'openid email',
+      state,
+      nonce,
+      code_challenge: await client.calculatePKCECodeChallenge(verifier),
+      code_challenge_method: 'S256',
+    });
+    const token = {
+      subject: ownerOf(session),
+      untilSeconds: endSeconds(),
+      claims: { state, nonce, verifier, page: page.href },
+    };
+    return { url: url.href, attempt: await this.#options.tokens.sign('open-id attempt', token) };
+  }
+
+  /** Redeems the code, which the provider takes once. Rejects with UNAUTHENTICATED. */
+  async identify({ answer, attempt }: OpenIdAnswer, session: Session | null): Promise<Identified> {
+    const asked = await this.#options.tokens.read(attempt, 'open-id attempt');
+    if (asked?.sub !== ownerOf(session)) return refuse('the attempt has expired, or is that of somebody else');
+    if (answer.length > urlCharactersMax) return refuse('its answer is too long');
+    const [provider, { authorizationCodeGrant }] = [await this.#provider(), await library()];
+    const url = Object.assign(new URL(String(asked['page'])), { search: answer });
+    const granted = await authorizationCodeGrant(provider, url, {
+      expectedState: String(asked['state']),
+      expectedNonce: String(asked['nonce']),
+      pkceCodeVerifier: String(asked['verifier']),
+    }).catch(refuse);
+    const { iss, sub, email, email_verified: isVerified } = granted.claims() ?? refuse('it has sent no ID token');
+    return {
+      identity: hash('sha256', JSON.stringify([iss, sub]), 'base64url'),
+      email: isVerified === true && typeof email === 'string' && isEmail(email) ? email : null,
+    };
+  }
+
+  /** A ticket creates an account for the identity. It never signs in to one that exists. */
+  ticketFor({ email, identity }: Identified): Promise<string> {
+    return this.#options.tokens.sign('open-id ticket', {
+      subject: identity,
+      untilSeconds: endSeconds(),
+      claims: { email },
+    });
+  }
+
+  async readTicket(ticket: string): Promise<Identified> {
+    const { sub, email } = (await this.#options.tokens.read(ticket, 'open-id ticket')) ?? {};
+    return { identity: sub ?? refuse('the ticket has expired'), email: typeof email === 'string' ? email : null };
+  }
+
+  async #provider(): Promise<Configuration> {
+    const { openId } = this.#options;
+    if (openId === undefined) throw new GraphError('BAD_INPUT', 'this node has no INSTAFACE_OIDC_ISSUER');
+    if (this.#discovered === null || this.#discovered.untilMs < Date.now())
+      this.#discovered = { provider: discover(openId), untilMs: Date.now() + metadataMs };
+    return this.#discovered.provider.catch((error: unknown) => {
+      this.#discovered = null;
+      throw new GraphError('BUSY', `the provider ${openId.issuer} cannot be used now: ${reasonOf(error)}`);
+    });
+  }
+}
+
+async function discover({ clientId, issuer, secret }: NonNullable<Config['openId']>): Promise<Configuration> {
+  const { allowInsecureRequests, discovery, enableNonRepudiationChecks } = await library();
+  const url = new URL(issuer);
+  // The first checks each ID token with the keys of the issuer. The configuration allows HTTP only on loopback.
+  const execute = [enableNonRepudiationChecks, ...(url.protocol === 'http:' ? [allowInsecureRequests] : [])];
+  return discovery(url, clientId, secret ?? undefined, undefined, { execute, timeout: timeoutSeconds });
+}
+
+function ownerOf(session: Session | null): string {
+  return session === null ? 'visitor' : `${session.person} ${session.number}`;
+}
+
+function endSeconds(): number {
+  return Math.floor(Date.now() / 1_000) + validSeconds;
+}
+
+/** A refusal of the provider has a code, such as `invalid_client`. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return 'error' in error ? String(error.error).slice(0, 100) : error.message;
+}
+
+function refuse(error: unknown): never {
+  throw new GraphError('UNAUTHENTICATED', `signing in through the provider has failed: ${reasonOf(error)}`);
+}

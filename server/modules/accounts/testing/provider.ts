@@ -1,0 +1,67 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { Provider } from 'oidc-provider';
+import { onTestFinished } from 'vitest';
+
+/** A real provider on loopback, until the test ends. It signs in `state.user` without a form. All users have the same address. */
+export async function serveProvider() {
+  const state = { user: 'ada', isVerified: true, isDown: false, hasKeys: true };
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => server.close().closeAllConnections());
+  const openId = {
+    issuer: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    clientId: 'app',
+    secret: 'the secret of the client',
+  };
+  /** It answers once the page of the client is known. */
+  const register = (returnTo: string): void => {
+    const provider = new Provider(openId.issuer, {
+      clients: [
+        {
+          client_id: openId.clientId,
+          client_secret: openId.secret,
+          redirect_uris: [returnTo],
+          token_endpoint_auth_method: 'client_secret_post',
+        },
+      ],
+      claims: { email: ['email', 'email_verified'] },
+      conformIdTokenClaims: false,
+      // Its own pages load fonts from the internet.
+      features: { devInteractions: { enabled: false } },
+      renderError: (context, error) => void (context.body = JSON.stringify(error)),
+      findAccount: (_, sub) => ({
+        accountId: sub,
+        claims: () => ({ sub, email: 'ada@example.org', email_verified: state.isVerified }),
+      }),
+    });
+    const answer = provider.callback();
+    server.on('request', (request, response) => {
+      if (state.isDown) return void response.writeHead(503).end();
+      if (request.url === '/jwks' && !state.hasKeys)
+        return void response.setHeader('content-type', 'application/json').end('{"keys":[]}');
+      if (!request.url?.startsWith('/interaction/')) return void answer(request, response);
+      const login = { accountId: state.user };
+      const grant = new provider.Grant({ ...login, clientId: openId.clientId });
+      grant.addOIDCScope('openid email');
+      void grant
+        .save()
+        .then((grantId) => provider.interactionFinished(request, response, { login, consent: { grantId } }));
+    });
+  };
+  /** Follows the redirects within the provider, as a new browser would. Returns the query of the one that leaves it. */
+  const visit = async (start: string): Promise<string> => {
+    const cookies: string[] = [];
+    let url = new URL(start);
+    while (url.origin === openId.issuer) {
+      const response = await fetch(url, { redirect: 'manual', headers: { cookie: cookies.join('; ') } });
+      const [next, text] = [response.headers.get('location'), await response.text()];
+      if (next === null) throw new Error(text);
+      cookies.unshift(...response.headers.getSetCookie().map((cookie) => cookie.replace(/;.*/, '')));
+      url = new URL(next, url);
+    }
+    return url.search;
+  };
+  return { openId, state, register, visit };
+}
