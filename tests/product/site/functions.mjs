@@ -54,3 +54,7 @@ export async function job({ name, request, trouble }, client) {
   if (trouble === 'throws') throw new Error('the first attempt fails');
   if (trouble === 'exits') process.exit(1);
 }
+
+export async function sendAccountLink({ purpose, code }) {
+  appendFileSync(new URL(`${purpose}.log`, import.meta.url), `${code}\n`);
+}

@@ -1,11 +1,14 @@
 /** People come and go. With accounts they have sessions, which must never pass to somebody else. */
 import { deepStrictEqual } from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
 import type { GraphResult } from '#server/client/client.ts';
+import { waitFor } from '#tests/support/wait.ts';
 import { handles } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
 import type { Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import { itOf, type Run, type Session, type Who } from '../run.ts';
+import { waitMsMax } from '../site/site.ts';
 import { sendTyped } from './mutations.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -52,6 +55,7 @@ export const peopleSteps = {
       const { tag } = session;
       const next = newPassword(draws);
       const isChange = draws.chance(0.5);
+      await resetByLink(run, session);
       const field = isChange
         ? `changePassword(password: "${run.passwords.get(tag)}", next: "${next}") ${tokens}`
         : 'signOutEverywhere';
@@ -120,6 +124,30 @@ export async function checkSession(run: Run, draws: Draws, session: Session): Pr
   const result = await run.ask(visitor, { query }, { node: draws.below(3) });
   if (who.isRefused) run.compareRefusal(result, ['UNAUTHENTICATED']);
   else deepStrictEqual(result.errors, undefined);
+}
+
+/** Sets the same password again, and gives the session its new tokens. Only once in a run, since nodes send few links. */
+async function resetByLink(run: Run, session: Session): Promise<void> {
+  const password = run.passwords.get(session.tag);
+  const fileOf = (purpose: string): string => `${run.site.folder}/${purpose}.log`;
+  if (existsSync(fileOf('confirm-email'))) return;
+  const mailed = async (purpose: string, fields: string): Promise<string> => {
+    deepStrictEqual((await run.ask(run.clientOf(session)(), { query: `mutation { ${fields} }` })).errors, undefined);
+    const read = (): string => (existsSync(fileOf(purpose)) ? readFileSync(fileOf(purpose), 'utf8') : '');
+    await waitFor('the link', () => read().endsWith('\n'), waitMsMax);
+    return read().split('\n')[0] ?? '';
+  };
+  const code = await mailed(
+    'confirm-email',
+    `requestEmailConfirmation(email: "a@example.org", password: "${password}")`,
+  );
+  const name = run.graph.entities.get(session.tag)?.values['handle'];
+  const reset = await mailed('reset-password', `confirmEmail(code: "${code}") requestPasswordReset(name: "${name}")`);
+  const query = `mutation { it: resetPassword(code: "${reset}", password: "${password}") ${tokens} }`;
+  const result = await run.ask(visitor, { query }, { node: 1 });
+  deepStrictEqual(result.errors, undefined);
+  run.compareRefusal(await run.ask(visitor, { query }, { node: 2 }), ['BAD_INPUT']);
+  Object.assign(session, itOf(result));
 }
 
 function begin(run: Run, tag: string, password: string, result: GraphResult): void {
