@@ -22,7 +22,7 @@ import type {
   NodeReport,
   NodeService,
 } from './node-service.ts';
-import { functionsWarning, mixtureWarning } from './telemetry/member-warnings.ts';
+import { appWarnings, functionsWarning, mixtureWarning } from './telemetry/member-warnings.ts';
 import { isProbeRequest } from './protocol/monitor-protocol.ts';
 import { databaseTrouble, healthOf, type DatabaseTrouble } from './telemetry/health.ts';
 import type { InstafaceNodeOptions, RaftMember } from './node-core.ts';
@@ -224,10 +224,14 @@ export class InstafaceNode implements NodeService {
   }
 
   #warnings(): readonly string[] {
-    const { config, version, warnings } = this.#options;
+    const { appDigests, config, version, warnings } = this.#options;
     const others = this.#parts.monitor.reachableReports();
-    const own = { id: this.nodeId, hasFunctions: config.schema?.functions !== undefined };
-    const ofOthers = [mixtureWarning(version, others), functionsWarning([own, ...others])];
+    const own = { id: this.nodeId, appDigests, hasFunctions: config.schema?.functions !== undefined };
+    const ofOthers = [
+      mixtureWarning(version, others),
+      functionsWarning([own, ...others]),
+      ...appWarnings([own, ...others]),
+    ];
     return [...(warnings?.() ?? []), ...ofOthers.filter((text) => text !== null)];
   }
 

@@ -17,6 +17,7 @@ import type { LeaderTools, LeaderTask } from './leader/background-work.ts';
 import type { AddressBook } from './membership/address-book.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
 import type { AppliedProgress } from './read-view/applied-progress.ts';
+import type { AppDigests } from './node-service.ts';
 
 /** The consensus under a node: a RaftDriver in production. */
 export interface RaftMember extends RaftNode {
@@ -48,6 +49,8 @@ export interface InstafaceNodeOptions {
   /** Its applied index is the one before the first entry of the log. */
   readonly cache: GraphCache;
   readonly declarations: Declarations;
+  /** Absent: the app of this node is not compared with those of the others. */
+  readonly appDigests?: AppDigests | undefined;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null | undefined;
   /** Absent: there are none. */

@@ -210,7 +210,7 @@ function buildDatabase(
 }
 
 function buildView(
-  { addresses, clusterId, config, incarnation, modules = [], version }: InstafaceNodeOptions,
+  { addresses, appDigests, clusterId, config, incarnation, modules = [], version }: InstafaceNodeOptions,
   { problems, raft }: NodeHooks,
   { commits, core, database, readView }: Memory & Reading & ReturnType<typeof buildDatabase>,
 ) {
@@ -221,6 +221,7 @@ function buildView(
     ...core,
     publicUrl,
     version,
+    appDigests,
     hasFunctions: config.schema?.functions !== undefined,
     raft,
     fetches: () => readView.fills.totals,

@@ -168,6 +168,8 @@ export interface NodeReport {
   readonly schemaDigest: string;
   /** Whether it has a file with the functions of an app. For mixed nodes of 0.2.1: they leave it out. */
   readonly hasFunctions?: boolean;
+  /** For mixed nodes of 0.2.1: they leave it out. */
+  readonly appDigests?: AppDigests | undefined;
   readonly log: readonly LogEntryReport[];
   /** The links from this node, one direction each. matchIndex and nextIndex are null unless it leads. */
   readonly links: readonly {
@@ -390,3 +392,10 @@ export interface ClusterEventsOptions {
 export type FeedEvent =
   | { readonly kind: 'event'; readonly event: ClusterEvent; readonly previous: number | null }
   | { readonly kind: 'gone'; readonly source: NodeId };
+
+/** The digests of the files of an app, as a node read them at its start. Unlike `schemaDigest`, they include names, indexes and mutations. */
+export interface AppDigests {
+  readonly schema: string;
+  /** Null: there are none. */
+  readonly functions: string | null;
+}

@@ -20,6 +20,8 @@ export interface SchemaDeclarations {
   readonly declarations: Declarations;
   /** Everything that was renamed with `@was`. */
   readonly renames: readonly Rename[];
+  /** The definitions that the app has written, as SDL in one format and without comments. */
+  readonly ownDefinitions: readonly string[];
 }
 
 export interface ReadOptions extends SchemaOptions {
@@ -30,13 +32,13 @@ export interface ReadOptions extends SchemaOptions {
 
 /** Reads the built-in schema with the types of the app. Throws SchemaError, which lists all errors. */
 export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations {
-  const { document, errors, broken } = parseSchema(options);
+  const { document, errors, broken, ownDefinitions } = parseSchema(options);
   const scalars = [...scalarsOf(options.modules ?? []).keys()];
   const further = [...sdlErrors(document, broken, scalars), ...(options.check?.(document) ?? [])];
   const declared = declarationsOf(document, [...errors, ...further], options.modules);
   const typeDefs = withNullableProperties(document, declared.declarations);
   if (options.path || options.text) checkTypes(typeDefs);
-  return { typeDefs, ...declared };
+  return { typeDefs, ownDefinitions, ...declared };
 }
 
 /** Throws SchemaError, which also lists `reported`: those that GraphQL itself has found in the document. */
@@ -44,7 +46,7 @@ export function declarationsOf(
   typeDefs: DocumentNode,
   reported: readonly GraphQLError[] = [],
   modules: ReadOptions['modules'] = [],
-): Omit<SchemaDeclarations, 'typeDefs'> {
+): Omit<SchemaDeclarations, 'typeDefs' | 'ownDefinitions'> {
   const errors = new SchemaErrors();
   const reader = new DeclarationReader(typeDefs, scalarsOf(modules), errors);
   const declared = reader.read();

@@ -61,7 +61,8 @@ export function parseSchema(options: SchemaOptions = {}) {
     },
   );
   const extended = modules.reduce((typeDefs, module) => module.extendSchema?.(typeDefs) ?? typeDefs, document);
-  return { document: extended, errors, broken };
+  const ownDefinitions = own.flatMap(({ definitions }) => definitions.map((definition) => print(definition)));
+  return { document: extended, errors, broken, ownDefinitions };
 }
 
 /** `own`: the files of the app. */

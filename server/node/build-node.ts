@@ -21,6 +21,7 @@ import type { Config } from '#server/config/config.ts';
 import { cacheParts } from '#server/config/memory.ts';
 import { certificateEndMs, certificateWarning } from '#server/config/peer-certificates.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
+import type { AppDigests } from '#server/cluster/node-service.ts';
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { indexedProperties } from '#server/graph/query/property-indexes.ts';
 import { searchedTypes } from '#server/graph/query/word-search.ts';
@@ -39,6 +40,8 @@ import { seekLeader } from './seek-leader.ts';
 
 export interface BuildNodeOptions {
   readonly declarations: Declarations;
+  /** Absent: the app of this node is not compared with those of the others. */
+  readonly appDigests?: AppDigests | undefined;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null;
   readonly log: Log;
@@ -209,6 +212,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     probeDatabase: options.probeDatabase ?? storeProbe(config.databaseUrl, config.timings.databaseTimeoutMs),
     cache,
     declarations,
+    appDigests: options.appDigests,
     functions: functionsOf(modules, options.functions ?? null),
     modules,
     log,

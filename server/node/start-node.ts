@@ -17,6 +17,7 @@ import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import { addressOf } from './node-address.ts';
+import { appDigestsOf } from './app-digests.ts';
 import { openAppFunctions } from './node-functions.ts';
 import type { NodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
@@ -110,9 +111,10 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   opened.add(certificates.stop);
   let threads: GatewayThreads | null = null;
   const warnings = (): readonly string[] => threads?.warnings() ?? [];
+  const appDigests = appDigestsOf(config.schema, schema.ownDefinitions);
   const functions = await openAppFunctions(config.schema, schema, log);
   opened.add(() => functions?.close());
-  const built = { ...options, config, functions, warnings, tracing, peerTls: certificates.now };
+  const built = { ...options, config, appDigests, functions, warnings, tracing, peerTls: certificates.now };
   const node = await buildInFolder(built, waits);
   opened.add(() => node.close());
   if (options.alone !== undefined) refuseOthers(node.service, config);
@@ -178,7 +180,7 @@ interface Waits {
 }
 
 async function buildInFolder(
-  options: StartNodeOptions & Pick<BuildNodeOptions, 'functions' | 'tracing' | 'peerTls'>,
+  options: StartNodeOptions & Pick<BuildNodeOptions, 'appDigests' | 'functions' | 'tracing' | 'peerTls'>,
   waits: Waits,
 ): Promise<BuiltNode> {
   const { config, directory, lock, log, schema, signal } = options;

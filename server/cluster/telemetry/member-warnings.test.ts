@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { NodeId } from '#server/graph/identifiers.ts';
-import { functionsWarning, mixtureWarning } from './member-warnings.ts';
+import { appWarnings, functionsWarning, mixtureWarning } from './member-warnings.ts';
 
 test.each([
   ['0.2.0', null],
@@ -23,4 +23,19 @@ test.each([
   const other = { id: 'n2' as NodeId, ...(hasFunctions !== undefined && { hasFunctions }) };
   const found = functionsWarning([{ id: 'n1' as NodeId, hasFunctions: own }, other]);
   expect(found).toEqual(warning === null ? null : expect.stringContaining(warning));
+});
+
+// Each node has a letter for its schema and one for its functions. A node of 0.2.1 has neither.
+test.each([
+  [['af', 'af', 'af'], []],
+  [['bf', 'af', 'af'], ['the schema of n1 differs from that of n2, n3']],
+  [['af', 'ag', 'ah'], ['the functions of n2, n3 differ from those of n1']],
+  [['af', 'a', ''], []],
+])('nodes with the apps %j', (apps, expected) => {
+  const reports = apps.map(([schema, functions = null], nth) => ({
+    id: `n${nth + 1}` as NodeId,
+    ...(schema !== undefined && { appDigests: { schema, functions } }),
+  }));
+  for (const order of [reports, reports.toReversed()])
+    expect(appWarnings(order).map((text) => text.split(':')[0])).toEqual(expected);
 });

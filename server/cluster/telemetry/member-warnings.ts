@@ -22,6 +22,20 @@ export function functionsWarning(reports: readonly Pick<NodeReport, 'id' | 'hasF
   return `the file with the functions is at ${having}, but not at ${lacking}: a leader without it lets every change pass and does no jobs; give all nodes the same files`;
 }
 
+/** Names the nodes whose schema or functions differ from those of most nodes. All nodes come to the same texts, so `status` prints each once. */
+export function appWarnings(reports: readonly Pick<NodeReport, 'id' | 'appDigests'>[]): readonly string[] {
+  const sorted = reports.toSorted((left, right) => (left.id < right.id ? -1 : 1));
+  const idsOf = (group: typeof reports): string => group.map(({ id }) => id).join(', ');
+  return (['schema', 'functions'] as const).flatMap((part) => {
+    const known = sorted.filter(({ appDigests }) => typeof appDigests?.[part] === 'string');
+    const groups = [...Map.groupBy(known, ({ appDigests }) => appDigests?.[part]).values()];
+    const [most = [], ...others] = groups.toSorted((left, right) => right.length - left.length);
+    if (others.length === 0) return [];
+    const differs = part === 'schema' ? 'differs from that' : 'differ from those';
+    return `the ${part} of ${idsOf(others.flat())} ${differs} of ${idsOf(most)}: finish the rolling restart, or give all nodes the same files and settings`;
+  });
+}
+
 function worksWith(version: string, otherVersion: string): boolean {
   const [own, other] = [version, otherVersion].map((text) => /^(\d+)\.(\d+)\./.exec(text)?.slice(1).map(Number));
   if (own === undefined || other === undefined) return true;

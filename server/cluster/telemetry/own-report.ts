@@ -17,6 +17,7 @@ interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | '
   readonly publicUrl: string;
   readonly version: string;
   readonly hasFunctions: boolean;
+  readonly appDigests: NodeReport['appDigests'];
   readonly raft: Pick<RaftNode, 'status' | 'entries'>;
   readonly fetches: () => Readonly<FetchCost>;
   readonly database: () => DatabaseReport;
@@ -76,6 +77,7 @@ export class OwnReport {
       problems: this.#options.problems(),
       schemaDigest: declarations.digest,
       hasFunctions: this.#options.hasFunctions,
+      ...(this.#options.appDigests && { appDigests: this.#options.appDigests }),
       log: this.#log(status),
       links: this.#links(status),
       database: isLeader ? database() : null,

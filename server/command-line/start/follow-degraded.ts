@@ -8,6 +8,7 @@ const healthTimeoutMs = 1_000;
 export function followDegraded(
   nodes: () => readonly Pick<NodeProcess, 'health'>[],
   say: (line: string) => void,
+  isPaused = (): boolean => false,
 ): () => void {
   /** What was printed, by the text without its numbers: a problem whose numbers change is still the same. */
   const printed = new Map<string, string>();
@@ -27,7 +28,7 @@ export function followDegraded(
   };
   let isLooking = false;
   const timer = setInterval(() => {
-    if (isLooking) return;
+    if (isLooking || isPaused()) return;
     isLooking = true;
     void look().finally(() => {
       isLooking = false;

@@ -1,11 +1,12 @@
 import { execFile } from 'node:child_process';
-import { readFileSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { basename, relative } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { OwnSchema } from '#server/config/config.ts';
-import { functionFiles, functionTypesFile, ownSchemaOf } from '#server/config/own-schema.ts';
+import { functionFiles, ownSchemaOf } from '#server/config/own-schema.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
+import { addWithImports } from '#server/node/app-digests.ts';
 import { describeFinding, type SchemaFinding } from '#server/node/comparison/schema-finding.ts';
 import { hasWrittenSchema, updateWrittenSchema } from '../written-schema.ts';
 import { schemaVariables } from './cluster-plan.ts';
@@ -39,6 +40,7 @@ export class SchemaFollower {
   #files: Files;
   /** With which all nodes run. Null: some may run with others. */
   #used: Files | null;
+  #isRestarting = false;
   #looks: NodeJS.Timeout | undefined;
   #settling: NodeJS.Timeout | undefined;
   #change = new AbortController();
@@ -49,6 +51,11 @@ export class SchemaFollower {
     this.#options = options;
     this.#files = filesOf(options.ownSchema);
     this.#used = this.#files;
+  }
+
+  /** While this is true, the nodes are meant to differ. */
+  get isRestarting(): boolean {
+    return this.#isRestarting;
   }
 
   /** Takes up what has changed since this object was made. All nodes must be ready. */
@@ -102,7 +109,12 @@ export class SchemaFollower {
     say([`${names} changed. The nodes restart one after the other.`, ...findings.map(describeFinding)].join('\n'));
     await this.#updateSchema(signal);
     this.#used = null;
-    if (!(await supervisor.restartOneByOne(signal))) return;
+    this.#isRestarting = true;
+    try {
+      if (!(await supervisor.restartOneByOne(signal))) return;
+    } finally {
+      this.#isRestarting = false;
+    }
     this.#used = files;
     say(`All nodes use ${names} as it is now.`);
   }
@@ -161,18 +173,4 @@ function filesOf({ path }: OwnSchema): Files {
     return new Map();
   }
   return files;
-}
-
-/** Adds a file with those that it imports by a relative path. Packages hardly change while somebody writes an app. */
-function addWithImports(files: Map<string, string>, file: string): void {
-  // Generated from the schema, after it has changed.
-  if (files.has(file) || basename(file) === functionTypesFile || !isFile(file)) return;
-  const text = readFileSync(file, 'utf8');
-  files.set(file, text);
-  for (const [, path = ''] of text.matchAll(/(?:from|import)[\s(]*['"](\.{1,2}\/[^'"]+)['"]/g))
-    addWithImports(files, join(dirname(file), path));
-}
-
-function isFile(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }

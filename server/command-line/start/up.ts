@@ -57,7 +57,11 @@ export async function up(command: UpCommand): Promise<void> {
   const follower = new SchemaFollower({ ownSchema, supervisor, token, say });
   supervisor.start();
   const stopFollowing = followAdded(supervisor, plan, say);
-  const stopWarning = followDegraded(() => supervisor.nodes, say);
+  const stopWarning = followDegraded(
+    () => supervisor.nodes,
+    say,
+    () => follower.isRestarting,
+  );
   try {
     await supervisor.waitUntilReady(readyBoundMs);
     const urls = supervisor.nodes.map((node) => node.url);

@@ -1,0 +1,38 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { ownSchemaOf } from '#server/config/own-schema.ts';
+import { appDigestsOf } from './app-digests.ts';
+import { readNodeSchema } from './node-schema.ts';
+
+const app = {
+  'instaface.graphql': 'type Tool @entity { name: String } type Shed @entity { size: Int }',
+  'instaface.functions.ts': "import type {} from './instaface.types.ts';\nimport './limit.ts';",
+  'limit.ts': 'export const limit = 1;\n',
+};
+
+function digestsWith(files: Readonly<Record<string, string>>, env = {}) {
+  const folder = mkdtempSync(join(tmpdir(), 'instaface-digests-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, text] of Object.entries({ ...app, ...files })) writeFileSync(join(folder, name), text);
+  const own = ownSchemaOf({ flags: { schema: join(folder, 'instaface.graphql') }, env });
+  return appDigestsOf(own, readNodeSchema(own).ownDefinitions);
+}
+
+test('folders, line ends, generated types and the layout of a schema make no difference', () => {
+  const same = digestsWith({
+    'instaface.graphql': '# Sheds\ntype Shed @entity {size:Int}\r\ntype Tool @entity { name: String }',
+    'instaface.types.ts': 'export {};',
+    'limit.ts': 'export const limit = 1;\r\n',
+  });
+  expect(same).toEqual(digestsWith({}));
+});
+
+test('an index, accounts and an imported file make a difference', () => {
+  const { schema, functions } = digestsWith({});
+  const indexed = app['instaface.graphql'].replace('Int', 'Int @index');
+  expect(digestsWith({ 'instaface.graphql': indexed }).schema).not.toBe(schema);
+  expect(digestsWith({}, { INSTAFACE_ACCOUNTS: '1' }).schema).not.toBe(schema);
+  expect(digestsWith({ 'limit.ts': 'export const limit = 2;\n' }).functions).not.toBe(functions);
+});
