@@ -1,12 +1,11 @@
-// Goal: `docker compose up` starts a working cluster, also with the schema of an app as docs/types.md mounts it. Method: build the image, and
-// start the whole file and the override of that page, with a separate project name, ports and secrets.
+// Goal: `docker compose up` starts a working cluster, also with a mounted schema. Method: build the image, and
+// start the whole file and an override, with a separate project name, ports and secrets.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { importEdges } from '#tests/support/graphs/import-graph.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
-import { codeBlocks } from '#tests/support/docs-blocks.ts';
-import { buildImage, composeNodes, ComposeStack, root } from '#tests/support/services/compose-stack.ts';
+import { buildImage, composeNodes, ComposeStack } from '#tests/support/services/compose-stack.ts';
 import { dockerMissing } from '#tests/support/services/docker-engine.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { writeSocialGraph } from '#tests/support/graphs/social-graph-file.ts';
@@ -39,9 +38,12 @@ describeWithService('docker compose', engine, () => {
     stack = await ComposeStack.make();
     await buildImage();
     writeFileSync(join(stack.folder, 'instaface.graphql'), schema);
-    const [override] = codeBlocks(join(root, 'docs', 'types.md'), { chapter: 'Start', language: 'yaml' });
+    const types = {
+      environment: { INSTAFACE_SCHEMA: '/types/instaface.graphql' },
+      volumes: [`${stack.folder}/instaface.graphql:/types/instaface.graphql:ro`],
+    };
     const file = join(stack.folder, 'docker-compose.override.yml');
-    writeFileSync(file, (override?.text ?? '').replaceAll('./', `${stack.folder}/`));
+    writeFileSync(file, JSON.stringify({ services: Object.fromEntries(composeNodes.map((node) => [node, types])) }));
     stack.set('COMPOSE_FILE', `docker-compose.yml:${file}`);
   }, buildBoundMs);
 

@@ -128,7 +128,6 @@ describePage('docs/types.md', (page) => {
     expect(machine.read('schema.graphql')).toContain('type Person ');
 
     page.runBy('tests/processes/own-schema.test.ts', 'npm --prefix');
-    page.runBy('tests/e2e/compose.test.ts', 'node1: &types');
   });
 });
 

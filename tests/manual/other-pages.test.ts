@@ -80,6 +80,24 @@ describePage('docs/configuration.md', (page) => {
   });
 });
 
+describePage('docs/deploying.md', (page) => {
+  test('has its blocks run with Docker', () => {
+    for (const { text } of codeBlocks(join(root, 'docs/deploying.md')))
+      page.runBy('tests/e2e/deploying.test.ts', text.trim());
+  });
+
+  test('starts the new app without Docker', async () => {
+    const machine = await newMachine();
+    await machine.run('instaface init');
+    await machine.up('npm run start -- --nodes 1');
+    const signUp = 'mutation { signUp(input: { handle: "ada" }, password: "correct horse battery") { token } }';
+    const { signUp: session } = await machine.data<{ signUp: { token: string } }>(signUp);
+    expect(await machine.data('mutation { addNote(text: "Hi") { text } }', {}, session)).toEqual({
+      addNote: { text: 'Hi' },
+    });
+  });
+});
+
 describePage('docs/development.md', (page) => {
   test('extends a built-in type', async () => {
     const machine = await newMachine();

@@ -1,0 +1,13 @@
+// `npm start` writes these types from the schema.
+import type { Functions } from './instaface.types.ts';
+
+/** A mutation that the schema declares. */
+export const addNote: Functions['addNote'] = ({ text }, graph) => {
+  if (graph.me === null) throw new Error('sign in first');
+  return graph.createNote({ text: text.trim(), author: graph.me });
+};
+
+/** A trigger, which runs at every change of a note. */
+export const Note: Functions['Note'] = (note) => {
+  if (note?.text.trim() === '') throw new Error('a note needs a text');
+};

@@ -1,0 +1,41 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { initCommand } from './init-command.ts';
+
+function folderWith(files: Readonly<Record<string, string>>) {
+  const folder = mkdtempSync(join(tmpdir(), 'instaface-init-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  return { folder, read: (name: string) => readFileSync(join(folder, name), 'utf8') };
+}
+
+test('each app gets secrets of its own, and keeps them at a second run', () => {
+  const apps = [folderWith({}), folderWith({})];
+  const secrets = () => apps.flatMap(({ read }) => [read('secrets/cluster-secret'), read('secrets/database-password')]);
+  for (const { folder } of apps) initCommand(folder);
+  const first = secrets();
+  expect(new Set(first).size).toBe(4);
+  for (const { folder } of apps) {
+    expect(statSync(join(folder, 'secrets')).mode & 0o777).toBe(0o700);
+    expect(initCommand(folder)).not.toMatch(/^(wrote|added)/m);
+  }
+  expect(secrets()).toEqual(first);
+});
+
+test('an existing app keeps its files and scripts, gets no sample, and is told what its image needs', () => {
+  const manifest = { scripts: { start: 'vite' }, dependencies: { instaface: 'file:../instaface-0.3.0.tgz' } };
+  const files = { 'instaface.graphql': 'type Tool @entity', Dockerfile: 'FROM mine', '.dockerignore': '.git' };
+  const { folder, read } = folderWith({ ...files, 'package.json': JSON.stringify(manifest) });
+  expect(initCommand(folder)).toMatch(/needs the packed file[^]*`secrets` to \.dockerignore/);
+  for (const [name, text] of Object.entries(files)) expect(read(name)).toBe(text);
+  expect(JSON.parse(read('package.json'))).toEqual({ ...manifest, scripts: { start: 'vite', test: 'node --test' } });
+  expect(readdirSync(folder).filter((name) => name.endsWith('.mts'))).toEqual([]);
+});
+
+test.each(['{', '[]', 'null'])('nothing is written beside the package.json %s', (text) => {
+  const { folder } = folderWith({ 'package.json': text });
+  expect(() => initCommand(folder)).toThrow('not a JSON object');
+  expect(readdirSync(folder)).toEqual(['package.json']);
+});

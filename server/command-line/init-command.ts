@@ -1,0 +1,98 @@
+/** `init`: writes the files of `docs/starter-app` and new secrets into the folder of an app. It replaces no file. */
+import { randomBytes } from 'node:crypto';
+import { chmodSync, existsSync, lstatSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { functionFiles, usualPathIn } from '#server/config/own-schema.ts';
+import { isProgram, programFolder } from '#server/config/program-folder.ts';
+import { UsageError } from '#server/config/usage-error.ts';
+
+const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts'];
+const deploymentFiles = ['Dockerfile', 'docker-compose.yml', '.dockerignore', '.gitignore'];
+const scripts = { start: 'instaface up --accounts --no-social', test: 'node --test' };
+/** The script `test` that `npm init` writes. */
+const noTest = 'echo "Error: no test specified" && exit 1';
+
+type Members = Readonly<Record<string, unknown>>;
+
+/** Returns the text to print. */
+export function initCommand(folder: string): string {
+  if (isProgram(folder)) throw new UsageError('This is the folder of Instaface: run `init` in the folder of your app.');
+  const manifest = readManifest(folder);
+  // The sample functions would keep a node with another schema from starting, and the other way round.
+  const hasApp = usualPathIn(folder) !== null || functionFiles.some((name) => existsSync(join(folder, name)));
+  const templates = [...(hasApp ? [] : sampleFiles), ...deploymentFiles].map((name) => [name, template(name)] as const);
+  mkdirSync(join(folder, 'secrets'), { recursive: true, mode: 0o700 });
+  return [
+    ...[...templates, ...Object.entries(newSecrets())].map(([name, text]) => writeNew(folder, name, text)),
+    ...addScripts(folder, manifest),
+    '',
+    ...(hasApp ? ['This folder has an app. Check its switches in the Dockerfile and in the script `start`.'] : []),
+    ...warningsOf(folder, manifest),
+    'Next: `npm test`, `npm start`, or `docker compose up --build`. See node_modules/instaface/docs/deploying.md.',
+  ].join('\n');
+}
+
+function readManifest(folder: string): Members {
+  const file = join(folder, 'package.json');
+  if (!existsSync(file)) return { private: true, type: 'module' };
+  try {
+    // `trim` also removes a byte order mark.
+    const manifest: unknown = JSON.parse(readFileSync(file, 'utf8').trim());
+    if (isObject(manifest)) return manifest;
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+  }
+  throw new UsageError('package.json is not a JSON object: correct it first. Nothing was written.');
+}
+
+function isObject(value: unknown): value is Members {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** Templates have no dot in front, since npm does not pack a `.gitignore`. */
+function template(name: string): string {
+  return readFileSync(join(programFolder, 'docs', 'starter-app', name.replace(/^\./, '')), 'utf8');
+}
+
+function newSecrets(): Readonly<Record<string, string>> {
+  const secret = (): string => `${randomBytes(24).toString('hex')}\n`;
+  return {
+    // The app may have had a `.gitignore` without this folder.
+    'secrets/.gitignore': '*\n',
+    'secrets/cluster-secret': secret(),
+    'secrets/database-password': secret(),
+    'secrets/mysql-root-password': secret(),
+    'secrets/tokens': `operate ${secret()}`,
+  };
+}
+
+function writeNew(folder: string, name: string, text: string): string {
+  const file = join(folder, name);
+  if (lstatSync(file, { throwIfNoEntry: false }) !== undefined) return `kept   ${name}`;
+  writeFileSync(file, text, { flag: 'wx' });
+  // The users in containers have other ids, and must read the secrets whatever the umask is. Their folder keeps others out.
+  if (name.startsWith('secrets/')) chmodSync(file, 0o644);
+  return `wrote  ${name}`;
+}
+
+function addScripts(folder: string, manifest: Members): readonly string[] {
+  const present = isObject(manifest['scripts']) ? manifest['scripts'] : {};
+  const missing = Object.entries(scripts).filter(([name]) => (present[name] ?? noTest) === noTest);
+  const changed = { ...manifest, scripts: { ...present, ...Object.fromEntries(missing) } };
+  if (missing.length > 0) writeFileSync(join(folder, 'package.json'), `${JSON.stringify(changed, null, 2)}\n`);
+  return missing.map(([name]) => `added  the script \`${name}\` to package.json`);
+}
+
+function warningsOf(folder: string, { dependencies }: Members): readonly string[] {
+  const warnings: string[] = [];
+  const source = isObject(dependencies) ? dependencies['instaface'] : null;
+  if (typeof source !== 'string' || !/^file:(\.\/)?[^/\\]+\.tgz$/.test(source))
+    warnings.push(
+      'the image needs the packed file of Instaface: copy it here, and run `npm install ./instaface-*.tgz`',
+    );
+  if (!/^(\*\*)?\/?secrets\/?\s*$/m.test(readFileSync(join(folder, '.dockerignore'), 'utf8')))
+    warnings.push('add the line `secrets` to .dockerignore, or the image will contain them');
+  if (process.platform !== 'win32' && (lstatSync(join(folder, 'secrets')).mode & 0o077) !== 0)
+    warnings.push('other users of this machine can read the secrets: run `chmod 700 secrets`');
+  return warnings.map((text) => `Attention: ${text}.`);
+}

@@ -1,0 +1,149 @@
+// Goal: docs/deploying.md leads from the packed file to an app that stays alive. Method: its blocks run in an empty folder, with other ports and
+// names. The three machines are three loopback addresses of one Docker engine, and `ssh` runs its command in a folder for each.
+import { execFile } from 'node:child_process';
+import { appendFileSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { connect } from '#server/client/client.ts';
+import { codeBlocks } from '#tests/support/docs-blocks.ts';
+import { freePorts } from '#tests/support/free-ports.ts';
+import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';
+import { root } from '#tests/support/services/compose-stack.ts';
+import { dockerMissing } from '#tests/support/services/docker-engine.ts';
+import { describeWithService } from '#tests/support/services/services.ts';
+import { waitFor } from '#tests/support/wait.ts';
+
+/** Both are for a machine that is busy with other tests. */
+const stepMsMax = 300_000;
+const testMsMax = 1_500_000;
+
+const name = `instaface-deploying-${process.pid}`;
+const blocks = (only: Parameters<typeof codeBlocks>[1]) =>
+  codeBlocks(join(root, 'docs', 'deploying.md'), only).map(({ text }) => text);
+const [create = ''] = blocks({ chapter: 'Create the app', language: 'sh' });
+const [up = '', status = ''] = blocks({ chapter: 'One machine', language: 'sh' });
+const [build = '', replace = ''] = blocks({ chapter: 'Change the app', language: 'sh' });
+const [warning = ''] = blocks({ chapter: 'Change the app', language: 'text' });
+const [folders = '', script = '', first = '', again = ''] = blocks({ chapter: 'Three machines', language: 'sh' });
+
+const reason = await dockerMissing();
+const engine = reason === null ? { kind: 'docker', name: 'Docker' } : ({ kind: 'none', reason } as const);
+
+describeWithService('deploying an app', engine, () => {
+  test('a new app survives a changed schema and the loss of its leader', { timeout: testMsMax }, async () => {
+    const app = await newApp();
+    const created = await app.run(create);
+    expect(created).toMatch(/\bpass 1\b/);
+    expect(created).not.toContain('Attention');
+    await onOneMachine(app);
+    await onThreeMachines(app);
+  });
+});
+
+type App = Awaited<ReturnType<typeof newApp>>;
+
+async function onOneMachine({ folder, ports, run }: App): Promise<void> {
+  const urls = ports.map((port) => `http://127.0.0.1:${port}`);
+  await run(up);
+  await run('docker compose exec -T n1 test ! -e secrets');
+  const ada = await signUp(urls);
+  await ada.mutate('mutation { addNote(text: "before") { id } }');
+
+  appendFileSync(join(folder, 'instaface.graphql'), 'extend type Note { isDone: Boolean! @default(value: false) }');
+  const functions = join(folder, 'instaface.functions.mts');
+  writeFileSync(functions, readFileSync(functions, 'utf8').replace('text.trim()', 'text.toUpperCase()'));
+  expect(await run(status + build)).toMatch(/^(mysql|mariadb): written[^]*It fits everything that is stored/m);
+  await run(replace.replace('n1 n2 n3', 'n1'));
+  await areReady(urls, [warning.trim(), 'the functions of n1 differ from those of n2, n3']);
+  await expect.poll(() => run(status), { timeout: stepMsMax }).toContain(warning.trim());
+  await run(replace.replace('n1 n2 n3', 'n2 n3'));
+  await areReady(urls, []);
+
+  const leader = await waitFor('a leader', async () => (await healthAt(urls[0])).leader, stepMsMax);
+  await run(`docker compose kill ${leader}`);
+  await ada.mutate('mutation { addNote(text: "after") { id } }');
+  expect(await ada.query('{ notes { nodes { text isDone } } }')).toEqual({
+    notes: { nodes: ['AFTER', 'before'].map((text) => ({ text, isDone: false })) },
+  });
+  await run('docker compose rm --stop --force n1 n2 n3');
+}
+
+async function onThreeMachines({ folder, local, ports, run }: App): Promise<void> {
+  const urls = [1, 2, 3].map((last) => `http://127.0.0.${last}:${ports[0]}`);
+  const mysql = 'docker compose exec -T -e MYSQL_PWD=$(cat secrets/database-password) mysql mysql -u instaface';
+  await run(`${mysql} -e 'drop database instaface'`);
+  const format = '{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}';
+  const database = (await run(`docker inspect --format '${format}' $(docker compose ps --quiet mysql)`)).trim();
+  // This server has signed its own certificate.
+  await run(folders.replace('db.example.org', database).replace('tls=on', 'tls=unverified'));
+  const ssh = 'ssh() { (mkdir -p ../$1 && cd ../$1 && shift && bash --norc -c "$*"); }\n';
+  // The engine has the image already.
+  writeFileSync(join(folder, 'deploy.sh'), ssh + local(script).replace(/.*docker load\n/, ''));
+  await run(first);
+  await areReady(urls, []);
+  const ada = await signUp(urls);
+  appendFileSync(join(folder, 'instaface.graphql'), 'extend type Person { city: String }');
+  await run(again);
+  await areReady(urls, []);
+  expect(await ada.query('{ me { handle city } }')).toEqual({ me: { handle: 'ada', city: null } });
+}
+
+/** A folder with only the packed file, and a shell in it. */
+async function newApp() {
+  const parent = mkdtempSync(join(tmpdir(), 'instaface-deploying-'));
+  const folder = join(parent, name);
+  mkdirSync(folder);
+  copyFileSync((await sharedPackage()).file, join(folder, 'instaface-0.tgz'));
+  const [peerPort, ...ports] = await freePorts(4);
+  const own = Object.fromEntries(ports.map((port, nth) => [`N${nth + 1}_PORT`, String(port)]));
+  const env = { ...environmentOutsideNpm, ...own, npm_config_audit: 'false', npm_config_prefer_offline: 'true' };
+  const local = (text: string): string =>
+    text
+      .replaceAll('10.0.0.', '127.0.0.')
+      .replaceAll(/(?<=[:=])4000\b/g, String(ports[0]))
+      .replaceAll(/(?<=[:=])4100\b/g, String(peerPort))
+      .replaceAll('my-app', name);
+  const run = async (commands: string): Promise<string> => {
+    const running = promisify(execFile)('bash', ['--norc', '-eo', 'pipefail', '-c', local(commands)], {
+      cwd: folder,
+      env,
+    });
+    running.child.stdin?.end();
+    return (await running).stdout;
+  };
+  onTestFinished(async () => {
+    await run(`set +e; docker rm --force my-app-n{1,2,3}; docker volume rm my-app-n{1,2,3}
+      docker compose down --volumes --timeout 0; docker image rm my-app my-app-node; true`);
+    rmSync(parent, { recursive: true, force: true });
+  }, stepMsMax);
+  return { folder, local, ports, run };
+}
+
+async function signUp(urls: readonly string[]) {
+  const options = { patienceMs: stepMsMax, timeoutMs: stepMsMax };
+  const { signUp: session } = await connect(urls, options).mutate<{ signUp: { token: string } }>(
+    'mutation { signUp(input: { handle: "ada" }, password: "correct horse battery") { token } }',
+  );
+  // A token is valid for ten minutes, which a busy machine may need.
+  const signIn = 'mutation { signIn(name: "ada", password: "correct horse battery") { token } }';
+  let { token } = session;
+  const tokenOf = async (isRefused: boolean): Promise<string> => {
+    if (isRefused) ({ token } = (await connect(urls, options).mutate<{ signIn: { token: string } }>(signIn)).signIn);
+    return token;
+  };
+  return connect(urls, { patienceMs: stepMsMax, token: tokenOf });
+}
+
+async function healthAt(url = ''): Promise<{ readonly leader: string | null }> {
+  return JSON.parse(await (await fetch(`${url}/health/ready`)).text());
+}
+
+async function areReady(urls: readonly string[], warnings: readonly string[]): Promise<void> {
+  const degraded = warnings.map((text) => expect.stringContaining(text));
+  for (const url of urls)
+    await expect
+      .poll(() => healthAt(url), { timeout: stepMsMax, interval: 250 })
+      .toMatchObject({ ready: true, degraded });
+}
