@@ -4,7 +4,7 @@ import { Command, Option } from 'commander';
 import { GraphError } from '#server/client/client.ts';
 import { switchFlags, type SwitchName, switchFlagsIn } from '#server/config/module-settings.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
-import { compiledFolder, ownVersion } from '../config/program-folder.ts';
+import { compiledFolder, ownVersion, workingFolderOf } from '../config/program-folder.ts';
 import { forgetAdded, noteAdded, noteRemoved } from './start/added-nodes.ts';
 import { isClusterAt, isPlannedAddress, nodesMax, planNewNode } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
@@ -36,6 +36,14 @@ const program = new Command('instaface')
 
 /** After one of these errors, the node was certainly not added. */
 const neverAdded: ReadonlySet<string> = new Set(['BAD_INPUT', 'LIMIT_EXCEEDED', 'FORBIDDEN', 'UNAUTHENTICATED']);
+
+program
+  .command('init')
+  .description('write a small app into this folder, with a test, a Dockerfile, a compose file and secrets')
+  .action(async () => {
+    const { initCommand } = await import('./init-command.ts');
+    print(initCommand(workingFolderOf(process.env)));
+  });
 
 withSchemaOptions(program.command('up'))
   .description('run a cluster on this machine, with one process for each node')

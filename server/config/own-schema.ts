@@ -61,7 +61,7 @@ function filesBelow(folder: string): readonly string[] {
   }
 }
 
-function usualPathIn(folder: string): string | null {
+export function usualPathIn(folder: string): string | null {
   if (isProgram(folder)) return null;
   return usualNames.map((name) => join(folder, name)).find(holdsSchema) ?? null;
 }
