@@ -4,18 +4,18 @@ WORKDIR /app
 COPY package*.json *.tgz ./
 # The optional packages of Instaface include a second Node. Remove --omit=optional if a package of yours needs its own.
 RUN npm ci --omit=dev --omit=optional --no-audit --no-fund && install -d -o node -g node /data
-COPY --chown=node:node . .
 # The same switches as in `npm start`.
 ENV INSTAFACE_ACCOUNTS=1 INSTAFACE_SOCIAL=0
-ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_PEER_HOST=0.0.0.0
-ENV PATH=/app/node_modules/.bin:$PATH NODE_ENV=production
+ENV INSTAFACE_DATA=/data INSTAFACE_HOST=0.0.0.0 INSTAFACE_PORT=4000 INSTAFACE_PEER_HOST=0.0.0.0 \
+  PATH=/app/node_modules/.bin:$PATH NODE_ENV=production
 # These keep the memory of a node near what its caches hold, and within the limit of the container.
 ENV MALLOC_ARENA_MAX=2 NODE_OPTIONS="--max-semi-space-size=16 --max-old-space-size-percentage=85 --v8-pool-size=1"
 USER node
-# The build fails if a node would not start with the schema and the functions.
-RUN instaface check
 # Healthy means ready, so a rolling restart can wait for it. The image has no curl.
 HEALTHCHECK --interval=2s --timeout=10s --start-period=5m --retries=15 CMD ["bash", "-c", \
   "exec 3<>/dev/tcp/$INSTAFACE_HOST/$INSTAFACE_PORT && printf 'GET /health/ready HTTP/1.0\\r\\nHost: localhost\\r\\n\\r\\n' >&3 && head -1 <&3 | grep 200"]
 ENTRYPOINT ["node", "--disable-warning=ExperimentalWarning", "node_modules/instaface/dist/instaface.js"]
 CMD ["node"]
+COPY --chown=node:node . .
+# The build fails if a node would not start with the schema and the functions.
+RUN instaface check

@@ -8,7 +8,6 @@ import { UsageError } from '#server/config/usage-error.ts';
 
 const sampleFiles = ['instaface.graphql', 'instaface.functions.mts', 'app.test.mts'];
 const deploymentFiles = ['Dockerfile', 'docker-compose.yml', '.dockerignore', '.gitignore'];
-const scripts = { start: 'instaface up --accounts --no-social', test: 'node --test' };
 /** The script `test` that `npm init` writes. */
 const noTest = 'echo "Error: no test specified" && exit 1';
 
@@ -76,6 +75,7 @@ function writeNew(folder: string, name: string, text: string): string {
 }
 
 function addScripts(folder: string, manifest: Members): readonly string[] {
+  const scripts: Members = JSON.parse(template('scripts.json'));
   const present = isObject(manifest['scripts']) ? manifest['scripts'] : {};
   const missing = Object.entries(scripts).filter(([name]) => (present[name] ?? noTest) === noTest);
   const changed = { ...manifest, scripts: { ...present, ...Object.fromEntries(missing) } };

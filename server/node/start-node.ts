@@ -17,7 +17,7 @@ import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import { addressOf } from './node-address.ts';
-import { appDigestsOf } from './app-digests.ts';
+import { appDigestsOf } from './comparison/app-digests.ts';
 import { openAppFunctions } from './node-functions.ts';
 import type { NodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';

@@ -6,7 +6,7 @@ import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionFiles, ownSchemaOf } from '#server/config/own-schema.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { addWithImports } from '#server/node/app-digests.ts';
+import { addWithImports } from '#server/node/comparison/app-digests.ts';
 import { describeFinding, type SchemaFinding } from '#server/node/comparison/schema-finding.ts';
 import { hasWrittenSchema, updateWrittenSchema } from '../written-schema.ts';
 import { schemaVariables } from './cluster-plan.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { ownSchemaOf } from '#server/config/own-schema.ts';
 import { appDigestsOf } from './app-digests.ts';
-import { readNodeSchema } from './node-schema.ts';
+import { readNodeSchema } from '../node-schema.ts';
 
 const app = {
   'instaface.graphql': 'type Tool @entity { name: String } type Shed @entity { size: Int }',
