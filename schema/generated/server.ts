@@ -1191,6 +1191,8 @@ export type Mutation = {
   readonly postStatus: Maybe<StatusPayload>;
   /** For operators: makes a learner a voter as soon as it has caught up with the log. */
   readonly promoteNode: Maybe<Cluster>;
+  /** For operators: deletes stored data of a type that the schema no longer declares. Repeat it until `count` is 0, as `instaface purge` does. */
+  readonly purgeType: Maybe<UndeclaredPurge>;
   /** Removes an association and its inverse. */
   readonly removeAssociation: Maybe<AssociationPayload>;
   /**
@@ -1406,6 +1408,18 @@ export type MutationPostStatusArgs = {
  */
 export type MutationPromoteNodeArgs = {
   id: Scalars['ID']['input'];
+};
+
+
+/**
+ * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
+ *
+ * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
+ * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ */
+export type MutationPurgeTypeArgs = {
+  first?: Scalars['Int']['input'];
+  type: Scalars['String']['input'];
 };
 
 
@@ -2337,6 +2351,12 @@ export type UndeclaredEntityEdge = {
   readonly cursor: Scalars['String']['output'];
   /** The entity. */
   readonly node: Maybe<UndeclaredEntity>;
+};
+
+/** The result of `purgeType`. */
+export type UndeclaredPurge = {
+  /** How many entities or associations were deleted. 0: none is left. */
+  readonly count: Scalars['Int']['output'];
 };
 
 /** A friendship to end. */

@@ -150,8 +150,15 @@ export interface Declarations {
   readonly through?: ThroughFields;
   /** From the record of the schema (`declarationsInForce`). Absent: every computed property counts as done. */
   readonly progresses?: Progresses;
+  /** From the record too: the entity types that the schema lacks, with only their keys. That is enough to delete their entities. */
+  readonly removed?: ReadonlyMap<EntityType, EntityDeclaration>;
   /** SHA-256 of the canonical form, hex; part of the handshake between nodes. */
   readonly digest: string;
+}
+
+/** The declaration of a type whose entities may be stored, also if the schema no longer has it. */
+export function storedEntityType({ entities, removed }: Declarations, type: EntityType): EntityDeclaration | undefined {
+  return entities.get(type) ?? removed?.get(type);
 }
 
 const separator = '|';

@@ -180,16 +180,21 @@ export function isRecorded(stored: StoredSchema, own: Declarations): boolean {
 /** The declarations that a leader evaluates by: its schema, the types that only the record has, and the properties stored as keys. */
 export function declarationsInForce(own: Declarations, stored: StoredSchema): Declarations {
   const entities = new Map(own.entities);
+  const removed = new Map<EntityType, EntityDeclaration>();
   for (const [space, { property, change }] of stored.keys) {
     const declaration = entities.get(space);
     if (declaration !== undefined) entities.set(space, withKey(declaration, property, change));
+    else if (typeOfSpace(space) === space) {
+      const bare = { type: space, key: property, unique: uniqueInForce(stored, space), properties: new Map() };
+      removed.set(space, withKey(bare, property, change));
+    }
   }
   for (const declaration of entities.values()) {
     const { type } = declaration;
     const unique = uniqueInForce(stored, type);
     if (unique.length > 0 || declaration.unique !== undefined) entities.set(type, { ...declaration, unique });
   }
-  return { ...own, entities, associations: associationsInForce(own, stored), progresses: stored.computed };
+  return { ...own, entities, removed, associations: associationsInForce(own, stored), progresses: stored.computed };
 }
 
 /** The further unique properties of a type (`@unique`) whose values are stored as keys, or soon will be. */

@@ -81,13 +81,22 @@ async function onThreeMachines({ folder, local, ports, run }: App): Promise<void
   const ssh = 'ssh() { (mkdir -p ../$1 && cd ../$1 && shift && bash --norc -c "$*"); }\n';
   // The engine has the image already.
   writeFileSync(join(folder, 'deploy.sh'), ssh + local(script).replace(/.*docker load\n/, ''));
+  const file = join(folder, 'instaface.graphql');
+  const schema = readFileSync(file, 'utf8');
+  appendFileSync(file, 'type Pin @entity { note: Note @association(type: "pins", inverse: "pinnedby") }');
   await run(first);
   await areReady(urls, []);
   const ada = await signUp(urls);
-  appendFileSync(join(folder, 'instaface.graphql'), 'extend type Person { city: String }');
+  const { addNote } = await ada.mutate<{ addNote: { id: string } }>('mutation { addNote(text: "pinned") { id } }');
+  await ada.mutate('mutation ($id: ID!) { createPin(input: { note: $id }) { pin { id } } }', addNote);
+  writeFileSync(file, `${schema} extend type Person { city: String }`);
   await run(again);
+  await areReady(urls, ['types that have stored data: Pin']);
+  await run(status.replace('instaface status', 'instaface purge Pin --yes'));
   await areReady(urls, []);
-  expect(await ada.query('{ me { handle city } }')).toEqual({ me: { handle: 'ada', city: null } });
+  expect(await ada.query('{ me { city notes { totalCount } } }')).toEqual({
+    me: { city: null, notes: { totalCount: 1 } },
+  });
 }
 
 /** A folder with only the packed file, and a shell in it. */

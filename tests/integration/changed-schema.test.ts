@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkCommand } from '#server/command-line/check-command.ts';
+import { purgeCommand } from '#server/command-line/purge-command.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { readLine } from '#server/files/transfer/graph-file.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
@@ -275,4 +276,54 @@ test('check names what has no value and will read another one, running or stoppe
       reading('Reader.role', 'null instead of "guest"'),
     ]);
   }
+});
+
+test('`purge` deletes all of a removed type, and nothing else', { timeout: boundMs }, async () => {
+  const graph = new StoredGraph();
+  const before = `type Shed @entity {
+      name: String
+      tools: [Tool!]! @association(type: "holds", inverse: "heldby")
+      best: Tool @association(type: "prefers")
+      near: [Shed!]! @association(type: "near", inverse: "near")
+      feeds: [Shed!]! @association(type: "feeds", inverse: "fedby")
+    }
+    type Tool @entity(key: "name") { name: String! code: String @unique }`;
+  await graph.start(before);
+  const batch = async (length: number, operation: (nth: number) => string): Promise<readonly string[]> => {
+    const operations = Array.from({ length }, (_, nth) => operation(nth)).join();
+    return (
+      await graph.ask<{ batch: { ids: string[] } }>(
+        `mutation { batch(input: { operations: [${operations}] }) { ids } }`,
+      )
+    ).batch.ids;
+  };
+  const createTools = () => batch(300, (nth) => `{ createTool: { name: "t${nth}", code: "c${nth}" } }`);
+  // This one gets too many associations for one commit.
+  const hub = (await createTools())[150];
+  const [one, other] = await batch(300, () => `{ createShed: { tools: ["${hub}"], best: "${hub}" } }`);
+  await batch(
+    1,
+    () => `{ updateShed: { id: "${one}", near: { connect: ["${other}"] }, feeds: { connect: ["${other}"] } } }`,
+  );
+
+  const { url } = await graph.start('type Shed @entity { name: String feeds: [Shed!]! @association(type: "feeds") }');
+  const health = async (): Promise<string> => (await fetch(`${url}/health/ready`)).text();
+  const purge = (type: string) => purgeCommand(type, { urls: [url], json: false, yes: true });
+  await expect.poll(health, { timeout: boundMs }).toContain('stored data: Tool');
+  for (const type of ['Shed', 'feeds', 'fedby', 'Tol', '__Schema', '__Picture', 'Tool.code'])
+    await expect(purge(type), type).rejects.toMatchObject({ code: 'BAD_INPUT' });
+  for (const [type, count] of Object.entries({ Tool: 300, holds: 0, prefers: 300, near: 1 }))
+    expect(await purge(type)).toBe(`${type}: ${count} deleted, none is left`);
+  await expect.poll(health, { timeout: boundMs }).toContain('stored data: fedby.');
+
+  await graph.start(before);
+  const left = `{ tools { totalCount } sheds { totalCount }
+    shed(id: "${one}") { tools { totalCount } near { totalCount } feeds { totalCount } } }`;
+  expect(await graph.ask(left)).toEqual({
+    tools: { totalCount: 0 },
+    sheds: { totalCount: 300 },
+    shed: { tools: { totalCount: 0 }, near: { totalCount: 0 }, feeds: { totalCount: 1 } },
+  });
+  // Their keys are free again.
+  await createTools();
 });

@@ -86,6 +86,35 @@ describePage('docs/command-line.md', (page) => {
       await machine.data('mutation { signIn(name: "ada", password: "correct horse battery") { token } }');
   });
 
+  test('writes an app, and purges a type once no node declares it', async () => {
+    const machine = await newMachine();
+    const { example, plain } = commandsOf(page, machine, used);
+    expect(await plain('init')).toContain('wrote  Dockerfile');
+    const schema = machine.read('instaface.graphql');
+    machine.write('old.graphql', `${schema} type Draft @entity { text: String }`);
+    const peers = '--no-social --peers n1=127.0.0.1:4100,n2=127.0.0.1:4101';
+    machine.env['INSTAFACE_CLUSTER_SECRET_FILE'] = 'secrets/cluster-secret';
+    const start = (nth: number, file: string) =>
+      machine.start(`instaface node --id n${nth + 1} --port 400${nth} --peer-port 410${nth} --schema ${file} ${peers}`);
+    const until = (command: () => Promise<unknown>) =>
+      expect.poll(() => command().catch(String), { timeout: stepMsMax });
+    machine.env['INSTAFACE_GATEWAY_THREADS'] = '1';
+    const [first, second] = [start(0, 'old.graphql'), start(1, 'old.graphql')];
+    await until(() => machine.create('Draft', { idempotencyKey: 'draft' })).not.toContain('Error');
+    const purge = () => example('purge TYPE', { TYPE: 'Draft' });
+    await first.stop();
+    start(0, 'instaface.graphql');
+    await until(() => plain('status')).toContain('the schema of n2 differs');
+    await until(purge).toContain('SCHEMA_DIFFERS');
+    await second.stop();
+    start(1, 'instaface.graphql');
+    await expect(plain('purge Draft')).rejects.toThrow('add --yes');
+    await until(purge).toContain('none is left');
+    expect(await machine.data('{ undeclared { entities(type: "Draft") { nodes { id } } } }')).toEqual({
+      undeclared: { entities: { nodes: [] } },
+    });
+  });
+
   test('starts with every option of up, and a node by itself', async () => {
     const machine = await newMachine();
     const { line, plain } = commandsOf(page, machine, used);

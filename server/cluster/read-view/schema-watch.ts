@@ -71,6 +71,8 @@ export class SchemaWatch {
   #isAsking = false;
   #hasFailed = false;
   #cancel: () => void = () => undefined;
+  #cancelLook: () => void = () => undefined;
+  #isStopped = false;
   readonly #changed: Signal;
 
   constructor(options: SchemaWatchOptions) {
@@ -146,7 +148,7 @@ export class SchemaWatch {
       ...(hidden === ''
         ? []
         : [
-            `the schema lacks types that have stored data: ${hidden}. The data is kept: put their file back into schema/ and restart the node`,
+            `the schema lacks types that have stored data: ${hidden}. The data is kept: put their file back and restart the node, or delete the data with \`instaface purge TYPE\``,
           ]),
       ...(split === ''
         ? []
@@ -193,6 +195,8 @@ export class SchemaWatch {
   }
 
   stop(): void {
+    this.#isStopped = true;
+    this.#cancelLook();
     this.#cancel();
     this.#changed.wakeAll();
   }
@@ -201,10 +205,11 @@ export class SchemaWatch {
    * Whether a command can be evaluated now. The types that it writes must be in the record; otherwise a later schema without them could
    * leave half an edge. And no key that it is about may be changing. While the record is not known, only commands that need it wait.
    */
-  isReadyFor({ operations }: Command, view: GraphView): boolean {
+  isReadyFor({ operations, purges }: Command, view: GraphView): boolean {
     const { declarations } = this.#options;
     const stored = this.#stored;
-    if (stored === null) return !operations.some((operation) => needsRecord(operation, declarations));
+    if (stored === null)
+      return purges === undefined && !operations.some((operation) => needsRecord(operation, declarations));
     if (!this.#isRecorded) return false;
     return !this.#isChanging || !operations.some((operation) => isAboutChangingKey(operation, stored, view));
   }
@@ -286,19 +291,26 @@ export class SchemaWatch {
   async #lookTwice(undeclared: Undeclared, wanted: string): Promise<void> {
     await this.#lookFor(undeclared);
     this.#lookedFor = wanted;
-    if (undeclared.entities.length + undeclared.associations.length === 0) return;
-    this.#cancel = this.#options.clock.after(writtenMs, () => {
-      // What the first look has found is still true.
-      this.#lookFor(undeclared).catch(() => undefined);
-    });
+    if (undeclared.entities.length + undeclared.associations.length > 0) this.#lookLater(undeclared, wanted);
+  }
+
+  /** Goes on while data is hidden, so that the warning ends after a purge. */
+  #lookLater(undeclared: Undeclared, wanted: string): void {
+    if (this.#isStopped) return;
+    const again = (): void => {
+      if (this.#hidden.length > 0 && this.#lookedFor === wanted) this.#lookLater(undeclared, wanted);
+    };
+    this.#cancelLook();
+    // After a failure, what the last look has found still counts.
+    this.#cancelLook = this.#options.clock.after(writtenMs, () => void this.#lookFor(undeclared).then(again, again));
   }
 
   /** Logged once: after that, an operator who removed a type on purpose knows. */
   async #lookFor(undeclared: Undeclared): Promise<void> {
     const types = await this.#withContents(undeclared);
-    const isKnown = types.join() === this.#hidden.join();
+    const isKnown = types.every((type) => this.#hidden.includes(type));
     this.#hidden = types;
-    if (types.length === 0 || isKnown) return;
+    if (isKnown) return;
     this.#options.log.warn(
       { code: 'TYPES_HIDDEN', types },
       'the schema of this node lacks types that have stored data: is one of its files missing?',

@@ -7,6 +7,7 @@ import { clusterResolvers } from './cluster.ts';
 import { declaredResolvers } from './declared.ts';
 import { functionCalls } from './function-calls.ts';
 import { mutationResolvers } from './mutations.ts';
+import { purgeResolvers } from './purge.ts';
 import { queryResolvers } from './queries.ts';
 import { joined, type ResolverMap } from './resolver.ts';
 import { typedResolvers } from './typed-operations.ts';
@@ -27,7 +28,7 @@ const ofEngine = [
  */
 export function resolversOf(typeDefs: DocumentNode, modules: readonly GatewayModule[]): ResolverMap {
   const known = new KnownDefinitions(typeDefs.definitions);
-  const written = joined(...ofEngine, ...modules.map(({ resolvers = {} }) => resolvers));
+  const written = joined(...ofEngine, purgeResolvers(known), ...modules.map(({ resolvers = {} }) => resolvers));
   const own = joined(typedResolvers(known), byPresentName(typeDefs, written));
   const derived = modules.map((module) => module.derivedResolvers?.(known, own['Mutation'] ?? {}) ?? {});
   const all = joined(...derived.map((resolvers) => byPresentName(typeDefs, resolvers)), own);

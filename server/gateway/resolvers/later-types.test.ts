@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { readDeclarations } from '#server/declarations/read-declarations.ts';
 import { schemaWith, TestGateway } from '../testing/test-gateway.ts';
+import { resolversOf } from './all-resolvers.ts';
 
 test('a type may have the name of a built-in one that came later than the app', async () => {
   const gateway = new TestGateway(
@@ -14,4 +16,10 @@ test('a type may have the name of a built-in one that came later than the app', 
   expect(await gateway.data('{ undeclared { __typename entityTypes } }')).toEqual({
     undeclared: { __typename: 'InstafaceUndeclared', entityTypes: [] },
   });
+});
+
+test('the function of an app answers its own mutation `purgeType`', () => {
+  const text = 'type Tool @entity { name: String } extend type Mutation { purgeType: Boolean }';
+  const { typeDefs } = readDeclarations({ text, functions: true });
+  expect(resolversOf(typeDefs, [])['Mutation']?.['purgeType']?.callsFunction).toBe(true);
 });

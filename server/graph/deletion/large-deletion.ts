@@ -1,5 +1,5 @@
 /** Deletes an entity in several commits, if it has too many edges or dependents for one. */
-import { associationsFrom, dependentsOn, isBound, inverseTypes, keySpaces } from '../declarations.ts';
+import { associationsFrom, dependentsOn, isBound, inverseTypes, keySpaces, storedEntityType } from '../declarations.ts';
 import type { Declarations, Dependents } from '../declarations.ts';
 import { followComputed } from '../computed/follow-changes.ts';
 import { computationsOf } from '../computed/progress.ts';
@@ -23,7 +23,7 @@ const smallDependentEdgesMax = 20;
 
 /** The most effects that it takes to remove an entity without edges, and its keys. */
 function bareEffects(declarations: Declarations, type: EntityType): number {
-  const declaration = declarations.entities.get(type);
+  const declaration = storedEntityType(declarations, type);
   return 2 + (declaration === undefined ? 0 : keySpaces(declaration).length);
 }
 
@@ -56,7 +56,7 @@ export function deletionStep(options: StepOptions): {
   const entity = draft.entity(options.id);
   assert(entity !== null && entity.deletingKey !== null, `entity ${options.id} is not marked as being deleted`);
   // One by one, each unknown value would be a read of the database.
-  const declaration = options.declarations.entities.get(entity.type);
+  const declaration = storedEntityType(options.declarations, entity.type);
   draft.need([...countKeys(draft, entity), ...(declaration === undefined ? [] : heldKeys(declaration, entity))]);
   const size = { effectsMax: effectsMax - bareEffects(draft.declarations, entity.type), edgesMax };
   const edgesLeft = removeNewestEdges(draft, entity, size);

@@ -137,6 +137,8 @@ export interface Command {
   readonly session?: Session;
   /** For mixed nodes of 0.2.1: such a leader would misread the command, so it is sent in a form that it refuses. */
   readonly needsUpgrade?: true;
+  /** A type that the schema no longer declares. The operations delete its entities or associations, and nothing else. */
+  readonly purges?: string;
   /** For the import of an export: triggers do not run, unless it has an actor. */
   readonly skipsFunctions?: boolean;
 }

@@ -1,4 +1,4 @@
-import type { EntityDeclaration } from '../declarations.ts';
+import { storedEntityType, type EntityDeclaration } from '../declarations.ts';
 import { withoutAccumulators } from '../computed/accumulator.ts';
 import type { Entity } from '../entity.ts';
 import { assert } from '../errors.ts';
@@ -65,7 +65,7 @@ export function refuseOtherVersion({ declarations }: GraphDraft, entity: Entity,
 }
 
 export function declarationOf(draft: GraphDraft, type: EntityType): EntityDeclaration {
-  const declaration = draft.declarations.entities.get(type);
+  const declaration = storedEntityType(draft.declarations, type);
   assert(declaration !== undefined, `the entity type ${type} is not declared`);
   return declaration;
 }

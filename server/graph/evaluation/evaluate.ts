@@ -76,6 +76,7 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   /** The position of the operation that is being evaluated. */
   let position: number | null = null;
   try {
+    refuseUnknownPurge(command, declarations);
     authorization?.authorizeBefore();
     for (const { reference, refusal } of present.values())
       if (typeof reference === 'number' && hidden.has(reference)) throw refusal;
@@ -113,6 +114,13 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     results[at] = { id, changed: results[at]?.changed === true, type };
   }
   return { outcome: { kind: 'done', results }, effects: draft.takeEffects() };
+}
+
+/** Validation knows only the schema, and not the types that were removed from it. */
+function refuseUnknownPurge({ purges, operations }: Command, { associations, removed }: Declarations): void {
+  if (purges === undefined) return;
+  if (!operations.every(({ kind }) => (kind === 'delete-entity' ? removed : associations)?.has(purges)))
+    throw new Refusal('BAD_INPUT', 'no schema of this cluster has had the type to purge');
 }
 
 /** Names the operation in the same way as `validateCommand`, so that the sender of a batch finds it. */

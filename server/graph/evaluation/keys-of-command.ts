@@ -1,5 +1,12 @@
 import { cacheKeyText, type CacheKey } from '../cache-key.ts';
-import { associationsFrom, inverseTypes, keySpaces, type Declarations, type KeySpace } from '../declarations.ts';
+import {
+  associationsFrom,
+  inverseTypes,
+  keySpaces,
+  storedEntityType,
+  type Declarations,
+  type KeySpace,
+} from '../declarations.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import { spellingsOf } from '../key-text.ts';
 import { smallDeletionEdgesMax } from '../limits.ts';
@@ -123,7 +130,7 @@ class KeyCollector {
   }
 
   #spacesOf(type: EntityType): readonly KeySpace[] {
-    const declaration = this.#declarations.entities.get(type);
+    const declaration = storedEntityType(this.#declarations, type);
     return declaration === undefined ? [] : keySpaces(declaration);
   }
 

@@ -43,7 +43,8 @@ export function validateCommand(command: Command, declarations: Declarations): v
     );
   }
   for (let position = 0; position < operations.length; position++)
-    checkOperation({ declarations, operations, position });
+    if (command.purges === undefined) checkOperation({ declarations, operations, position });
+    else checkPurge({ declarations, operations, position }, command.purges);
   // The node that was asked has rules, and this one cannot apply them.
   if (command.actor !== undefined && declarations.rules === undefined)
     throw new GraphError(
@@ -84,6 +85,18 @@ function checkOperation(check: Check): void {
     default:
       throw badInput(check, 'is of no known kind');
   }
+}
+
+function checkPurge(check: Check, type: string): void {
+  const { entities, associations } = check.declarations;
+  if (entities.has(type) || associations.has(type))
+    throw new GraphError('SCHEMA_DIFFERS', `the schema of the leader declares ${type}, so it cannot be purged`);
+  const operation = check.operations[check.position];
+  if (operation?.kind === 'delete-entity' && operation.expectedType === type)
+    return void referencedType(check, operation.id, 'id');
+  if (operation?.kind !== 'remove-association' || operation.type !== type)
+    throw badInput(check, 'is no part of a purge');
+  for (const end of ['from', 'to'] as const) referencedType(check, operation[end], end);
 }
 
 /** Whether the entity is there is decided before the first operation. */

@@ -38,7 +38,7 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
         code: 'TYPES_HIDDEN',
         subject: type,
         message: `${count} stored, and the schema does not declare the type: they are hidden and not deleted`,
-        advice: `if ${type} was renamed, add @was(name: "${type}") to its new name${among(newTypes)}; otherwise declare it again, or delete them before the restart`,
+        advice: `if ${type} was renamed, add @was(name: "${type}") to its new name${among(newTypes)}; otherwise declare it again, or delete them after the restart with \`instaface purge ${type}\``,
       });
       continue;
     }
