@@ -171,6 +171,15 @@ withCluster(program.command('account'))
     print(await operate({ urls, json }, document, changes, done));
   });
 
+withCluster(program.command('purge'))
+  .argument('<type>', 'an entity type or an association type, as `status` names it')
+  .description('delete the stored data of a type that the schema no longer declares')
+  .option('--yes', 'do not ask for confirmation', false)
+  .action(async (type: string, options) => {
+    const { purgeCommand } = await import('./purge-command.ts');
+    print(await purgeCommand(type, options));
+  });
+
 withCluster(program.command('remove'))
   .argument('<id>')
   .description('remove a node from the cluster')
