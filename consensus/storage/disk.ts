@@ -221,7 +221,7 @@ export function syncFolderNow(folder: string): void {
 }
 
 /** The same, without blocking. */
-async function syncFolder(folder: string): Promise<void> {
+export async function syncFolder(folder: string): Promise<void> {
   if (!isSyncable) return;
   const handle = await open(folder, 'r');
   try {

@@ -132,6 +132,13 @@ export function readRecord(source: Buffer, offset: number, position: number): St
   return record === null ? null : { record, position, synced: source.readUIntBE(offset + 34, 6), length: end - offset };
 }
 
+/** Whether the data ends before the end of a record that begins at this offset. */
+export function isCutShort(source: Buffer, offset: number): boolean {
+  const dataAt = offset + recordHeaderLength;
+  if (dataAt > source.length) return true;
+  return source.readUInt32BE(offset) === recordMagicNumber && dataAt + source.readUInt32BE(offset + 4) > source.length;
+}
+
 function checksum(bytes: Uint8Array, offset: number, end: number): number {
   return crc32c(bytes, offset + 12, end, crc32c(bytes, offset, offset + 8));
 }

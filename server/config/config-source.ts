@@ -43,6 +43,8 @@ export const textSettings = {
   ...switchVariables,
   functions: 'INSTAFACE_FUNCTIONS',
   jobs: 'INSTAFACE_JOBS',
+  archive: 'INSTAFACE_ARCHIVE',
+  archiveHours: 'INSTAFACE_ARCHIVE_HOURS',
   logLevel: 'INSTAFACE_LOG_LEVEL',
   trustedNetwork: 'INSTAFACE_TRUSTED_NETWORK',
   trustedProxies: 'INSTAFACE_TRUSTED_PROXIES',

@@ -70,6 +70,8 @@ export interface Config {
   readonly schema: OwnSchema;
   /** Whether this node does the jobs of the app's functions while it leads. Otherwise they stay in the graph, and wait. */
   readonly doesJobs: boolean;
+  /** Where this node keeps its committed entries, and for how long. Absent: nowhere. */
+  readonly archive?: { readonly folder: string; readonly keptHours: number };
   /** `sqlite:/path/to/file` or `mysql://user:password@host:port/schema`. Never logged with its password. */
   readonly databaseUrl: string;
   readonly redisUrl: string | null;

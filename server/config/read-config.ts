@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import {
@@ -12,6 +13,7 @@ import {
   readPairs,
   writeAddress,
 } from './address.ts';
+import { workingFolderOf } from './program-folder.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { logLevels, ConfigError, type Config, type PeerAddress } from './config.ts';
 import { ConfigSource, type ConfigInput, type TextSetting } from './config-source.ts';
@@ -70,7 +72,8 @@ export function readConfig(input: ConfigInput): Config {
     peers,
     publicUrls,
     schema: readOwnSchema(source),
-    doesJobs: source.isOn('jobs', true, '1 or 0 (jobs wait)'),
+    doesJobs: source.isOn('jobs', true, '1 or 0 (jobs wait)') && !isOnHold(dataFolder),
+    ...readArchiveSettings(source),
     // The file belongs to the cluster, not to the node: the leader opens it.
     databaseUrl: readDatabaseUrl(source) ?? defaultDatabase(dirname(dataFolder)),
     redisUrl: readRedisUrl(source),
@@ -321,6 +324,7 @@ export function describeConfig(config: Config): Readonly<Record<string, unknown>
     schema: config.schema.path ?? 'built-in',
     ...describeSwitches(config.schema),
     doesJobs: config.doesJobs,
+    archive: config.archive ?? null,
     databaseUrl: withoutPassword(databaseUrl),
     redisUrl: redisUrl === null ? null : withoutPassword(redisUrl),
     clusterName: config.clusterName,
@@ -343,4 +347,26 @@ function listed<Name extends string>(
   table: Readonly<Record<Name, unknown>>,
 ): Readonly<Record<string, number>> {
   return Object.fromEntries((Object.keys(table) as Name[]).map((name) => [name, values[name]]));
+}
+
+const keptHours = { fallback: 168, max: 87_600 };
+
+export function readArchiveSettings(source: ConfigSource): Pick<Config, 'archive'> {
+  const folder = source.text('archive');
+  const hours = source.read('archiveHours', `a whole number from 1 to ${keptHours.max}`, (text) =>
+    /^[1-9]\d*$/.test(text) && Number(text) <= keptHours.max ? Number(text) : null,
+  );
+  if (folder === null) return {};
+  return {
+    archive: { folder: resolve(workingFolderOf(source.env), folder.text), keptHours: hours ?? keptHours.fallback },
+  };
+}
+
+/** `restore --until` puts this file into the folder of each node. Its jobs were probably done by the original cluster. */
+export const holdFile = 'on-hold';
+
+export const holdWarning = `this is a restored copy, which does no jobs: to put it into service, remove the file ${holdFile} from the folder of each node, and restart`;
+
+export function isOnHold(nodeFolder: string): boolean {
+  return existsSync(join(nodeFolder, holdFile));
 }

@@ -6,6 +6,7 @@ import { initialLog } from '#consensus/driver/initial-log.ts';
 import { writeIdentity } from '#consensus/driver/identity.ts';
 import { RaftDriver } from '#consensus/driver/raft-driver.ts';
 import { Bootstrapper, type BootstrapWait } from '#consensus/driver/bootstrapper.ts';
+import type { ArchiveWriter } from '#consensus/storage/archive-writer.ts';
 import type { Disk } from '#consensus/storage/disk.ts';
 import type { LogStorage, RecoveredLog } from '#consensus/storage/log-storage.ts';
 import { NoLinks, type Links } from '#consensus/transport/links.ts';
@@ -17,6 +18,7 @@ import { refusals } from '#server/cluster/telemetry/health.ts';
 import { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { InstafaceNodeOptions, RaftMember } from '#server/cluster/node-core.ts';
 import { writeAddress } from '#server/config/address.ts';
+import { holdWarning, isOnHold } from '#server/config/read-config.ts';
 import type { Config } from '#server/config/config.ts';
 import { cacheParts } from '#server/config/memory.ts';
 import { certificateEndMs, certificateWarning } from '#server/config/peer-certificates.ts';
@@ -32,6 +34,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { Metrics, MetricSources } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
 import { loadStore, openStore, storeProbe } from '#server/store/open-store.ts';
+import { archiveWarning, openArchive, withArchiving } from './archive/node-archive.ts';
 import { addressOf } from './node-address.ts';
 import { diskOf, meteredStore } from './node-metrics.ts';
 import { openNodeStorage } from './node-storage.ts';
@@ -125,7 +128,9 @@ export async function buildNode(config: Config, options: BuildNodeOptions): Prom
     signal.throwIfAborted();
     const origin = { members: identity.members, joined: bootstrapper.joined ?? identity.joined ?? null };
     const initial = initialLog(recovered, origin);
-    return joinParts(config, { options, links, addresses, clusterId, initial, storage, bootstrapper });
+    if (isOnHold(config.dataFolder)) log.warn({ code: 'ON_HOLD' }, holdWarning);
+    const archive = options.alone?.inMemory ? null : await openArchive(config, clusterId, log);
+    return joinParts(config, { options, links, addresses, clusterId, initial, storage, bootstrapper, archive });
   } catch (error) {
     await opened?.close();
     await new Promise<void>((resolve) => storage.close(resolve));
@@ -184,6 +189,7 @@ interface Parts {
   readonly initial: RecoveredLog;
   readonly storage: LogStorage;
   readonly bootstrapper: Bootstrapper;
+  readonly archive: ArchiveWriter | null;
 }
 
 function joinParts(config: Config, parts: Parts): BuiltNode {
@@ -223,9 +229,11 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     tracing,
     bootstrapResponse: () => bootstrapper.answer(),
     warnings: () =>
-      [certificateWarning(peerTls?.() ?? config.peerTls), ...(options.warnings?.() ?? [])].filter(
-        (text) => text !== null,
-      ),
+      [
+        certificateWarning(peerTls?.() ?? config.peerTls),
+        archiveWarning(parts.archive),
+        ...(options.warnings?.() ?? []),
+      ].filter((text) => text !== null),
     ended,
   });
   metrics?.expose(statsOf(service, config, parts));
@@ -242,6 +250,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   const close = async (): Promise<void> => {
     stopSeeking();
     await service.stop();
+    await parts.archive?.close();
     await links.close();
     await store.close();
   };
@@ -269,7 +278,7 @@ function statsOf(service: InstafaceNode, config: Config, { links, options }: Par
 function memberOf(config: Config, parts: Parts & Parameters<InstafaceNodeOptions['raft']>[0]): RaftMember {
   const { initial, options, storage, send } = parts;
   const notice = { address: addressOf(config), log: options.log, configuration: initial.mark.configuration };
-  const events = withRemovalNotice(parts.events, notice);
+  const events = withRemovalNotice(withArchiving(parts.events, parts.archive), notice);
   const { electionTimeoutTicks, heartbeatTicks, tickMs } = config.timings;
   const core = new Raft({
     id: config.nodeId as NodeId,

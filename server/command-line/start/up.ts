@@ -1,5 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
+import { holdWarning, isOnHold } from '#server/config/read-config.ts';
 import { hasBuiltInUsers } from '#server/config/module-settings.ts';
 import { limitSettings } from '#server/config/number-settings.ts';
 import { machineShare } from '#server/observability/machine.ts';
@@ -42,6 +43,12 @@ export async function up(command: UpCommand): Promise<void> {
     say(
       `The types of ${relative(workingFolder, path)} ${hasUsers ? 'are added' : 'take the place of users and statuses'}.`,
     );
+  const isHeld = plan.some(({ id }) => isOnHold(join(command.dataFolder, id)));
+  if (isHeld) {
+    say(`The bot stays off, since ${holdWarning}.`);
+    // For nodes that are added later.
+    process.env['INSTAFACE_JOBS'] = '0';
+  }
   const kept = planStart(plan).map((node) => ({ ...node, env: { ...shareOfEach(plan.length), ...node.env } }));
   const leftOut = leftOutOf(ownSchema);
   if (leftOut !== null) say(leftOut);
@@ -70,9 +77,10 @@ export async function up(command: UpCommand): Promise<void> {
     if (command.watch ?? isWatchUsual(command)) follower.start();
     // A stop does not wait for the demo graph: without nodes its client would try again until its timeout.
     const isStopped = stopped.done.then(() => false);
-    if (command.demo && hasUsers && (await Promise.race([seed(urls, token), isStopped])))
+    if (command.demo && hasUsers && !isHeld && (await Promise.race([seed(urls, token), isStopped])))
       say('The demo graph was created.');
-    if (command.bot && hasUsers && !stopped.asked()) helpers.push(startBot(urls, command.botRate, token, say));
+    if (command.bot && hasUsers && !isHeld && !stopped.asked())
+      helpers.push(startBot(urls, command.botRate, token, say));
   } catch (error) {
     if (!stopped.asked()) {
       stopFollowing();

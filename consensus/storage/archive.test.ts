@@ -1,0 +1,117 @@
+// Goal: the archive returns exactly the entries that were committed, or says what is wrong. Method: real files, and a clock that the test sets.
+import { randomUUID } from 'node:crypto';
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import type { Entry, LogIndex, Term } from '../core/types.ts';
+import { listSegments, pathOf } from './archive-format.ts';
+import { readArchive, segmentsOf } from './archive-reader.ts';
+import { ArchiveWriter } from './archive-writer.ts';
+
+const hourMs = 3_600_000;
+
+async function commit(writer: ArchiveWriter, from: number, to: number, data = Buffer.from('data')): Promise<void> {
+  const entry = (index: number): Entry => ({ index: index as LogIndex, term: 1 as Term, kind: 'command', data });
+  writer.onCommitted(Array.from({ length: to - from + 1 }, (_, nth) => entry(from + nth)));
+  await writer.flush();
+}
+
+function newArchive() {
+  vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
+  const root = mkdtempSync(join(tmpdir(), 'instaface-archive-'));
+  onTestFinished(() => {
+    vi.useRealTimers();
+    rmSync(root, { recursive: true });
+  });
+  const [folder, cluster, onGap] = [join(root, 'archive'), randomUUID(), vi.fn<() => void>()];
+  mkdirSync(folder);
+  return {
+    folder,
+    cluster,
+    onGap,
+    open: (node: string) =>
+      ArchiveWriter.open({ folder, cluster, node, keptMs: 2 * hourMs, progressFile: join(root, node), onGap }),
+    paths: async () => (await listSegments(folder)).map(pathOf),
+    read: async (from = 1) => {
+      const found = [];
+      for await (const each of readArchive(await segmentsOf(folder, undefined), from))
+        found.push(each instanceof Error ? each.code : each.index);
+      return found;
+    },
+  };
+}
+
+test('the gap of one node is reported, and closed by the segments of another', async () => {
+  const { open, read, onGap } = newArchive();
+  const writer = await open('n1');
+  await commit(writer, 1, 2);
+  await commit(writer, 5, 6);
+  expect(onGap.mock.calls).toEqual([[{ from: 3, to: 4 }]]);
+  expect(await read()).toEqual([1, 2, 'ARCHIVE_GAP', 5, 6]);
+  expect(await read(5)).toEqual([5, 6]);
+  await commit(await open('n2'), 2, 5);
+  expect(await read()).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
+test('no changed byte goes unnoticed, and an unfinished write is not damage', async () => {
+  const { open, read, paths } = newArchive();
+  await commit(await open('n1'), 1, 2);
+  const [path = ''] = await paths();
+  const whole = readFileSync(path);
+  for (const offset of whole.keys()) {
+    writeFileSync(
+      path,
+      whole.map((byte, at) => (at === offset ? byte ^ 1 : byte)),
+    );
+    expect(await read().catch(() => [])).not.toContain(2);
+  }
+  expect(await read()).toEqual([1, 'ARCHIVE_DAMAGED']);
+  writeFileSync(path, whole.subarray(0, -1));
+  expect(await read()).toEqual([1]);
+  writeFileSync(path, whole.with(whole.length - 1, 0));
+  await commit(await open('n2'), 1, 2);
+  expect(await read()).toEqual([1, 2]);
+});
+
+test('segments of two histories, or of another cluster, are refused', async () => {
+  const { open, read, folder, cluster } = newArchive();
+  await commit(await open('n1'), 1, 3);
+  await commit(await open('n2'), 3, 4, Buffer.from('else'));
+  await expect(read()).rejects.toThrow('differ in commit 3');
+  await expect(segmentsOf(folder, randomUUID())).rejects.toMatchObject({ code: 'ARCHIVE_FOREIGN' });
+  renameSync(join(folder, cluster), join(folder, randomUUID()));
+  await expect(read()).rejects.toThrow('of another cluster');
+});
+
+test('while the folder is missing, 64 MiB of entries wait for it', async () => {
+  const { open, read, folder, onGap, paths } = newArchive();
+  rmSync(folder, { recursive: true });
+  const writer = await open('n1');
+  await commit(writer, 1, 70, Buffer.alloc(1024 * 1024));
+  expect(writer.failure).toBe('ENOENT');
+  await expect(read()).rejects.toMatchObject({ code: 'ARCHIVE_MISSING' });
+  mkdirSync(folder);
+  await writer.flush();
+  await commit(writer, 71, 71);
+  expect(writer.failure).toBeNull();
+  expect(onGap.mock.calls).toEqual([[{ from: 65, to: 70 }]]);
+  expect(await read(63)).toEqual([63, 64, 'ARCHIVE_GAP', 71]);
+  expect(await paths()).toHaveLength(5);
+}, 60_000);
+
+test('entries stay for the stated time and up to an hour more, and a restart does not bring them back', async () => {
+  const { open, read } = newArchive();
+  const writer = await open('n1');
+  const beganMs = Date.now();
+  for (const [nth, hours] of [0, 0.99, 1, 2.99].entries()) {
+    vi.setSystemTime(beganMs + hours * hourMs);
+    await commit(writer, nth + 1, nth + 1);
+  }
+  expect(await read()).toEqual([1, 2, 3, 4]);
+  vi.setSystemTime(beganMs + 3.02 * hourMs);
+  await writer.close();
+  expect(await read()).toEqual(['ARCHIVE_GAP', 3, 4]);
+  await commit(await open('n1'), 1, 5);
+  expect(await read()).toEqual(['ARCHIVE_GAP', 3, 4, 5]);
+});

@@ -1,0 +1,54 @@
+/**
+ * What the archive costs mutations. Two clusters get the load alternately, because the speed of a shared machine changes from minute to minute.
+ * All three nodes of one of them archive, to the disk of their logs.
+ */
+import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { listSegments, pathOf } from '#consensus/storage/archive-format.ts';
+import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
+import { createAuthor } from '#tests/support/load/recording-client.ts';
+import { median } from '#tests/support/load/statistics.ts';
+import { roundsOf, secondsOf } from './support/parameters.ts';
+import { postStatuses } from './support/post-statuses.ts';
+import { atMost, type BenchRow } from './support/row.ts';
+
+const inFlight = 64;
+
+export async function run(): Promise<readonly BenchRow[]> {
+  const archive = mkdtempSync(join(tmpdir(), 'instaface-archive-'));
+  const posts = new KeepAlivePost();
+  const sides: { readonly cluster: TestCluster; perSecond: number }[] = [];
+  try {
+    for (const folder of ['', archive])
+      sides.push({ cluster: await startCluster({ env: { INSTAFACE_ARCHIVE: folder } }), perSecond: 0 });
+    const costs: number[] = [];
+    // In the first round the nodes still compile their code.
+    for (let round = -1; round < roundsOf(6); round += 1) {
+      for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
+        const urls = (await side.cluster.followers()).map(({ url }) => url);
+        const target = { urls, author: await createAuthor(urls[0] ?? ''), pids: new Map() };
+        side.perSecond = (await postStatuses(target, { posts, inFlight, measureMs: secondsOf(4) * 1_000 })).perSecond;
+      }
+      const [plain = 0, archiving = 0] = sides.map(({ perSecond }) => perSecond);
+      if (round >= 0) costs.push(100 * (1 - archiving / plain));
+    }
+    const bytes = (await listSegments(archive)).reduce((sum, segment) => sum + statSync(pathOf(segment)).size, 0);
+    if (bytes === 0) throw new Error('nothing was archived');
+    const note = `rounds: ${costs.map((cost) => cost.toFixed(1)).join(', ')}; ${(bytes / 1e6).toFixed(0)} MB archived`;
+    return [
+      {
+        name: `fewer mutations with an archive, ${inFlight} in flight`,
+        measured: median(costs),
+        unit: '%',
+        target: atMost({ goal: 3, bound: 10 }),
+        note,
+      },
+    ];
+  } finally {
+    posts.close();
+    for (const { cluster } of sides) await cluster.stop();
+    rmSync(archive, { recursive: true, force: true });
+  }
+}
