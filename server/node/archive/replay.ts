@@ -1,0 +1,131 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Entry, NodeId, Term } from '#consensus/core/types.ts';
+import { ArchiveError, type ArchivedSegment } from '#consensus/storage/archive-format.ts';
+import { readArchive, segmentsOf } from '#consensus/storage/archive-reader.ts';
+import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
+import type { GraphStore, MaterializedMark } from '#server/graph/store-port.ts';
+import { lastMutationOf } from '#server/store/backup-rows.ts';
+import { markOfBackup, restoreStore } from '#server/store/backup-store.ts';
+import { openStore } from '#server/store/open-store.ts';
+import { openRecoveredStore } from '#server/store/recovered-store.ts';
+import { commandOptions, refused } from '../recover.ts';
+
+/** A point in the log. */
+export type LogPoint =
+  | { readonly kind: 'commit'; readonly index: number }
+  | { readonly kind: 'time'; readonly ms: number };
+
+export interface Replay {
+  /** A backup. It is not changed. */
+  readonly file: string;
+  readonly archive: string;
+  /** The last commit that is included. */
+  readonly until: LogPoint;
+}
+
+const transactionBytesMax = 512 * 1024;
+
+/**
+ * Gives `act` a temporary backup of the graph at a point in the log. So whatever is wrong with the archive shows before anything else is changed.
+ * The replay knows no schema and writes no indexes. A leader notices that, and builds them again.
+ */
+export async function withReplayed<Result>(replay: Replay, act: (file: string) => Promise<Result>): Promise<Result> {
+  const { cluster } = await refused(markOfBackup(replay.file));
+  const segments = await segmentsOf(replay.archive, cluster);
+  const folder = mkdtempSync(join(tmpdir(), 'instaface-replay-'));
+  const remove = (): void => rmSync(folder, { recursive: true, force: true });
+  // A signal ends the process without the clean-up below.
+  process.once('exit', remove);
+  try {
+    const file = join(folder, 'graph.db');
+    await refused(replayInto(`sqlite:${encodeURI(file)}`, segments, replay));
+    return await act(file);
+  } finally {
+    process.off('exit', remove);
+    remove();
+  }
+}
+
+async function replayInto(url: string, segments: readonly ArchivedSegment[], replay: Replay): Promise<void> {
+  await restoreStore(replay.file, url, commandOptions);
+  const { mark, close } = await openRecoveredStore(url, commandOptions);
+  await close();
+  await checkHistory(segments, mark, replay);
+  const store = openStore(url, commandOptions);
+  try {
+    await store.open();
+    await write(store, mark, entriesUntil(segments, mark, replay.until));
+  } finally {
+    await store.close();
+  }
+}
+
+/** Refuses a backup from after the point, and one whose last entries differ from those in the archive, as far as that still has them. */
+async function checkHistory(
+  segments: readonly ArchivedSegment[],
+  mark: MaterializedMark,
+  { file, until }: Replay,
+): Promise<void> {
+  const last = lastMutationOf(file);
+  if (until.kind === 'commit' ? until.index < mark.index : until.ms < last.time)
+    throw new ArchiveError(
+      'UNTIL_OUT_OF_RANGE',
+      `the backup holds commit ${mark.index}, which is later than --until: use an older backup`,
+    );
+  for await (const entry of readArchive(segments, last.index ?? mark.index)) {
+    if (entry instanceof ArchiveError) continue;
+    const { index, term, payload } = logged(entry);
+    if (index > mark.index) return;
+    // Two histories can have the same terms, but hardly the same times.
+    if ((index === mark.index && term !== mark.term) || (index === last.index && payload?.time !== last.time))
+      throw new ArchiveError(
+        'ARCHIVE_FOREIGN',
+        `commit ${index} of the backup is not that of the archive: they are of two histories`,
+      );
+    if (index === mark.index) return;
+  }
+}
+
+async function* entriesUntil(
+  segments: readonly ArchivedSegment[],
+  mark: MaterializedMark,
+  until: LogPoint,
+): AsyncGenerator<LoggedEntry> {
+  let reached = mark.index;
+  const isReached = (): boolean => until.kind === 'commit' && reached === until.index;
+  if (isReached()) return;
+  for await (const found of readArchive(segments, mark.index + 1)) {
+    if (found instanceof ArchiveError) throw found;
+    const entry = logged(found);
+    // Only a later commit proves that none before the time is missing.
+    if (until.kind === 'time' && entry.payload !== null && entry.payload.time > until.ms) return;
+    yield entry;
+    reached = entry.index;
+    if (isReached()) return;
+  }
+  throw new ArchiveError(
+    'UNTIL_OUT_OF_RANGE',
+    `the archive has nothing after commit ${reached}: give --until ${reached}, or start the nodes, which then archive the rest of their logs`,
+  );
+}
+
+async function write(store: GraphStore, mark: MaterializedMark, all: AsyncIterable<LoggedEntry>): Promise<void> {
+  const claim = { cluster: mark.cluster, epoch: (mark.epoch + 1) as Term, owner: 'restore' as NodeId };
+  await store.claim(claim);
+  const entries: LoggedEntry[] = [];
+  let [after, bytes] = [mark.index, 0];
+  for await (const entry of all) {
+    entries.push(entry);
+    bytes += entry.data?.length ?? 0;
+    if (bytes < transactionBytesMax) continue;
+    await store.materialize({ ...claim, after, entries: entries.splice(0) });
+    [after, bytes] = [entry.index, 0];
+  }
+  await store.materialize({ ...claim, after, entries });
+}
+
+export function logged({ index, term, kind, data }: Entry): LoggedEntry {
+  return new LoggedEntry({ index, term, data: kind === 'command' ? data : null });
+}
