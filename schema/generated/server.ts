@@ -1213,6 +1213,8 @@ export type Mutation = {
   readonly setPlugged: Maybe<ClusterNode>;
   /** For operators: transfers leadership to this node. */
   readonly transferLeadership: Maybe<Cluster>;
+  /** For operators, through the command `undelete`: puts deleted entities back under their ids, and adds associations. No triggers run. */
+  readonly undeleteEntities: Maybe<Commit>;
   /** Ends the friendship of two users. */
   readonly unfriend: Maybe<FriendshipPayload>;
   /** Removes a user's like from a status. */
@@ -1500,6 +1502,17 @@ export type MutationSetPluggedArgs = {
  */
 export type MutationTransferLeadershipArgs = {
   to: Scalars['ID']['input'];
+};
+
+
+/**
+ * Every mutation of the graph returns the commit that holds it. A mutation that fails is null; the other mutations of the document are not affected.
+ *
+ * To retry safely, send an `idempotencyKey` of 1 to 200 characters, best a UUIDv7. Retries with the same key take effect once, whichever nodes
+ * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
+ */
+export type MutationUndeleteEntitiesArgs = {
+  rows: Scalars['String']['input'];
 };
 
 

@@ -4,9 +4,12 @@ import { bot } from './bot/module.ts';
 import type { Module } from './module.ts';
 import { pictures } from './pictures/module.ts';
 import { noSocialGraph, socialGraph } from './social/module.ts';
+import { undelete } from './undelete/module.ts';
 
 /** The files that an export carries beside the graph. */
 export { exportedPictures as attachments } from './pictures/exported-pictures.ts';
+/** Uploads the files that an entity of a backup refers to. */
+export { sendBackedUpPictures as sendBackedUpFiles } from './pictures/backed-up-pictures.ts';
 
 /** The modules of a node, in the order in which their hooks run. */
 export function modulesOf(switches: Partial<ModuleSwitches> = {}): readonly Module[] {
@@ -16,5 +19,6 @@ export function modulesOf(switches: Partial<ModuleSwitches> = {}): readonly Modu
     peopleSignIn ? accounts : storedAccounts,
     pictures,
     bot,
+    undelete,
   ];
 }

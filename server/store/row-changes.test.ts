@@ -35,6 +35,15 @@ it('lets a removal win over what came before it, and be won over by what comes a
   expect(changes.keysRemoved).toEqual([]);
 });
 
+it('removes the old rows of an entity that is deleted and brought back', () => {
+  const changes = rowChangesOf([
+    mutations(2, [{ kind: 'entity-removed', id: id(1), type: 'User' }]),
+    mutations(3, [entityPut(1, { created: true, version: 3 })]),
+  ]);
+  expect(changes).toMatchObject({ entitiesRemoved: [1], entitiesPut: [{ entity: entity(1, 3) }] });
+  expect(changes.typeCounts.size).toBe(0);
+});
+
 it('counts entities by type, and says nothing of a type whose number stays', () => {
   const changes = rowChangesOf([
     mutations(1, [entityPut(1, { created: true, version: 1 }), entityPut(2, { created: true, version: 1 })]),

@@ -44,10 +44,8 @@ export function rowChangesOf(entries: readonly AppliedEntry[]) {
       .of('entity-put')
       .map(({ entity, created }) => ({ entity, created }))
       .sort((a, b) => a.entity.id - b.entity.id),
-    entitiesRemoved: effects
-      .of('entity-removed')
-      .map(({ id }) => id)
-      .sort((a, b) => a - b),
+    /** Also those that were brought back afterwards: their old rows in other tables must go before they are put again. */
+    entitiesRemoved: [...effects.removed].sort((a, b) => a - b),
     keysPut: effects.of('key-put').sort(byKey),
     keysRemoved: effects.of('key-removed').sort(byKey),
     associationsPut: effects
@@ -71,6 +69,7 @@ export function rowChangesOf(entries: readonly AppliedEntry[]) {
 /** The last effect on each row, by the key that it changes. */
 class LastEffects {
   readonly #last = new Map<string, Effect>();
+  readonly removed = new Set<EntityId>();
   readonly typeCounts = new Map<EntityType, number>();
 
   add(effect: Effect): void {
@@ -79,7 +78,9 @@ class LastEffects {
     const isNew = effect.kind === 'entity-put' && before?.kind === 'entity-put' && before.created;
     this.#last.set(row, isNew ? { ...effect, created: true } : effect);
     if (effect.kind === 'entity-put' && effect.created) this.#countType(effect.entity.type, 1);
-    if (effect.kind === 'entity-removed') this.#countType(effect.type, -1);
+    if (effect.kind !== 'entity-removed') return;
+    this.#countType(effect.type, -1);
+    this.removed.add(effect.id);
   }
 
   of<Kind extends Effect['kind']>(kind: Kind): EffectOf<Kind>[] {

@@ -65,6 +65,7 @@ const moduleNames = {
   social: /social/i,
   accounts: /account/i,
   pictures: /picture/i,
+  undelete: /undelete/i,
   bot: /\bbots?(\b|(?=[A-Z]))|Bots?(\b|(?=[A-Z]))/,
 };
 /** Files in which the word means something else: a title of a column, a service of Keycloak, a statement of MySQL. */

@@ -66,7 +66,7 @@ test('a prefix that ends early needs an edge more for each change, and takes no 
 
 test('an entity made on top has no edges below, whatever is asked', () => {
   const { overlay } = overlayOn();
-  const id = 9 as EntityId;
+  const id = 4_096 as EntityId;
   const entity = {
     id,
     type: 'User',
@@ -80,4 +80,13 @@ test('an entity made on top has no edges below, whatever is asked', () => {
   expect(overlay.count(id, 'friend')).toBe(0);
   expect(overlay.list(id, 'friend', 5)).toEqual({ edges: [], complete: true });
   expect([overlay.association(id, 'friend', ann), overlay.association(ann, 'friend', id)]).toEqual([null, null]);
+});
+
+test('an edge that has outlived its target is still there when the target is brought back', () => {
+  const edge = friend(4_096, 20);
+  const { overlay, view } = overlayOn(edge);
+  view.learn([{ kind: 'association', from: ann, type: 'friend', to: edge.to }]);
+  const entity = { id: edge.to, type: 'User', properties: {}, createdAt: 1, updatedAt: 1, deletingKey: null };
+  overlay.applyOne({ kind: 'entity-put', entity: { ...entity, version: 9 as LogIndex }, created: true });
+  expect(overlay.association(ann, 'friend', edge.to)).toEqual(edge);
 });

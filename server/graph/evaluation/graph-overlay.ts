@@ -1,4 +1,4 @@
-import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
+import { createdIn, type AssociationType, type EntityId, type EntityType } from '../identifiers.ts';
 import type { Association, Entity } from '../entity.ts';
 import { withChanges, type ListPrefix } from '../cache-key.ts';
 import { changedKey, type Effect } from '../payload/log-payload.ts';
@@ -18,6 +18,8 @@ export class GraphOverlay implements GraphView {
   readonly #entities = new Map<EntityId, Entity | null>();
   /** Entities created by the effects. The base does not know them, so it is not asked about them. */
   readonly #created = new Set<EntityId>();
+  /** Those of them whose id an earlier entry gave out. Null: none. */
+  #broughtBack: Set<EntityId> | null = null;
   readonly #keys = new Map<EntityType, Map<string, EntityId | null>>();
   readonly #associations = new Map<AssociationType, Map<EntityId, Map<EntityId, Association | null>>>();
   readonly #counts = new Map<AssociationType, Map<EntityId, number>>();
@@ -39,7 +41,7 @@ export class GraphOverlay implements GraphView {
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
     const changed = this.#changes(from, type).get(to);
     if (changed !== undefined) return changed;
-    return this.#created.has(from) || this.#created.has(to) ? null : this.#base.association(from, type, to);
+    return this.#created.has(from) || this.#hasNewId(to) ? null : this.#base.association(from, type, to);
   }
 
   count(from: EntityId, type: AssociationType): number | undefined {
@@ -92,7 +94,10 @@ export class GraphOverlay implements GraphView {
     switch (effect.kind) {
       case 'entity-put':
         this.#entities.set(effect.entity.id, effect.entity);
-        if (effect.created) this.#created.add(effect.entity.id);
+        if (!effect.created) return;
+        this.#created.add(effect.entity.id);
+        if (createdIn(effect.entity.id) < effect.entity.version)
+          (this.#broughtBack ??= new Set()).add(effect.entity.id);
         return;
       case 'entity-removed':
         this.#entities.set(effect.id, null);
@@ -113,6 +118,11 @@ export class GraphOverlay implements GraphView {
         of(this.#counts, effect.type).set(effect.from, effect.count);
         return;
     }
+  }
+
+  /** False for a deleted entity that was brought back: edges without an inverse have outlived it. */
+  #hasNewId(id: EntityId): boolean {
+    return this.#created.has(id) && this.#broughtBack?.has(id) !== true;
   }
 
   #changeAssociation(edge: EdgeName, association: Association | null): void {

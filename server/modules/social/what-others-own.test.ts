@@ -76,6 +76,7 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   deleteUsers: [`(input: { where: { id: { eq: "${ada}" } } }) { commit { index } }`],
   updateStatuses: [`(input: { where: { id: { eq: "${status}" } }, set: { text: "x" } }) { commit { index } }`],
   deleteStatuses: [`(input: { where: { id: { eq: "${status}" } } }) { commit { index } }`],
+  undeleteEntities: [`(rows: ${JSON.stringify('{"entities":[],"associations":[]}')}) { index }`],
   setBot: ['(input: { rate: 1 }) { id }'],
   reportBot: [`(input: { ${bot} }) { rate }`],
   setAccount: ['(name: "ada", password: "battery staple")', '(name: "bob", operates: true)'],
