@@ -8,6 +8,7 @@ import { reportOf } from '#server/client/connection.ts';
 import { healthAt } from '#server/client/node-health.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
+import { backUp } from '#server/node/backup.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import type { App } from '../model/app.ts';
@@ -68,6 +69,7 @@ export class Site {
     this.setup = setup;
     this.#app = app;
     writeApp(this.folder, app);
+    mkdirSync(join(this.folder, 'archive'));
   }
 
   /** The last commit that any answer has named. */
@@ -75,8 +77,8 @@ export class Site {
     return this.#atLeast;
   }
 
-  /** Replaces the cluster by an empty one. `prepare` runs before its nodes start. */
-  async newCluster(prepare?: () => Promise<unknown>): Promise<void> {
+  /** Replaces the cluster by an empty one. `prepare` runs before its nodes start. `start-N.db` is a backup of the Nth cluster as it began. */
+  async newCluster(prepare?: (database: string) => Promise<unknown>): Promise<void> {
     const { gatewayThreads, host, isCacheTiny, isPreloaded, lagMs, newDatabase, nodes } = this.setup;
     const { folder } = this;
     const data = join(folder, '.instaface');
@@ -86,12 +88,13 @@ export class Site {
     this.clusters += 1;
     this.#atLeast = 0;
     this.#database = newDatabase?.() ?? `sqlite:${join(data, 'graph.db')}`;
-    await prepare?.();
+    await prepare?.(this.#database);
     writeFileSync(join(data, 'secret'), secret);
     if (this.#app.hasAccounts) this.operator = { actor: 'operator', token: await operatorToken(secret) };
     const env = {
       DATABASE_URL: this.#database,
       INSTAFACE_CLUSTER_SECRET: secret,
+      INSTAFACE_ARCHIVE: join(folder, 'archive'),
       INSTAFACE_SOCIAL: this.#app.isSocial ? '1' : '0',
       INSTAFACE_ACCOUNTS: this.#app.hasAccounts ? '1' : '0',
       INSTAFACE_GATEWAY_THREADS: String(gatewayThreads),
@@ -111,6 +114,7 @@ export class Site {
     else this.#host = host === 'start()' ? new EmbeddedHost(hosting) : new InProcessHost(hosting, lagMs);
     await this.#host.start();
     await this.#leader();
+    await backUp(this.#database, join(folder, `start-${this.clusters}.db`));
   }
 
   async close(): Promise<void> {

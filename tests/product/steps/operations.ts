@@ -1,5 +1,8 @@
 /** What happens to a cluster between the requests. The whole graph is compared after each. */
 import { deepStrictEqual } from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { markOfBackup } from '#server/store/backup-store.ts';
 import { schemaChanges } from '../draw/draw-app.ts';
 import { pictures } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
@@ -94,9 +97,13 @@ export const operationSteps = {
       const { backup, site } = run;
       if (backup === undefined) throw new NotApplicable();
       run.forgetQueries();
-      await site.newCluster(async () => {
+      await site.newCluster(async (database) => {
+        const members = site.urls.map((_, nth) => `n${nth + 1}`);
+        // Both ways lead to the same graph, and each app takes one of them.
+        if (run.app.hasAccounts)
+          return replayUntilBackup(run, { older: `start-${backup.clusters}.db`, database, members });
         await succeed(run, 'restore', 'backup.db');
-        await succeed(run, 'recover', '--yes', '--members', site.urls.map((_, nth) => `n${nth + 1}`).join());
+        await succeed(run, 'recover', '--yes', '--members', members.join());
       });
       const ofLaterPeople = run.sessions.filter(({ tag }) => !backup.graph.entities.has(tag));
       run.sessions = [...ofLaterPeople, ...structuredClone(backup.sessions)];
@@ -107,6 +114,29 @@ export const operationSteps = {
   },
   'a deletion in several commits': { weight: 0.4, play: deleteCrowd },
 } satisfies Steps;
+
+/** Replays the archive onto an older backup, up to the commit of `backup.db`, and lets the new cluster do jobs. */
+async function replayUntilBackup(
+  run: Run,
+  {
+    older,
+    database,
+    members,
+  }: { readonly older: string; readonly database: string; readonly members: readonly string[] },
+): Promise<void> {
+  const { folder } = run.site;
+  const { index } = await markOfBackup(join(folder, 'backup.db'));
+  await succeed(
+    run,
+    'restore',
+    older,
+    '--archive=archive',
+    `--until=${index}`,
+    `--database=${database}`,
+    `--members=${members.join()}`,
+  );
+  for (const member of members) rmSync(join(folder, '.instaface', member, 'on-hold'));
+}
 
 /** Adds more marks than a tiny cache holds. The nodes evict the graph, and one that starts again cannot preload all of it. */
 async function outgrowCache(run: Run): Promise<void> {

@@ -1,0 +1,123 @@
+// Goal: only committed entries are restored, whatever happens to nodes and folders, and a restore that cannot be right changes nothing.
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { listSegments, pathOf } from '#consensus/storage/archive-format.ts';
+import { connect } from '#server/client/client.ts';
+import { healthAt } from '#server/client/node-health.ts';
+import { readConfig } from '#server/config/read-config.ts';
+import { start } from '#server/embedded/start.ts';
+import type { LogPoint } from '#server/node/archive/replay.ts';
+import { restoreUntil } from '#server/node/archive/restore-until.ts';
+import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
+import { ask, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { fill, mayMount, mountSmall } from '#tests/support/services/small-disk.ts';
+import { waitFor } from '#tests/support/wait.ts';
+
+const slow = { timeout: 120_000 };
+const creation = (handle: string) => `createUser(input: { handle: "${handle}", name: "Somebody" })`;
+const commit = (index: number): LogPoint => ({ kind: 'commit', index });
+const degraded = async (url: string | null) => JSON.stringify((await healthAt(url ?? '', 5_000))?.['degraded']);
+
+function restore(site: ReturnType<typeof archiveSite>, until: LogPoint, name = 'copy', database = `${name}/graph.db`) {
+  return restoreUntil({
+    ...site,
+    until,
+    dataFolder: join(site.folder, name),
+    databaseUrl: `sqlite:${join(site.folder, database)}`,
+    members: ['n1'],
+  });
+}
+
+test('commits that only the logs of killed nodes have are restored, but no uncommitted entry', slow, async () => {
+  const site = archiveSite();
+  rmSync(site.archive, { recursive: true });
+  const cluster = await startCluster({ env: { ...site.env, INSTAFACE_ELECTION_TIMEOUT_TICKS: '60' } });
+  onTestFinished(() => cluster.stop());
+  const [leader, followers] = [await cluster.leader(), await cluster.followers()];
+  await site.backUp(leader.url, leader.options.databaseUrl);
+  await commitOf(connect(cluster.urls), creation('ada'));
+  await waitFor('the warning', async () => (await degraded(leader.url)).includes('archive cannot be written (ENOENT)'));
+  for (const node of followers) node.signal('SIGSTOP');
+  await ask(leader.url, `mutation { ${creation('uncommitted')} { user { id } } }`);
+  expect(readFileSync(join(leader.folder, 'log', '000000000001.segment')).includes('uncommitted')).toBe(true);
+  for (const node of cluster.nodes) node.signal('SIGKILL');
+  await waitFor('the end of the nodes', () => cluster.nodes.every((node) => !node.running));
+
+  mkdirSync(site.archive);
+  for (const node of followers) node.start();
+  const last = await commitOf(connect([(await cluster.leader(60_000)).url]), creation('bob'));
+  leader.start();
+  await cluster.waitUntilReady();
+  await cluster.stop();
+  expect(new Set((await listSegments(site.archive)).map(({ node }) => node)).size).toBe(3);
+  await restore(site, commit(last));
+  await using copy = await start({ data: join(site.folder, 'copy') });
+  expect(await copy.query('{ users { nodes { handle } } }')).toEqual({
+    users: { nodes: [{ handle: 'bob' }, { handle: 'ada' }] },
+  });
+});
+
+test.runIf(mayMount)('a full folder is reported, stops no mutation, and loses nothing', slow, async () => {
+  const site = archiveSite();
+  mountSmall(site.archive);
+  onTestFinished(() => void execFileSync('umount', [site.archive]));
+  await using graph = await start({ data: join(site.folder, 'data'), port: 0, env: site.env });
+  await site.backUp(graph.url, `sqlite:${site.folder}/data/graph.db`);
+  await site.untilArchived(await commitOf(graph, creation('first')));
+  fill(site.archive);
+  for (let nth = 0; nth < 50; nth++) await commitOf(graph, creation(`p${nth}`));
+  await waitFor('the warning', async () => (await degraded(graph.url)).includes('ENOSPC'));
+  const last = await commitOf(graph, creation('last'));
+  rmSync(join(site.archive, 'ballast'));
+  await waitFor('the end of the warning', async () => (await degraded(graph.url)) === '[]');
+  await site.untilArchived(last);
+  expect(await restore(site, commit(last))).toMatchObject({ materializedIndex: last });
+});
+
+test('a restore stops at a time, holds jobs back, and refuses what cannot be right', slow, async () => {
+  const site = archiveSite();
+  /** Each start begins a segment. */
+  const write = async (name: string, handle: string, { backsUp = false } = {}) => {
+    await using graph = await start({ data: join(site.folder, name), port: 0, env: name === 'data' ? site.env : {} });
+    const index = await commitOf(graph, creation(handle));
+    if (backsUp) await site.backUp(graph.url, `sqlite:${site.folder}/${name}/graph.db`);
+    return index;
+  };
+  const first = await write('data', 'ada', { backsUp: true });
+  cpSync(join(site.folder, 'data'), join(site.folder, 'fork'), { recursive: true });
+  const [second, last] = [await write('data', 'bob'), await write('data', 'cy')];
+  const { time } = JSON.parse(await site.run('commits', '--json', `--since=${second}`, `--until=${second}`));
+  expect(await site.run('commits', `--since=${time}`, `--until=${time}`)).toBe(
+    `${second}  ${time}  created User (1)\n`,
+  );
+  expect(await restore(site, { kind: 'time', ms: Date.parse(time) }, 'timed')).toMatchObject({
+    materializedIndex: last - 1,
+  });
+  const doesJobs = () =>
+    readConfig({ flags: { id: 'n1', data: join(site.folder, 'timed/n1') }, env: { INSTAFACE_JOBS: '1' } }).doesJobs;
+  expect(doesJobs()).toBe(false);
+  rmSync(join(site.folder, 'timed/n1/on-hold'));
+  expect(doesJobs()).toBe(true);
+
+  await expect(site.run('commits', '--until=2030-01-31T14:05')).rejects.toThrow('with its zone');
+  await expect(restore(site, commit(last), 'data')).rejects.toThrow('is not empty');
+  await expect(restore(site, commit(last), 'copy', 'data/graph.db')).rejects.toThrow('holds a graph');
+  const times = [0, Date.now() + 60_000].map((ms): LogPoint => ({ kind: 'time', ms }));
+  for (const until of [commit(first - 1), commit(last + 1), ...times])
+    await expect(restore(site, until)).rejects.toMatchObject({ code: 'UNTIL_OUT_OF_RANGE' });
+  const [, middle = ''] = (await listSegments(site.archive)).map(pathOf);
+  const whole = readFileSync(middle);
+  writeFileSync(middle, whole.with(whole.indexOf('bob'), 0));
+  await expect(restore(site, commit(last))).rejects.toMatchObject({ code: 'ARCHIVE_DAMAGED' });
+  rmSync(middle);
+  await expect(restore(site, commit(last))).rejects.toMatchObject({ code: 'ARCHIVE_GAP' });
+  await expect(site.run('commits')).rejects.toThrow('ARCHIVE_GAP');
+  writeFileSync(middle, whole);
+  expect(await write('fork', 'eve', { backsUp: true })).toBe(second);
+  await expect(restore(site, commit(last))).rejects.toThrow('two histories');
+  await write('other', 'ada', { backsUp: true });
+  await expect(restore(site, commit(last))).rejects.toMatchObject({ code: 'ARCHIVE_FOREIGN' });
+  expect(existsSync(join(site.folder, 'copy'))).toBe(false);
+});
