@@ -19,6 +19,7 @@ import {
   status,
   transfer,
 } from './cluster-commands.ts';
+import { addArchiveCommands, withArchive } from './archive-options.ts';
 import { operateAt, withCluster, type ClusterFlags } from './cluster-access.ts';
 import { rightsAdvice } from '#server/client/command-token.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
@@ -141,6 +142,7 @@ withCluster(program.command('bot'))
 
 addTransferCommands(program);
 addBackupCommands();
+addArchiveCommands(program);
 
 clusterCommand('status', 'show the state of the cluster and its nodes', [], status);
 clusterCommand('unplug', 'disconnect a node from the other nodes', ['id'], (target, id) =>
@@ -375,14 +377,21 @@ function addBackupCommands(): void {
       const text = `${file}: the graph of cluster ${cluster} up to commit ${index}, ${(bytes / 1_000_000).toFixed(1)} MB\n${missing}`;
       output.write(options.json ? `${JSON.stringify(summary)}\n` : text);
     });
-  withDatabase(program.command('restore'))
+  withArchive(withDatabase(program.command('restore')), 'replay the archive up to there, into a new cluster')
     .argument('<file>', 'a file that `backup` wrote; - for standard input')
     .description('replace the database of a stopped cluster, or an empty one, by a backup')
+    .option('--members <list>', 'with --until: the voters of the new cluster (default: n1,n2,n3)', idList)
     .option('--yes', 'do not ask for confirmation', false)
     .addOption(ignoreSessionsOption())
     .action(async (file: string, options, command: Command) => {
       const { restoreCommand } = await import('./database-commands.ts');
       exitAtSignals();
+      if (options.until !== undefined) {
+        const { restoreUntilCommand } = await import('./archive-commands.ts');
+        return print(await restoreUntilCommand({ ...options, file }));
+      }
+      if (options.archive !== undefined || options.members !== undefined)
+        throw new UsageError('--archive and --members need --until. Nothing was changed.');
       const isDataNamed = command.getOptionValueSource('data') === 'cli';
       const plan = await restoreCommand({ ...options, file, isDataNamed });
       const text =

@@ -16,7 +16,7 @@ export interface Example {
 
 /** The commands of `instaface`. A test compares them with its help. */
 export const commands =
-  `init up node doctor check schema types config bot seed import export backup restore status unplug plug cut join transfer
+  `init up node doctor check schema types config bot seed import export backup restore commits undelete status unplug plug cut join transfer
   promote purge account remove add recover`.split(/\s+/);
 
 /** Inline code that is an example, and not only a name or a piece of syntax. */
