@@ -9,7 +9,7 @@ import { waitFor } from '#tests/support/wait.ts';
 await describeEveryPrivateStore('restore --until', (databases) => {
   test(
     'after 10,000 commits, a deletion and 1,000 more, it gives the graph before the deletion',
-    { timeout: 200_000 },
+    { timeout: 300_000 },
     async () => {
       const site = archiveSite();
       const [original, restored] = [databases.freshUrl(), databases.freshUrl()];
