@@ -85,11 +85,14 @@ export class ArchiveWriter {
     this.#failure = failure;
   }
 
-  /** Includes the segments of removed nodes and of the cluster before a recovery, which nobody else would remove. */
+  /** Includes the segments of removed nodes and of the cluster before a recovery, which nobody else would remove. Other clusters may keep theirs longer. */
   async #expire(): Promise<void> {
     if (Math.abs(Date.now() - this.#expiredMs) < expireEveryMs) return;
-    for (const segment of await listSegments(this.#options.folder))
-      if (segment.begunMs + segmentMsMax + this.#options.keptMs < Date.now())
+    const { cluster, folder, keptMs } = this.#options;
+    // A recovery keeps the part of the id before the first point.
+    const [origin = cluster] = cluster.split('.');
+    for (const segment of await listSegments(folder))
+      if (segment.cluster.startsWith(origin) && segment.begunMs + segmentMsMax + keptMs < Date.now())
         await rm(pathOf(segment), { force: true });
     this.#expiredMs = Date.now();
   }
