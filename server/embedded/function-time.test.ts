@@ -6,11 +6,11 @@ import { expect, test } from 'vitest';
 import { appWith, change, codeOf, inTime } from './testing/app-with-functions.ts';
 
 const options = { memory: true, social: false, logLevel: 'error' } as const;
-/** It counts processor time, so it means the same on a busy machine. */
+/** It counts processor time, so it means the same on a busy machine. Other threads add to that time, so it also waits for the clock. */
 const spin = `const spin = (ms) => {
-  for (const before = process.cpuUsage(); ; ) {
+  for (const before = process.cpuUsage(), endMs = performance.now() + ms; ; ) {
     const { user, system } = process.cpuUsage(before);
-    if (user + system > 1_000 * ms) return;
+    if (user + system > 1_000 * ms && performance.now() >= endMs) return;
   }
 };`;
 
