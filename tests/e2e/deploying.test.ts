@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { connect } from '#server/client/client.ts';
+import { connect, sessionFields, type Client } from '#server/client/client.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';
@@ -20,6 +20,8 @@ const stepMsMax = 300_000;
 const testMsMax = 1_500_000;
 
 const name = `instaface-deploying-${process.pid}`;
+const password = 'correct horse battery';
+const proxy = 'https://graph.example.org:8443';
 const blocks = (only: Parameters<typeof codeBlocks>[1]) =>
   codeBlocks(join(root, 'docs', 'deploying.md'), only).map(({ text }) => text);
 const [create = ''] = blocks({ chapter: 'Create the app', language: 'sh' });
@@ -70,7 +72,8 @@ async function onOneMachine({ folder, ports, run }: App): Promise<void> {
   await run('docker compose rm --stop --force n1 n2 n3');
 }
 
-async function onThreeMachines({ folder, local, ports, run }: App): Promise<void> {
+async function onThreeMachines(app: App): Promise<void> {
+  const { folder, local, ports, run } = app;
   const urls = [1, 2, 3].map((last) => `http://127.0.0.${last}:${ports[0]}`);
   const mysql = 'docker compose exec -T -e MYSQL_PWD=$(cat secrets/database-password) mysql mysql -u instaface';
   await run(`${mysql} -e 'drop database instaface'`);
@@ -84,9 +87,12 @@ async function onThreeMachines({ folder, local, ports, run }: App): Promise<void
   const file = join(folder, 'instaface.graphql');
   const schema = readFileSync(file, 'utf8');
   appendFileSync(file, 'type Pin @entity { note: Note @association(type: "pins", inverse: "pinnedby") }');
+  const mail = 'export async function sendAccountLink({ link }) { console.log(link); }';
+  appendFileSync(join(folder, 'instaface.functions.mts'), mail);
   await run(first);
   await areReady(urls, []);
   const ada = await signUp(urls);
+  await resetPassword(ada, app);
   const { addNote } = await ada.mutate<{ addNote: { id: string } }>('mutation { addNote(text: "pinned") { id } }');
   await ada.mutate('mutation ($id: ID!) { createPin(input: { note: $id }) { pin { id } } }', addNote);
   writeFileSync(file, `${schema} extend type Person { city: String }`);
@@ -110,6 +116,8 @@ async function newApp() {
   const env = { ...environmentOutsideNpm, ...own, npm_config_audit: 'false', npm_config_prefer_offline: 'true' };
   const local = (text: string): string =>
     text
+      // One of the nodes stands for the proxy.
+      .replaceAll(proxy, 'http://10.0.0.3:4000')
       .replaceAll('10.0.0.', '127.0.0.')
       .replaceAll(/(?<=[:=])4000\b/g, String(ports[0]))
       .replaceAll(/(?<=[:=])4100\b/g, String(peerPort))
@@ -130,19 +138,30 @@ async function newApp() {
   return { folder, local, ports, run };
 }
 
-async function signUp(urls: readonly string[]) {
-  const options = { patienceMs: stepMsMax, timeoutMs: stepMsMax };
-  const { signUp: session } = await connect(urls, options).mutate<{ signUp: { token: string } }>(
-    'mutation { signUp(input: { handle: "ada" }, password: "correct horse battery") { token } }',
+async function signUp(urls: readonly string[]): Promise<Client> {
+  const client = connect(urls, { patienceMs: stepMsMax });
+  await client.signInWith(
+    `mutation { signUp(input: { handle: "ada" }, password: "${password}") { ${sessionFields} } }`,
   );
-  // A token is valid for ten minutes, which a busy machine may need.
-  const signIn = 'mutation { signIn(name: "ada", password: "correct horse battery") { token } }';
-  let { token } = session;
-  const tokenOf = async (isRefused: boolean): Promise<string> => {
-    if (isRefused) ({ token } = (await connect(urls, options).mutate<{ signIn: { token: string } }>(signIn)).signIn);
-    return token;
+  return client;
+}
+
+/** The links must lead to the proxy, and not to the node that was asked. */
+async function resetPassword(ada: Client, { local, run }: App): Promise<void> {
+  const codeFor = (purpose: string): Promise<string> => {
+    const link = new RegExp(`${local(proxy)}/#${purpose}=([\\w-]+)`);
+    const logs = (): Promise<string> => run('for n in 1 2 3; do docker logs my-app-n$n 2>&1; done');
+    return waitFor('the link', async () => link.exec(await logs())?.[1] ?? null, stepMsMax);
   };
-  return connect(urls, { patienceMs: stepMsMax, token: tokenOf });
+  await ada.mutate(`mutation { requestEmailConfirmation(email: "ada@example.org", password: "${password}") }`);
+  await ada.mutate(`mutation { confirmEmail(code: "${await codeFor('confirm-email')}") }`);
+  ada.signOut();
+  await ada.mutate('mutation { requestPasswordReset(name: "ada") }');
+  const code = await codeFor('reset-password');
+  await ada.signInWith(
+    `mutation { resetPassword(code: "${code}", password: "a second password") { ${sessionFields} } }`,
+  );
+  await expect(ada.signIn('ada', password)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
 }
 
 async function healthAt(url = ''): Promise<{ readonly leader: string | null }> {
