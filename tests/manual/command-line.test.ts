@@ -136,6 +136,22 @@ describePage('docs/command-line.md', (page) => {
       .toMatchObject({ errors: [{ extensions: { code: 'LIMIT_EXCEEDED' } }] });
   });
 
+  test('finds a deletion in the archive, and undoes it from a backup', async () => {
+    const machine = await newMachine();
+    const { plain } = commandsOf(page, machine, used);
+    await machine.run('mkdir archive');
+    machine.env['INSTAFACE_ARCHIVE'] = 'archive';
+    await machine.up('instaface up --nodes 1 --no-demo --no-bot');
+    await plain('backup before.db');
+    const id = await machine.create('User', { handle: 'ada', name: 'Ada' });
+    await machine.data(`mutation { deleteUser(input: { id: "${id}" }) { deletedId } }`);
+    await expect.poll(() => plain('commits --deleted-ids'), { timeout: stepMsMax }).toBe(`${id} User\n`);
+    machine.write('ids.txt', id);
+    const created = Number.parseInt(await plain(`commits --entity ${id}`), 10);
+    await plain(`undelete before.db --until ${created} --ids ids.txt`);
+    expect(await machine.data('{ user(handle: "ada") { id } }')).toEqual({ user: { id } });
+  });
+
   test('the tests above have run every command', () => {
     expect([...used].toSorted()).toEqual(commands.toSorted());
   });

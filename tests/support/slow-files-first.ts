@@ -4,9 +4,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const slowFiles = [
   'e2e/operating',
   'tests/product/',
-  'e2e/deploying',
   'e2e/web.',
-  'databases/restore-until',
   'largest-queries',
   'e2e/accounts',
   'tests/manual/',

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { readDeclarations } from '#server/declarations/read-declarations.ts';
+import { modulesOf } from '#server/modules/all-modules.ts';
 import { schemaWith, TestGateway } from '../testing/test-gateway.ts';
 import { resolversOf } from './all-resolvers.ts';
 
@@ -20,6 +21,7 @@ test('a type may have the name of a built-in one that came later than the app', 
 
 test('the function of an app answers its own mutation `purgeType`', () => {
   const text = 'type Tool @entity { name: String } extend type Mutation { purgeType: Boolean }';
-  const { typeDefs } = readDeclarations({ text, functions: true });
-  expect(resolversOf(typeDefs, [])['Mutation']?.['purgeType']?.callsFunction).toBe(true);
+  const modules = modulesOf();
+  const { typeDefs } = readDeclarations({ text, functions: true, modules });
+  expect(resolversOf(typeDefs, modules)['Mutation']?.['purgeType']?.callsFunction).toBe(true);
 });

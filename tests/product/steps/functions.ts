@@ -11,7 +11,7 @@ import type { Change } from '../model/changes.ts';
 import { write, writeInFunction } from '../model/writes.ts';
 import { sorted, type Run } from '../run.ts';
 import { mutationRequest, typedOperation, withPositions } from '../site/documents.ts';
-import { uncapitalized } from '../site/names.ts';
+import { uncapitalized, withNewNames } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
@@ -68,7 +68,10 @@ export const functionSteps = {
       const result = await run.ask(run.operator(), { query }, { node: draws.below(3) });
       run.compareRefusal(result, ['REFUSED']);
       const extensions = result.errors?.[0]?.extensions;
-      deepStrictEqual([extensions?.['reason'], extensions?.['field']], ['READ', uncapitalized(entity.type)]);
+      deepStrictEqual(
+        [extensions?.['reason'], extensions?.['field']],
+        ['READ', withNewNames(run.app, uncapitalized(entity.type))],
+      );
       const ends = fields.map(({ name, isSingle }) => {
         const unordered = graph.ends(entity, name).map(({ tag }) => tag);
         return isSingle ? (unordered[0] ?? null) : { totalCount: unordered.length, unordered };
