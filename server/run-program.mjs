@@ -24,7 +24,7 @@ export function runProgram(program, programArguments, { env, hasChannel }) {
     env,
     stdio: ['inherit', 'inherit', 'inherit', ...channel],
   });
-  // Ctrl-C reaches the child through the terminal as well; our programs take both for one signal (server/node/stop-signals.ts).
+  // Ctrl-C reaches the child through the terminal as well; our programs take both for one signal (server/node/process/stop-signals.ts).
   const passedOn = ['SIGINT', 'SIGTERM', 'SIGHUP'];
   // On Windows the console tells every process of a Ctrl-C, and `kill` would end the child at once instead of telling it.
   const passOn = process.platform === 'win32' ? () => {} : (signal) => child.kill(signal);

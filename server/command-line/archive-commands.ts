@@ -1,6 +1,7 @@
 import { pipeline } from 'node:stream/promises';
 import { connect } from '#server/client/client.ts';
-import { readArchiveSettings, holdFile } from '#server/config/read-config.ts';
+import { readArchiveSettings } from '#server/config/archive-settings.ts';
+import { holdFile } from '#server/config/hold-file.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { defaultDatabase, readDatabaseUrl, withoutPassword } from '#server/config/service-url.ts';
 import { UsageError } from '#server/config/usage-error.ts';

@@ -1,6 +1,6 @@
 import { runBot } from '#bot/bot.ts';
 import type { BotCounters } from '#bot/report.ts';
-import { endBySignal, handleStopSignals } from '#server/node/stop-signals.ts';
+import { endBySignal, handleStopSignals } from '#server/node/process/stop-signals.ts';
 import { noteWaiting } from '#server/files/transfer/wait-for-cluster.ts';
 
 export interface BotCommand {

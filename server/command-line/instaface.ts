@@ -97,7 +97,7 @@ withNodeOptions(
   process.env['NODE_COMPILE_CACHE'] = compiledFolder;
   const [{ runNode }, { collectLessOften }] = await Promise.all([
     import('#server/node/main.ts'),
-    import('#server/node/v8-tuning.ts'),
+    import('#server/node/process/v8-tuning.ts'),
   ]);
   collectLessOften();
   await runNode(flags);

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import {
@@ -13,19 +12,21 @@ import {
   readPairs,
   writeAddress,
 } from './address.ts';
-import { workingFolderOf } from './program-folder.ts';
+import { readArchiveSettings } from './archive-settings.ts';
+import { isOnHold } from './hold-file.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { logLevels, ConfigError, type Config, type PeerAddress } from './config.ts';
 import { ConfigSource, type ConfigInput, type TextSetting } from './config-source.ts';
 import { limitSettings, numberSettings, readNumber, timingSettings, type SettingName } from './number-settings.ts';
-import { readJsonWebTokens, readOpenId } from './read-json-web-tokens.ts';
-import { readClusterSecret } from './secret-files.ts';
+import { readJsonWebTokens } from './credentials/read-json-web-tokens.ts';
+import { readOpenId } from './credentials/read-open-id.ts';
+import { readClusterSecret } from './credentials/secret-files.ts';
 import { signInSetting, peopleSignIn, signingSecretProblem, describeSwitches } from './module-settings.ts';
-import { checkDates, readPeerTls } from './peer-certificates.ts';
+import { checkDates, readPeerTls } from './credentials/peer-certificates.ts';
 import { readDatabaseUrl, readRedisUrl, withoutPassword, defaultDatabase } from './service-url.ts';
 import { cacheBytesFor, gatewayThreadsFor } from './memory.ts';
 import { readOwnSchema } from './own-schema.ts';
-import { readTokens } from './token-file.ts';
+import { readTokens } from './credentials/token-file.ts';
 import { readTraces } from './traces.ts';
 import { readTrustedDocuments } from './read-trusted-documents.ts';
 
@@ -347,26 +348,4 @@ function listed<Name extends string>(
   table: Readonly<Record<Name, unknown>>,
 ): Readonly<Record<string, number>> {
   return Object.fromEntries((Object.keys(table) as Name[]).map((name) => [name, values[name]]));
-}
-
-const keptHours = { fallback: 168, max: 87_600 };
-
-export function readArchiveSettings(source: ConfigSource): Pick<Config, 'archive'> {
-  const folder = source.text('archive');
-  const hours = source.read('archiveHours', `a whole number from 1 to ${keptHours.max}`, (text) =>
-    /^[1-9]\d*$/.test(text) && Number(text) <= keptHours.max ? Number(text) : null,
-  );
-  if (folder === null) return {};
-  return {
-    archive: { folder: resolve(workingFolderOf(source.env), folder.text), keptHours: hours ?? keptHours.fallback },
-  };
-}
-
-/** `restore --until` puts this file into the folder of each node. Its jobs were probably done by the original cluster. */
-export const holdFile = 'on-hold';
-
-export const holdWarning = `this is a restored copy, which does no jobs: to put it into service, remove the file ${holdFile} from the folder of each node, and restart`;
-
-export function isOnHold(nodeFolder: string): boolean {
-  return existsSync(join(nodeFolder, holdFile));
 }

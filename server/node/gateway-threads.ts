@@ -10,7 +10,7 @@ import type { MemberCalls, ReadViewCalls } from '#server/cluster/read-view/remot
 import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Config } from '#server/config/config.ts';
 import type { ExecuteAsOperator } from '#server/functions/operator-calls.ts';
-import type { Credentials } from '#server/config/watch-credentials.ts';
+import type { Credentials } from '#server/config/credentials/watch-credentials.ts';
 import type { Delivery } from '#server/gateway/context/module-services.ts';
 import { newClientCounts, type ClientCounts } from '#server/gateway/http/client-counts.ts';
 import type { PublicPort } from '#server/gateway/http/public-port.ts';

@@ -9,10 +9,11 @@ import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import type { BuildNodeOptions } from './build-node.ts';
-import { sendExitReport, sendTerminalLine } from './exit-report.ts';
+import { sendExitReport } from './process/exit-report.ts';
+import { sendTerminalLine } from './process/terminal-line.ts';
 import { lockNodeFolder, type FolderLock } from './folder-lock.ts';
-import { keepTicksFast, letThreadsSetHeapLimits } from './v8-tuning.ts';
-import { handleStopSignals, type StopSignal } from './stop-signals.ts';
+import { keepTicksFast, letThreadsSetHeapLimits } from './process/v8-tuning.ts';
+import { handleStopSignals, type StopSignal } from './process/stop-signals.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { startNode } from './start-node.ts';
 

@@ -4,7 +4,7 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { handleStopSignals } from '#server/node/stop-signals.ts';
+import { handleStopSignals } from '#server/node/process/stop-signals.ts';
 import { runAfterThisProcess } from '#tests/support/after-this-process.ts';
 
 const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];

@@ -3,7 +3,7 @@
 // seed always gives the same faults, but the outcome may differ because processes and networks are real.
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { handleStopSignals } from '#server/node/stop-signals.ts';
+import { handleStopSignals } from '#server/node/process/stop-signals.ts';
 import { faultKinds, type FaultKind } from './fault-kinds.ts';
 import { kindsPossible, runFaults } from './fault-run.ts';
 import { isIsolated, isolationMissing, prepareIsolation, runIsolated } from './isolation.ts';

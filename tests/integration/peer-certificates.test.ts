@@ -12,7 +12,7 @@ import {
   checkDates,
   readPeerTls,
   watchPeerTls,
-} from '#server/config/peer-certificates.ts';
+} from '#server/config/credentials/peer-certificates.ts';
 import { readConfig } from '#server/config/read-config.ts';
 
 const dayMs = 86_400_000;

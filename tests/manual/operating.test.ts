@@ -2,7 +2,7 @@
 // server, and a terminal for each.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { certificateWarning } from '#server/config/peer-certificates.ts';
+import { certificateWarning } from '#server/config/credentials/peer-certificates.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { newMachine, stepMsMax, type Machine } from './machine.ts';

@@ -12,7 +12,7 @@ test('a node that cannot start as things are is not started again: its words end
   const program = join(dataFolder, 'node.mjs');
   writeFileSync(
     program,
-    `import { sendExitReport } from ${JSON.stringify(new URL('../../node/exit-report.ts', import.meta.url).href)};
+    `import { sendExitReport } from ${JSON.stringify(new URL('../../node/process/exit-report.ts', import.meta.url).href)};
     await sendExitReport(Object.assign(new Error('two\\nproblems'), { code: 'BAD_CONFIG' }));
     process.exit(1);`,
   );

@@ -1,12 +1,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
-import { holdWarning, isOnHold } from '#server/config/read-config.ts';
+import { holdWarning, isOnHold } from '#server/config/hold-file.ts';
 import { hasBuiltInUsers } from '#server/config/module-settings.ts';
 import { limitSettings } from '#server/config/number-settings.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
 import type { FolderLock } from '#server/node/folder-lock.ts';
-import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/stop-signals.ts';
+import { endBySignal, handleStopSignals, type StopSignal } from '#server/node/process/stop-signals.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { gatewayThreadsFor } from '#server/config/memory.ts';
 import { describeNotPlanned, followAdded, noteRemoved, planStart } from './added-nodes.ts';

@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { holdFile } from '#server/config/read-config.ts';
+import { holdFile } from '#server/config/hold-file.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { assert } from '#server/graph/errors.ts';
 import { graphAt, restore } from '../backup.ts';

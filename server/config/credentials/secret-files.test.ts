@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readConfig } from './read-config.ts';
+import { readConfig } from '../read-config.ts';
 
 const secret = '3f9a0b1c2d4e5f60718293a4';
 

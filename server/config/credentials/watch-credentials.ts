@@ -1,6 +1,6 @@
 import type { Log } from '#server/observability/logger.ts';
-import { type Config } from './config.ts';
-import { watchFiles, type ConfigInput } from './config-source.ts';
+import { type Config } from '../config.ts';
+import { watchFiles, type ConfigInput } from '../config-source.ts';
 import { readJsonWebTokens } from './read-json-web-tokens.ts';
 import { readTokens } from './token-file.ts';
 

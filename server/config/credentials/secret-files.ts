@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { readBytes } from '#server/files/text/read-text-file.ts';
 import { decodeText, UndecodableBytes } from '#server/files/text/text-encoding.ts';
-import { type ConfigSource } from './config-source.ts';
+import { type ConfigSource } from '../config-source.ts';
 
 const secretLengthMin = 16;
 

@@ -1,4 +1,4 @@
-import { folderRefusal } from './folder-lock.ts';
+import { folderRefusal } from '../folder-lock.ts';
 
 /** Errors that only a person can fix. All others may be temporary: a port that is still taken, an unreachable Redis, a full disk. */
 const lastingCodes: ReadonlySet<unknown> = new Set([
@@ -47,16 +47,4 @@ export function readExitReport(message: unknown): ExitReport | null {
   if (typeof message !== 'object' || message === null || !('exitReport' in message)) return null;
   const { error, isLasting } = message.exitReport as Partial<ExitReport>;
   return typeof error === 'string' && typeof isLasting === 'boolean' ? { error, isLasting } : null;
-}
-
-/** Shows a line in the terminal of `up`, over the same channel. It may hold a secret, so it bypasses the log. */
-export function sendTerminalLine(terminalLine: string): void {
-  // The callback takes the error if the parent process is gone.
-  process.send?.({ terminalLine }, undefined, undefined, () => undefined);
-}
-
-/** Returns null if the message is of another kind. */
-export function readTerminalLine(message: unknown): string | null {
-  const isLine = typeof message === 'object' && message !== null && 'terminalLine' in message;
-  return isLine ? String(message.terminalLine) : null;
 }

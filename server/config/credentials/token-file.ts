@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { TextFileError, type TextLocation } from '#server/files/text/text-file-error.ts';
-import { clientRoles, type ClientRole, type Config } from './config.ts';
-import { type ConfigSource } from './config-source.ts';
+import { clientRoles, type ClientRole, type Config } from '../config.ts';
+import { type ConfigSource } from '../config-source.ts';
 
 const tokenLengthMin = 20;
 const tokensMax = 10_000;

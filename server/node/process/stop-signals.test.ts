@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, relative, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 
-const root = resolve(import.meta.dirname, '../..');
+const root = resolve(import.meta.dirname, '../../..');
 
 interface Launched {
   readonly launcher: ChildProcess;
@@ -21,7 +21,7 @@ async function launch(): Promise<Launched> {
   writeFileSync(
     program,
     `import { appendFileSync } from 'node:fs';
-    import { endBySignal, handleStopSignals } from ${JSON.stringify(join(root, 'server/node/stop-signals.ts'))};
+    import { endBySignal, handleStopSignals } from ${JSON.stringify(join(root, 'server/node/process/stop-signals.ts'))};
     const say = (line: string) => appendFileSync(${JSON.stringify(output)}, line + '\\n');
     handleStopSignals({
       onStop: (signal) => { say('stop ' + signal); if (signal === null) process.exit(0); },

@@ -2,8 +2,8 @@ import { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { Log } from '#server/observability/logger.ts';
-import type { Config } from './config.ts';
-import { watchFiles, type ConfigInput, type ConfigSource, type Given } from './config-source.ts';
+import type { Config } from '../config.ts';
+import { watchFiles, type ConfigInput, type ConfigSource, type Given } from '../config-source.ts';
 
 type PeerTls = NonNullable<Config['peerTls']>;
 

@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { readConfig } from './read-config.ts';
+import { readConfig } from '../read-config.ts';
 import { watchCredentials } from './watch-credentials.ts';
 
 const token = 'a-token-of-some-length';
