@@ -1,6 +1,6 @@
 import { print } from '@0no-co/graphql.web';
 import { v7 as newKey } from 'uuid';
-import { nodesQuery } from '#schema/nodes-query.ts';
+import { changePasswordMutation, nodesQuery, renewSessionMutation, signInMutation } from '#schema/client-documents.ts';
 import { Connection, pauseAfter, reportOf, type Sink, type StreamRequest } from './connection.ts';
 import { kindOf, ownKeysOf } from './operation-kind.ts';
 import {
@@ -15,10 +15,11 @@ import {
   type Operations,
   type TypedDocument,
 } from './operations.ts';
-import { sessionFields, SessionKeeper, type Session, type SessionStore } from './session.ts';
+import { SessionKeeper, type Session, type SessionStore } from './session.ts';
 
 export * from './operations.ts';
-export { sessionFields, type Session, type SessionStore } from './session.ts';
+export { sessionFields } from '#schema/client-documents.ts';
+export type { Session, SessionStore } from './session.ts';
 export type { Connection, ConnectionState, Endpoint, Sink } from './connection.ts';
 
 /** The text of a document, or a document of one of these tools, also as a syntax tree. */
@@ -109,10 +110,9 @@ export class Client implements Operations {
         void this.#askNodes();
       },
     });
-    this.#sessions = new SessionKeeper(options.storage, (renewal) => {
-      const query = `mutation ($renewal: String!) { renewSession(renewal: $renewal) { ${sessionFields} } }`;
-      return this.#send({ query, variables: { renewal } }, { token: null, isAnyState: true });
-    });
+    this.#sessions = new SessionKeeper(options.storage, (renewal) =>
+      this.#send({ query: renewSessionMutation, variables: { renewal } }, { token: null, isAnyState: true }),
+    );
     this.onSession(() => this.connection.onToken(this.session?.token ?? null));
   }
 
@@ -129,8 +129,7 @@ export class Client implements Operations {
 
   /** From now on the client acts as this person, and renews their token by itself. Rejects with `GraphError`. */
   signIn(name: string, password: string): Promise<Session> {
-    const query = `mutation ($name: String!, $password: String!) { signIn(name: $name, password: $password) { ${sessionFields} } }`;
-    return this.signInWith(query, { name, password });
+    return this.signInWith(signInMutation, { name, password });
   }
 
   /** The same with another mutation for visitors, such as `signUp` or `resetPassword`. It must select `sessionFields`. */
@@ -140,10 +139,11 @@ export class Client implements Operations {
 
   /** Ends all other sessions of the person. This client and its tabs stay signed in. */
   async changePassword(password: string, next: string): Promise<Session> {
-    const query = `mutation ($password: String!, $next: String!) { changePassword(password: $password, next: $next) { ${sessionFields} } }`;
     // A fresh one, since no renewal can run beside the change.
     const token = await this.#sessions.token(true);
-    return this.#sessions.begin(() => this.#send({ query, variables: { password, next } }, { token }));
+    return this.#sessions.begin(() =>
+      this.#send({ query: changePasswordMutation, variables: { password, next } }, { token }),
+    );
   }
 
   /** Forgets the session on this device. The client goes on as a visitor. */

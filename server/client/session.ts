@@ -1,3 +1,4 @@
+import { sessionFields } from '#schema/client-documents.ts';
 import { dataOf, GraphError, type GraphResult } from './operations.ts';
 
 /** Who has signed in, and their tokens. */
@@ -9,9 +10,6 @@ export interface Session {
   /** Null if the rules hide the person from themselves. */
   readonly person: { readonly id: string } | null;
 }
-
-/** What a mutation that signs in must select. */
-export const sessionFields = 'token expiresAt renewal name person { id }';
 
 /** The part of `localStorage` that keeps a session. */
 export interface SessionStore {

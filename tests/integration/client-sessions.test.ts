@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { connect, type ClientOptions } from '#server/client/client.ts';
+import { connect, sessionFields, type ClientOptions } from '#server/client/client.ts';
 import { password, serveWithAccounts } from '#server/modules/accounts/testing/gateway-with-accounts.ts';
 
 const me = '{ me { handle } }';
@@ -58,4 +58,18 @@ test('after its session has ended, a client is a visitor and does not fall back 
   await expect(client.mutate(post)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
   expect(client.session).toBeNull();
   await expect(client.mutate(post)).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});
+
+test('a session works at a node that accepts only trusted documents', async () => {
+  const signUp = `mutation { signUp(input: { handle: "ada", name: "Ada" }, password: "${password}") { ${sessionFields} } }`;
+  const texts = new Map(Object.entries({ me, signUp }));
+  const client = connect([(await serveWithAccounts({ trustedDocuments: { texts, only: true } })).url]);
+  onTestFinished(() => client.close());
+  await client.signInWith(signUp);
+  // This renews the session first.
+  await client.changePassword(password, 'another long phrase');
+  client.signOut();
+  await client.signIn('ada', 'another long phrase');
+  expect(await client.query(me)).toEqual(asAda);
+  await expect(client.query('{ myEmail }')).rejects.toMatchObject({ code: 'FORBIDDEN' });
 });

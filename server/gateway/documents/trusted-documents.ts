@@ -1,4 +1,4 @@
-import { nodesQuery } from '#schema/nodes-query.ts';
+import { clientDocuments } from '#schema/client-documents.ts';
 import type { ClientRole } from '#server/config/config.ts';
 import { badRequest, requestError } from '../execution/client-errors.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
@@ -52,10 +52,10 @@ export class TrustedDocuments {
     throw requestError('FORBIDDEN', message, { status: 403 });
   }
 
-  /** Whether clients with this role may execute the document with this text. All may ask for the nodes, to survive the loss of one. */
+  /** Whether clients with this role may execute the document with this text. */
   mayRun(text: string, role: ClientRole): boolean {
-    if (!this.#only || role === 'operate' || text === nodesQuery) return true;
-    this.#trustedTexts ??= new Set(this.#texts.values());
+    if (!this.#only || role === 'operate') return true;
+    this.#trustedTexts ??= new Set([...clientDocuments, ...this.#texts.values()]);
     return this.#trustedTexts.has(text);
   }
 }

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { createClient, type SubscribePayload } from 'graphql-ws';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { nodesQuery } from '#schema/nodes-query.ts';
+import { nodesQuery } from '#schema/client-documents.ts';
 import type { AskedDocument } from '../documents/trusted-documents.ts';
 import { serveGateway, type Answer, type ServedGateway } from '../testing/served-gateway.ts';
 

@@ -13,7 +13,7 @@ export interface Person {
   readonly renewal: string;
 }
 
-interface Options extends Pick<GatewayConfig, 'openId'> {
+interface Options extends Partial<Pick<GatewayConfig, 'openId' | 'trustedDocuments'>> {
   /** Added to the built-in types. */
   readonly types?: string;
   readonly limits?: Partial<GatewayConfig['limits']>;
