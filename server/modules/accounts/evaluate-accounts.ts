@@ -2,7 +2,7 @@
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
 import { checkProperties } from '#server/graph/evaluation/validate-properties.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import { createdIn, type EntityId } from '#server/graph/identifiers.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import {
   accountOf,
@@ -115,6 +115,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
     return effect.kind === 'entity-removed' && effect.type === subject.type ? [effect.id] : [];
   });
   for (const id of ids) {
+    if (draft.view.hasCreated(id) && createdIn(id) < draft.index) endFormerSessions(draft, id);
     const [before, now] = [draft.view.hasCreated(id) ? null : (view.entity(id) ?? null), draft.entity(id)];
     const [former, name] = [nameOfPerson(before, subject), nameOfPerson(now, subject)];
     followIdentity(draft, id, accountOf(before)?.identity ?? null);
@@ -143,6 +144,14 @@ function foldNames(
   draft.need(keys.flatMap((key) => draft.unique(foldedNames, key) ?? []).map((id) => ({ kind: 'entity', id })));
   for (const person of people) putFoldedKey(draft, person);
   if (upTo !== null) draft.putKey(foldedNames, foldedUpToKey(subject), upTo);
+}
+
+/** For a deleted person who is brought back. Their one-time codes end with the sessions. */
+function endFormerSessions(draft: GraphDraft, id: EntityId): void {
+  const person = draft.entity(id);
+  const account = accountOf(person);
+  if (person !== null && account !== null)
+    putAccount(draft, person, changedAccount(account, { session: draft.now }, draft.now));
 }
 
 /** An identity belongs to one account. `former`: that of the person before the command. */

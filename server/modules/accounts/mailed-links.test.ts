@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startMs } from '#server/gateway/testing/memory-node.ts';
+import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { password, serveWithAccounts } from './testing/gateway-with-accounts.ts';
 
 const setEmail = (email: string, given = password) =>
@@ -100,4 +101,21 @@ test('the password of an operator removes the address, which may be that of a th
   await data('mutation { setAccount(name: "ada", password: "another long phrase") }', operator);
   await data(forgot('ada'));
   expect(deliveries).toEqual([]);
+});
+
+test('a person who is brought back has their password, but neither their sessions nor their codes', async () => {
+  const { ada, begin, codeOf, data, mailed, operator, service } = await serve();
+  const [forReset, forEmail] = [await mailed(forgot('ada')), await mailed(setEmail('new@example.org'), ada)];
+  const rows = JSON.stringify({ entities: [service.state.graph.entity(decodeGlobalId(ada.id).id)], associations: [] });
+  const undelete = () =>
+    data('mutation ($rows: String!) { undeleteEntities(rows: $rows) { index } }', operator, { rows });
+  await data(`mutation { deleteUser(input: { id: "${ada.id}" }) { __typename } }`, ada);
+  await undelete();
+  expect(await codeOf('{ myEmail }', ada)).toBe('UNAUTHENTICATED');
+  expect(await codeOf(`mutation { renewSession(renewal: "${ada.renewal}") { name } }`)).toBe('UNAUTHENTICATED');
+  expect(await codeOf(reset(forReset))).toBe('BAD_INPUT');
+  const back = await begin(`signIn(name: "ada", password: "${password}")`);
+  expect(await codeOf(confirm(forEmail), back)).toBe('BAD_INPUT');
+  await undelete();
+  expect(await data('{ myEmail }', back)).toEqual({ myEmail: 'ada@example.org' });
 });
