@@ -1,6 +1,7 @@
 import { isTypeDefinitionNode, isTypeExtensionNode, Kind, visit } from 'graphql';
-import type { DefinitionNode, DocumentNode, FieldDefinitionNode, NamedTypeNode, NameNode } from 'graphql';
+import type { DefinitionNode, DocumentNode, FieldDefinitionNode, NamedTypeNode, NameNode, Source } from 'graphql';
 import { directiveOf, directiveText, isEntityType, namedType } from './type-nodes.ts';
+import type { KnownDefinitions } from './typed/known-definitions.ts';
 
 /**
  * Built-in files that were added later. For clients of 0.2.1: an app may already have declared the same names, and its schema must stay valid.
@@ -8,6 +9,9 @@ import { directiveOf, directiveText, isEntityType, namedType } from './type-node
  * a type is taken, the built-in type gets this prefix: `InstafaceJob` instead of `Job`.
  */
 const prefix = 'Instaface';
+
+/** The later files that `besideOthers` has seen. Their names would not tell them from the files of an app. */
+const laterSources = new WeakSet<Source>();
 
 /**
  * The definitions of a later file, with a prefix for type names that the other files use. Empty if the file must be left out. `all`: the
@@ -18,6 +22,7 @@ export function besideOthers(
   others: readonly DefinitionNode[],
   all = later,
 ): readonly DefinitionNode[] {
+  for (const { loc } of later) if (loc) laterSources.add(loc.source);
   const taken = new Set(others.filter(isTypeDefinitionNode).map(({ name }) => name.value));
   const own = all.filter(isTypeDefinitionNode).map(({ name }) => name.value);
   // An entity type that the app has renamed with `@was` is still stored under its former name.
@@ -37,6 +42,16 @@ export function besideOthers(
   );
   const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
   return declaredIn(extensions).isDisjointFrom(declaredIn(others)) ? definitions : [];
+}
+
+/** Takes the resolvers of later fields, and leaves out those whose field the app declares itself. Generated fields are in no file. */
+export function besideApp<Resolver>(
+  known: KnownDefinitions,
+  type: string,
+  resolvers: Readonly<Record<string, Resolver>>,
+): Readonly<Record<string, Resolver>> {
+  const isBuiltIn = (field?: FieldDefinitionNode) => field && (!field.loc || laterSources.has(field.loc.source));
+  return Object.fromEntries(Object.entries(resolvers).filter(([name]) => isBuiltIn(known.field(type, name))));
 }
 
 /** Leaves out the paths of `@through` that need an association which `all` definitions lack. Its file may be left out. */

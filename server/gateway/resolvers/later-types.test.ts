@@ -19,9 +19,12 @@ test('a type may have the name of a built-in one that came later than the app', 
   });
 });
 
-test('the function of an app answers its own mutation `purgeType`', () => {
-  const text = 'type Tool @entity { name: String } extend type Mutation { purgeType: Boolean }';
-  const modules = modulesOf();
-  const { typeDefs } = readDeclarations({ text, functions: true, modules });
-  expect(resolversOf(typeDefs, modules)['Mutation']?.['purgeType']?.callsFunction).toBe(true);
-});
+test.each(['purgeType', 'undeleteEntities', 'resetPassword'])(
+  'the function of an app answers its own mutation `%s`',
+  (name) => {
+    const text = `extend type Mutation { ${name}: Commit }`;
+    const modules = modulesOf({ accounts: true });
+    const { typeDefs } = readDeclarations({ text, functions: true, modules });
+    expect(resolversOf(typeDefs, modules)['Mutation']?.[name]?.callsFunction).toBe(true);
+  },
+);

@@ -1,7 +1,6 @@
 /** `purgeType`: deletes the stored data of a type that the schema no longer declares, one page in each commit. */
 import type { MutationPurgeTypeArgs } from '#schema/generated/server.ts';
-import { builtInName } from '#server/declarations/later-files.ts';
-import { namedType } from '#server/declarations/type-nodes.ts';
+import { besideApp } from '#server/declarations/later-files.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { idsIn } from '#server/graph/cache-key.ts';
 import { inverseTypes } from '#server/graph/declarations.ts';
@@ -13,11 +12,8 @@ import type { OperationContext } from '../context/operation-context.ts';
 import { allOfType, entitiesOf } from './connections.ts';
 import { withTraits, type Resolver, type ResolverMap } from './resolver.ts';
 
-/** An app that has a mutation of this name keeps its own. */
 export function purgeResolvers(known: KnownDefinitions): ResolverMap {
-  const field = known.object('Mutation')?.fields?.find(({ name }) => name.value === 'purgeType');
-  const isBuiltIn = field !== undefined && builtInName(namedType(field.type).name.value) === 'UndeclaredPurge';
-  return isBuiltIn ? { Mutation: { purgeType: withTraits({ role: 'operate' }, purgeType) } } : {};
+  return { Mutation: besideApp(known, 'Mutation', { purgeType: withTraits({ role: 'operate' }, purgeType) }) };
 }
 
 /** The next operations. Null: nothing is left. */

@@ -1,4 +1,5 @@
 /** The resolvers of accounts (`schema.ts`). */
+import { besideApp } from '#server/declarations/later-files.ts';
 import { personOperations } from '#server/declarations/typed/entity-operations.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { withTraits, forOperators } from '#server/gateway/resolvers/resolver.ts';
@@ -112,11 +113,6 @@ const openIdMutations: FieldResolvers = {
   addOpenId: accountMutation((accounts, caller, args: OpenIdAnswer) => accounts.addOpenId(caller, args)),
   removeOpenId: accountMutation((accounts, caller, { password }: Password) => accounts.removeOpenId(caller, password)),
 };
-
-/** For clients of 0.2.1: leaves out the fields that the app declares itself. Only those have a location in a file. */
-function besideApp(known: KnownDefinitions, type: string, resolvers: FieldResolvers): FieldResolvers {
-  return Object.fromEntries(Object.entries(resolvers).filter(([name]) => known.field(type, name)?.loc === undefined));
-}
 
 /** Declared as a method, like `Resolver`, so that TypeScript lets each mutation declare its arguments. */
 type Act = { act(accounts: Accounts, caller: Caller, args: unknown): Promise<object | void> }['act'];

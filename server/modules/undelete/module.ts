@@ -1,5 +1,5 @@
 import type { MutationUndeleteEntitiesArgs } from '#schema/generated/server.ts';
-import { namedType } from '#server/declarations/type-nodes.ts';
+import { besideApp } from '#server/declarations/later-files.ts';
 import { withTraits } from '#server/gateway/resolvers/resolver.ts';
 import type { Module } from '../module.ts';
 import { undeleteOperation } from './evaluate-undelete.ts';
@@ -14,9 +14,5 @@ const undeleteEntities = withTraits({ role: 'operate' }, (_, { rows }: MutationU
 export const undelete: Module = {
   laterFiles: ['server/modules/undelete/undelete.graphql'],
   operations: { undelete: undeleteOperation },
-  derivedResolvers: (known) => {
-    // An app may have a function of this name, which cannot return a commit.
-    const field = known.field('Mutation', 'undeleteEntities');
-    return field && namedType(field.type).name.value === 'Commit' ? { Mutation: { undeleteEntities } } : {};
-  },
+  derivedResolvers: (known) => ({ Mutation: besideApp(known, 'Mutation', { undeleteEntities }) }),
 };
