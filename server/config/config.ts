@@ -53,8 +53,17 @@ export interface Config {
     readonly roleClaim: string;
     readonly rolePrefix: string;
   } | null;
-  /** The provider through which people may sign in. `secret` null: the client is public. Never logged. */
-  readonly openId?: { readonly issuer: string; readonly clientId: string; readonly secret: string | null };
+  /** The provider through which people may sign in. Never logged. */
+  readonly openId?: {
+    readonly issuer: string;
+    readonly clientId: string;
+    /** Null: the client is public. */
+    readonly secret: string | null;
+    /** If set, `secret` is a private key in PEM, and the provider gets a token that is signed with it. */
+    readonly key?: { readonly id: string; readonly owner: string };
+    /** The provider answers with `form_post`, and not with a redirect. */
+    readonly postsForm?: boolean;
+  };
   /** Documents that clients may name by id. `only`: all others are reserved for operators. Null: there are none. */
   readonly trustedDocuments: { readonly texts: ReadonlyMap<string, string>; readonly only: boolean } | null;
   readonly peerListen: PeerAddress;

@@ -186,11 +186,12 @@ class Gateway {
         return this.#onRead(exchange, () => this.#onMetrics(exchange));
       default: {
         const route = this.#routes.find((each) =>
-          each.method === 'GET' ? path.startsWith(each.prefix) : path === each.path,
+          'prefix' in each ? path.startsWith(each.prefix) : path === each.path,
         );
-        if (route?.method === 'POST') return this.#onModulePost(exchange, route);
+        if (route && 'path' in route) return this.#onModulePost(exchange, route);
+        if (route && route.method === request.method) return this.#onOpenRoute(exchange, route, path);
         return this.#onRead(exchange, () =>
-          route ? this.#onModuleGet(exchange, route, path) : this.#onFile(exchange, path),
+          route?.method === 'GET' ? this.#onOpenRoute(exchange, route, path) : this.#onFile(exchange, path),
         );
       }
     }
@@ -252,7 +253,7 @@ class Gateway {
     return true;
   }
 
-  async #onModulePost(exchange: Exchange, route: Extract<Route, { method: 'POST' }>): Promise<void> {
+  async #onModulePost(exchange: Exchange, route: Extract<Route, { path: string }>): Promise<void> {
     const { request } = exchange;
     if (this.#isOfPage(exchange)) return;
     if (request.method !== 'POST') {
@@ -269,7 +270,7 @@ class Gateway {
     await route.serve(exchange, client, this.#requestIds.of(request));
   }
 
-  #onModuleGet(exchange: Exchange, route: Extract<Route, { method: 'GET' }>, path: string): void | Promise<void> {
+  async #onOpenRoute(exchange: Exchange, route: Extract<Route, { prefix: string }>, path: string): Promise<void> {
     const retryAfterSeconds = this.#rate.take(clientAt(this.#addresses.of(exchange.request)));
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
     return route.serve(exchange, path);

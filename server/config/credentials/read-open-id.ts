@@ -1,3 +1,4 @@
+import { createPrivateKey } from 'node:crypto';
 import { isLoopback } from '../address.ts';
 import type { Config } from '../config.ts';
 import type { ConfigSource } from '../config-source.ts';
@@ -17,7 +18,32 @@ export function readOpenId(source: ConfigSource): Pick<Config, 'openId'> {
   const secret = file && (source.fileText(file)?.trim() ?? null);
   if (file !== null && secret === '')
     source.refuseSilently(file, 'it is empty', 'a file with the secret of the client');
-  return { openId: { issuer: issuer.text, clientId: client.text, secret } };
+  const mode = source.variable('INSTAFACE_OIDC_RESPONSE_MODE');
+  const postsForm = mode?.text === 'form_post';
+  if (mode !== null && !postsForm && mode.text !== 'query') source.refuse(mode, 'query or form_post');
+  return {
+    openId: { issuer: issuer.text, clientId: client.text, secret, postsForm, ...readKey(source, secret ?? '') },
+  };
+}
+
+/** A private key without its names is refused, since it would be sent to the provider as the secret. */
+function readKey(source: ConfigSource, secret: string): Pick<NonNullable<Config['openId']>, 'key'> {
+  const id = source.variable('INSTAFACE_OIDC_KEY_ID')?.text;
+  const owner = source.variable('INSTAFACE_OIDC_KEY_OWNER')?.text;
+  if (id && owner && isSigningKey(secret)) return { key: { id, owner } };
+  if (id || owner || secret.includes('PRIVATE KEY'))
+    source.problems.push(
+      'a signed client secret needs INSTAFACE_OIDC_KEY_ID, INSTAFACE_OIDC_KEY_OWNER, and a private P-256 key as PEM in INSTAFACE_OIDC_SECRET_FILE',
+    );
+  return {};
+}
+
+function isSigningKey(pem: string): boolean {
+  try {
+    return createPrivateKey(pem).asymmetricKeyDetails?.namedCurve === 'prime256v1';
+  } catch {
+    return false;
+  }
 }
 
 /** Given the address of the metadata itself, the library would not compare the issuer in it. */

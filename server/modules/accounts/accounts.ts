@@ -1,6 +1,6 @@
 /** What people and operators do with accounts, in clusters that issue their own tokens. `account.ts` says what is stored. */
 import { randomUUID } from 'node:crypto';
-import type { ModuleService } from '#server/gateway/context/module-services.ts';
+import type { ModuleService, Route } from '#server/gateway/context/module-services.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { accountOf, changedAccount } from './account.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -11,6 +11,7 @@ import { keyBytesMax } from '#server/graph/limits.ts';
 import { AccountLimits, type AccountLimitsOptions } from './account-limits.ts';
 import { AccountTokens } from './account-tokens.ts';
 import { AccountWriter, type Caller } from './account-writer.ts';
+import { formPostRoute } from './form-post.ts';
 import { MailedLinks, type LinkSettings } from './mailed-links.ts';
 import { OpenId, type OpenIdAnswer, type OpenIdOptions } from './open-id.ts';
 import { Passkeys, personIn, type PasskeysOptions } from './passkeys.ts';
@@ -38,6 +39,7 @@ export function operatorToken(clusterSecret: string): Promise<string> {
 
 export class Accounts implements ModuleService {
   readonly sessions: Sessions;
+  readonly routes: readonly Route[];
   readonly links: MailedLinks;
   readonly #writer: AccountWriter;
   readonly #limits: AccountLimits;
@@ -51,6 +53,7 @@ export class Accounts implements ModuleService {
     this.#options = options;
     this.#people = new People(options);
     this.#openId = new OpenId({ ...options, tokens });
+    this.routes = options.openId?.postsForm ? [formPostRoute(options.isAllowedOrigin)] : [];
     this.#passkeys = new Passkeys({ ...options, tokens });
     this.sessions = new Sessions({ ...options, people: this.#people, tokens });
     this.#limits = new AccountLimits(options);

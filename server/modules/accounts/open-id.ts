@@ -1,9 +1,11 @@
-import { hash } from 'node:crypto';
+import { createPrivateKey, hash } from 'node:crypto';
+import { SignJWT } from 'jose';
 import type { Configuration } from 'openid-client';
 import type { Config } from '#server/config/config.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
 import type { AccountTokens } from './account-tokens.ts';
+import { formPostUrl } from './form-post.ts';
 import { isEmail } from './mailed-links.ts';
 
 /** Loaded when somebody uses the provider, since most nodes have none. */
@@ -11,6 +13,7 @@ const library = () => import('openid-client');
 
 export interface OpenIdOptions {
   readonly openId: Config['openId'];
+  readonly publicUrl: string;
   readonly tokens: AccountTokens;
   readonly isAllowedOrigin: (origin: string) => boolean;
 }
@@ -59,8 +62,11 @@ export class OpenId {
       });
     const [provider, client] = [await this.#provider(), await library()];
     const [state, nonce, verifier] = [client.randomState(), client.randomNonce(), client.randomPKCECodeVerifier()];
+    const { openId, publicUrl } = this.#options;
+    const redirect = openId?.postsForm ? formPostUrl(publicUrl, page) : page.href;
     const url = client.buildAuthorizationUrl(provider, {
-      redirect_uri: page.href,
+      redirect_uri: redirect,
+      ...(openId?.postsForm && { response_mode: 'form_post' }),
       scope: 'openid email',
       state,
       nonce,
@@ -70,7 +76,7 @@ export class OpenId {
     const token = {
       subject: ownerOf(session),
       untilSeconds: endSeconds(),
-      claims: { state, nonce, verifier, page: page.href },
+      claims: { state, nonce, verifier, redirect },
     };
     return { url: url.href, attempt: await this.#options.tokens.sign('open-id attempt', token) };
   }
@@ -81,16 +87,18 @@ export class OpenId {
     if (asked?.sub !== ownerOf(session)) return refuse('the attempt has expired, or is that of somebody else');
     if (answer.length > urlCharactersMax) return refuse('its answer is too long');
     const [provider, { authorizationCodeGrant }] = [await this.#provider(), await library()];
-    const url = Object.assign(new URL(String(asked['page'])), { search: answer });
+    const url = Object.assign(new URL(String(asked['redirect'])), { search: answer });
     const granted = await authorizationCodeGrant(provider, url, {
       expectedState: String(asked['state']),
       expectedNonce: String(asked['nonce']),
       pkceCodeVerifier: String(asked['verifier']),
     }).catch(refuse);
-    const { iss, sub, email, email_verified: isVerified } = granted.claims() ?? refuse('it has sent no ID token');
+    const { iss, sub, email, email_verified: verified } = granted.claims() ?? refuse('it has sent no ID token');
+    // Apple may send it as a text.
+    const isVerified = verified === true || verified === 'true';
     return {
       identity: hash('sha256', JSON.stringify([iss, sub]), 'base64url'),
-      email: isVerified === true && typeof email === 'string' && isEmail(email) ? email : null,
+      email: isVerified && typeof email === 'string' && isEmail(email) ? email : null,
     };
   }
 
@@ -120,12 +128,22 @@ export class OpenId {
   }
 }
 
-async function discover({ clientId, issuer, secret }: NonNullable<Config['openId']>): Promise<Configuration> {
+async function discover(openId: NonNullable<Config['openId']>): Promise<Configuration> {
   const { allowInsecureRequests, discovery, enableNonRepudiationChecks } = await library();
-  const url = new URL(issuer);
+  const url = new URL(openId.issuer);
   // The first checks each ID token with the keys of the issuer. The configuration allows HTTP only on loopback.
   const execute = [enableNonRepudiationChecks, ...(url.protocol === 'http:' ? [allowInsecureRequests] : [])];
-  return discovery(url, clientId, secret ?? undefined, undefined, { execute, timeout: timeoutSeconds });
+  return discovery(url, openId.clientId, await secretOf(openId), undefined, { execute, timeout: timeoutSeconds });
+}
+
+/** A signed secret is made anew with each discovery, and outlasts it. */
+async function secretOf({ clientId, issuer, key, secret }: NonNullable<Config['openId']>): Promise<string | undefined> {
+  if (key === undefined || secret === null) return secret ?? undefined;
+  return new SignJWT({ iss: key.owner, sub: clientId, aud: issuer })
+    .setProtectedHeader({ alg: 'ES256', kid: key.id })
+    .setIssuedAt()
+    .setExpirationTime(new Date(Date.now() + 2 * metadataMs))
+    .sign(createPrivateKey(secret));
 }
 
 function ownerOf(session: Session | null): string {

@@ -1,11 +1,16 @@
+import type { KeyObject } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { jwtVerify } from 'jose';
 import { Provider } from 'oidc-provider';
 import { onTestFinished } from 'vitest';
 
-/** A real provider on loopback, until the test ends. It signs in `state.user` without a form. All users have the same address. */
-export async function serveProvider() {
+/**
+ * A real provider on loopback, until the test ends. It signs in `state.user` without a form. All users have the same address. With `appleKey` it
+ * behaves as Apple does: it requires `form_post` and a secret that the owner `team` has signed with the key `k1`, and sends booleans as texts.
+ */
+export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObject } = {}) {
   const state = { user: 'ada', isVerified: true, isDown: false, hasKeys: true };
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -24,6 +29,7 @@ export async function serveProvider() {
           client_secret: openId.secret,
           redirect_uris: [returnTo],
           token_endpoint_auth_method: 'client_secret_post',
+          response_modes: [appleKey ? 'form_post' : 'query'],
         },
       ],
       claims: { email: ['email', 'email_verified'] },
@@ -33,9 +39,14 @@ export async function serveProvider() {
       renderError: (context, error) => void (context.body = JSON.stringify(error)),
       findAccount: (_, sub) => ({
         accountId: sub,
-        claims: () => ({ sub, email: 'ada@example.org', email_verified: state.isVerified }),
+        claims: () => ({
+          sub,
+          email: 'ada@example.org',
+          email_verified: appleKey ? String(state.isVerified) : state.isVerified,
+        }),
       }),
     });
+    if (appleKey) provider.Client.prototype.compareClientSecret = (secret) => isSigned(secret, appleKey, openId);
     const answer = provider.callback();
     server.on('request', (request, response) => {
       if (state.isDown) return void response.writeHead(503).end();
@@ -50,18 +61,33 @@ export async function serveProvider() {
         .then((grantId) => provider.interactionFinished(request, response, { login, consent: { grantId } }));
     });
   };
-  /** Follows the redirects within the provider, as a new browser would. Returns the query of the one that leaves it. */
+  /** Follows the redirects within the provider, as a new browser would. Returns the query of the one that leaves it, or the fields of its form. */
   const visit = async (start: string): Promise<string> => {
     const cookies: string[] = [];
     let url = new URL(start);
     while (url.origin === openId.issuer) {
       const response = await fetch(url, { redirect: 'manual', headers: { cookie: cookies.join('; ') } });
       const [next, text] = [response.headers.get('location'), await response.text()];
-      if (next === null) throw new Error(text);
+      if (next === null) return fieldsIn(text);
       cookies.unshift(...response.headers.getSetCookie().map((cookie) => cookie.replace(/;.*/, '')));
       url = new URL(next, url);
     }
     return url.search;
   };
   return { openId, state, register, visit };
+}
+
+function isSigned(secret: string, key: KeyObject, client: { issuer: string; clientId: string }): Promise<boolean> {
+  const claims = { issuer: 'team', subject: client.clientId, audience: client.issuer, requiredClaims: ['iat', 'exp'] };
+  return jwtVerify(secret, key, claims).then(
+    ({ protectedHeader }) => protectedHeader.kid === 'k1',
+    () => false,
+  );
+}
+
+function fieldsIn(page: string): string {
+  const fields = new URLSearchParams();
+  for (const [, name = '', value = ''] of page.matchAll(/name="(\w+)" value="(.*?)"/g)) fields.set(name, value);
+  if (fields.size === 0) throw new Error(page);
+  return fields.toString();
 }
