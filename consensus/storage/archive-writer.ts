@@ -14,6 +14,8 @@ interface ArchiveOptions extends Pick<ArchivedSegment, 'folder' | 'cluster' | 'n
   readonly onGap: (gap: { readonly from: number; readonly to: number }) => void;
 }
 
+/** In the folder of a cluster: its `keptMs`, for the nodes of other clusters. Without it they leave its segments. */
+const keptFile = 'kept-ms';
 const flushEveryMs = 1_000;
 const expireEveryMs = 60_000;
 const stalledAfterMs = 10_000;
@@ -85,15 +87,15 @@ export class ArchiveWriter {
     this.#failure = failure;
   }
 
-  /** Includes the segments of removed nodes and of the cluster before a recovery, which nobody else would remove. Other clusters may keep theirs longer. */
+  /** Includes the segments of removed nodes and of the cluster before a recovery, which nobody else would remove. */
   async #expire(): Promise<void> {
     if (Math.abs(Date.now() - this.#expiredMs) < expireEveryMs) return;
     const { cluster, folder, keptMs } = this.#options;
-    // A recovery keeps the part of the id before the first point.
-    const [origin = cluster] = cluster.split('.');
-    for (const segment of await listSegments(folder))
-      if (segment.cluster.startsWith(origin) && segment.begunMs + segmentMsMax + keptMs < Date.now())
-        await rm(pathOf(segment), { force: true });
+    for (const [owner, segments] of Map.groupBy(await listSegments(folder), (segment) => segment.cluster)) {
+      const stated = owner === cluster ? keptMs : await readFile(join(folder, owner, keptFile), 'utf8').catch(() => '');
+      const beforeMs = Date.now() - segmentMsMax - (Number(stated) || Infinity);
+      for (const segment of segments) if (segment.begunMs < beforeMs) await rm(pathOf(segment), { force: true });
+    }
     this.#expiredMs = Date.now();
   }
 
@@ -134,10 +136,11 @@ export class ArchiveWriter {
   }
 
   async #begin(firstIndex: number, entries: readonly Entry[]): Promise<void> {
-    const { cluster, folder, node } = this.#options;
+    const { cluster, folder, keptMs, node } = this.#options;
     // The folder itself is never created: it may be on a volume that is not mounted.
     await stat(folder);
     await mkdir(join(folder, cluster), { recursive: true, mode: 0o700 });
+    await writeFile(join(folder, cluster, keptFile), String(keptMs), { mode: 0o600, flush: true });
     const segment = { folder, cluster, node, firstIndex, begunMs: Date.now() };
     const content = encodeEntries(entries, cluster, 0);
     try {

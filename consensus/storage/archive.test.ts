@@ -30,8 +30,8 @@ function newArchive() {
     folder,
     cluster,
     onGap,
-    open: (node: string, of: string = cluster) =>
-      ArchiveWriter.open({ folder, cluster: of, node, keptMs: 2 * hourMs, progressFile: join(root, node), onGap }),
+    open: (node: string, of: string = cluster, keptMs = 2 * hourMs) =>
+      ArchiveWriter.open({ folder, cluster: of, node, keptMs, progressFile: join(root, node), onGap }),
     paths: async () => (await listSegments(folder)).map(pathOf),
     read: async (from = 1) => {
       const found = [];
@@ -116,12 +116,13 @@ test('entries stay for the stated time and up to an hour more, and a restart doe
   expect(await read()).toEqual(['ARCHIVE_GAP', 3, 4, 5]);
 });
 
-test('old segments are removed after a recovery too, but never by another cluster', async () => {
-  const { cluster, open, paths } = newArchive();
+test('another cluster removes old segments too, after the time that their own cluster has stated', async () => {
+  const { open, paths } = newArchive();
   await commit(await open('n1'), 1, 1);
-  vi.setSystemTime(Date.now() + 4 * hourMs);
-  await (await open('n1', randomUUID())).flush();
+  vi.setSystemTime(Date.now() + 2.5 * hourMs);
+  await (await open('n1', randomUUID(), hourMs)).flush();
   expect(await paths()).toHaveLength(1);
-  await (await open('n1', `${cluster}.1`)).flush();
+  vi.setSystemTime(Date.now() + hourMs);
+  await (await open('n1', randomUUID(), 100 * hourMs)).flush();
   expect(await paths()).toEqual([]);
 });
