@@ -12,7 +12,7 @@ import { sendBackedUpFiles } from '#server/modules/all-modules.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { findCommits, type CommitFilter } from '#server/node/archive/find-commits.ts';
 import { withReplayed, type LogPoint } from '#server/node/archive/replay.ts';
-import { restoreUntil } from '#server/node/archive/restore-until.ts';
+import { restoreUntil } from '#server/node/backup.ts';
 import { refused } from '#server/node/recover.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { markOfBackup } from '#server/store/backup-store.ts';

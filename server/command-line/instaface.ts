@@ -1,8 +1,10 @@
 import { enableCompileCache } from 'node:module';
 import { setFlagsFromString } from 'node:v8';
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { GraphError } from '#server/client/client.ts';
 import { switchFlags, type SwitchName, switchFlagsIn } from '#server/config/module-settings.ts';
+import { instantOf } from '#server/graph/date-time.ts';
+import type { LogPoint } from '#server/node/archive/replay.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
 import { compiledFolder, ownVersion, workingFolderOf } from '../config/program-folder.ts';
 import { forgetAdded, noteAdded, noteRemoved } from './start/added-nodes.ts';
@@ -19,7 +21,6 @@ import {
   status,
   transfer,
 } from './cluster-commands.ts';
-import { addArchiveCommands, withArchive } from './archive-options.ts';
 import { operateAt, withCluster, type ClusterFlags } from './cluster-access.ts';
 import { rightsAdvice } from '#server/client/command-token.ts';
 import type { ClusterTarget } from './cluster-commands.ts';
@@ -142,7 +143,7 @@ withCluster(program.command('bot'))
 
 addTransferCommands(program);
 addBackupCommands();
-addArchiveCommands(program);
+addArchiveCommands();
 
 clusterCommand('status', 'show the state of the cluster and its nodes', [], status);
 clusterCommand('unplug', 'disconnect a node from the other nodes', ['id'], (target, id) =>
@@ -409,4 +410,37 @@ function withDatabase(command: Command): Command {
     '--database <url>',
     'the database (default: that of the cluster in the data folder, else DATABASE_URL)',
   );
+}
+
+function withArchive(command: Command, until: string): Command {
+  return command
+    .option('--until <time|commit>', until, logPoint)
+    .option('--archive <folder>', 'the archive of the nodes (default: INSTAFACE_ARCHIVE)');
+}
+
+function addArchiveCommands(): void {
+  withArchive(program.command('commits'), 'the last commit to list')
+    .description('list the commits in the archive, with what they changed')
+    .option('--since <time|commit>', 'the first commit to list', logPoint)
+    .option('--entity <id>', 'only changes of this entity and its associations')
+    .option('--deletions', 'only commits that delete entities')
+    .option('--cluster <id>', 'the cluster, if the archive has several')
+    .addOption(new Option('--deleted-ids', 'print the id and type of each deleted entity instead').conflicts('json'))
+    .option('--json', 'print one line of JSON for each commit')
+    .action(async (options) => (await import('./archive-commands.ts')).commitsCommand(options));
+  withArchive(withCluster(program.command('undelete')), 'take them as they were then (default: as in the backup)')
+    .argument('<file>', 'a file that `backup` wrote')
+    .description('bring deleted entities back into a running cluster, with their ids and associations')
+    .requiredOption('--ids <file>', 'a file with an id at the start of each line; - for standard input')
+    .action(async (file: string, options) => {
+      exitAtSignals();
+      await (await import('./archive-commands.ts')).undeleteCommand({ ...options, file });
+    });
+}
+
+function logPoint(text: string): LogPoint {
+  if (/^\d{1,15}$/.test(text)) return { kind: 'commit', index: Number(text) };
+  const ms = instantOf(text);
+  if (!Number.isNaN(ms)) return { kind: 'time', ms };
+  throw new InvalidArgumentError('Give the index of a commit, or a time with its zone, such as 2030-01-31T14:05:00Z.');
 }

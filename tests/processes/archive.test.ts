@@ -6,10 +6,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { listSegments, pathOf } from '#consensus/storage/archive-format.ts';
 import { connect } from '#server/client/client.ts';
 import { healthAt } from '#server/client/node-health.ts';
-import { readConfig } from '#server/config/read-config.ts';
 import { start } from '#server/embedded/start.ts';
 import type { LogPoint } from '#server/node/archive/replay.ts';
-import { restoreUntil } from '#server/node/archive/restore-until.ts';
+import { restoreUntil } from '#server/node/backup.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
 import { ask, startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { fill, mayMount, mountSmall } from '#tests/support/services/small-disk.ts';
@@ -76,7 +75,7 @@ test.runIf(mayMount)('a full folder is reported, stops no mutation, and loses no
   expect(await restore(site, commit(last))).toMatchObject({ materializedIndex: last });
 });
 
-test('a restore stops at a time, holds jobs back, and refuses what cannot be right', slow, async () => {
+test('a restore stops at a time, and refuses what cannot be right', slow, async () => {
   const site = archiveSite();
   /** Each start begins a segment. */
   const write = async (name: string, handle: string, { backsUp = false } = {}) => {
@@ -95,11 +94,6 @@ test('a restore stops at a time, holds jobs back, and refuses what cannot be rig
   expect(await restore(site, { kind: 'time', ms: Date.parse(time) }, 'timed')).toMatchObject({
     materializedIndex: last - 1,
   });
-  const doesJobs = () =>
-    readConfig({ flags: { id: 'n1', data: join(site.folder, 'timed/n1') }, env: { INSTAFACE_JOBS: '1' } }).doesJobs;
-  expect(doesJobs()).toBe(false);
-  rmSync(join(site.folder, 'timed/n1/on-hold'));
-  expect(doesJobs()).toBe(true);
 
   await expect(site.run('commits', '--until=2030-01-31T14:05')).rejects.toThrow('with its zone');
   await expect(restore(site, commit(last), 'data')).rejects.toThrow('is not empty');
@@ -121,3 +115,51 @@ test('a restore stops at a time, holds jobs back, and refuses what cannot be rig
   await expect(restore(site, commit(last))).rejects.toMatchObject({ code: 'ARCHIVE_FOREIGN' });
   expect(existsSync(join(site.folder, 'copy'))).toBe(false);
 });
+
+test(
+  'a copy does no job until it is put into service, and removes expired segments of the original',
+  slow,
+  async () => {
+    const site = archiveSite();
+    const [functions, mails] = [join(site.folder, 'functions.mjs'), join(site.folder, 'mails')];
+    writeFileSync(
+      functions,
+      `import { appendFileSync } from 'node:fs';
+    export function User(user, before, graph) { graph.later(welcome, {}); }
+    export async function welcome() { appendFileSync(${JSON.stringify(mails)}, 'mail '); }`,
+    );
+    const open = (name: string, env = {}) =>
+      start({
+        data: join(site.folder, name),
+        port: 0,
+        env: { INSTAFACE_FUNCTIONS: functions, INSTAFACE_JOBS: '1', ...env },
+      });
+    const hasJobs = (graph: Awaited<ReturnType<typeof start>>, totalCount: number) =>
+      expect
+        .poll(() => graph.query('{ jobs(where: { function: { eq: "welcome" } }) { totalCount } }'), { timeout: 30_000 })
+        .toEqual({ jobs: { totalCount } });
+    {
+      await using original = await open('data', { ...site.env, INSTAFACE_JOBS: '0' });
+      await site.backUp(original.url, `sqlite:${site.folder}/data/graph.db`);
+      const last = await commitOf(original, creation('ada'));
+      await site.untilArchived(last);
+      await restore(site, commit(last));
+    }
+    const [expired = ''] = (await listSegments(site.archive)).map((segment) => pathOf({ ...segment, begunMs: 1 }));
+    writeFileSync(expired, '');
+    {
+      await using held = await open('copy', site.env);
+      await hasJobs(held, 1);
+      // The original starts later. So when it has done the job, the copy has had the time for that too.
+      await using original = await open('data');
+      await hasJobs(original, 0);
+      await hasJobs(held, 1);
+    }
+    expect(readFileSync(mails, 'utf8')).toBe('mail ');
+    rmSync(join(site.folder, 'copy/n1/on-hold'));
+    await using copy = await open('copy', site.env);
+    await hasJobs(copy, 0);
+    expect(readFileSync(mails, 'utf8')).toBe('mail mail ');
+    await waitFor('the removal of the segment', () => !existsSync(expired));
+  },
+);
