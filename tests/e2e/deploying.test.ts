@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect, sessionFields, type Client } from '#server/client/client.ts';
+import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';
@@ -21,6 +22,7 @@ const testMsMax = 1_500_000;
 
 const name = `instaface-deploying-${process.pid}`;
 const password = 'correct horse battery';
+const nextPassword = 'a second password';
 const proxy = 'https://graph.example.org:8443';
 const blocks = (only: Parameters<typeof codeBlocks>[1]) =>
   codeBlocks(join(root, 'docs', 'deploying.md'), only).map(({ text }) => text);
@@ -89,10 +91,12 @@ async function onThreeMachines(app: App): Promise<void> {
   appendFileSync(file, 'type Pin @entity { note: Note @association(type: "pins", inverse: "pinnedby") }');
   const mail = 'export async function sendAccountLink({ link }) { console.log(link); }';
   appendFileSync(join(folder, 'instaface.functions.mts'), mail);
+  const visitProvider = await addProvider(app);
   await run(first);
   await areReady(urls, []);
   const ada = await signUp(urls);
   await resetPassword(ada, app);
+  await ada.mutate(`mutation { addOpenId(${await visitProvider(ada, nextPassword)}) }`);
   const { addNote } = await ada.mutate<{ addNote: { id: string } }>('mutation { addNote(text: "pinned") { id } }');
   await ada.mutate('mutation ($id: ID!) { createPin(input: { note: $id }) { pin { id } } }', addNote);
   writeFileSync(file, `${schema} extend type Person { city: String }`);
@@ -100,6 +104,10 @@ async function onThreeMachines(app: App): Promise<void> {
   await areReady(urls, ['types that have stored data: Pin']);
   await run(status.replace('instaface status', 'instaface purge Pin --yes'));
   await areReady(urls, []);
+  ada.signOut();
+  // One node begins the attempt, and another one takes the answer.
+  const answer = await visitProvider(connect(urls.slice(2), { patienceMs: stepMsMax }));
+  await ada.signInWith(`mutation { signInWithOpenId(${answer}) { ${sessionFields} } }`);
   expect(await ada.query('{ me { city notes { totalCount } } }')).toEqual({
     me: { city: null, notes: { totalCount: 1 } },
   });
@@ -146,6 +154,25 @@ async function signUp(urls: readonly string[]): Promise<Client> {
   return client;
 }
 
+/** Gives the nodes a provider. The returned function goes there and back, and returns the arguments for the next mutation. */
+async function addProvider({ local, run }: App) {
+  const { openId, register, visit } = await serveProvider();
+  const returnTo = `${local(proxy)}/`;
+  register(returnTo);
+  await run(`for folder in secrets/n{1,2,3}; do
+    echo '${openId.secret}' > $folder/client-secret
+    chmod a+r $folder/client-secret
+    printf 'INSTAFACE_OIDC_%s\\n' ISSUER=${openId.issuer} CLIENT_ID=${openId.clientId} SECRET_FILE=/run/secrets/client-secret >> $folder/env
+  done`);
+  return async (client: Client, own?: string): Promise<string> => {
+    const { request } = await client.mutate<{ request: { url: string; attempt: string } }>(
+      `mutation ($own: String) { request: openIdRequest(returnTo: "${returnTo}", password: $own) }`,
+      { own },
+    );
+    return `attempt: "${request.attempt}", answer: "${await visit(request.url)}"`;
+  };
+}
+
 /** The links must lead to the proxy, and not to the node that was asked. */
 async function resetPassword(ada: Client, { local, run }: App): Promise<void> {
   const codeFor = (purpose: string): Promise<string> => {
@@ -158,9 +185,7 @@ async function resetPassword(ada: Client, { local, run }: App): Promise<void> {
   ada.signOut();
   await ada.mutate('mutation { requestPasswordReset(name: "ada") }');
   const code = await codeFor('reset-password');
-  await ada.signInWith(
-    `mutation { resetPassword(code: "${code}", password: "a second password") { ${sessionFields} } }`,
-  );
+  await ada.signInWith(`mutation { resetPassword(code: "${code}", password: "${nextPassword}") { ${sessionFields} } }`);
   await expect(ada.signIn('ada', password)).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
 }
 
