@@ -1512,7 +1512,7 @@ export type MutationTransferLeadershipArgs = {
  * they reach. Keys are kept for 24 hours unless configured otherwise. After that a UUIDv7 is refused with KEY_EXPIRED, and any other key counts as new.
  */
 export type MutationUndeleteEntitiesArgs = {
-  rows: Scalars['String']['input'];
+  rows: ReadonlyArray<Scalars['String']['input']>;
 };
 
 

@@ -19,6 +19,8 @@ import type {
 } from '#server/graph/declarations.ts';
 import { checkName } from '#server/graph/json.ts';
 import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
+import { stringCharactersMax } from '#server/graph/limits.ts';
+import { isLongProperty } from '#server/graph/long-texts.ts';
 import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from './association-claims.ts';
 import { withConstraint } from './property-constraint.ts';
 import type { SchemaErrors } from './schema-errors.ts';
@@ -108,8 +110,19 @@ export class DeclarationReader {
     }
     const unique = this.#uniqueOf(object, key, properties);
     const declaration = { type: object.name.value, key, properties, ...(unique.length === 0 ? {} : { unique }) };
-    for (const field of object.fields ?? []) this.#checkDefault(field, declaration);
+    for (const field of object.fields ?? []) {
+      this.#checkDefault(field, declaration);
+      const property = properties.get(field.name.value);
+      if (field.name.value === key) this.#refuseLong(field, property, 'it is the key');
+      for (const name of ['unique', 'index', 'search'])
+        if (directiveOf(field, name) !== undefined) this.#refuseLong(field, property, `it has @${name}`);
+    }
     return declaration;
+  }
+
+  #refuseLong(field: FieldDefinitionNode, property: PropertyDeclaration | null | undefined, reason: string): void {
+    if (property && isLongProperty(property))
+      this.#errors.add(field, `${property.name} can have at most ${stringCharactersMax} characters, since ${reason}`);
   }
 
   /** The properties with `@unique`, except the key, which is unique anyway. */
@@ -250,6 +263,7 @@ export class DeclarationReader {
           each,
           `${type}.${name} cannot be a ${property.kind.toLowerCase()}: only entities can have one`,
         );
+      this.#refuseLong(each, property, 'it belongs to an association');
       withSearch(each, null, this.#errors);
       if (property !== null) properties.set(name, property);
     }

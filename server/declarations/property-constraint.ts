@@ -2,7 +2,7 @@
 import { Kind, type ConstDirectiveNode, type FieldDefinitionNode } from 'graphql';
 import { directiveOf } from './type-nodes.ts';
 import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';
-import { stringCharactersMax } from '#server/graph/limits.ts';
+import { longTextBytesMax, stringCharactersMax } from '#server/graph/limits.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
 /** The property with its constraint. Reports constraints that do not fit the property, and those that no value could meet. */
@@ -48,7 +48,7 @@ function problemOf(
   const isEmpty = kind === 'Int' ? Math.ceil(min) > Math.floor(max) : min > max;
   if (isEmpty || (maxLength !== undefined && minLength > maxLength)) return 'no value could meet it';
   if (minLength < 0 || (maxLength !== undefined && maxLength < 0)) return 'a length cannot be negative';
-  return Math.max(minLength, maxLength ?? 0) > stringCharactersMax
-    ? `${name} can have at most ${stringCharactersMax} characters`
-    : null;
+  const lengthMax =
+    kind === 'String' && !property.list && maxLength !== undefined ? longTextBytesMax : stringCharactersMax;
+  return (maxLength ?? minLength) > lengthMax ? `${name} can have at most ${lengthMax} characters` : null;
 }

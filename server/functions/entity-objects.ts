@@ -1,4 +1,5 @@
-/** Shows entities to functions as objects, in their thread. Reading an association or a computed property asks the leader. */
+/** Shows entities to functions as objects, in their thread. Reading an association, a long text or a computed property asks the leader. */
+import { isTextReference } from '#server/graph/long-texts.ts';
 import { idIn, lengthOf } from './given-values.ts';
 import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
 import type { FieldOutline, Outline } from './outline.ts';
@@ -84,7 +85,9 @@ export class EntityObjects {
       return field.isList ? this.#listOf(list, field) : (this.#first(list, 1)[0] ?? null);
     }
     if (field.isComputed) return this.#ask({ kind: 'computed', id, name, isBefore });
-    const value = (Object.hasOwn(properties, name) ? properties[name] : null) ?? fallbackOf(field);
+    const stored = Object.hasOwn(properties, name) ? properties[name] : null;
+    if (isTextReference(stored)) return this.#ask({ kind: 'text', reference: stored });
+    const value = stored ?? fallbackOf(field);
     return this.withTimes(value, this.#outline.times.get(type)?.get(name));
   }
 

@@ -12,6 +12,8 @@ import type { EntityId } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
 import { entityTypeName, shownProperties, toSchemaNames, valueIn } from '#server/graph/schema-names.ts';
+import { textIn } from '#server/graph/long-texts.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { FunctionInputs } from './function-inputs.ts';
 import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
 
@@ -19,6 +21,8 @@ import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts'
 export const entitiesPerMessageMax = 100;
 /** The most entities that `first` returns. */
 const endsMax = 10_000;
+/** The stored long texts that the functions of one command may read. */
+const loadedTextBytesMax = 16 * 1024 * 1024;
 
 /** How the calls of `graph` that change something become operations. */
 export interface Writes {
@@ -55,6 +59,8 @@ export function answerOf(
       // A trigger runs when the command has changed everything, computed properties included.
       if (writes !== null) context.followComputed();
       return computedValueOf(request, context);
+    case 'text':
+      return longTextOf(request, context);
     case 'mutate':
       return mutate(request, context, writes);
   }
@@ -131,6 +137,23 @@ function computedValueOf(
   const property = shownProperties(declarations.entities.get(type)?.properties ?? new Map()).get(name);
   if (property?.computed === undefined || !isComputed(declarations, property.computed)) throw notComputedYet(name);
   return valueIn(property, graph.entity(id)?.properties ?? {}) ?? property.defaultValue ?? null;
+}
+
+const loadedTexts = oncePer<FunctionContext, { ids: Set<EntityId>; bytes: number }>(() => ({
+  ids: new Set(),
+  bytes: 0,
+}));
+
+/** Like any property, a text is as it was when the function got the entity, even if the command has replaced it since. */
+function longTextOf({ reference }: Asked<'text'>, context: FunctionContext): string {
+  const written = context.draft.writtenTexts.get(reference.hash);
+  if (written !== undefined) return written;
+  const loaded = loadedTexts(context);
+  if (!loaded.ids.has(reference.id)) loaded.bytes += reference.bytes;
+  loaded.ids.add(reference.id);
+  if (loaded.bytes > loadedTextBytesMax)
+    throw new Refusal('TOO_LARGE', `the functions of a mutation can read ${loadedTextBytesMax} bytes of long texts`);
+  return textIn(context.before.entity(reference.id));
 }
 
 function mutate({ name, input }: Asked<'mutate'>, context: FunctionContext, writes: Writes | null): SentEntity | null {

@@ -4,6 +4,7 @@
  */
 import type { Properties } from '#server/graph/entity.ts';
 import type { ErrorCode, RefusalDetails } from '#server/graph/errors.ts';
+import type { TextReference } from '#server/graph/long-texts.ts';
 
 /** An entity with the names of the schema. */
 export interface SentEntity {
@@ -60,6 +61,7 @@ export type GraphRequest =
   | (ListName & { readonly kind: 'count' })
   | (ListName & { readonly kind: 'edge'; readonly to: string })
   | { readonly kind: 'computed'; readonly id: string; readonly name: string; readonly isBefore: boolean }
+  | { readonly kind: 'text'; readonly reference: TextReference }
   /** `input`: as JSON. */
   | { readonly kind: 'mutate'; readonly name: string; readonly input: string };
 
@@ -72,6 +74,7 @@ export interface Answers {
   readonly count: number;
   readonly edge: Properties | null;
   readonly computed: Properties[string];
+  readonly text: string;
   readonly mutate: SentEntity | null;
 }
 

@@ -23,7 +23,9 @@ describe('a key', () => {
 
   test.each([
     ['nothing', ''],
-    ['a space', 'a b'],
+    ['two spaces', 'a  b'],
+    ['a space at the beginning', ' a'],
+    ['a space at the end', 'a '],
     ['a joiner between Latin letters', `ad${joiner}a`],
     ['a non-joiner between Latin letters', `ad${nonJoiner}a`],
     ['a non-joiner after a letter that never joins', `ر${nonJoiner}خ`],

@@ -5,7 +5,7 @@ const zeroWidthNonJoiner = '\u200c';
 /** A letter with its marks, a joiner or non-joiner, and the text that follows. */
 const joined = /(\p{L}\p{M}*)([\u200c\u200d])(?=(\p{M}*\p{L}?))/gu;
 /**
- * Characters that a key must not have. Databases disagree about spaces at the end of a key, and people about those inside. Invisible
+ * Characters that the words of a key must not have. Other kinds of spaces and invisible
  * characters (control characters, and those that a renderer may ignore, such as fillers and selectors) would make different keys look the
  * same.
  */
@@ -16,8 +16,17 @@ export function isBlank(text: string): boolean {
   return !/[^\s\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/u.test(text);
 }
 
-/** Whether a text has only visible characters and no spaces. Joiners are allowed where Unicode allows them. */
+/** The handle of a user has no spaces, because a mention ends at the first one. */
+export function allowsSpaces(type: string, property: string): boolean {
+  return type !== 'User' || property !== 'handle';
+}
+
+/** Whether a text has only visible characters, and single spaces between them. Joiners are allowed where Unicode allows them. */
 export function isKeyText(text: string): boolean {
+  return text.split(' ').every(isKeyWord);
+}
+
+function isKeyWord(text: string): boolean {
   if (text === '') return false;
   if (!unseen.test(text)) return true;
   // An emoji that is composed with joiners, selectors or tags counts as one visible character.

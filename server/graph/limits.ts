@@ -1,7 +1,11 @@
 /** The limits of the graph. A character is a Unicode code point; bytes are those of compact JSON in UTF-8. */
 
-/** The longest value of any string, at any depth. */
+/** The longest value of any string, at any depth, unless its property is declared longer. */
 export const stringCharactersMax = 8_192;
+/** The longest text of such a property, in bytes of plain UTF-8. */
+export const longTextBytesMax = 262_144;
+/** For all long texts of one entity together. An import must be able to send the entity in one request. */
+export const longTextsBytesMax = 1_048_576;
 /** The longest unique key. With its type it must fit an index of MySQL (3,072 bytes). */
 export const keyCharactersMax = 512;
 /** The longest such key in bytes of UTF-8. */

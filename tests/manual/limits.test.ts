@@ -16,7 +16,7 @@ import { rateLimitsOfModules } from '#server/gateway/http/rate-limit.ts';
 import { newClientCounts } from '#server/gateway/http/client-counts.ts';
 import { pathBounds } from '#server/modules/social/friend-path.ts';
 import { changedAccount, type Account } from '#server/modules/accounts/account.ts';
-import { smallDeletionEdgesMax } from '#server/graph/limits.ts';
+import { longTextBytesMax, longTextsBytesMax, smallDeletionEdgesMax } from '#server/graph/limits.ts';
 import { pictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
 import { root } from './examples.ts';
 import type { Variables } from './machine.ts';
@@ -293,6 +293,8 @@ test.each<[string, string, number]>([
   ['queries', '# friends read', pathBounds.friendsMax],
   ['queries', '# people visited', pathBounds.peopleMax],
   ['queries', '# friends of one person', pathBounds.friendsPerPersonMax],
+  ['types', 'A long text has at most # bytes', longTextBytesMax],
+  ['types', 'one entity have at most # bytes', longTextsBytesMax],
   ['types', 'more than # associations', smallDeletionEdgesMax],
   ['pictures', 'at most # kB', pictureBytesMax / 1_000],
 ])('%s: %s is the constant', (page, phrase, constant) => {

@@ -18,6 +18,7 @@ extend type User {
 type Tool @entity {
   price: Int! @index @was(name: "cost")
   photo: Picture
+  manual: String @constraint(maxLength: 262144)
   owner: User! @association(type: "ownedby", inverse: "owns", onDelete: CASCADE)
 }`;
 
@@ -56,9 +57,13 @@ test(
       ...Array.from({ length: 249 }, () => '{ createTool: { price: 2, owner: "#0" } }'),
     );
     await batch(edge(ada, 'friend', bob), edge(bob, 'watches', tool));
+    await client.mutate(
+      `mutation ($manual: String) { updateTool(input: { id: "${tool}", manual: $manual }) { __typename } }`,
+      { manual: '"\n'.repeat(131_072) },
+    );
     const until = await commitOf(client, `updateTool(input: { id: "${tool}", owner: "${ada}" })`);
     const query = `query @read(consistency: LINEARIZABLE) { tools(where: { price: { eq: 2 } }) { totalCount }
-    nodes(ids: ["${ada}", "${bob}"]) { ... on User { createdAt worth friends { totalCount } watched { totalCount nodes { id photo } } } } }`;
+    nodes(ids: ["${ada}", "${bob}"]) { ... on User { createdAt worth friends { totalCount } watched { totalCount nodes { id photo manual } } } } }`;
     const state = async () => ({
       lines: await site.exported(leader.url),
       answers: await Promise.all(cluster.urls.map((url) => connect([url]).query(query))),
@@ -103,7 +108,7 @@ test('the mutation refuses rows that no backup of the cluster has', { timeout: 6
   await using graph = await start({ memory: true });
   const entity = { id: 4_096, type: 'User', properties: { handle: 'ada', name: 'Ada' }, createdAt: 1, updatedAt: 1 };
   const send = (rows: string) =>
-    graph.mutate('mutation ($rows: String!) { undeleteEntities(rows: $rows) { index } }', { rows });
+    graph.mutate('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', { rows });
   const rowsWith = (change: object) => JSON.stringify({ entities: [{ ...entity, ...change }], associations: [] });
   const changes = [
     { id: 0 },

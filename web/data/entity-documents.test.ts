@@ -1,6 +1,6 @@
 // Goal: the queries of the data pages are valid for any types, and the schema takes their conditions. Method: types with names that are taken and
 // fields that differ between types, in a schema that is made from them as nodes make it.
-import { buildASTSchema, getVariableValues, Kind, validate, type DocumentNode } from 'graphql';
+import { buildASTSchema, getVariableValues, Kind, print, validate, type DocumentNode } from 'graphql';
 import { expect, test } from 'vitest';
 import { readSchema } from '#server/declarations/testing/expanded-schema.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
@@ -98,4 +98,10 @@ test.each([tool, user])('the schema takes every condition and order that is offe
       expect([name, operator, where, problems({ where })]).toEqual([name, operator, expect.any(Object), []]);
     }
   for (const { name } of indexedOf(type)) expect(problems({ orderBy: orderOf(type, `-${name}`) })).toEqual([]);
+});
+
+test('only the page of one entity asks for a long text', () => {
+  const type = { ...tool, properties: [property('manual', 'String', { maxLength: 8_193 })] };
+  expect(print(listDocument(type, [type], false))).not.toContain('manual');
+  expect(print(entityDocument(type, [type]))).toContain('manual');
 });

@@ -1,7 +1,7 @@
 /** Makes the queries for entities of any type, in the words of the schema. The playground can show them. */
 import { gql, type TypedDocumentNode } from 'urql';
 import type { Page } from '../social/lists/paged-list.tsx';
-import { labelOf, labelOfType, type Association, type EntityType, type Labelled } from './entity-types.ts';
+import { labelOf, labelOfType, listedOf, type Association, type EntityType, type Labelled } from './entity-types.ts';
 
 /** An entity with its label, its properties, and the entities to which its single associations lead. */
 export interface Entity extends Labelled {
@@ -29,12 +29,12 @@ function labelFields(names: readonly string[], types: readonly EntityType[]): st
 }
 
 /** The fields of an entity, without its lists. */
-function entityFields(type: EntityType, types: readonly EntityType[]): string {
+function entityFields(type: EntityType, types: readonly EntityType[], shown = listedOf(type)): string {
   const singles = type.associations.filter(({ isList }) => !isList);
   return [
     labelFields([type.type], types),
     'createdAt updatedAt version',
-    ...type.properties.map(({ name }) => name),
+    ...shown.map(({ name }) => name),
     ...singles.map(({ field, to }) => `${field} { ${labelFields(to, types)} }`),
     ...singles.map(({ propertiesField, properties }) =>
       propertiesField === null ? '' : `${propertiesField} { ${properties.map(({ name }) => name).join(' ')} }`,
@@ -84,7 +84,7 @@ export function entityDocument(
     .filter(({ isList }) => isList)
     .map(({ field }) => `${field}(first: 1) { totalCount }`);
   return gql(`query Entity($id: ID!) {
-    entity: ${type.singular}(id: $id) { ${entityFields(type, types)} ${counts.join(' ')} }
+    entity: ${type.singular}(id: $id) { ${entityFields(type, types, type.properties)} ${counts.join(' ')} }
   }`);
 }
 

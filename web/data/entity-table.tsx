@@ -1,7 +1,7 @@
 import { ArrowDown, ArrowUp } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { Entity } from './entity-documents.ts';
-import { labelOfType, type EntityType, type Labelled, type Property } from './entity-types.ts';
+import { labelOfType, listedOf, type EntityType, type Labelled, type Property } from './entity-types.ts';
 import { EntityLink, FieldValue } from './field-value.tsx';
 import { indexedOf, nextSort } from './list-conditions.ts';
 
@@ -18,7 +18,9 @@ function columnsOf(type: EntityType, known: string | undefined): readonly Column
   const label = labelOfType(type);
   const time = { type: 'DateTime', isList: false };
   return [
-    ...type.properties.filter((property) => property !== label).map((each) => ({ ...each, property: each })),
+    ...listedOf(type)
+      .filter((property) => property !== label)
+      .map((each) => ({ ...each, property: each })),
     ...type.associations
       .filter(({ field, isList }) => !isList && field !== known)
       .map(({ field, description }) => ({ name: field, description, property: null })),

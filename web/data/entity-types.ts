@@ -14,9 +14,17 @@ export interface Labelled {
 
 const titles: ReadonlySet<string> = new Set(['name', 'title', 'label', 'subject']);
 
+/** A text that may be longer is stored apart from its entity. */
+const LISTED_CHARACTERS_MAX = 8_192;
+
+/** The properties that lists show. Long texts would make a page load megabytes. */
+export function listedOf({ properties }: Pick<EntityType, 'properties'>): readonly Property[] {
+  return properties.filter(({ maxLength }) => (maxLength ?? 0) <= LISTED_CHARACTERS_MAX);
+}
+
 /** The property that people know an entity of the type by. Null: it has none, and only its id tells it from others. */
 export function labelOfType({ properties, key }: Pick<EntityType, 'properties' | 'key'>): Property | null {
-  const texts = properties.filter(({ type, isList }) => type === 'String' && !isList);
+  const texts = listedOf({ properties }).filter(({ type, isList }) => type === 'String' && !isList);
   return (
     texts.find(({ name }) => titles.has(name)) ??
     texts.find(({ name }) => name === key) ??

@@ -19,8 +19,9 @@ export interface Splitting {
   readonly arrow: RegExp | null;
 }
 
-const arrow = /(?<=^[^\t;,|]*)\s*(?:<?[-=]+>|[→↔⇒⇔⟶])\s*/;
-const dash = /(?<=^[^\t;,|]*)\s+(?:--?|–|—)\s+(?=[^\t;,|]*$)/;
+// The look-ahead comes first: looking back from every character of a long text would take minutes.
+const arrow = /(?=\s*(?:<?[-=]+>|[→↔⇒⇔⟶]))(?<=^[^\t;,|]*)\s*(?:<?[-=]+>|[→↔⇒⇔⟶])\s*/;
+const dash = /(?=\s+(?:--?|–|—)\s)(?<=^[^\t;,|]*)\s+(?:--?|–|—)\s+(?=[^\t;,|]*$)/;
 
 /**
  * The sign that nearly all of these lines have behind their first name. Names may contain dashes, so a dash counts only without another

@@ -105,13 +105,8 @@ export class NamedEntities extends EntityWriter {
   async #lookUp(entities: readonly NamedEntity[], ids: Map<string, string>, latest?: Client): Promise<void> {
     const clients = latest === undefined ? this.#sending.target.clients : [latest];
     await eachInFlight(clients, chunks(entities, lookUpsPerRequest), async (chunk, client) => {
-      const values = chunk.map(({ kind, name }) => ({
-        singular: kind.singular,
-        property: kind.key,
-        value: keyOf(name),
-      }));
       client.connection.see(this.commitIndex);
-      const found = await lookUp(client, values, { isLatest: latest !== undefined });
+      const found = await lookUpNames(client, chunk, { isLatest: latest !== undefined });
       for (const [nth, { key }] of chunk.entries()) {
         const id = found[nth]?.id;
         if (id) ids.set(key, id);
@@ -189,15 +184,33 @@ export class NamedEntities extends EntityWriter {
   }
 }
 
-/** The key of the entity with this name. Keys have no spaces: `Ada Lovelace` and `Ada.Lovelace` are names of the same entity. */
+/** The name as a key without spaces. In one file, `Ada Lovelace` and `Ada.Lovelace` are names of the same entity. */
 export function keyOf(name: string): string {
   return /\s/.test(name) ? name.replaceAll(/\s+/g, '.') : name;
+}
+
+type Name = Pick<NamedEntity, 'kind' | 'name'>;
+
+/** The handle of a user cannot have spaces. */
+function newKeyOf({ kind, name }: Name): string {
+  return kind.type === 'User' ? keyOf(name) : name.trim().replaceAll(/\s+/g, ' ');
+}
+
+/** Finds the entities with these names. Earlier releases imported every key with dots in place of its spaces, so that form is tried too. */
+export async function lookUpNames(client: Client, names: readonly Name[], options = { isLatest: false }) {
+  const by = (key: (each: Name) => string) => {
+    const values = names.map((each) => ({ singular: each.kind.singular, property: each.kind.key, value: key(each) }));
+    return lookUp(client, values, options);
+  };
+  const found = await by(newKeyOf);
+  if (names.every((each, nth) => found[nth] !== null || newKeyOf(each) === keyOf(each.name))) return found;
+  return (await by(({ name }) => keyOf(name))).map((dotted, nth) => found[nth] ?? dotted);
 }
 
 function propertiesOf({ kind, name, properties }: NamedEntity): Readonly<Record<string, unknown>> {
   // A user needs a name to be shown.
   const shown = kind.type === 'User' ? { name: /^\d+$/.test(name) ? `Person ${name}` : name } : {};
-  return { ...shown, ...properties, [kind.key]: keyOf(name) };
+  return { ...shown, ...properties, [kind.key]: newKeyOf({ kind, name }) };
 }
 
 type Begun = Readonly<Record<'digest', string>>;

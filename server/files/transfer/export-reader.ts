@@ -12,6 +12,8 @@ export interface ReadEntity {
   readonly properties: Readonly<Record<string, unknown>>;
 }
 
+type EntityPage = Page<ReadEntity> & { readonly totalCount: number | null };
+
 interface ReadEdge extends StoredEdge {
   readonly time: string;
 }
@@ -128,12 +130,19 @@ export class ExportReader implements GraphPages<ReadEdge> {
     return this.#stored.associationTypes.find((each) => each.type === type)?.declaredAs ?? type;
   }
 
-  async entities(
-    type: string,
-    after: string | null,
-  ): Promise<Page<ReadEntity> & { readonly totalCount: number | null }> {
+  /** Asks for fewer entities if their long texts do not fit into one answer. */
+  async entities(type: string, after: string | null, first = entitiesPerPage): Promise<EntityPage> {
+    try {
+      return await this.#entityPage(type, after, first);
+    } catch (error) {
+      if (!(error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') || first === 1) throw error;
+      return this.entities(type, after, Math.ceil(first / 2));
+    }
+  }
+
+  async #entityPage(type: string, after: string | null, first: number): Promise<EntityPage> {
     const isDeclared = !this.#raw.entities.has(type);
-    const list = `entities(type: $type, first: ${entitiesPerPage}, after: $after) {
+    const list = `entities(type: $type, first: ${first}, after: $after) {
       totalCount nodes { ${isDeclared ? 'type: __typename' : 'type'} id properties } pageInfo { hasNextPage endCursor } }`;
     const data = await this.client.query<Partial<Record<'entities' | 'undeclared', unknown>>>(
       `query Entities($type: String!, $after: String) { ${isDeclared ? list : `${rawField} { ${list} }`} }`,

@@ -3,9 +3,9 @@ import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { ImportKinds } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
-import { keyOf } from './entity-writers.ts';
+import { keyOf, lookUpNames } from './entity-writers.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
-import { inRequests, lookUp } from '#server/files/seed/look-up.ts';
+import { inRequests } from '#server/files/seed/look-up.ts';
 
 /** The entity without its foreign keys, and the associations that they stand for. */
 export function splitForeignKeys(
@@ -42,10 +42,8 @@ export async function checkForeignKeys(graph: CheckedGraph, client: Client, file
   };
   try {
     for await (const some of inRequests(toOthers())) {
-      const values = some.flatMap(({ foreignKey, to }) =>
-        foreignKey ? [{ singular: foreignKey.to.singular, property: foreignKey.to.key, value: keyOf(to) }] : [],
-      );
-      const missing = some[(await lookUp(client, values)).indexOf(null)];
+      const names = some.flatMap(({ foreignKey, to }) => (foreignKey ? [{ kind: foreignKey.to, name: to }] : []));
+      const missing = some[(await lookUpNames(client, names)).indexOf(null)];
       if (missing === undefined) continue;
       throw new UsageError(
         `${file}, line ${missing.line}: ${missingEnd(missing)}. Nothing was imported: import these entities first, or leave out such associations with --skip-errors.`,

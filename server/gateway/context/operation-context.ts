@@ -94,7 +94,7 @@ export class OperationContext {
     this.reader = this.#seenBy({ subject: name, person, cacheScope: '' });
   }
 
-  /** The whole graph, whatever the client may read. Nothing that is read from it may be shown. */
+  /** The whole graph, whatever the client may read. Nothing from it may be shown, except the long text of a visible property. */
   get unfiltered(): Reader {
     return this.#options.reader;
   }

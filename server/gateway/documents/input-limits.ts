@@ -3,6 +3,7 @@
  * is wrong with them. Apart from the number of values, no input that the graph accepts comes near them.
  */
 import { Kind, visit, type DocumentNode, type GraphQLError } from 'graphql';
+import { longTextBytesMax } from '#server/graph/limits.ts';
 import { requestError } from '../execution/client-errors.ts';
 
 /** Values in a request, at any depth: each text, number, list and object is one. Texts and numbers in a list cost less, and count half. */
@@ -10,7 +11,7 @@ export const inputValuesMax = 125_000;
 export const inputDepthMax = 128;
 export const objectMembersMax = 4_096;
 /** Of a text or a name, in UTF-16 code units. */
-export const inputTextLengthMax = 65_536;
+export const inputTextLengthMax = longTextBytesMax;
 
 const tooMany = () =>
   requestError(

@@ -8,7 +8,7 @@ import type {
   PropertyKind,
 } from '#server/graph/declarations.ts';
 import { notComputedYet } from '#server/graph/computed/progress.ts';
-import type { Entity, JsonValue } from '#server/graph/entity.ts';
+import type { Entity, JsonValue, Properties } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { isOfKind } from '#server/graph/evaluation/validate-properties.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -21,7 +21,9 @@ import {
   typeNamed,
   valueIn,
 } from '#server/graph/schema-names.ts';
-import { andThen } from '../context/maybe-promise.ts';
+import { isTextReference, textIn, textReferences, withTexts, type TextReference } from '#server/graph/long-texts.ts';
+import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import type { OperationContext } from '../context/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';
@@ -49,7 +51,8 @@ export function entityResolvers(
       check(entity);
       return encodeGlobalId(entity.type, entity.id);
     },
-    properties: (entity: Entity) => toSchemaNames(entity.properties, declaration.properties),
+    properties: (entity: Entity, _args, context) =>
+      readTexts(toSchemaNames(entity.properties, declaration.properties), context),
     createdAt: (entity: Entity) => entity.createdAt,
     updatedAt: (entity: Entity) => entity.updatedAt,
     version: (entity: Entity) => entity.version,
@@ -60,7 +63,9 @@ export function entityResolvers(
     resolvers[propertyName(property)] = (entity: Entity, _args, context) => {
       check(entity);
       if (computed !== undefined && !context.isComputed(computed)) throw notComputedYet(propertyName(property));
-      return read(entity);
+      const value = read(entity);
+      if (!isTextReference(value)) return value;
+      return andThen(readText(value, context), (text) => read({ ...entity, properties: { [property.name]: text } }));
     };
   }
   for (const [name, field] of declarations.through?.get(declaration.type) ?? [])
@@ -80,6 +85,20 @@ export function entityResolvers(
       : onlyAssociation(association, isRequired ? field.name.value : null);
   }
   return resolvers;
+}
+
+/** The properties with their long texts. The client must have the right to read all of them. */
+export function readTexts(properties: Properties, context: OperationContext): MaybePromise<Properties> {
+  const texts = textReferences(properties).map((reference) => readText(reference, context));
+  return andThen(allOf(texts), (all) => withTexts(properties, all));
+}
+
+/** Texts count against the limit on look-ups, so that a query fails before it loads more than an answer can hold. */
+const textBytesPerLookup = 256;
+
+function readText({ id, bytes }: TextReference, { unfiltered }: OperationContext): MaybePromise<string> {
+  unfiltered.charge(Math.floor(bytes / textBytesPerLookup));
+  return andThen(unfiltered.entity(id), textIn);
 }
 
 /** What holds a property: an entity, or an association, which has no id. */
@@ -110,7 +129,7 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
     if (holder.unreadable?.has(property.name) === true) return null;
     const value =
       valueIn(property, holder.properties) ?? defaultValue ?? (required ? undeclaredThen(holder, type, shown) : null);
-    if (value === null || isWritable(property, value)) return value;
+    if (value === null || isWritable(property, value) || isTextReference(value)) return value;
     if (property.computed !== undefined)
       throw new GraphError('LIMIT_EXCEEDED', `${shown} of this ${type} is too large for the type ${property.kind}`);
     const declared = property.list ? `a list of ${property.kind}` : property.kind;
@@ -120,6 +139,7 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
   if (values === undefined) return read;
   return (holder) => {
     const value = read(holder);
+    if (isTextReference(value)) return value;
     const strange = [value].flat().find((item) => item !== null && !values.some((allowed) => allowed === item));
     if (strange === undefined) return shownValue(property, value);
     const message = `${shown} of this ${type} is ${JSON.stringify(strange)}, which its enum does not declare (any more)`;

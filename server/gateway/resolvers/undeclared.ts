@@ -15,6 +15,7 @@ import { andThen } from '../context/maybe-promise.ts';
 import { idOfType } from './arguments.ts';
 import { idAtEnd } from './changes.ts';
 import { allOfType, associationConnection } from './connections.ts';
+import { readTexts } from './entity-fields.ts';
 import type { ResolverMap } from './resolver.ts';
 
 export const undeclaredResolvers: ResolverMap = {
@@ -50,8 +51,8 @@ export const undeclaredResolvers: ResolverMap = {
   },
   UndeclaredEntity: {
     id: ({ type, id }: Entity) => encodeGlobalId(type, id),
-    properties: ({ type, properties }: Entity, _args, { declarations }) =>
-      withoutHidden(properties, declarations.entities.get(type)?.properties),
+    properties: ({ type, properties }: Entity, _args, context) =>
+      readTexts(withoutHidden(properties, context.declarations.entities.get(type)?.properties), context),
   },
   UndeclaredAssociationEdge: {
     cursor: (edge: Association) => encodeCursor(edge),

@@ -10,6 +10,7 @@ import { keysBehind, type GraphDraft } from '../evaluation/graph-draft.ts';
 import { existingEntity, largeDeletion, type EvaluationContext } from '../evaluation/evaluation-context.ts';
 import { nameOf, Refusal } from '../evaluation/refusal.ts';
 import { heldKeys, removeKeysOf } from '../evaluation/unique-keys.ts';
+import { removeTexts } from '../long-texts.ts';
 
 export function deleteEntity(
   operation: OperationOf<'delete-entity'>,
@@ -71,7 +72,7 @@ function othersIn(draft: GraphDraft, from: EntityId, type: string): readonly Ent
   return count === 0 ? [] : draft.list(from, type, count + 1).edges.map(({ to }) => to);
 }
 
-/** Removes an entity without edges, and the keys that it holds. */
+/** Removes an entity without edges, with its keys and its long texts. */
 export function removeBareEntity(draft: GraphDraft, entity: Entity): void {
   for (const { type } of associationsFrom(draft.declarations, entity.type)) {
     const left = draft.count(entity.id, type);
@@ -80,6 +81,7 @@ export function removeBareEntity(draft: GraphDraft, entity: Entity): void {
       `${nameOf(draft.declarations, entity)} would be removed with ${left} edges of type ${type} left`,
     );
   }
+  removeTexts(draft, { before: entity.properties, after: {} });
   removeKeysOf(draft, declarationOf(draft, entity.type), entity);
   draft.removeEntity(entity);
 }

@@ -5,7 +5,7 @@ import { followComputed } from '../computed/follow-changes.ts';
 import { computationsOf } from '../computed/progress.ts';
 import type { Entity } from '../entity.ts';
 import { assert } from '../errors.ts';
-import type { EntityId, EntityType } from '../identifiers.ts';
+import type { EntityId } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
 import { deletionStepEffectsMax } from '../limits.ts';
 import { removeBareEntity, removeWhole } from './delete-entity.ts';
@@ -13,6 +13,7 @@ import { countKeys, edgesCount, hasDependents } from './dependents.ts';
 import { GraphDraft, type DraftOptions } from '../evaluation/graph-draft.ts';
 import { afterCommand } from '../evaluation/graph-module.ts';
 import { heldKeys } from '../evaluation/unique-keys.ts';
+import { textReferences } from '../long-texts.ts';
 
 /** The prefix of the key of a deletion that no client requested: the entity depended on a deleted one. */
 export const ownDeletionKey = '__Deletion:';
@@ -21,10 +22,10 @@ const dependentsPerStepMax = 100;
 /** A dependent with more edges than this is deleted in separate steps. */
 const smallDependentEdgesMax = 20;
 
-/** The most effects that it takes to remove an entity without edges, and its keys. */
-function bareEffects(declarations: Declarations, type: EntityType): number {
+/** The most effects that it takes to remove an entity without edges, with its keys and its long texts. */
+function bareEffects(declarations: Declarations, { type, properties }: Entity): number {
   const declaration = storedEntityType(declarations, type);
-  return 2 + (declaration === undefined ? 0 : keySpaces(declaration).length);
+  return 2 + textReferences(properties).length + (declaration === undefined ? 0 : keySpaces(declaration).length);
 }
 
 interface StepSize {
@@ -58,7 +59,7 @@ export function deletionStep(options: StepOptions): {
   // One by one, each unknown value would be a read of the database.
   const declaration = storedEntityType(options.declarations, entity.type);
   draft.need([...countKeys(draft, entity), ...(declaration === undefined ? [] : heldKeys(declaration, entity))]);
-  const size = { effectsMax: effectsMax - bareEffects(draft.declarations, entity.type), edgesMax };
+  const size = { effectsMax: effectsMax - bareEffects(draft.declarations, entity), edgesMax };
   const edgesLeft = removeNewestEdges(draft, entity, size);
   if (!edgesLeft) removeBareEntity(draft, entity);
   const { length } = draft.takeEffects();
@@ -124,7 +125,7 @@ function removeDependents(
       edges <= smallDependentEdgesMax &&
       !hasDependents(draft, [dependent]);
     // The entity, its keys and its edge here with both counts; then each of its edges with its inverses and their counts.
-    effects += 6 + (isSmall ? bareEffects(draft.declarations, dependent.type) + 6 * edges : 0);
+    effects += 6 + (isSmall ? bareEffects(draft.declarations, dependent) + 6 * edges : 0);
     if (effects > effectsMax) break;
     (isSmall ? small : others).push(dependent);
   }

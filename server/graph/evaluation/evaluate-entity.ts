@@ -6,6 +6,7 @@ import type { EntityType, LogIndex } from '../identifiers.ts';
 import { jsonEqual, mergeProperties } from '../json.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { replacingNewNames } from '../schema-names.ts';
+import { longNames, storeTexts } from '../long-texts.ts';
 import type { OperationOf } from './command.ts';
 import { withClearedDefaults, withDefaults } from './default-values.ts';
 import type { GraphDraft } from './graph-draft.ts';
@@ -22,10 +23,13 @@ export function createEntity(
   const { type } = operation;
   const declaration = declarationOf(draft, type);
   const given = withDefaults(operation.properties, declaration);
-  const properties = mergeProperties({}, withStoredKeys(declaration, given));
-  if (given !== operation.properties) checkPropertiesSize(properties, 'properties');
-  refuseTakenKeys(draft, { declaration, id: null, before: null, after: properties });
+  const after = mergeProperties({}, withStoredKeys(declaration, given));
+  refuseTakenKeys(draft, { declaration, id: null, before: null, after });
   const id = context.nextId();
+  const properties = storeTexts(context, declaration, { before: {}, after });
+  // Validation has counted neither the defaults nor what long properties leave in the entity.
+  if (given !== operation.properties || longNames(declaration.properties).length > 0)
+    checkPropertiesSize(properties, 'properties');
   const entity: Entity = {
     id,
     type,
@@ -48,7 +52,8 @@ export function updateEntity(operation: OperationOf<'update-entity'>, context: E
   // If the client named no type, the required properties are known only now.
   checkEntityProperties({ properties: operation.properties, declaration, create: false, path: 'properties' });
   const changes = replacingNewNames(withClearedDefaults(operation.properties, declaration), declaration.properties);
-  const properties = mergeProperties(entity.properties, withStoredKeys(declaration, changes));
+  const after = mergeProperties(entity.properties, withStoredKeys(declaration, changes));
+  const properties = storeTexts(context, declaration, { before: entity.properties, after });
   if (jsonEqual(properties, entity.properties)) return { id: null, changed: false, type: null };
   checkPropertiesSize(withoutAccumulators(properties), 'properties');
 

@@ -40,6 +40,7 @@ export class GraphDraft {
   readonly #effects: Effect[] = [];
   /** The positions of the rows. Null until a row is changed again: few commands do that, and rows are named by texts. */
   #positions: Map<string, number> | null = null;
+  #writtenTexts: Map<string, string> | null = null;
 
   constructor(options: DraftOptions) {
     this.#base = options.view;
@@ -47,6 +48,11 @@ export class GraphDraft {
     this.declarations = options.declarations;
     this.index = options.index;
     this.now = options.now;
+  }
+
+  /** The long texts that the command has written, by their hashes. A function may still read one that was replaced since. */
+  get writtenTexts(): Map<string, string> {
+    return (this.#writtenTexts ??= new Map<string, string>());
   }
 
   entity(id: EntityId): Entity | null {
@@ -89,6 +95,7 @@ export class GraphDraft {
   allOrNothing<Result>(change: (step: GraphDraft) => Result): Result {
     const { declarations, index, now, view } = this;
     const step = new GraphDraft({ view, declarations, index, now });
+    step.#writtenTexts = this.writtenTexts;
     try {
       const result = change(step);
       for (const effect of step.takeEffects()) this.#put(effect);

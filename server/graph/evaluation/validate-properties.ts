@@ -8,7 +8,14 @@ import type {
 } from '../declarations.ts';
 import { credentialsProperty, type JsonValue, type Properties } from '../entity.ts';
 import { GraphError } from '../errors.ts';
-import { keyCharactersMax, propertiesBytesMax, propertyNameCharactersMax, propertyNamesMax } from '../limits.ts';
+import {
+  jsonDepthMax,
+  keyCharactersMax,
+  longTextBytesMax,
+  propertiesBytesMax,
+  propertyNameCharactersMax,
+  propertyNamesMax,
+} from '../limits.ts';
 import { propertyName, shownText } from '../schema-names.ts';
 import {
   checkJson,
@@ -21,23 +28,54 @@ import {
   mergeProperties,
 } from '../json.ts';
 import { isDateTime } from '../date-time.ts';
-import { isKeyText } from '../key-text.ts';
+import { allowsSpaces, isKeyText } from '../key-text.ts';
+import { longNames } from '../long-texts.ts';
 import type { PropertyChanges } from './command.ts';
 
-/** Checks properties with any names and any JSON. Edges need no more; for entities it is the first check. Null stands for removal. */
-export function checkProperties(properties: PropertyChanges, path: string): void {
+/**
+ * Checks properties with any names and any JSON. Edges need no more; for entities it is the first check. Null stands for removal.
+ * `long`: the names that may have a long text.
+ */
+export function checkProperties(properties: PropertyChanges, path: string, long: readonly string[] = []): void {
   if (typeof properties !== 'object' || properties === null || Array.isArray(properties)) {
     throw new GraphError('BAD_INPUT', `${path} must be a JSON object`);
   }
   checkPlainObject(properties, path);
+  const emptied: Record<string, string> = {};
   for (const name of Object.keys(properties)) {
     if (name === '') throw new GraphError('BAD_INPUT', `${path} has a property without a name`);
     if (name.startsWith(accumulatorPrefix)) throw new GraphError('BAD_INPUT', `${path}.${name} belongs to the cluster`);
     checkName(name, path);
     checkString(name, `the name of a property in ${path}`, propertyNameCharactersMax);
-    checkJson(properties[name], `${path}.${name}`);
+    const value = properties[name];
+    if (typeof value === 'string' && long.includes(name)) {
+      checkLongText(value, `${path}.${name}`);
+      emptied[name] = '';
+    } else checkJson(value, `${path}.${name}`);
   }
-  checkPropertiesSize(properties, path);
+  checkPropertiesSize(long.length === 0 ? properties : { ...properties, ...emptied }, path);
+}
+
+function checkLongText(text: string, path: string): void {
+  const bytes = Buffer.byteLength(text);
+  if (bytes > longTextBytesMax)
+    throw new GraphError('TOO_LARGE', `${path} has ${bytes} bytes in UTF-8; at most ${longTextBytesMax} are allowed`);
+  checkString(text, path, longTextBytesMax);
+}
+
+/** Checks every text in a value as a long one. Returns the value with empty texts, for the other checks. */
+export function withoutTexts(value: Properties, path: string): Properties;
+export function withoutTexts(value: JsonValue, path: string, depth: number): JsonValue;
+export function withoutTexts(value: JsonValue, path: string, depth = 0): JsonValue {
+  if (typeof value === 'string') {
+    checkLongText(value, path);
+    return '';
+  }
+  if (typeof value !== 'object' || value === null || depth > jsonDepthMax) return value;
+  const members = Object.entries(value).map(
+    ([name, each]) => [name, withoutTexts(each, `${path}.${name}`, depth + 1)] as const,
+  );
+  return Array.isArray(value) ? members.map(([, each]) => each) : Object.fromEntries(members);
 }
 
 /** TOO_LARGE if there are more properties than one entity or edge may hold. Credentials do not count. */
@@ -66,7 +104,7 @@ export function checkEntityProperties(options: {
   readonly kept?: Properties;
 }): void {
   const { properties, declaration, create, kept = {} } = options;
-  checkProperties(properties, options.path);
+  checkProperties(properties, options.path, longNames(declaration.properties));
   for (const property of declaration.properties.values()) {
     const value = Object.hasOwn(properties, property.name) ? properties[property.name] : undefined;
     const path = `${options.path}.${propertyName(property)}`;
@@ -83,7 +121,7 @@ export function checkEntityProperties(options: {
       if (before !== undefined && jsonEqual(before, value)) continue;
       checkDeclaredValue(property, value, path);
       if (property.name === declaration.key || declaration.unique?.includes(property.name) === true)
-        checkKey(value, path);
+        checkKey(value, path, { allowsSpaces: allowsSpaces(declaration.type, property.name) });
     } catch (error) {
       throw error instanceof GraphError
         ? new GraphError(error.code, error.message, { field: propertyName(property) })
@@ -162,13 +200,11 @@ export function isOfKind({ kind, reference }: PropertyDeclaration, value: JsonVa
   }
 }
 
-function checkKey(value: JsonValue, path: string): void {
+function checkKey(value: JsonValue, path: string, options: { readonly allowsSpaces: boolean }): void {
   if (value === '') throw new GraphError('BAD_INPUT', `${path} must be unique and cannot be empty`);
-  if (typeof value !== 'string' || !isKeyText(value)) {
-    throw new GraphError(
-      'BAD_INPUT',
-      `${path} may only contain printable characters, without spaces and invisible characters`,
-    );
+  if (typeof value !== 'string' || !isKeyText(value) || (!options.allowsSpaces && value.includes(' '))) {
+    const spaces = options.allowsSpaces ? 'with single spaces between words and no' : 'without spaces and';
+    throw new GraphError('BAD_INPUT', `${path} may only contain printable characters, ${spaces} invisible characters`);
   }
   checkString(value, path, keyCharactersMax);
 }

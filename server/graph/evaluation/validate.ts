@@ -5,9 +5,15 @@ import type { AssociationType, EntityType } from '../identifiers.ts';
 import { operationsMax, timeMsMax, timeMsMin } from '../limits.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { checkPlainObject } from '../json.ts';
+import { longNames } from '../long-texts.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
 import { moduleOperation } from './graph-module.ts';
-import { checkEntityProperties, checkProperties, checkAssociationProperties } from './validate-properties.ts';
+import {
+  checkEntityProperties,
+  checkProperties,
+  checkAssociationProperties,
+  withoutTexts,
+} from './validate-properties.ts';
 import { fieldOfOperation, operationName } from './operation-prefix.ts';
 
 /** The operation that is being checked, with the rest of its command. */
@@ -119,7 +125,10 @@ function refuseAfterMovedKeys(check: Check, declaration: EntityDeclaration): voi
 
 function checkCall(check: Check, { name, input }: OperationOf<'call'>): void {
   if (typeof name !== 'string' || check.operations.length > 1) throw badInput(check, 'must be a function alone');
-  checkProperties(input, path(check, 'input'));
+  const at = path(check, 'input');
+  // Only the function knows which of its texts it writes to a long property.
+  const hasLong = check.declarations.entities.values().some(({ properties }) => longNames(properties).length > 0);
+  checkProperties(hasLong ? withoutTexts(input, at) : input, at);
 }
 
 function checkOfModule(check: Check, { name, input }: OperationOf<'module'>): void {

@@ -11,6 +11,7 @@ import { checkProperties } from '#server/graph/evaluation/validate-properties.ts
 import { createdIn, idsPerEntryMax, type EntityId } from '#server/graph/identifiers.ts';
 import { mergeProperties } from '#server/graph/json.ts';
 import { operationsMax, timeMsMax, timeMsMin } from '#server/graph/limits.ts';
+import { longNames, storeTexts } from '#server/graph/long-texts.ts';
 
 export const rowsMax = 100;
 
@@ -29,9 +30,11 @@ export type Rows = is.Checked<typeof isRows>;
 
 /** Leaves everything that exists as it is, so it can be repeated. */
 export const undeleteOperation: ModuleOperation = {
-  check({ rows }) {
+  check({ rows }, declarations) {
     const { entities, associations } = readRows(rows);
-    for (const { properties } of [...entities, ...associations]) checkProperties(properties, 'properties');
+    for (const { type, properties } of entities)
+      checkProperties(properties, 'properties', longNames(declarations.entities.get(type)?.properties ?? new Map()));
+    for (const { properties } of associations) checkProperties(properties, 'properties');
   },
   evaluate({ rows }, context) {
     const { draft } = context;
@@ -76,7 +79,7 @@ function putBack(row: Rows['entities'][number], context: EvaluationContext): voi
   if (createdIn(id) >= draft.index) throw new Refusal('BAD_INPUT', 'this cluster has not given out the id yet');
   // This refuses an entity whose deletion is still under way.
   if (draft.entity(id) !== null) return void existingEntity(context, id, type);
-  const properties = mergeProperties({}, row.properties);
+  const properties = storeTexts(context, declaration, { before: {}, after: mergeProperties({}, row.properties) });
   const keys = { declaration, id, before: null, after: properties };
   refuseTakenKeys(draft, keys);
   draft.putEntity(

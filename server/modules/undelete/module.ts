@@ -6,7 +6,7 @@ import { undeleteOperation } from './evaluate-undelete.ts';
 
 const undeleteEntities = withTraits({ role: 'operate' }, (_, { rows }: MutationUndeleteEntitiesArgs, context, info) =>
   context.once(info, async () => {
-    const operations = [{ kind: 'module', name: 'undelete', input: { rows } }] as const;
+    const operations = [{ kind: 'module', name: 'undelete', input: { rows: rows.join('') } }] as const;
     return (await context.mutate(info, { operations, skipsFunctions: true }, null)).commit;
   }),
 );

@@ -4,6 +4,7 @@ import type { Properties } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { BackupRows } from '#server/store/backup-rows.ts';
+import { textIn, textReferences, withTexts } from '#server/graph/long-texts.ts';
 import { rowsMax, type Rows } from './evaluate-undelete.ts';
 
 interface Sending {
@@ -16,6 +17,10 @@ interface Sending {
 
 /** The codes with which the cluster refuses particular rows. Any other failure ends the command. */
 const refusals: ReadonlySet<string> = new Set(['BAD_INPUT', 'CONFLICT', 'NOT_FOUND', 'TOO_LARGE']);
+
+/** One entity may be longer than a text in a request may be, so rows are sent in pieces. */
+const piece = /.{1,50000}/gsu;
+const piecesMax = 10;
 
 /** Sends the entities, then their associations. Returns how many of the entities are in the graph afterwards. */
 export async function sendRows(ids: readonly string[], sending: Sending): Promise<number> {
@@ -46,7 +51,10 @@ async function sendEntities(ids: readonly EntityId[], sending: Sending): Promise
     // Computed properties grow again with the associations.
     entities: some
       .flatMap((id) => backup.entity(id) ?? [])
-      .map((entity) => ({ ...entity, properties: withoutAccumulators(entity.properties) })),
+      .map(({ properties, ...entity }) => {
+        const texts = textReferences(properties).map(({ id }) => textIn(backup.entity(id)));
+        return { ...entity, properties: withoutAccumulators(withTexts(properties, texts)) };
+      }),
     associations: some.flatMap((id) => [...backup.associations(id, 1)]),
   });
   const refused = new Map<EntityId, string>();
@@ -68,9 +76,12 @@ async function* send<Item>(
 ): AsyncGenerator<readonly [Item, string]> {
   for (const batch of batchesOf(items, size))
     try {
-      await sending.client.mutate('mutation ($rows: String!) { undeleteEntities(rows: $rows) { index } }', {
-        rows: JSON.stringify(rowsOf(batch)),
-      });
+      const rows = JSON.stringify(rowsOf(batch)).match(piece) ?? [];
+      if (rows.length > piecesMax && batch.length > 1) yield* send(batch, rowsOf, sending, Math.ceil(batch.length / 2));
+      else
+        await sending.client.mutate('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', {
+          rows,
+        });
     } catch (error) {
       if (!(error instanceof GraphError) || !refusals.has(error.code)) throw error;
       if (batch.length > 1) yield* send(batch, rowsOf, sending, Math.ceil(batch.length / 2));

@@ -7,6 +7,7 @@ import { defaultName, schemaEntityId, storedSchemaOf, type PropertyOwner } from 
 import { type GraphStore } from '#server/graph/store-port.ts';
 import { openStore } from '#server/store/open-store.ts';
 import { checkPresent } from '#server/store/recovered-store.ts';
+import { textIn, textReferences, withTexts } from '#server/graph/long-texts.ts';
 import { commandOptions, refused } from '../recover.ts';
 
 /** The content of a graph, as needed to compare it with a schema. Types have the names under which they are stored. */
@@ -19,7 +20,8 @@ export interface StoredGraph extends GraphPages {
   defaultOf(owner: PropertyOwner, property: Pick<PropertyDeclaration, 'name' | 'renamed'>): JsonValue | undefined;
 }
 
-const pageLength = 1_000;
+/** An entity may have a megabyte of long texts. */
+const pageLength = 200;
 const edgesPerPage = 100;
 
 /** Reads the graph from its database, whose file no node may have open. Rejects with the code DATABASE_REFUSED if that is not possible. */
@@ -54,11 +56,14 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
       const { results } = await store.read({ keys: [], queries: [query], mutations: [] });
       const ids: readonly EntityId[] = results[0]?.kind === 'ids' ? results[0].ids : [];
       const found = await valuesOf(store, ids);
+      const items = [];
+      for (const { id, properties } of found) {
+        const textIds = textReferences(properties).map((reference) => reference.id);
+        const texts = textIds.length === 0 ? [] : await valuesOf(store, textIds);
+        items.push({ id: encodeGlobalId(type, id), properties: withTexts(properties, texts.map(textIn)) });
+      }
       const last = ids.length < pageLength ? undefined : ids.at(-1);
-      return {
-        items: found.map(({ id, properties }) => ({ id: encodeGlobalId(type, id), properties })),
-        next: last === undefined ? null : encodeGlobalId(type, last),
-      };
+      return { items, next: last === undefined ? null : encodeGlobalId(type, last) };
     },
     associations: async (positions) => {
       const all = { kind: 'page', since: null, until: null, length: edgesPerPage } as const;
