@@ -38,7 +38,10 @@ describePage('docs/restore.md', (page) => {
 
     await machine.run(page.take('--deleted-ids', { 1042: commit }));
     expect(await machine.run(page.take('undelete monday.db', until))).toBe('1 of 1 entities are in the graph.\n');
-    expect(await machine.data(people, {}, signUp)).toEqual(before);
-    await machine.data(`mutation { signIn(name: "ada", ${password}) { token } }`);
+    await expect(machine.data(people, {}, signUp)).rejects.toThrow('UNAUTHENTICATED');
+    const { signIn } = await machine.data<{ signIn: { token: string } }>(
+      `mutation { signIn(name: "ada", ${password}) { token } }`,
+    );
+    expect(await machine.data(people, {}, signIn)).toEqual(before);
   });
 });
