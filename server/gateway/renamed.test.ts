@@ -190,7 +190,7 @@ test('errors name things as the schema does', async () => {
   const id = textAt(await gateway.data('{ picture(address: "x") { id } }'), 'picture', 'id');
   expect(await create({ address: 'x' })).toBe('another Picture already has the address "x"');
   expect(await create({ address: 'y', code: 's' })).toBe('another Picture already has the code "s"');
-  expect(await create({ address: 'a b' })).toMatch(/^address may only contain/);
+  expect(await create({ address: 'a  b' })).toMatch(/^address may only contain/);
   expect(await create({ address: 'y', people: [{ id }] })).toMatch(
     /^people must be the id of a User; .* of a Picture$/,
   );

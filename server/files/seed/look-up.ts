@@ -1,4 +1,4 @@
-import type { Client } from '#server/client/client.ts';
+import { GraphError, type Client } from '#server/client/client.ts';
 
 /** The value of a key or another unique property. */
 export interface UniqueValue<Value = string> {
@@ -45,4 +45,14 @@ export async function* inRequests<Item>(items: AsyncIterable<readonly Item[]>): 
     for (const item of some) if (joined.push(item) === lookUpsPerRequest) yield joined.splice(0);
   }
   if (joined.length > 0) yield joined;
+}
+
+/** Reads a page of `first` entities, or of fewer if their long texts do not fit into one answer. */
+export async function fittingPage<Page>(first: number, read: (first: number) => Promise<Page>): Promise<Page> {
+  try {
+    return await read(first);
+  } catch (error) {
+    if (!(error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') || first === 1) throw error;
+    return fittingPage(Math.ceil(first / 2), read);
+  }
 }

@@ -4,7 +4,7 @@ import { matchEqual, type Neighbours } from './equal-entities.ts';
 import { isObject, SeedError } from './seed-forms.ts';
 import type { SeedEntity } from './seed-entities.ts';
 import type { SeedProperty, SeedType } from './seed-types.ts';
-import { chunks, lookUp, type Found, type UniqueValue } from './look-up.ts';
+import { chunks, fittingPage, lookUp, type Found, type UniqueValue } from './look-up.ts';
 
 /** An entity of the graph. */
 export interface PresentEntity {
@@ -14,7 +14,7 @@ export interface PresentEntity {
 }
 
 const lookUpsPerRequest = 200;
-/** An entity may have 16 KiB. */
+/** An entity may have 16 KiB, beside its long texts. */
 const entitiesPerPage = 100;
 /** How many entities without a key may have the values of the seed. They are in memory. */
 const candidatesMax = 200_000;
@@ -106,10 +106,12 @@ class KeylessFinder {
     for (const entity of entities) this.#candidates.set(looksOf(entity), []);
     for (const type of new Set(entities.map((entity) => entity.type))) {
       const fields = `id properties ${endsOf(singlesOf(type).map(({ field }) => field))}`;
-      const document = `query Alike($after: String) {
-        page: ${type.plural}(first: ${entitiesPerPage}, after: $after) { nodes { ${fields} } pageInfo { hasNextPage endCursor } } }`;
+      const document = `query Alike($first: Int!, $after: String) {
+        page: ${type.plural}(first: $first, after: $after) { nodes { ${fields} } pageInfo { hasNextPage endCursor } } }`;
       for (let after: string | null = null, isLast = false; !isLast;) {
-        const { page }: { readonly page: Page } = await this.#client.query(document, { after });
+        const { page }: { readonly page: Page } = await fittingPage(entitiesPerPage, (first) =>
+          this.#client.query<{ page: Page }>(document, { first, after }),
+        );
         for (const node of page.nodes) if (node !== null) this.#addCandidate(node, type);
         after = page.pageInfo.endCursor;
         isLast = !page.pageInfo.hasNextPage;

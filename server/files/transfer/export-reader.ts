@@ -3,6 +3,7 @@ import { GraphError, type Client } from '#server/client/client.ts';
 import { outlineOf, type EntityOutline } from '#server/declarations/graph-outline.ts';
 import type { GraphPages, ListPosition, Page, StoredEdge } from './graph-pages.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/declared-entities.ts';
+import { fittingPage } from '#server/files/seed/look-up.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
 
@@ -130,14 +131,8 @@ export class ExportReader implements GraphPages<ReadEdge> {
     return this.#stored.associationTypes.find((each) => each.type === type)?.declaredAs ?? type;
   }
 
-  /** Asks for fewer entities if their long texts do not fit into one answer. */
-  async entities(type: string, after: string | null, first = entitiesPerPage): Promise<EntityPage> {
-    try {
-      return await this.#entityPage(type, after, first);
-    } catch (error) {
-      if (!(error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') || first === 1) throw error;
-      return this.entities(type, after, Math.ceil(first / 2));
-    }
+  entities(type: string, after: string | null): Promise<EntityPage> {
+    return fittingPage(entitiesPerPage, (first) => this.#entityPage(type, after, first));
   }
 
   async #entityPage(type: string, after: string | null, first: number): Promise<EntityPage> {
