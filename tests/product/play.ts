@@ -6,20 +6,27 @@ import { handles } from './draw/draw-changes.ts';
 import { Draws } from './draw/draws.ts';
 import { features, kinds } from './kinds.ts';
 import type { App } from './model/app.ts';
-import { Run } from './run.ts';
+import { Run, shortened } from './run.ts';
 import { schemaOf } from './site/app-files.ts';
 import type { Setup } from './site/site.ts';
+import { clientSessionSteps } from './steps/client-sessions.ts';
+import { deletedDataSteps } from './steps/deleted-data.ts';
 import { fileSteps } from './steps/files.ts';
-import { functionSteps } from './steps/functions.ts';
+import { functionSteps, visitorSteps } from './steps/functions.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { operationSteps } from './steps/operations.ts';
 import { pathSteps } from './steps/paths.ts';
-import { join, peopleSteps } from './steps/people.ts';
+import { join, peopleSteps, providerSteps } from './steps/people.ts';
 import { checkLive, readSteps } from './steps/reads.ts';
 import { NotApplicable, type Step } from './steps/step.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
 import { shrink } from './shrink.ts';
 
+/** A run ends with these, in this order. There, the weight of each is its probability. */
+const closingSteps = { ...visitorSteps, ...providerSteps, ...clientSessionSteps, ...deletedDataSteps };
+const closingNames = Object.keys(closingSteps);
+/** Higher seeds also draw closing steps among the others. The fixed ones do not, so a new closing step leaves them their kinds. */
+const fixedSeedMax = 999;
 const steps = new Map<string, Step>(
   Object.entries({
     ...mutationSteps,
@@ -30,11 +37,13 @@ const steps = new Map<string, Step>(
     ...subscriptionSteps,
     ...peopleSteps,
     ...operationSteps,
+    ...closingSteps,
   }),
 );
 const weights = Object.fromEntries([...steps].map(([name, { weight }]) => [name, weight]));
 export const allKinds: readonly string[] = [...Object.values(kinds).flat(), ...features, ...steps.keys()];
 
+/** The closing steps come after these. */
 const stepsOfRun = 200;
 /** So many steps fill the graph before the others are drawn. */
 const firstSteps = 16;
@@ -50,7 +59,7 @@ export interface Playing {
 
 export async function play(playing: Playing): Promise<void> {
   const chosen = process.env['PRODUCT_STEPS']?.split(',').map(Number);
-  const all = chosen ?? Array.from({ length: stepsOfRun }, (_, nth) => nth + 1);
+  const all = chosen ?? Array.from({ length: stepsOfRun + closingNames.length }, (_, nth) => nth + 1);
   const first = await attempt(playing, all);
   if (first === null) return;
   process.stdout.write(`PRODUCT_SEED=${playing.seed} has failed, and is being shrunk\n`);
@@ -75,7 +84,7 @@ async function attempt({ seed, seen, setup: given }: Playing, positions: readonl
     await run.sendPictures();
     for (const position of positions) {
       played.push(position);
-      await playStep(run, new Draws(seed, position), position, saw);
+      await playStep(run, { seed, position }, saw);
     }
     await checkLive(run);
     await run.audit();
@@ -84,19 +93,27 @@ async function attempt({ seed, seen, setup: given }: Playing, positions: readonl
     return null;
   } catch (error) {
     const report = [inspect(setup), schemaOf(app), ...run.trace, ...run.site.errors, inspect(error, { depth: 0 })];
-    return { played, report: report.join('\n') };
+    return { played, report: shortened(report.join('\n')) };
   } finally {
     run.forgetQueries();
     await run.site.close();
   }
 }
 
-async function playStep(run: Run, draws: Draws, position: number, saw: (kind: string) => void): Promise<void> {
+interface Place {
+  readonly seed: number;
+  readonly position: number;
+}
+
+async function playStep(run: Run, place: Place, saw: (kind: string) => void): Promise<void> {
+  const { seed, position } = place;
+  const draws = new Draws(seed, position);
   const handle = handles.slice(0, -1)[position - 1];
   if (handle !== undefined) return join(run, draws, handle);
   if (position <= firstSteps)
     return sendTyped(run, draws, run.operator, run.changes(draws, 'operator').one(run.graph, { act: 'create' }));
-  const name = draws.pickByWeight([...steps.keys()], weights) ?? '';
+  const name = drawStep(draws, place);
+  if (name === undefined) return;
   run.trace.push(`— ${position}: ${name}`);
   try {
     await steps.get(name)?.play(run, draws);
@@ -105,6 +122,13 @@ async function playStep(run: Run, draws: Draws, position: number, saw: (kind: st
     if (!(error instanceof NotApplicable)) throw error;
   }
   deepStrictEqual(run.site.errors, []);
+}
+
+function drawStep(draws: Draws, { seed, position }: Place): string | undefined {
+  const closing = closingNames[position - stepsOfRun - 1];
+  if (closing !== undefined) return draws.maybe(weights[closing] ?? 0, () => closing);
+  const names = [...steps.keys()].filter((name) => seed > fixedSeedMax || !(name in closingSteps));
+  return draws.pickByWeight(names, weights);
 }
 
 function drawSetup(draws: Draws): Setup {

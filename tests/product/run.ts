@@ -5,7 +5,7 @@ import type { GraphResult } from '#server/client/client.ts';
 import { ChangeDraws, handles, pictures } from './draw/draw-changes.ts';
 import type { Draws } from './draw/draws.ts';
 import type { Kind } from './kinds.ts';
-import { readFieldsOf, type App } from './model/app.ts';
+import { drawnPropertiesOf, longText, readFieldsOf, type App } from './model/app.ts';
 import { appsWithoutFeatures } from './model/features.ts';
 import { Graph, type Actor, type Entity } from './model/graph.ts';
 import { idOf, View, type Query } from './model/reads.ts';
@@ -30,6 +30,8 @@ export interface Who extends Sender {
   readonly refusal?: string;
 }
 
+export const visitor: Who = { actor: { handle: null }, token: null };
+
 /** Who sends a request. It is asked for each one, since people are renamed and sessions end. */
 export type Client = () => Who;
 
@@ -50,7 +52,9 @@ export class Run {
   sessions: Session[] = [];
   /** The password of each person who has an account. */
   passwords = new Map<string, string>();
-  backup: (Pick<Run, 'graph' | 'sessions' | 'passwords'> & Pick<Site, 'ids' | 'clusters'>) | undefined;
+  /** For users of the provider of OpenID Connect, the tags of their people. */
+  identities = new Map<string, string>();
+  backup: (Pick<Run, 'graph' | 'sessions' | 'passwords' | 'identities'> & Pick<Site, 'ids' | 'clusters'>) | undefined;
   /** Asked again and again, so that they are answered from caches while the graph changes. */
   favourites: { readonly client: Client; readonly query: Query }[] = [];
   live: (Run['favourites'][number] & ReturnType<Site['watch']>)[] = [];
@@ -82,7 +86,7 @@ export class Run {
     const wantsEnded = draws.chance(0.08);
     const sessions = this.sessions.filter((each) => this.hasEnded(each) === wantsEnded);
     const session = draws.chance(0.15) ? undefined : draws.among(sessions);
-    return session ? this.clientOf(session) : () => ({ actor: { handle: null }, token: null, refusal: 'FORBIDDEN' });
+    return session ? this.clientOf(session) : () => ({ ...visitor, refusal: 'FORBIDDEN' });
   }
 
   clientOf(session: Session): Client {
@@ -96,6 +100,10 @@ export class Run {
 
   hasEnded({ isEnded, tag }: Session): boolean {
     return isEnded || !this.graph.entities.has(tag);
+  }
+
+  endSessions(tag: string): void {
+    for (const session of this.sessions) if (session.tag === tag) session.isEnded = true;
   }
 
   changes(draws: Draws, actor: Actor): ChangeDraws {
@@ -144,7 +152,7 @@ export class Run {
     }
   }
 
-  compareRefusal(result: GraphResult, faults: readonly string[]): void {
+  compareRefusal(result: GraphResult, faults: readonly string[], named: Outcome['named'] = []): void {
     const code = codesOf(result).find((each) => faults.includes(each));
     ok(
       code !== undefined && itOf(result) === null,
@@ -152,13 +160,21 @@ export class Run {
     );
     this.trace.push(`  ${code}`);
     this.saw(code as Kind);
+    const fields = named.filter((fault) => fault.code === code).map(({ field }) => this.site.translate(field));
+    // The product may have found another fault with this code first.
+    if (fields.length < faults.filter((fault) => fault === code).length) return;
+    ok(
+      fields.some((field) => field === result.errors?.[0]?.extensions['field']),
+      `expected the field ${fields.join(' or ')}, and got ${JSON.stringify(result)}`,
+    );
+    this.saw(`${code} with a field` as Kind);
   }
 
   /** Sends a mutation, and takes over the outcome of the model if the product agrees. Returns null if it is refused. */
   async mutate(
     draws: Draws,
     client: Client,
-    { after, faults }: Outcome,
+    { after, faults, named }: Outcome,
     mutation: Mutation,
   ): Promise<GraphResult | null> {
     const who = client();
@@ -170,7 +186,7 @@ export class Run {
     const result = await this.ask(who, mutation.request, asking);
     const refusals = who.refusal === undefined ? faults : [who.refusal, ...faults];
     if (refusals.length > 0) {
-      this.compareRefusal(result, refusals);
+      this.compareRefusal(result, refusals, named);
       return null;
     }
     ok(!result.errors?.some(({ path = [] }) => path.length < 2) || mutation.result, JSON.stringify(result.errors));
@@ -189,7 +205,7 @@ export class Run {
   drawWay(draws: Draws, who: Who, ways: readonly Way[]): Way {
     const way = draws.pick(ways);
     const isEmbedded = draws.chance(0.4) && this.site.setup.host === 'start()';
-    return isEmbedded && who.refusal === undefined ? 'start()' : way;
+    return isEmbedded && who.refusal === undefined && who !== visitor ? 'start()' : way;
   }
 
   /** Takes over a graph that the product should have now. */
@@ -197,6 +213,10 @@ export class Run {
     this.saw('done');
     this.gone = [...this.gone, ...this.graph.all().filter(({ tag }) => !after.entities.has(tag))].slice(-20);
     this.graph = after;
+    for (const { values } of after.all()) {
+      if (String(values[longText]).length > 8_192) this.saw('a long text');
+      if (String(values['code']).includes(' ')) this.saw('a key with a space');
+    }
     // Only if it must: this query waits for the database, which hides that it lags.
     const unknown = after.all().filter(({ tag }) => !this.site.ids.has(idOf(tag)));
     for (const type of new Set(unknown.map((entity) => entity.type))) {
@@ -208,12 +228,12 @@ export class Run {
   /** Compares the whole graph. */
   async audit(node = 0): Promise<void> {
     const { length } = this.trace;
-    for (const { name: type, properties } of this.app.types) {
+    for (const { name: type } of this.app.types) {
       const fields = readFieldsOf(this.app, type).map(({ name }) => ({
         field: name,
         select: { properties: [], fields: [] },
       }));
-      const select = { properties: properties.map(({ name }) => name), fields };
+      const select = { properties: drawnPropertiesOf(this.app, type).map(({ name }) => name), fields };
       await this.read(this.operator, { kind: 'list', type, select }, { node });
       this.trace.length = length;
     }
@@ -245,6 +265,11 @@ export class Run {
 
 export function pictureFile(name: string): string {
   return `GIF89a ${name}`;
+}
+
+/** Writes a long run of one character as `‹6000 a›`. */
+export function shortened(text: string): string {
+  return text.replace(/(.)\1{999,}/g, (run, character: string) => `‹${run.length} ${character}›`);
 }
 
 /** Requests give their field this alias. */

@@ -1,5 +1,6 @@
 import {
   fieldsOf,
+  longText,
   type App,
   type EntityType,
   type Field,
@@ -7,6 +8,7 @@ import {
   type Rule,
   type Through,
 } from '../model/app.ts';
+import { withoutStatements } from '../model/features.ts';
 import { newNames } from '../site/names.ts';
 import { withThrough } from './draw-paths.ts';
 import { withNewRules } from './draw-rules.ts';
@@ -58,6 +60,25 @@ export const schemaChanges = {
   'a new list along paths': withThrough,
   'a new computed property': (draws: Draws, app: App): App => withComputed(draws, app, draws.pick(app.types).name),
 };
+
+/** Removes a type, and all that names one of its associations. */
+export function withoutType(app: App, removed: string): App {
+  const names = new Set(
+    app.fields.filter(({ type, to }) => type === removed || to === removed).map(({ name }) => name),
+  );
+  const stays = (part: object): boolean =>
+    JSON.stringify(part)
+      .split(/\W/)
+      .every((word) => word !== removed && !names.has(word));
+  for (const list of app.throughs) if (!stays(list)) names.add(list.name);
+  const { types, fields, throughs } = withoutStatements((_, statement) => !stays(statement))(app);
+  const kept = types.map((type) => ({
+    ...type,
+    properties: type.properties.filter(stays),
+    guard: type.guard && !stays(type.guard) ? { counted: undefined } : type.guard,
+  }));
+  return { ...app, types: kept.filter(stays), fields: fields.filter(stays), throughs: throughs.filter(stays) };
+}
 
 const tag: Property = { name: 'tag', kind: 'String', isIndexed: true };
 const secret: Property = { name: 'secret', kind: 'Int', isIndexed: true };
@@ -147,6 +168,7 @@ function drawType(draws: Draws, name: string): EntityType {
     { name: 'size', kind: 'Int', isIndexed: true, isRequired: draws.chance(0.3), max, default: fallback },
     { name: 'shade', kind: 'Shade', isIndexed: true, default: draws.maybe(0.3, () => 'MID') },
     { name: 'title', kind: 'String', isIndexed: true, isSearched: true },
+    { name: longText, kind: 'String', maxLength: 100_000 },
     ...draws.some<Property>(0.5, [
       secret,
       { name: 'slot', kind: 'String', isUnique: true },

@@ -1,13 +1,15 @@
-import { fieldsOf, shades, typeOf, type Field, type Property, type Value } from '../model/app.ts';
+import { drawnPropertiesOf, fieldsOf, longText, shades, type Field, type Property, type Value } from '../model/app.ts';
 import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
-import type { Change, Link } from '../model/changes.ts';
+import { deletionOf, type Change, type Link } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import type { Draws } from './draws.ts';
 
 export const handles = ['ada', 'bob', 'cyd', 'dan', 'eve'];
 export const words = ['harbour', 'mountain', 'sunrise', 'festival'];
 export const pictures = ['picture1', 'picture2', 'picture3'];
+/** Pairs of them differ only in a space. */
+const keys = Array.from({ length: 8 }, (_, nth) => [`key${nth}`, `key ${nth}`]).flat();
 
 /** Few values, so that keys collide and conditions match. */
 export function drawValue(draws: Draws, { kind, name }: Property): Value {
@@ -16,9 +18,17 @@ export function drawValue(draws: Draws, { kind, name }: Property): Value {
   if (kind === 'DateTime') return new Date(Date.UTC(2027, 4, draws.between(1, 5), 14, 37)).toISOString();
   if (kind === 'Picture') return idOf(draws.pick(pictures));
   if (name === 'handle') return draws.pick(handles);
-  if (name === 'code' || name === 'slot') return `key${draws.below(16)}`;
+  if (name === 'code' || name === 'slot') return draws.pick(keys);
   // An index holds only the beginning of a long text.
   return `${name === 'title' && draws.chance(0.15) ? 'z'.repeat(300) : draws.pick(words)} ${draws.pick(words)}`;
+}
+
+/** A title decides the text that is written with it: a short one, one of many bytes, or one of many characters. */
+export function withLongText(values: Change['values']): Change['values'] {
+  const { title } = values;
+  if (typeof title !== 'string') return title === undefined ? values : { ...values, [longText]: null };
+  const rest = title.endsWith('harbour') ? '港'.repeat(6_000) : title.endsWith('mountain') ? 'm'.repeat(40_000) : '';
+  return { ...values, [longText]: title + rest };
 }
 
 interface Wanted {
@@ -74,7 +84,7 @@ export class ChangeDraws {
       act: 'update',
       type,
       tag,
-      values,
+      values: withLongText(values),
       links: links.filter(({ to, field }) => to !== null || !isRequired(graph, field)),
     };
   }
@@ -91,9 +101,7 @@ export class ChangeDraws {
     };
     const act = wanted.act ?? draws.pickByWeight(['create', 'update', 'delete'], weights);
     if (entity === undefined || act === 'create') return this.#create(graph, type);
-    return act === 'update'
-      ? this.update(graph, entity)
-      : { act: 'delete', type, tag: entity.tag, values: {}, links: [] };
+    return act === 'update' ? this.update(graph, entity) : deletionOf(entity);
   }
 
   #create(graph: Graph, type: string): Change {
@@ -110,11 +118,17 @@ export class ChangeDraws {
         to: this.#target(graph, field, tag),
         rank: this.#rank(field),
       }));
-    return { act: 'create', type, tag, values: { ...values, tag }, links: links.filter(({ to }) => to !== null) };
+    return {
+      act: 'create',
+      type,
+      tag,
+      values: withLongText({ ...values, tag }),
+      links: links.filter(({ to }) => to !== null),
+    };
   }
 
   #values(graph: Graph, type: string, isGiven: (property: Property) => boolean): Record<string, Value> {
-    const given = typeOf(graph.app, type).properties.filter(
+    const given = drawnPropertiesOf(graph.app, type).filter(
       (each) => !each.computed && each.name !== 'tag' && isGiven(each),
     );
     return Object.fromEntries(given.map((property) => [property.name, drawValue(this.#draws, property)]));

@@ -1,4 +1,4 @@
-import { readFieldsOf, typeOf, type Condition, type Operator } from '../model/app.ts';
+import { drawnPropertiesOf, readFieldsOf, typeOf, type Condition, type Operator } from '../model/app.ts';
 import type { Graph } from '../model/graph.ts';
 import { measures, type List, type Query, type Selection } from '../model/reads.ts';
 import { drawValue, words } from './draw-changes.ts';
@@ -48,7 +48,7 @@ export class QueryDraws {
   selection(type: string, depth: number): Selection {
     const draws = this.#draws;
     const { app } = this.#graph;
-    const properties = draws.some(0.5, typeOf(app, type).properties).map(({ name }) => name);
+    const properties = draws.some(0.5, drawnPropertiesOf(app, type)).map(({ name }) => name);
     const fields = draws.shuffled(readFieldsOf(app, type)).slice(0, depth === 0 ? 0 : draws.below(3));
     const throughs = app.throughs.filter((list) => depth > 0 && list.type === type && list.to !== 'Entity');
     const lists = [

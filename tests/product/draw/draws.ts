@@ -3,17 +3,25 @@ import { Random } from '#tests/simulation/random.ts';
 
 /** The random choices of one step. They change little when other steps are left out, so that a failure can shrink. */
 export class Draws extends Random {
-  readonly #name: string;
+  readonly #seed: number;
+  readonly #nth: number;
+  #aside: Draws | undefined;
   #tags = 0;
 
   /** `nth` is the position of the step in its whole run. */
   constructor(seed: number, nth: number) {
     super(seed * 2 ** 20 + nth);
-    this.#name = `t${nth}`;
+    this.#seed = seed;
+    this.#nth = nth;
+  }
+
+  /** A second stream. What is drawn from it leaves the other choices of the step as they are. */
+  get aside(): Draws {
+    return (this.#aside ??= new Draws(this.#seed, this.#nth + 2 ** 16));
   }
 
   newTag(): string {
-    return `${this.#name}x${this.#tags++}`;
+    return `t${this.#nth}x${this.#tags++}`;
   }
 
   /** Unlike a choice by position, this one stays the same if other candidates are missing. */

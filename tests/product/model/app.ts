@@ -30,6 +30,7 @@ export interface Property {
   readonly isUnique?: boolean;
   readonly isIndexed?: boolean;
   readonly isSearched?: boolean;
+  readonly maxLength?: number;
   readonly max?: number | undefined;
   readonly default?: Value | undefined;
   readonly read?: Rule;
@@ -99,12 +100,19 @@ export interface App {
 }
 
 export const shades = ['LOW', 'MID', 'HIGH'];
+/** The property for long texts. It is written, read and renamed together with `title`. */
+export const longText = 'titleStory';
 export const refusedSize = 7;
 export const lengthMax = 4;
 
 export const typeOf = (app: App, name: string): EntityType => named(app.types, name);
 export const fieldOf = (app: App, name: string): Field => named(app.fields, name);
 export const propertyOf = (app: App, type: string, name: string): Property => named(typeOf(app, type).properties, name);
+
+/** The properties that are drawn by themselves. */
+export function drawnPropertiesOf(app: App, type: string): readonly Property[] {
+  return typeOf(app, type).properties.filter(({ name }) => name !== longText);
+}
 
 export const throughOf = (app: App, name: string): Through | undefined =>
   app.throughs.find((each) => each.name === name);

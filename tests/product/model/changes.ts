@@ -15,3 +15,7 @@ export interface Change {
   readonly values: Readonly<Record<string, Value>>;
   readonly links: readonly Link[];
 }
+
+export function deletionOf({ tag, type }: Pick<Change, 'tag' | 'type'>): Change {
+  return { act: 'delete', type, tag, values: {}, links: [] };
+}

@@ -63,7 +63,7 @@ function withoutDenials(rights: readonly string[], at: Place): Without {
   return withoutStatements((right, { isDenial }, place) => place === at && isDenial === true && rights.includes(right));
 }
 
-function withoutStatements(isDropped: (right: string, statement: Statement, place: Place) => boolean): Without {
+export function withoutStatements(isDropped: (right: string, statement: Statement, place: Place) => boolean): Without {
   return withRules((rule, right, place) => rule?.filter((statement) => !isDropped(right, statement, place)));
 }
 

@@ -2,6 +2,7 @@
 import {
   fieldOf,
   fieldsOf,
+  longText,
   propertyOf,
   throughOf,
   typeOf,
@@ -25,6 +26,10 @@ export interface List {
   readonly where?: Condition | undefined;
   /** Without it, the list is read whole and compared in any order. */
   readonly order?: { readonly by: string; readonly isDescending: boolean; readonly first: number } | undefined;
+}
+
+export function namesToRead(properties: Selection['properties']): readonly string[] {
+  return properties.includes('title') ? [...properties, longText] : properties;
 }
 
 /** Whether a list is read as `edges { node }`, and not as `nodes`. About half of them are. */
@@ -123,7 +128,7 @@ export class View {
   select(entity: Entity | undefined, { fields, properties }: Selection): object | null {
     if (!this.sees(entity)) return null;
     const selected: Record<string, unknown> = { id: idOf(entity.tag), tag: entity.tag };
-    for (const name of properties) selected[name] = this.#value(entity, name);
+    for (const name of namesToRead(properties)) selected[name] = this.#value(entity, name);
     for (const list of fields) {
       const through = throughOf(this.#graph.app, list.field);
       if (through !== undefined) {

@@ -9,24 +9,37 @@ export interface Outcome {
   readonly after: Graph;
   /** The codes of all that is wrong with the mutation. The product may refuse it with any of them. */
   readonly faults: readonly string[];
+  /** Those of the faults whose errors name a property. */
+  readonly named?: readonly NamedFault[];
 }
+
+interface NamedFault {
+  readonly code: string;
+  readonly field: string;
+}
+
+type Fault = string | NamedFault;
 
 export function write(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
   const after = new Graph(before.app, before.entities);
   const faults = changes.flatMap((change) => [...apply(after, change)]);
   for (const entity of after.all()) faults.push(...faultsOfEntity(after, entity, !before.entities.has(entity.tag)));
   if (actor !== 'operator') faults.push(...faultsOfRights({ before, after, actor }, changes));
-  return { after, faults };
+  return {
+    after,
+    faults: faults.map((fault) => (typeof fault === 'string' ? fault : fault.code)),
+    named: faults.filter((fault) => typeof fault !== 'string'),
+  };
 }
 
 /** A function has all rights, but cannot take its caller around a block. */
 export function writeInFunction(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
-  const { after, faults } = write(before, 'operator', changes);
-  const isBlocked = actor !== 'operator' && repliesToBlocker({ before, after, actor });
-  return { after, faults: isBlocked ? [...faults, 'FORBIDDEN'] : faults };
+  const outcome = write(before, 'operator', changes);
+  const isBlocked = actor !== 'operator' && repliesToBlocker({ before, after: outcome.after, actor });
+  return isBlocked ? { ...outcome, faults: [...outcome.faults, 'FORBIDDEN'] } : outcome;
 }
 
-function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterable<string> {
+function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterable<Fault> {
   const entity: Entity | undefined =
     act === 'create' ? { tag, type, values: {}, ends: {}, ranks: {} } : graph.entities.get(tag);
   if (act !== 'delete') yield* faultsOfValues(graph, { act, type, tag, values, links });
@@ -38,14 +51,15 @@ function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterab
   for (const link of links) yield* applyLink(graph, entity, link);
 }
 
-function* faultsOfValues(graph: Graph, { act, type, tag, values }: Change): Iterable<string> {
+function* faultsOfValues(graph: Graph, { act, type, tag, values }: Change): Iterable<Fault> {
   const { key, properties } = typeOf(graph.app, type);
   for (const { name, computed, default: fallback = null, isRequired, isUnique, max = Infinity } of properties) {
     if (computed !== undefined || (act === 'update' && !(name in values))) continue;
     const value = values[name] ?? fallback;
-    if ((isRequired && (value === null || values[name] === null)) || (typeof value === 'number' && value > max))
-      yield 'BAD_INPUT';
-    if ((isUnique || name === key) && (graph.find(type, name, value)?.tag ?? tag) !== tag) yield 'CONFLICT';
+    if (isRequired && (value === null || values[name] === null)) yield 'BAD_INPUT';
+    if (typeof value === 'number' && value > max) yield { code: 'BAD_INPUT', field: name };
+    if ((isUnique || name === key) && (graph.find(type, name, value)?.tag ?? tag) !== tag)
+      yield { code: 'CONFLICT', field: name };
   }
 }
 
@@ -76,13 +90,14 @@ function* remove(graph: Graph, entity: Entity): Iterable<string> {
 }
 
 /** What must hold at the end of a commit, and need not in between. */
-function* faultsOfEntity(graph: Graph, entity: Entity, isNew: boolean): Iterable<string> {
+function* faultsOfEntity(graph: Graph, entity: Entity, isNew: boolean): Iterable<Fault> {
   for (const { name, isRequired } of fieldsOf(graph.app, entity.type))
     if (isRequired && graph.ends(entity, name).length === 0) yield isNew ? 'BAD_INPUT' : 'CONFLICT';
   const { guard } = typeOf(graph.app, entity.type);
   if (guard === undefined) return;
-  if (graph.value(entity, 'size') === refusedSize) yield 'REFUSED';
-  if (guard.counted !== undefined && graph.ends(entity, guard.counted).length > lengthMax) yield 'REFUSED';
+  if (graph.value(entity, 'size') === refusedSize) yield { code: 'REFUSED', field: 'size' };
+  if (guard.counted !== undefined && graph.ends(entity, guard.counted).length > lengthMax)
+    yield { code: 'REFUSED', field: 'tally' };
 }
 
 /** `befriend`, which with accounts is a request until the other one asks too. */

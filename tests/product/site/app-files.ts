@@ -33,6 +33,7 @@ extend type Mutation {
   callForOne(calls: JSON!): Entity
   callForRequired(calls: JSON!): Entity!
   callForList(calls: JSON!): [Entity!]!
+  callForVisitors(calls: JSON!, caller: String): [Entity!]! @visitors
   makeMistake(calls: JSON!, mistake: String!): Boolean
   describe(query: String!, id: ID!, fields: [String!]!): Boolean
   orderJobs(jobs: JSON!): Boolean
@@ -40,8 +41,10 @@ extend type Mutation {
 
 function guardOf({ guard, name }: EntityType): string[] {
   if (guard === undefined) return [];
-  const isTooLong = guard.counted === undefined ? '' : ` || now?.tally > ${lengthMax}`;
-  return [`export function ${name}(now) { if (now?.size === ${refusedSize}${isTooLong}) throw new Error('refused'); }`];
+  const refusal = (field: string, test: string): string =>
+    `if (now?.${field} ${test}) throw Object.assign(new Error('refused'), { field: '${field}' });`;
+  const ofLength = guard.counted === undefined ? '' : refusal('tally', `> ${lengthMax}`);
+  return [`export function ${name}(now) { ${refusal('size', `=== ${refusedSize}`)} ${ofLength} }`];
 }
 
 /** A declaration with today's names, and with `@was` if `name` is no longer one of them. */
@@ -71,7 +74,7 @@ function typeText(app: App, { name, isBuiltIn, key, properties, rules }: EntityT
 }
 
 function propertyText(property: Property): string {
-  const { name, kind, computed, max, read, write, default: fallback } = property;
+  const { name, kind, computed, max, maxLength, read, write, default: fallback } = property;
   const source = computed && `${computed.by}: "${computed.list}${computed.by === 'count' ? '' : '.size'}"`;
   return [
     `${name}: ${kind}${property.isRequired ? '!' : ''}`,
@@ -79,6 +82,7 @@ function propertyText(property: Property): string {
     property.isIndexed ? ' @index' : '',
     property.isSearched ? ' @search' : '',
     max === undefined ? '' : ` @constraint(max: ${max})`,
+    maxLength === undefined ? '' : ` @constraint(maxLength: ${maxLength})`,
     fallback === undefined ? '' : ` @default(value: ${fallback})`,
     source === undefined ? '' : ` @computed(${source}, includeHidden: true)`,
     access({ read, write }),

@@ -1,6 +1,15 @@
 /** Writes the queries and changes of the model as GraphQL. Names are the first ones, and ids are placeholders: `Site` replaces both. */
 import { fieldOf, shades, throughOf, type App, type Condition } from '../model/app.ts';
-import { idOf, isAggregated, isReadByEdges, measures, type List, type Query, type Selection } from '../model/reads.ts';
+import {
+  idOf,
+  isAggregated,
+  isReadByEdges,
+  measures,
+  namesToRead,
+  type List,
+  type Query,
+  type Selection,
+} from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
 import { plural, uncapitalized } from './names.ts';
 
@@ -63,7 +72,7 @@ export function selectionText(app: App, { fields, properties }: Selection): stri
   const aggregates = fields
     .filter((list) => isAggregated(app, list))
     .map(({ field, where }) => `${field}Aggregate${whereText(where)} { count }`);
-  return `{ ${['id', 'tag', ...properties, ...nested, ...ranks, ...aggregates].join(' ')} }`;
+  return `{ ${['id', 'tag', ...namesToRead(properties), ...nested, ...ranks, ...aggregates].join(' ')} }`;
 }
 
 function whereText(where: Condition | undefined): string {

@@ -1,6 +1,10 @@
 // The functions of every random app. Their inputs say what they do.
 import { appendFileSync, readFileSync } from 'node:fs';
 
+/** Long texts fit neither into a message nor into the input of a job. There, a run of one character is written as in the report of a failure. */
+const shortened = (text) => text.replace(/(.)\1{999,}/g, (run, character) => `‹${run.length} ${character}›`);
+const expanded = (text) => text.replace(/‹(\d+) (.)›/g, (_, length, character) => character.repeat(Number(length)));
+
 /** Calls members of `graph`, such as `createTool`. `#0` in an input stands for the result of the first call. */
 function call(calls, graph) {
   const results = [];
@@ -17,6 +21,11 @@ export const callForOne = ({ calls }, graph) => call(calls, graph).at(-1);
 export const callForRequired = callForOne;
 export const callForList = ({ calls }, graph) => call(calls, graph).filter((entity) => entity !== null);
 
+export function callForVisitors({ calls, caller }, graph) {
+  if ((graph.me?.tag ?? null) !== caller) throw new TypeError(`the caller is ${graph.me?.tag}, not ${caller}`);
+  return callForList({ calls }, graph);
+}
+
 export function makeMistake({ calls, mistake }, graph) {
   call(calls, graph);
   if (mistake === 'invalid date') graph.later(job, {}, { at: new Date(Number.NaN) });
@@ -32,21 +41,24 @@ export function describe({ query, id, fields }, graph) {
     if (value === null || typeof value !== 'object' || value instanceof Date) return value;
     return value.tag ?? { totalCount: value.count, unordered: value.first(100).map(({ tag }) => tag) };
   };
-  throw Object.assign(new Error(JSON.stringify(fields.map((name) => plain(entity[name])))), {
+  throw Object.assign(new Error(shortened(JSON.stringify(fields.map((name) => plain(entity[name]))))), {
     reason: 'READ',
     field: query,
   });
 }
 
 export function orderJobs({ jobs }, graph) {
-  for (const input of jobs) graph.later(job, input);
+  for (const input of jobs) graph.later(job, JSON.parse(shortened(JSON.stringify(input))));
 }
 
 /** Each attempt adds a line to the file `jobs.log`: the name of the job, and the code with which its mutation was refused. */
 export async function job({ name, request, trouble }, client) {
   const file = new URL('jobs.log', import.meta.url);
   const errors = [];
-  if (request) await client.execute(request.query, request.variables).catch((error) => errors.push(error.code));
+  if (request)
+    await client
+      .execute(request.query, JSON.parse(expanded(JSON.stringify(request.variables))))
+      .catch((error) => errors.push(error.code));
   appendFileSync(file, `${JSON.stringify({ name, errors })}\n`);
   // The others are still running when the one with a mutation fails.
   if (!request) for (let left = 4; left > 0; left--) await client.execute('{ marks { totalCount } }');

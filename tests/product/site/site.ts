@@ -6,8 +6,9 @@ import { v7 as newKey } from 'uuid';
 import { isPassing, type GraphResult } from '#server/client/client.ts';
 import { reportOf } from '#server/client/connection.ts';
 import { healthAt } from '#server/client/node-health.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
+import { compiledFolder, ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
+import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { backUp } from '#server/node/backup.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -40,6 +41,8 @@ export interface Sender {
 export type Way = keyof typeof transports | 'start()';
 
 const secret = '6f1d0c9b7a5e43d28b90e7c4a1f35d62';
+/** Where the provider sends people back to. Nothing requests it. */
+export const pageOfApp = 'https://app.example/';
 /** For whatever must happen. It is long, because the machine may be busy. */
 export const waitMsMax = 60_000;
 
@@ -62,12 +65,15 @@ export class Site {
   clusters = 0;
   #app: App;
   #host: Host | undefined;
+  #provider: Awaited<ReturnType<typeof serveProvider>> | undefined;
   #database = '';
   #atLeast = 0;
 
   constructor(setup: Setup, app: App) {
     this.setup = setup;
     this.#app = app;
+    // As the program does. Otherwise each thread of a node compiles its sources again, which takes most of a restart.
+    if (typeof setup.host === 'string') process.env['NODE_COMPILE_CACHE'] = compiledFolder;
     writeApp(this.folder, app);
     mkdirSync(join(this.folder, 'archive'));
   }
@@ -100,6 +106,7 @@ export class Site {
       INSTAFACE_GATEWAY_THREADS: String(gatewayThreads),
       INSTAFACE_OPERATIONS_PER_SECOND_MAX: '0',
       INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
+      ...(this.#app.hasAccounts ? await this.#providerSettings() : {}),
       ...(isCacheTiny ? { INSTAFACE_CACHE_BYTES_MAX: '1 MiB' } : {}),
       ...(isPreloaded ? {} : { INSTAFACE_PRELOAD_PERCENT: '0' }),
     };
@@ -157,12 +164,12 @@ export class Site {
   async ask(
     sender: Sender,
     request: Request,
-    { way = 'POST', node = 0, key = newKey() }: Asking = {},
+    { way = 'POST', node = 0, key = newKey(), isVerbatim = false }: Asking = {},
   ): Promise<GraphResult> {
     const { urls } = this;
     const sending = {
       urls,
-      request: this.translated(request),
+      request: isVerbatim ? request : this.translated(request),
       token: sender.token,
       atLeast: String(this.#atLeast),
       key,
@@ -203,13 +210,36 @@ export class Site {
       resolve(error?.message ?? null),
     );
     const failure = await promise;
-    if (['seed', 'import'].includes(args[0] ?? '')) await this.catchUp();
+    if (['seed', 'import', 'undelete', 'purge'].includes(args[0] ?? '')) await this.catchUp();
     return failure;
   }
 
   /** Makes later answers include the commits of others, such as jobs and commands. */
   async catchUp(): Promise<void> {
     await this.ask(this.operator, { query: 'query @read(consistency: LINEARIZABLE) { nodes(ids: []) { id } }' });
+  }
+
+  /** Signs in at the provider of OpenID Connect, and returns its answer. */
+  visitProvider(url: string, user: string): Promise<string> {
+    if (this.#provider === undefined) throw new Error('an app without accounts has no provider');
+    this.#provider.state.user = user;
+    return this.#provider.visit(url);
+  }
+
+  /** All clusters of the app have the same provider. */
+  async #providerSettings(): Promise<Record<string, string>> {
+    const file = join(this.folder, 'provider-secret');
+    if (this.#provider === undefined) {
+      this.#provider = await serveProvider();
+      this.#provider.register(pageOfApp);
+      writeFileSync(file, this.#provider.openId.secret);
+    }
+    return {
+      INSTAFACE_OIDC_ISSUER: this.#provider.openId.issuer,
+      INSTAFACE_OIDC_CLIENT_ID: this.#provider.openId.clientId,
+      INSTAFACE_OIDC_SECRET_FILE: file,
+      INSTAFACE_ALLOWED_ORIGINS: new URL(pageOfApp).origin,
+    };
   }
 
   #execute({ actor }: Sender, { query, variables }: Request): Promise<GraphResult> {
@@ -234,4 +264,6 @@ export interface Asking {
   /** The node that is asked first. Any whole number will do. */
   readonly node?: number;
   readonly key?: string;
+  /** Nothing in the request is translated. Stored names must stay, and a token may contain a name by chance. */
+  readonly isVerbatim?: boolean;
 }

@@ -9,7 +9,7 @@ import { readFieldsOf, typeOf } from '../model/app.ts';
 import { idOf, type View } from '../model/reads.ts';
 import type { Change } from '../model/changes.ts';
 import { write, writeInFunction } from '../model/writes.ts';
-import { sorted, type Run } from '../run.ts';
+import { shortened, sorted, visitor, type Run } from '../run.ts';
 import { mutationRequest, typedOperation, withPositions } from '../site/documents.ts';
 import { uncapitalized, withNewNames } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
@@ -23,16 +23,13 @@ export const functionSteps = {
       const kept = changes.filter(({ act }) => act !== 'delete');
       const last = changes.at(-1)?.act === 'delete' ? undefined : kept.at(-1);
       const name = draws.pick(kinds.result.filter((each) => last !== undefined || each !== 'callForRequired'));
-      const shown = (view: View, change: Change | undefined) =>
-        view.select(run.graph.entities.get(change?.tag ?? ''), { properties: [], fields: [] });
       const results = {
         callForNothing: () => true,
-        callForOne: (view: View) => shown(view, last),
-        callForRequired: (view: View) => shown(view, last) ?? (view.codes.add('NOT_FOUND') && null),
-        callForList: (view: View) => kept.flatMap((change) => shown(view, change) ?? []),
+        callForOne: (view: View) => shown(run, view, last),
+        callForRequired: (view: View) => shown(run, view, last) ?? (view.codes.add('NOT_FOUND') && null),
+        callForList: (view: View) => kept.flatMap((change) => shown(run, view, change) ?? []),
       };
-      const tags = run.app.types.map((type) => `... on ${type.name} { tag }`).join(' ');
-      const query = `mutation ($calls: JSON!) { it: ${name}(calls: $calls) ${name === 'callForNothing' ? '' : `{ id ${tags} }`} }`;
+      const query = `mutation ($calls: JSON!) { it: ${name}(calls: $calls) ${name === 'callForNothing' ? '' : idAndTag(run)} }`;
       const mutation = { request: { query, variables: { calls: callsOf(run, changes) } }, result: results[name] };
       const client = run.drawClient(draws);
       if (await run.mutate(draws, client, writeInFunction(run.graph, client().actor, changes), mutation)) run.saw(name);
@@ -77,7 +74,8 @@ export const functionSteps = {
         return isSingle ? (unordered[0] ?? null) : { totalCount: unordered.length, unordered };
       });
       const expected = [...properties.map(({ name }) => graph.value(entity, name)), ...ends];
-      deepStrictEqual(sorted(JSON.parse(result.errors?.[0]?.message ?? '')), sorted(run.site.translated(expected)));
+      const message = shortened(run.site.translate(JSON.stringify(expected)));
+      deepStrictEqual(sorted(JSON.parse(result.errors?.[0]?.message ?? '')), sorted(JSON.parse(message)));
     },
   },
   'a job': {
@@ -86,6 +84,35 @@ export const functionSteps = {
   },
   'a job whose leader is killed': { weight: 0.2, play: (run, draws) => runJobs(run, draws, 'killed') },
 } satisfies Steps;
+
+export const visitorSteps = {
+  'a function for visitors': {
+    weight: 1,
+    async play(run, draws) {
+      // A token of a session that has ended is still refused.
+      for (const drawn of [...(run.app.hasAccounts ? [() => visitor] : []), run.drawClient(draws)]) {
+        const client = () => (run.app.hasAccounts && drawn().token === null ? visitor : drawn());
+        const who = client();
+        const changes = run.changes(draws, 'operator').several(run.graph, draws.between(1, 2));
+        const query = `mutation ($calls: JSON!, $caller: String) { it: callForVisitors(calls: $calls, caller: $caller) ${idAndTag(run)} }`;
+        const variables = { calls: callsOf(run, changes), caller: run.graph.personOf(who.actor)?.tag ?? null };
+        const result = await run.mutate(draws, client, writeInFunction(run.graph, who.actor, changes), {
+          request: { query, variables },
+          result: (view) => changes.flatMap((change) => shown(run, view, change) ?? []),
+        });
+        if (result && who === visitor) run.saw('a change by a visitor');
+      }
+    },
+  },
+} satisfies Steps;
+
+function idAndTag({ app }: Run): string {
+  return `{ id ${app.types.map(({ name }) => `... on ${name} { tag }`).join(' ')} }`;
+}
+
+function shown({ graph }: Run, view: View, change: Change | undefined): object | null {
+  return view.select(graph.entities.get(change?.tag ?? ''), { properties: [], fields: [] });
+}
 
 function callsOf(run: Run, changes: readonly Change[]): unknown {
   return withPositions(changes.map((change) => typedOperation(run.app, change)));

@@ -1,8 +1,8 @@
 /** Changes through the mutations that every type has, and through those of the social graph. */
-import { drawValue } from '../draw/draw-changes.ts';
+import { drawValue, withLongText } from '../draw/draw-changes.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, typeOf, type Condition } from '../model/app.ts';
+import { drawnPropertiesOf, fieldOf, type Condition } from '../model/app.ts';
 import { withoutForChanges } from '../model/features.ts';
 import type { Actor } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
@@ -84,9 +84,9 @@ export const mutationSteps = {
       const upsert = drawUpsert(run, draws, actor);
       if (upsert === null) throw new NotApplicable();
       const { change, given } = upsert;
-      const { after, faults } = write(run.graph, actor, [change]);
+      const { faults, ...rest } = write(run.graph, actor, [change]);
       // The key of a hidden entity is taken.
-      const outcome = { after, faults: faults.includes('NOT_FOUND') ? [...faults, 'CONFLICT'] : faults };
+      const outcome = { ...rest, faults: faults.includes('NOT_FOUND') ? [...faults, 'CONFLICT'] : faults };
       const operation = { name: `upsert${change.type}`, input: inputOf(run.app, given) };
       await run.mutate(draws, client, outcome, withPayload(run, draws, operation, change));
     },
@@ -108,9 +108,9 @@ export const mutationSteps = {
       const matches = new View(run.graph, actor).matching(type, where);
       const act = matches.length <= 3 && draws.chance(0.4) ? 'delete' : 'update';
       const { name, ...declared } = draws.pick(
-        typeOf(run.app, type).properties.filter((each) => !each.computed && each.name !== 'tag'),
+        drawnPropertiesOf(run.app, type).filter((each) => !each.computed && each.name !== 'tag'),
       );
-      const values = act === 'delete' ? {} : { [name]: drawValue(draws, { name, ...declared }) };
+      const values = act === 'delete' ? {} : withLongText({ [name]: drawValue(draws, { name, ...declared }) });
       const outcome = write(
         run.graph,
         actor,

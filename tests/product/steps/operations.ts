@@ -7,9 +7,10 @@ import { schemaChanges } from '../draw/draw-app.ts';
 import { pictures } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
 import { kinds } from '../kinds.ts';
+import type { App } from '../model/app.ts';
 import { Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
-import type { Change } from '../model/changes.ts';
+import { deletionOf, type Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import { pictureFile, type Run } from '../run.ts';
 import { schemaOf } from '../site/app-files.ts';
@@ -43,11 +44,7 @@ export const operationSteps = {
     async play(run, draws) {
       const names = kinds.schema.filter((name) => draws.chance(name === '@was' ? 0.7 : 0.4));
       const app = names.reduce((changed, name) => schemaChanges[name](draws, changed), run.app);
-      run.trace.push(schemaOf(app));
-      run.forgetQueries();
-      await run.site.deploy(app);
-      run.graph = new Graph(app, run.graph.entities);
-      await run.audit(draws.below(3));
+      await deploy(run, draws, app);
       for (const name of names) run.saw(name);
     },
   },
@@ -65,6 +62,7 @@ export const operationSteps = {
       for (const entity of imported.all())
         if ('size' in entity.values) entity.values['size'] = imported.value(entity, 'size');
       run.passwords.clear();
+      run.identities.clear();
       for (const session of run.sessions) session.isEnded = true;
       await moveInto(run, draws, imported);
       if (app.hasAccounts) for (const { tag } of imported.all(app.person).slice(0, 3)) await signIn(run, draws, tag);
@@ -78,9 +76,10 @@ export const operationSteps = {
       const {
         sessions,
         passwords,
+        identities,
         site: { ids, clusters },
       } = run;
-      run.backup = { graph: run.graph, ...structuredClone({ sessions, passwords, ids, clusters }) };
+      run.backup = { graph: run.graph, ...structuredClone({ sessions, passwords, identities, ids, clusters }) };
     },
   },
   'a restore into the same cluster': {
@@ -107,6 +106,7 @@ export const operationSteps = {
       });
       const ofLaterPeople = run.sessions.filter(({ tag }) => !backup.graph.entities.has(tag));
       run.sessions = [...ofLaterPeople, ...structuredClone(backup.sessions)];
+      run.identities = new Map(backup.identities);
       [run.passwords, site.ids] = [new Map(backup.passwords), new Map(backup.ids)];
       await moveInto(run, draws, new Graph(run.app, backup.graph.entities));
       for (const session of run.sessions.slice(-3)) await checkSession(run, draws, session);
@@ -114,6 +114,14 @@ export const operationSteps = {
   },
   'a deletion in several commits': { weight: 0.4, play: deleteCrowd },
 } satisfies Steps;
+
+export async function deploy(run: Run, draws: Draws, app: App): Promise<void> {
+  run.trace.push(schemaOf(app));
+  run.forgetQueries();
+  await run.site.deploy(app);
+  run.graph = new Graph(app, run.graph.entities);
+  await run.audit(draws.below(3));
+}
 
 /** Replays the archive onto an older backup, up to the commit of `backup.db`, and lets the new cluster do jobs. */
 async function replayUntilBackup(
@@ -147,7 +155,7 @@ async function outgrowCache(run: Run): Promise<void> {
   if (run.site.setup.isPreloaded) run.saw('a graph that outgrows a preloaded cache');
 }
 
-async function succeed(run: Run, ...args: readonly string[]): Promise<void> {
+export async function succeed(run: Run, ...args: readonly string[]): Promise<void> {
   run.trace.push(`instaface ${args.join(' ')}`);
   deepStrictEqual(await run.site.command(...args), null);
 }
@@ -177,7 +185,7 @@ async function deleteCrowd(run: Run, draws: Draws): Promise<void> {
   });
   const { after, faults } = write(run.graph, 'operator', crowd);
   if (parent === undefined || faults.length > 0) throw new NotApplicable();
-  const deletion: Change = { act: 'delete', type: parent.type, tag: parent.tag, values: {}, links: [] };
+  const deletion = deletionOf(parent);
   if (write(after, 'operator', [deletion]).after.entities.size > run.graph.entities.size) throw new NotApplicable();
   await sendBatch(run, draws, run.operator, crowd);
   await sendTyped(run, draws, run.operator, deletion);

@@ -7,12 +7,13 @@ import { handles } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
 import type { Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
-import { itOf, type Run, type Session, type Who } from '../run.ts';
+import { itOf, visitor, type Run, type Session } from '../run.ts';
 import { waitMsMax } from '../site/site.ts';
+import { checkStoredSession } from './client-sessions.ts';
 import { sendTyped } from './mutations.ts';
+import { addIdentity, checkIdentity } from './open-id.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
-const visitor: Who = { actor: { handle: null }, token: null };
 const tokens = '{ token renewal }';
 
 export const peopleSteps = {
@@ -65,7 +66,7 @@ export const peopleSteps = {
         { node: draws.below(3) },
       );
       deepStrictEqual(result.errors, undefined);
-      endSessions(run, tag);
+      run.endSessions(tag);
       if (isChange) begin(run, tag, next, result);
       await checkSession(run, draws, session);
     },
@@ -82,11 +83,34 @@ export const peopleSteps = {
   },
 } satisfies Steps;
 
+export const providerSteps = {
+  'somebody joins through the provider': {
+    weight: 1,
+    async play(run, draws) {
+      if (!run.app.hasAccounts) throw new NotApplicable();
+      for (const user of run.identities.keys()) await checkIdentity(run, draws, user);
+      const handle = draws.newTag();
+      const change = creationOf(run, draws, handle);
+      const query = run.site.translate(
+        `mutation ($input: Create${change.type}Input!, $ticket: String!) { it: signUpWithOpenId(input: $input, ticket: $ticket) { name } }`,
+      );
+      const variables = { input: run.site.translated(change.values), ticket: await checkIdentity(run, draws, handle) };
+      const result = await run.ask(visitor, { query, variables }, { node: draws.below(3), isVerbatim: true });
+      const { after, faults } = write(run.graph, { handle }, [change]);
+      if (faults.length > 0) return run.compareRefusal(result, faults);
+      run.compare(result, visitor, () => ({ name: handle }));
+      run.identities.set(handle, change.tag);
+      await run.commit(after);
+      await checkIdentity(run, draws, handle);
+      run.saw('an account without a password');
+    },
+  },
+} satisfies Steps;
+
 export async function join(run: Run, draws: Draws, handle: string): Promise<void> {
   const { app, graph } = run;
-  const tag = draws.newTag();
-  const values = { handle, tag, secret: draws.below(10), ...(app.isSocial ? { name: handle } : {}) };
-  const change: Change = { act: 'create', type: app.person, tag, values, links: [] };
+  const change = creationOf(run, draws, handle);
+  const { tag, values } = change;
   if (!app.hasAccounts) return sendTyped(run, draws, run.operator, change);
   const password = newPassword(draws);
   const holder = graph.find(app.person, 'handle', handle);
@@ -94,18 +118,21 @@ export async function join(run: Run, draws: Draws, handle: string): Promise<void
   const input = holder && run.passwords.has(holder.tag) ? { ...values, handle: handle.toUpperCase() } : values;
   const query = `mutation ($input: Create${app.person}Input!) { it: signUp(input: $input, password: "${password}") ${tokens} }`;
   const result = await run.ask(visitor, { query, variables: { input } }, { node: draws.below(3) });
-  const { after, faults } = write(graph, { handle }, [change]);
-  if (faults.length > 0) return run.compareRefusal(result, faults);
-  begin(run, tag, password, result);
+  const { after, faults, named } = write(graph, { handle }, [change]);
+  if (faults.length > 0) return run.compareRefusal(result, faults, named);
+  const session = begin(run, tag, password, result);
   await run.commit(after);
+  if (draws.aside.chance(0.4)) await addIdentity(run, draws.aside, session, handle);
 }
 
-/** An operator first gives an account to a person who has none. */
+/** An operator first gives a password to a person who has none, which removes their identity. */
 export async function signIn(run: Run, draws: Draws, tag: string): Promise<void> {
   const password = run.passwords.get(tag) ?? newPassword(draws);
   const given = `name: "${run.graph.entities.get(tag)?.values['handle']}", password: "${password}"`;
-  if (!run.passwords.has(tag))
+  if (!run.passwords.has(tag)) {
     deepStrictEqual((await run.ask(run.operator(), { query: `mutation { setAccount(${given}) }` })).errors, undefined);
+    for (const user of usersOf(run, tag)) run.identities.delete(user);
+  }
   begin(
     run,
     tag,
@@ -114,16 +141,18 @@ export async function signIn(run: Run, draws: Draws, tag: string): Promise<void>
   );
 }
 
-/** Its token and its renewal stand for its person, or for nobody. */
+/** Its token and its renewal stand for its person, or for nobody. So does the identity of that person. */
 export async function checkSession(run: Run, draws: Draws, session: Session): Promise<void> {
   const who = run.clientOf(session)();
   run.compare(await run.ask(who, { query: '{ it: me { tag } }' }, { node: draws.below(3) }), who, (view) =>
     view.sees(run.graph.entities.get(session.tag)) ? { tag: session.tag } : null,
   );
   const query = `mutation { it: renewSession(renewal: "${session.renewal}") { person { tag } } }`;
-  const result = await run.ask(visitor, { query }, { node: draws.below(3) });
+  const result = await run.ask(visitor, { query }, { node: draws.below(3), isVerbatim: true });
   if (who.isRefused) run.compareRefusal(result, ['UNAUTHENTICATED']);
   else deepStrictEqual(result.errors, undefined);
+  await checkStoredSession(run, session);
+  for (const user of usersOf(run, session.tag)) await checkIdentity(run, draws.aside, user);
 }
 
 /** Sets the same password again, and gives the session its new tokens. Only once in a run, since nodes send few links. */
@@ -132,7 +161,12 @@ async function resetByLink(run: Run, session: Session): Promise<void> {
   const fileOf = (purpose: string): string => `${run.site.folder}/${purpose}.log`;
   if (existsSync(fileOf('confirm-email'))) return;
   const mailed = async (purpose: string, fields: string): Promise<string> => {
-    deepStrictEqual((await run.ask(run.clientOf(session)(), { query: `mutation { ${fields} }` })).errors, undefined);
+    const { errors } = await run.ask(
+      run.clientOf(session)(),
+      { query: `mutation { ${fields} }` },
+      { isVerbatim: true },
+    );
+    deepStrictEqual(errors, undefined);
     const read = (): string => (existsSync(fileOf(purpose)) ? readFileSync(fileOf(purpose), 'utf8') : '');
     await waitFor('the link', () => read().endsWith('\n'), waitMsMax);
     return read().split('\n')[0] ?? '';
@@ -144,20 +178,29 @@ async function resetByLink(run: Run, session: Session): Promise<void> {
   const name = run.graph.entities.get(session.tag)?.values['handle'];
   const reset = await mailed('reset-password', `confirmEmail(code: "${code}") requestPasswordReset(name: "${name}")`);
   const query = `mutation { it: resetPassword(code: "${reset}", password: "${password}") ${tokens} }`;
-  const result = await run.ask(visitor, { query }, { node: 1 });
+  const result = await run.ask(visitor, { query }, { node: 1, isVerbatim: true });
   deepStrictEqual(result.errors, undefined);
-  run.compareRefusal(await run.ask(visitor, { query }, { node: 2 }), ['BAD_INPUT']);
+  run.compareRefusal(await run.ask(visitor, { query }, { node: 2, isVerbatim: true }), ['BAD_INPUT']);
   Object.assign(session, itOf(result));
+  for (const user of usersOf(run, session.tag)) run.identities.delete(user);
 }
 
-function begin(run: Run, tag: string, password: string, result: GraphResult): void {
+function begin(run: Run, tag: string, password: string, result: GraphResult): Session {
   deepStrictEqual(result.errors, undefined);
   run.passwords.set(tag, password);
-  run.sessions.push({ ...(itOf(result) as Pick<Session, 'token' | 'renewal'>), tag, isEnded: false });
+  const session = { ...(itOf(result) as Pick<Session, 'token' | 'renewal'>), tag, isEnded: false };
+  run.sessions.push(session);
+  return session;
 }
 
-function endSessions(run: Run, tag: string): void {
-  for (const session of run.sessions) if (session.tag === tag) session.isEnded = true;
+function creationOf({ app }: Run, draws: Draws, handle: string): Change {
+  const tag = draws.newTag();
+  const values = { handle, tag, secret: draws.below(10), ...(app.isSocial ? { name: handle } : {}) };
+  return { act: 'create', type: app.person, tag, values, links: [] };
+}
+
+function usersOf({ identities }: Run, tag: string): string[] {
+  return [...identities.keys()].filter((user) => identities.get(user) === tag);
 }
 
 function newPassword(draws: Draws): string {

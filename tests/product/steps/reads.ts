@@ -220,7 +220,7 @@ async function watchChange(run: Run, draws: Draws, client: Client, query: Query)
   await checkLive(run);
 }
 
-async function askFavourites(run: Run): Promise<void> {
+export async function askFavourites(run: Run): Promise<void> {
   for (const { client, query } of run.favourites) await run.read(client, query);
   await checkLive(run);
 }

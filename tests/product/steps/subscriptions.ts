@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { waitFor } from '#tests/support/wait.ts';
 import type { Draws } from '../draw/draws.ts';
 import { fieldOf, permits, typeOf } from '../model/app.ts';
+import { deletionOf } from '../model/changes.ts';
 import { meets } from '../model/conditions.ts';
 import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
@@ -105,9 +106,7 @@ async function resume(run: Run, draws: Draws): Promise<void> {
   );
   const self = run.graph.personOf(client().actor);
   const changes = [
-    seen &&
-      (() =>
-        sendTyped(run, draws, run.operator, { act: 'delete', type: seen.type, tag: seen.tag, values: {}, links: [] })),
+    seen && (() => sendTyped(run, draws, run.operator, deletionOf(seen))),
     self && (() => sendTyped(run, draws, run.operator, run.changes(draws, 'operator').update(run.graph, self))),
     () => changeSomething(run, draws),
     () => changeSomething(run, draws),

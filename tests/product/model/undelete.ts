@@ -1,0 +1,35 @@
+/** What `undelete` brings back, as `docs/restore.md` describes it. */
+import { fieldOf, fieldsOf, typeOf } from './app.ts';
+import { Graph, type Entity } from './graph.ts';
+
+/** `chosen`: entities of the earlier graph that were deleted since. `isComplete`: nothing is left out. */
+export function undelete(now: Graph, earlier: Graph, chosen: readonly Entity[]): { after: Graph; isComplete: boolean } {
+  const { app } = now;
+  const after = new Graph(app, now.entities);
+  // An entity only requires those of earlier types.
+  for (const { name } of app.types)
+    for (const old of chosen.filter(({ type }) => type === name))
+      if (canComeBack(after, old)) after.entities.set(old.tag, { ...old, ends: {}, ranks: {} });
+  const hasRoom = (from: Entity, field: string, to: Entity): boolean =>
+    !fieldOf(app, field).isSingle || after.ends(from, field).every((end) => end === to);
+  let isComplete = chosen.every(({ tag }) => after.entities.has(tag));
+  for (const old of chosen)
+    for (const { name, inverse } of app.fields)
+      for (const { tag } of earlier.ends(old, name)) {
+        const [from, to] = [after.entities.get(old.tag), after.entities.get(tag)];
+        if (from && to && hasRoom(from, name, to) && hasRoom(to, inverse, from))
+          after.link(from, name, to, old.ranks[`${name} ${tag}`] ?? null);
+        // An association without an inverse belongs only to its start.
+        else if (!fieldOf(app, inverse).isOneWay) isComplete = false;
+      }
+  return { after, isComplete };
+}
+
+function canComeBack(graph: Graph, entity: Entity): boolean {
+  const { type, values } = entity;
+  const { key, properties } = typeOf(graph.app, type);
+  return (
+    !properties.some(({ name, isUnique }) => (isUnique || name === key) && graph.find(type, name, values[name])) &&
+    fieldsOf(graph.app, type).every(({ name, isRequired }) => !isRequired || graph.ends(entity, name).length > 0)
+  );
+}
