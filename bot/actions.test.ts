@@ -67,3 +67,9 @@ test('the bot recognises all people that it invents', () => {
   const people = Array.from({ length: 5_000 }, () => join(faker).input as Omit<FoundUser, 'id'>);
   expect(people.filter((person) => !isInvented(person))).toEqual([]);
 });
+
+test('the bot recognises the people of earlier versions, and no real ones', () => {
+  const properties = { city: 'London' };
+  expect(isInvented({ handle: 'ada.lovelace.x7k2q', properties })).toBe(true);
+  expect(isInvented({ handle: 'ada.lovelace', properties })).toBe(false);
+});

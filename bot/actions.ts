@@ -1,4 +1,5 @@
 import type { Faker } from '@faker-js/faker';
+import { answers, sentence } from './texts.ts';
 
 /** The people and statuses that the bot knows. Bounded, so that a bot can run for years. */
 export class KnownGraph {
@@ -110,10 +111,11 @@ export function nextAction(faker: Faker, known: KnownGraph, mix: Mix = usualMix)
   }
 }
 
-export function join(faker: Faker): Action {
+/** `suffix` ends the handle, so that people with the same name seldom want the same one. */
+export function join(faker: Faker, suffix = faker.string.numeric(2)): Action {
   const firstName = faker.person.firstName();
   const lastName = faker.person.lastName();
-  const handle = `${firstName}.${lastName}.${faker.string.alphanumeric({ length: 5, casing: 'lower' })}`;
+  const handle = `${firstName}.${lastName}${suffix}`;
   return {
     name: 'join',
     document: documents.join,
@@ -121,7 +123,7 @@ export function join(faker: Faker): Action {
       handle: handle.toLowerCase().replaceAll(/[^a-z0-9.]/g, ''),
       name: `${firstName} ${lastName}`,
       bio: bio(faker),
-      properties: { city: faker.location.city() },
+      properties: { city: faker.location.city(), invented: true },
     },
   };
 }
@@ -134,14 +136,16 @@ export interface FoundUser {
 
 /** Whether a user looks like those of `join`. The bot must not act as real people, edit their statuses or delete them. */
 export function isInvented({ handle, properties }: Omit<FoundUser, 'id'>): boolean {
+  if (properties['invented'] === true) return true;
+  // For stored data of 0.2.1: its people have no such mark.
   return /^[a-z]+\.[a-z]+\.[a-z0-9]{5}$/.test(handle) && typeof properties['city'] === 'string';
 }
 
-export function post(faker: Faker, author: string): Action {
+export function post(faker: Faker, author: string, text = sentence(faker)): Action {
   return {
     name: 'post',
     document: documents.post,
-    input: { author, text: sentence(faker) },
+    input: { author, text },
   };
 }
 
@@ -170,28 +174,6 @@ function bio(faker: Faker): string {
     .replaceAll(/[^\p{L}\p{N}\p{P} ]/gu, '')
     .trim();
 }
-
-function sentence(faker: Faker): string {
-  return faker.helpers.arrayElement([
-    () => faker.hacker.phrase(),
-    () => `Reading “${faker.book.title()}” by ${faker.book.author()}.`,
-    () =>
-      `Back from ${faker.location.city()}: ${faker.number.int({ min: 3, max: 42 })} km on foot, and the ${faker.food.dish().toLowerCase()} was worth it.`,
-    () => `Listening to ${faker.music.songName()} again.`,
-    () => `${faker.food.dish()} for dinner. ${faker.food.adjective().replace(/^./, (letter) => letter.toUpperCase())}.`,
-  ])();
-}
-
-const answers = [
-  'Congratulations!',
-  'Same here.',
-  'Tell me more about it.',
-  'I would have liked to be there.',
-  'That made my day.',
-  'Who else was there?',
-  'Next time I will come along.',
-  'Thank you for this.',
-];
 
 /** The id of the entity that a `join` or a `post` created. */
 export function createdId({ result }: ActionResult): string | null {

@@ -1,6 +1,7 @@
 import { base, en, Faker } from '@faker-js/faker';
-import { type AnyVariables, type ClientOptions, connect } from '#server/client/client.ts';
+import { type AnyVariables, type Client, type ClientOptions, connect, GraphError } from '#server/client/client.ts';
 import { type Action, type ActionResult, createdId, join, post } from './actions.ts';
+import { statusTexts } from './texts.ts';
 
 const people = 24;
 const statusesEach = 3;
@@ -37,7 +38,17 @@ export async function seedDemo(
   const { users, first, last } = await client.query<Looked>(look, { last: `demo:${mutations}` });
   const begun = first.status === 'COMMITTED';
   if (begun ? last.status === 'COMMITTED' : users?.nodes.length !== 0) return false;
+  try {
+    await writeDemo(client);
+    return true;
+  } catch (error) {
+    // Another version has begun its own demo under these keys.
+    if (error instanceof GraphError && error.code === 'IDEMPOTENCY_MISMATCH') return false;
+    throw error;
+  }
+}
 
+async function writeDemo(client: Client): Promise<void> {
   const faker = new Faker({ locale: [en, base], seed: 2018 });
   let sequence = 0;
   const send = <Data>(document: string, input: AnyVariables): Promise<Data> => {
@@ -50,11 +61,11 @@ export async function seedDemo(
   // Each stage draws its random numbers before it sends, and receives its ids in a fixed order. So a second run draws
   // the same values.
   const members = await inChunks(
-    Array.from({ length: people }, () => join(faker)),
+    Array.from({ length: people }, () => join(faker, '')),
     create,
   );
   const authors = members.flatMap((author) => Array.from({ length: statusesEach }, () => author));
-  const posts = faker.helpers.shuffle(authors).map((author) => post(faker, author));
+  const posts = faker.helpers.shuffle(authors).map((author, nth) => post(faker, author, statusTexts[nth]));
   const statuses = await inChunks(posts, create);
   const friendships = members.flatMap((user) => {
     const others = members.filter((other) => other !== user);
@@ -65,7 +76,6 @@ export async function seedDemo(
     faker.helpers.arrayElements(statuses, likesEach).map((status) => ({ user, status })),
   );
   await inChunks(likes, (liked) => send(like, liked));
-  return true;
 }
 
 async function inChunks<Item, Result>(
