@@ -10,6 +10,9 @@ import { unknownVariables, type ConfigInput } from '#server/config/config-source
 import { withoutPassword } from '#server/config/service-url.ts';
 import { errorNumberOf, errorNumbers, storeErrorOf } from '#server/store/mysql/mysql-errors.ts';
 import { parseMysqlUrl } from '#server/store/mysql/mysql-address.ts';
+import { findPrimary } from '#server/store/mysql/primary-server.ts';
+import { withSession } from '#server/store/backup-store.ts';
+import { serverUrls } from '#server/graph/server-urls.ts';
 import { MysqlSession } from '#server/store/mysql/mysql-session.ts';
 import { sqliteFileOf } from '#server/store/open-store.ts';
 import { findSplitDatabase } from '#server/config/open-config.ts';
@@ -49,6 +52,7 @@ export async function examine(input: ConfigInput): Promise<readonly Finding[]> {
     checkPort(config.peerListen, { name: 'nodes', flag: '--peer-port', nodeRuns }),
     checkDisk(config.dataFolder, config.limits.retainedBytes + config.limits.behindBytesMax),
     checkDatabase(config.databaseUrl, config.timings.databaseTimeoutMs),
+    checkEachServer(config.databaseUrl, config.timings.databaseTimeoutMs),
     checkDatabaseHolder(input, config),
     ...others.map(([id, address]) => checkPeer(id, address, config)),
     ...otherUrls.map(([id, url]) => checkClock(id, url)),
@@ -267,8 +271,9 @@ function checkFile(subject: string, file: string): Finding {
 }
 
 async function checkServer(subject: string, url: string, timeoutMs: number): Promise<Finding> {
-  const address = parseMysqlUrl(url);
+  let address = parseMysqlUrl(serverUrls(url)[0]);
   try {
+    address = await findPrimary(url, timeoutMs);
     return await MysqlSession.during(address, { schema: address.schema, timeoutMs }, async (session) => {
       const [row] = await session.rows('select version()', []);
       return fine('DATABASE', subject, `${String(row?.[0])}: ${await tryRights(session)}`);
@@ -285,6 +290,17 @@ async function checkServer(subject: string, url: string, timeoutMs: number): Pro
         'nodes work without their database as long as the log has room: check DATABASE_URL, the server and the rights',
     });
   }
+}
+
+/** If the URL names several servers: whether each lets this machine in. Otherwise a mistake would show only when the primary fails. */
+export function checkEachServer(url: string, timeoutMs: number): Promise<readonly Finding[]> {
+  const servers = serverUrls(url);
+  const check = (server: string): Promise<Finding> =>
+    withSession(server, timeoutMs, async () => fine('DATABASE', withoutPassword(server), 'answers')).catch(
+      ({ message }: Error) =>
+        warning('DATABASE', withoutPassword(server), { message, advice: 'this server cannot take over: repair it' }),
+    );
+  return Promise.all(servers.length === 1 ? [] : servers.map(check));
 }
 
 async function tryRights(session: MysqlSession): Promise<string> {

@@ -6,6 +6,7 @@ import { ConfigError } from './config.ts';
 import { textSettings, unknownVariables, type ConfigInput } from './config-source.ts';
 import { numberSettings, variableOf } from './number-settings.ts';
 import { describeConfig, readConfig } from './read-config.ts';
+import { withoutPassword } from './service-url.ts';
 
 const secret = 'a secret of many characters';
 
@@ -162,6 +163,15 @@ describe('a configuration', () => {
     expect(describeConfig(config)).toMatchObject({ nodeId: 'n1', timings, limits });
   });
 
+  it('takes several servers of a database, and checks each', () => {
+    const { databaseUrl } = read({ database: 'mysql://me:a,b@db1:3307,db2,[::1]:3308/graph?ssl-mode=REQUIRED' }, {});
+    expect(databaseUrl).toBe('mysql://me:a,b@db1:3307,db2,[::1]:3308/graph?tls=unverified');
+    expect(withoutPassword(databaseUrl)).toBe('mysql://db1:3307,db2,[::1]:3308/graph');
+    for (const hosts of ['db1,', 'db1, db2', 'db1,db2:port'])
+      expect(() => read({ database: `mysql://me@${hosts}/graph` }, {})).toThrow('not a valid URL');
+    expect(() => read({ database: 'mysql://me@db1,10.0.0.2/graph?tls=on' }, {})).toThrow('no address');
+  });
+
   it('puts the passwords that files hold into the URLs, whatever characters they have', () => {
     const folder = mkdtempSync(join(tmpdir(), 'instaface-config-'));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
@@ -175,6 +185,8 @@ describe('a configuration', () => {
     expect(decodeURIComponent(new URL(databaseUrl).password)).toBe(password);
     expect(decodeURIComponent(new URL(redisUrl ?? '').password)).toBe(password);
     expect(new URL(databaseUrl).host).toBe('db:3306');
+    const several = read({ database: 'mysql://graph@db1:3306,db2:3306/graph' }, { DATABASE_PASSWORD_FILE: file });
+    expect(several.databaseUrl).toBe(`mysql://graph:${encodeURIComponent(password)}@db1:3306,db2:3306/graph`);
     const { databaseUrl: local } = read({ database: 'sqlite:/graph.db' }, { DATABASE_PASSWORD_FILE: file });
     expect(local).toBe('sqlite:/graph.db');
   });

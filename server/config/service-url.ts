@@ -1,12 +1,13 @@
 import { resolve } from 'node:path';
 import { isIP } from 'node:net';
+import { changeUrl, serverUrls } from '#server/graph/server-urls.ts';
 import type { ConfigSource, Given } from './config-source.ts';
 
 export function readDatabaseUrl(source: ConfigSource): string | null {
   const given = source.text('database');
   if (given === null) return null;
-  const problem = databaseUrlProblem(given.text);
-  if (problem !== null) {
+  const [problem] = serverUrls(given.text).flatMap((url) => databaseUrlProblem(url) ?? []);
+  if (problem !== undefined) {
     source.refuseSilently(given, problem, 'sqlite:/path/to/file or mysql://user:password@host:port/schema');
     return given.text;
   }
@@ -28,8 +29,7 @@ export function readRedisUrl(source: ConfigSource): string | null {
 function withPasswordFile(source: ConfigSource, given: Given, variable: string): string {
   const file = source.variable(variable);
   if (file === null) return given.text;
-  const url = new URL(given.text);
-  if (url.password !== '') {
+  if (new URL(serverUrls(given.text)[0]).password !== '') {
     source.refuseSilently(given, `it holds a password, and ${variable} is given too`, 'one of them');
     return given.text;
   }
@@ -37,8 +37,7 @@ function withPasswordFile(source: ConfigSource, given: Given, variable: string):
   if (password === '') source.refuse(file, 'the path of a file that holds the password');
   if (password === undefined || password === '') return given.text;
   // Encoded before it is set, since the setter of `URL` does not encode a percent sign.
-  url.password = encodeURIComponent(password);
-  return url.href;
+  return changeUrl(given.text, { password: encodeURIComponent(password) });
 }
 
 export function sqliteUrlOf(file: string): string {
@@ -89,11 +88,8 @@ function tlsOf(name: string, value: string): string | undefined {
 
 /** The store knows only `tls`. */
 function withOwnTlsName(text: string): string {
-  const url = new URL(text);
-  const mode = url.searchParams.get('ssl-mode');
-  if (mode === null) return text;
-  url.search = `tls=${tlsOf('ssl-mode', mode)}`;
-  return url.href;
+  const mode = new URL(serverUrls(text)[0]).searchParams.get('ssl-mode');
+  return mode === null ? text : changeUrl(text, { search: `tls=${tlsOf('ssl-mode', mode)}` });
 }
 
 /** A parameter that had no effect could be one that asks for encryption. Values are not repeated, since one may be a password. */
@@ -159,13 +155,9 @@ const redisParameters = ['family', 'db', 'username', 'password', 'keyPrefix', 'c
 /** The URL without user and password, for logs. */
 export function withoutPassword(text: string): string {
   if (text.startsWith('sqlite:')) return text;
-  const url = URL.parse(text);
-  if (url === null) return '(no URL)';
-  url.username = '';
-  url.password = '';
+  if (!serverUrls(text).every((url) => URL.canParse(url))) return '(no URL)';
   // A driver may accept credentials as parameters too.
-  url.search = '';
-  return url.href;
+  return changeUrl(text, { username: '', password: '', search: '' });
 }
 
 /** The database of a cluster for which none is named: a file in its data folder. */

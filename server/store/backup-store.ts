@@ -13,7 +13,7 @@ import { FileHolders } from './sqlite/file-holders.ts';
 import { createTables, ensureTables, presentTables, allTables, type Table } from './tables.ts';
 import { kyselyOn, type SqlRow, type SqlValue } from './engine.ts';
 import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql/mysql-errors.ts';
-import { parseMysqlUrl } from './mysql/mysql-address.ts';
+import { findPrimary } from './mysql/primary-server.ts';
 import { loadedDriver, MysqlSession } from './mysql/mysql-session.ts';
 import { multiRowTexts } from './mysql/multi-row.ts';
 
@@ -311,7 +311,7 @@ export async function withSession<Result>(
   timeoutMs: number,
   act: (session: MysqlSession, schema: string) => Promise<Result>,
 ): Promise<Result> {
-  const address = parseMysqlUrl(url);
+  const address = await findPrimary(url, timeoutMs);
   const schema = `\`${address.schema.replaceAll('`', '``')}\``;
   return MysqlSession.during(address, { schema: null, timeoutMs }, (session) => act(session, schema)).catch(
     (error: unknown) => {

@@ -127,10 +127,12 @@ export class Migrations {
   async #backfill(guard: Guard, { name, backfill }: Migration, after: number): Promise<boolean> {
     const { db, flavour } = this.#engine;
     const { statements, position } = await backfill(db, { after, flavour });
-    const owned = sql`update materialized set epoch = epoch
+    // The row is changed and changed back. A claim on another server of a group conflicts with a change, but not with a lock.
+    const owned = sql`update materialized set epoch = epoch + 1
       where id = 1 and cluster = ${guard.cluster} and epoch = ${guard.epoch} and owner = ${guard.owner}`;
+    const restore = sql`update materialized set epoch = ${guard.epoch} where id = 1`;
     const record = sql`update migration set place = ${position ?? -1} where name = ${name} and place = ${after}`;
-    const last = [...statements, statementOf(db, record)];
+    const last = [...statements, statementOf(db, record), statementOf(db, restore)];
     const changed = await this.#engine.write({ first: statementOf(db, owned), rows: [], last });
     if (changed !== null && position === null) {
       this.#done.add(name);

@@ -10,7 +10,7 @@ import { indexMigration, partsMigration, searchMigration, storedIndexes, tagsMig
 import { Migrations, type Migration } from './migrations.ts';
 import { SqlGraphStore } from './sql-graph-store.ts';
 import { MemoryEngine, SqliteEngine } from './sqlite/sqlite-engine.ts';
-import { parseMysqlUrl } from './mysql/mysql-address.ts';
+import { findPrimary } from './mysql/primary-server.ts';
 
 /** The URL of a database that ends with its store. No setting accepts it: the nodes of a cluster need one that all can read. */
 export const memoryDatabaseUrl = 'memory:';
@@ -68,7 +68,7 @@ export function sqliteFileOf(url: string): string | null {
 export function storeProbe(url: string, timeoutMs: number): (() => Promise<void>) | null {
   if (!url.startsWith('mysql:')) return null;
   return async () => {
-    const address = parseMysqlUrl(url);
+    const address = await findPrimary(url, timeoutMs);
     const mark = 'select log_index from materialized where id = 1';
     await MysqlSession.during(address, { schema: address.schema, timeoutMs }, (session) => session.query(mark));
   };

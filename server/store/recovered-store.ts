@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
+import { serverUrls } from '#server/graph/server-urls.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
 import { sqliteFileOf, engineAt, storeProbe, type OpenStoreOptions } from './open-store.ts';
 import { FileHolders } from './sqlite/file-holders.ts';
@@ -62,6 +63,14 @@ const sessionsPollMs = 100;
  */
 export async function checkNoSessions(url: string, { timeoutMs }: OpenStoreOptions): Promise<void> {
   if (sqliteFileOf(url) !== null) return;
+  // Each server lists only its own sessions. Those that are away are skipped, unless all are.
+  const checks = await Promise.allSettled(serverUrls(url).map((server) => checkNoSessionsOn(server, timeoutMs)));
+  const failures = checks.flatMap((check): unknown[] => (check.status === 'rejected' ? [check.reason] : []));
+  for (const failure of failures) if (failure instanceof StoreError && failure.kind === 'fenced') throw failure;
+  if (failures.length === checks.length) throw failures[0];
+}
+
+async function checkNoSessionsOn(url: string, timeoutMs: number): Promise<void> {
   const { schema } = parseMysqlUrl(url);
   await withSession(url, timeoutMs, async (session) => {
     const [[version, foldsNames] = []] = await session.rows('select version(), @@lower_case_table_names', []);

@@ -4,6 +4,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { valueForm } from '#server/graph/query/property-indexes.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
+import { checkDatabase, checkEachServer } from '#server/command-line/doctor.ts';
+import { checkNoSessions } from '#server/store/recovered-store.ts';
+import { freePorts } from '#tests/support/free-ports.ts';
 import { storeProbe } from '#server/store/open-store.ts';
 import { FrozenCommitProxy } from '#tests/support/cluster/frozen-commit-proxy.ts';
 import { describeWithService, isMissing, privateDatabase } from '#tests/support/services/services.ts';
@@ -219,6 +222,43 @@ describeWithService('a store in MySQL', database, (service) => {
       });
     },
   );
+
+  it('claims a database again that went back to before its claim and closed its connections', async () => {
+    const url = service.freshUrl();
+    await withStore(url, async (store) => {
+      await store.claim(claimOf(2));
+      await admin(url, async (connection) => void (await connection.query(`drop database ${schemaOf(url)}`)));
+      await withStore(url, async (earlier) => void (await earlier.claim(first)));
+      await expect(store.materialize({ ...claimOf(2), after: at(0), entries: [entryWith(1, [])] })).rejects.toThrow();
+      await store.open();
+      expect(await store.claim(claimOf(2))).toMatchObject({ epoch: 2 });
+    });
+  });
+
+  it('skips the servers of its URL that are away, as the commands do', async () => {
+    const [nobody] = await freePorts(1);
+    const url = service.freshUrl().replace('@', `@127.0.0.1:${nobody},`);
+    const options = { timeoutMs: 5_000, log: { info: nothing, warn: nothing } };
+    await withStore(url, async (store) => {
+      await store.claim(first);
+      await store.materialize({ ...first, after: at(0), entries: [entryWith(1, [])] });
+      expect(await asOfIndexOf(store)).toBe(1);
+      await expect(checkNoSessions(url, options)).rejects.toThrow('is in use');
+    });
+    await checkNoSessions(url, options);
+    await storeProbe(url, 5_000)?.();
+    expect(await checkDatabase(url, 5_000)).toMatchObject({ level: 'ok' });
+    expect(await checkEachServer(url, 5_000)).toMatchObject([{ level: 'warning' }, { level: 'ok' }]);
+  });
+
+  it.skipIf(service.faults === null)('says for each server why it takes no writes', async () => {
+    const [nobody] = await freePorts(1);
+    await preferring(service.url, 'read_only', 1);
+    await expect(withStore(service.url.replace('@', `@127.0.0.1:${nobody},`), nothing)).rejects.toMatchObject({
+      kind: 'unavailable',
+      message: expect.stringMatching(/^no server takes writes: .*nothing listens there.*; .* is read-only$/),
+    });
+  });
 
   it('creates its tables again in an empty database, and refuses a database that lacks some of them', async () => {
     const url = service.freshUrl();

@@ -1,5 +1,6 @@
 // `npm run test:faults` runs five real nodes under load and with faults, then checks the results. Options: --minutes M
-// or --seconds S (default 3 minutes), --seed S, --nodes N, --every SECONDS, --kinds kill,pause,…, --soak, --json. A
+// or --seconds S (default 3 minutes), --seed S, --nodes N, --every SECONDS, --kinds kill,pause,…, --soak, --json.
+// With --database galera or group-replication, the primary of three database servers fails instead of the nodes. A
 // seed always gives the same faults, but the outcome may differ because processes and networks are real.
 import { writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -8,6 +9,7 @@ import { faultKinds, type FaultKind } from './fault-kinds.ts';
 import { kindsPossible, runFaults } from './fault-run.ts';
 import { isIsolated, isolationMissing, prepareIsolation, runIsolated } from './isolation.ts';
 import { checkRun } from './check-run.ts';
+import { failPrimaries } from './database/fail-primaries.ts';
 import { PrivateNet } from './private-net.ts';
 import { SmallDisks } from './small-disks.ts';
 
@@ -25,6 +27,7 @@ const { values } = parseArgs({
     history: { type: 'string' },
     /** Measures memory, descriptors and disk space of nodes that are not ended, between two rolling restarts. */
     soak: { type: 'boolean', default: false },
+    database: { type: 'string' },
     json: { type: 'boolean', default: false },
     'no-isolation': { type: 'boolean', default: false },
   },
@@ -37,7 +40,21 @@ const missing = values['no-isolation'] ? 'switched off by --no-isolation' : isol
 if (missing === null && !isIsolated()) {
   process.exitCode = await runIsolated(import.meta.filename, process.argv.slice(2));
 } else {
-  process.exitCode = await main(missing);
+  process.exitCode = await (values.database === undefined ? main(missing) : failDatabase(values.database));
+}
+
+function say(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+async function failDatabase(kind: string): Promise<number> {
+  if (missing !== null) throw new Error(`--database needs a private network: ${missing}`);
+  const stop = new AbortController();
+  stop.signal.addEventListener('abort', () => process.exit(stopped));
+  endOnSignal(stop);
+  prepareIsolation();
+  await failPrimaries(kind, say);
+  return 0;
 }
 
 async function main(withoutIsolation: string | null): Promise<number> {
@@ -46,10 +63,9 @@ async function main(withoutIsolation: string | null): Promise<number> {
   const totalMs = values.seconds === undefined ? Number(values.minutes ?? 3) * 60_000 : Number(values.seconds) * 1_000;
   if (![seed, nodes, totalMs].every((value) => Number.isFinite(value) && value > 0) || nodes < 3 || nodes > 9)
     throw new Error('--seed, --minutes and --seconds must be greater than 0, --nodes from 3 to 9');
-  const say = (line: string): void => void process.stderr.write(`${line}\n`);
   say(`seed ${seed}: ${nodes} nodes, ${totalMs / 1_000} s, a fault every ${values.every} s`);
   const stop = new AbortController();
-  endOnSignal(stop, say);
+  endOnSignal(stop);
   if (withoutIsolation === null) prepareIsolation();
   const ids = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
   const net = withoutIsolation === null ? new PrivateNet(ids) : null;
@@ -88,7 +104,7 @@ function readKinds(text: string): readonly FaultKind[] {
  * The first signal heals all faults and stops the run in order. A second one ends it at once, and the kernel removes
  * the rest.
  */
-function endOnSignal(stop: AbortController, say: (line: string) => void): void {
+function endOnSignal(stop: AbortController): void {
   const end = (reason: string): void => {
     if (stop.signal.aborted) process.exit(1);
     say(`${reason}: stopping`);

@@ -18,7 +18,7 @@ type Tls = (typeof tlsChoices)[number];
 
 const defaultPort = 3306;
 
-/** Reads `mysql://user:password@host:port/schema`, also with `?tls=…`. Errors never contain the password. */
+/** Reads the URL of one server, `mysql://user:password@host:port/schema`, also with `?tls=…`. Errors never contain the password. */
 export function parseMysqlUrl(text: string): MysqlAddress {
   const wanted = 'write mysql://user:password@host:port/schema';
   const url = URL.parse(text);

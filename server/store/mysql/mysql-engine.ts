@@ -1,4 +1,5 @@
 import type { Kysely } from 'kysely';
+import { serverUrls } from '#server/graph/server-urls.ts';
 import { StoreError } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { CommitUnanswered, kyselyOn } from '../engine.ts';
@@ -16,9 +17,10 @@ import type {
 import { checkOwned, readMark } from '../sql-graph-store.ts';
 import type { Tables } from '../tables.ts';
 import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql-errors.ts';
-import { parseMysqlUrl, type MysqlAddress } from './mysql-address.ts';
+import { describeAddress, parseMysqlUrl, type MysqlAddress } from './mysql-address.ts';
 import { loadedDriver, MysqlLane, MysqlSession } from './mysql-session.ts';
 import { multiRowTexts, withRowAlias, knowsRowAlias } from './multi-row.ts';
+import { findPrimary } from './primary-server.ts';
 
 /** The number of sessions that read. Reads hardly wait for each other; more sessions would only slow the server down. */
 const readingLanes = 2;
@@ -27,7 +29,9 @@ const readingLanes = 2;
 export class MysqlEngine implements Engine {
   readonly flavour = 'mysql';
   readonly db: Kysely<Tables>;
-  readonly #address: MysqlAddress;
+  readonly #url: string;
+  /** The server of the writing session. Reads go there too, since others may have old data. */
+  #address: MysqlAddress;
   readonly #timeoutMs: number;
   readonly #log: Pick<Log, 'info' | 'warn'>;
   readonly #writer: MysqlLane;
@@ -45,12 +49,13 @@ export class MysqlEngine implements Engine {
   #settled: Promise<unknown> = Promise.resolve();
 
   constructor(options: { url: string; timeoutMs: number; log: Pick<Log, 'info' | 'warn'> }) {
-    this.#address = parseMysqlUrl(options.url);
+    this.#url = options.url;
+    this.#address = parseMysqlUrl(serverUrls(options.url)[0]);
     this.#schema = this.#address.schema;
     this.#timeoutMs = options.timeoutMs;
     this.#log = options.log;
     const lane = () => new MysqlLane(() => this.#alone(() => this.#connect()), options.timeoutMs);
-    this.#writer = lane();
+    this.#writer = new MysqlLane(() => this.#connectWriter(), options.timeoutMs);
     this.#readers = Array.from({ length: readingLanes }, lane);
     this.#longReader = lane();
     this.db = dbOf((act) => this.#on(this.#writer, act));
@@ -58,6 +63,9 @@ export class MysqlEngine implements Engine {
 
   async open(): Promise<void> {
     this.#closed = false;
+    // The server may hang, or have been replaced by one that lacks our last claim.
+    this.unclaimed();
+    this.#writer.drop();
     await this.#on(this.#writer, (session) => session.query('select 1'));
   }
 
@@ -162,6 +170,20 @@ export class MysqlEngine implements Engine {
     const result = this.#settled.then(act);
     this.#settled = result.catch(() => {});
     return result;
+  }
+
+  async #connectWriter(): Promise<MysqlSession> {
+    const primary = await findPrimary(this.#url, this.#timeoutMs);
+    return this.#alone(() => {
+      const server = describeAddress(primary);
+      if (server !== describeAddress(this.#address)) {
+        this.#log.info({ server }, 'another server of the database takes the writes');
+        this.#address = primary;
+        // Reading sessions would stay with the former server.
+        for (const session of this.#own.keys()) session.destroy();
+      }
+      return this.#connect();
+    });
   }
 
   async #connect(): Promise<MysqlSession> {

@@ -41,11 +41,11 @@ const tablesChanged = new Set<number>([1054, errorNumbers.noSuchTable]);
  * Temporary errors: disk full, which also shows as a file that cannot be written (1, 3, 20, 1026); shutting down, too many connections,
  * killed, interrupted, still starting; a Galera node that is not ready (1047); a commit that the server or its replication group took back
  * (1180, 3100, 3101); a statement that took too long (1969, 3024); a server in offline mode (3032); a connection that the server closed
- * because it was idle (4031).
+ * because it was idle (4031); a member of a replication group that cannot wait for earlier commits (3781 to 3783, 3796 to 3799).
  */
 const passing = new Set([
   1, 3, 20, 1021, 1026, 1040, 1041, 1047, 1053, 1077, 1114, 1129, 1152, 1158, 1159, 1160, 1161, 1180, 1184, 1203, 1226,
-  1317, 1927, 1969, 3024, 3032, 3100, 3101, 3169, 4031,
+  1317, 1927, 1969, 3024, 3032, 3100, 3101, 3169, 3781, 3782, 3783, 3796, 3797, 3798, 3799, 4031,
 ]);
 /**
  * Temporary errors of TiDB: a commit to be tried again, a schema that changed during a transaction, and a part of the cluster that does not

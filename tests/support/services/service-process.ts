@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { runAfterThisProcess } from '../after-this-process.ts';
 import { waitFor } from '../wait.ts';
 
-const startBoundMs = 30_000;
+/** A member of a Galera cluster answers only after it has copied the data of another. */
+const startBoundMs = 120_000;
 const stopBoundMs = 10_000;
 
 /** A server program with its own temporary folder. A test may kill, suspend and restart it. */
