@@ -500,10 +500,14 @@ export type ClusterNode = {
   readonly repairing: Scalars['Boolean']['output'];
   /** Its role in its term. */
   readonly role: Role;
+  /** How it became the leader. Null unless it leads, and followed another node before. */
+  readonly takeover: Maybe<ClusterTakeover>;
   /** Its term. */
   readonly term: Scalars['Int']['output'];
   /** The age of its process. */
   readonly uptimeSeconds: Scalars['Int']['output'];
+  /** What it uses of its machine. Under rules, null except for operators. */
+  readonly usage: Maybe<ClusterNodeUsage>;
   /** The version of Instaface that it runs. */
   readonly version: Scalars['String']['output'];
   /** The node that it voted for in its term. */
@@ -516,6 +520,26 @@ export type ClusterNode = {
 /** A node of the cluster. The fields are those of its last report, at `lastHeardAt`, unless they say otherwise. */
 export type ClusterNodeLogArgs = {
   last: Scalars['Int']['input'];
+};
+
+/** What a node uses of its machine, measured about once a second, to three significant digits. */
+export type ClusterNodeUsage = {
+  /** The free space on the disk of its data folder. Null if it keeps nothing on a disk. */
+  readonly diskFreeBytes: Maybe<Scalars['Float']['output']>;
+  /** The resident memory of its process. */
+  readonly memoryBytes: Scalars['Float']['output'];
+  /** Queries answered per second, by all its threads. */
+  readonly readsPerSecond: Scalars['Float']['output'];
+};
+
+/** How a leader took over from another one. */
+export type ClusterTakeover = {
+  /** The first entry that this leader wrote. */
+  readonly firstIndex: Scalars['LogIndex']['output'];
+  /** The former leader. */
+  readonly from: Scalars['ID']['output'];
+  /** How long writes paused, in milliseconds: from the last message of the former leader to the first commit of this one. */
+  readonly pauseMs: Scalars['Float']['output'];
 };
 
 /** The entry of the replicated log that holds the mutation. It is on the disks of a majority of the nodes. */

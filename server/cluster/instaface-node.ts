@@ -275,6 +275,7 @@ export class InstafaceNode implements NodeService {
       const message = checkMessage(payload, { from, to: this.nodeId });
       if (message === null) return;
       if ('commit' in message) this.#committedBefore.note(message.commit);
+      this.#parts.takeover.onMessage(message);
       this.#raft.deliver(message);
     });
     links.onMessage('fill', (from, payload) => this.#parts.notices.onMessage(from, payload));

@@ -15,6 +15,7 @@ import type { Tracing } from '#server/observability/tracing.ts';
 import type { Clock } from './clock.ts';
 import type { LeaderTools, LeaderTask } from './leader/background-work.ts';
 import type { AddressBook } from './membership/address-book.ts';
+import type { UsageReport } from './node-service.ts';
 import type { RaftStatusWatch } from './raft-status.ts';
 import type { AppliedProgress } from './read-view/applied-progress.ts';
 import type { AppDigests } from './node-service.ts';
@@ -62,6 +63,8 @@ export interface InstafaceNodeOptions {
   readonly incarnation: string;
   /** Null: nothing is measured. */
   readonly metrics: Metrics | null;
+  /** Absent: it is not measured. */
+  readonly usage?: (() => UsageReport) | undefined;
   /** Null: nothing is traced. */
   readonly tracing: Tracing | null;
   /** This node's answer to a node that has an empty data folder and asks how to begin. */

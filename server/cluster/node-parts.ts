@@ -26,6 +26,7 @@ import { EventRelay } from './telemetry/event-relay.ts';
 import { Monitor } from './telemetry/monitor.ts';
 import { OwnEvents } from './telemetry/own-events.ts';
 import { CommitStats, OwnReport } from './telemetry/own-report.ts';
+import { TakeoverWatch } from './telemetry/takeover-watch.ts';
 
 /** What the parts are given by the node, beside its options. */
 interface NodeHooks {
@@ -210,13 +211,14 @@ function buildDatabase(
 }
 
 function buildView(
-  { addresses, appDigests, clusterId, config, incarnation, modules = [], version }: InstafaceNodeOptions,
+  { addresses, appDigests, clusterId, config, incarnation, modules = [], usage, version }: InstafaceNodeOptions,
   { problems, raft }: NodeHooks,
   { commits, core, database, readView }: Memory & Reading & ReturnType<typeof buildDatabase>,
 ) {
   const { self } = core;
   const { publicUrl } = config;
   const { electionTimeoutTicks, tickMs } = config.timings;
+  const takeover = new TakeoverWatch({ ...core, raft });
   const report = new OwnReport({
     ...core,
     publicUrl,
@@ -227,6 +229,8 @@ function buildView(
     fetches: () => readView.fills.totals,
     database,
     commits: () => commits.report(),
+    usage: () => usage?.() ?? null,
+    takeover: () => takeover.report,
     problems,
   });
   const events = new EventFeed({
@@ -253,5 +257,6 @@ function buildView(
     monitor.sendNow();
   };
   const operator = new Operator({ ...core, raft, membership, changed });
-  return { report, monitor, operator, joining: new JoiningAnswers({ raft, clusterId }), events, ownEvents, relay };
+  const joining = new JoiningAnswers({ raft, clusterId });
+  return { report, monitor, operator, joining, events, ownEvents, relay, takeover };
 }

@@ -182,6 +182,21 @@ export interface NodeReport {
   /** Null unless the node leads; so is `commits`. */
   readonly database: DatabaseReport | null;
   readonly commits: CommitReport | null;
+  /** For mixed nodes of 0.2.1: they leave these two out. */
+  readonly usage?: UsageReport | null;
+  readonly takeover?: TakeoverReport | null;
+}
+
+export interface UsageReport {
+  readonly readsPerSecond: number;
+  readonly memoryBytes: number;
+  readonly diskFreeBytes: number | null;
+}
+
+export interface TakeoverReport {
+  readonly from: NodeId;
+  readonly pauseMs: number;
+  readonly firstIndex: LogIndex;
 }
 
 export interface DatabaseReport {

@@ -17,7 +17,12 @@ import type { SchemaModule } from './schema-module.ts';
 import { directiveOf, locationOf, isEntityType } from './type-nodes.ts';
 
 const engineFolder = join(programFolder, 'schema');
-const laterEngineFiles: ReadonlySet<string> = new Set(['declared.graphql', 'purge.graphql', 'undeclared.graphql']);
+const laterEngineFiles: ReadonlySet<string> = new Set([
+  'cluster-details.graphql',
+  'declared.graphql',
+  'purge.graphql',
+  'undeclared.graphql',
+]);
 /** Added for apps with functions. */
 const jobsFile = join('functions', 'jobs.graphql');
 

@@ -36,7 +36,7 @@ import type { Tracing } from '#server/observability/tracing.ts';
 import { loadStore, openStore, storeProbe } from '#server/store/open-store.ts';
 import { archiveWarning, openArchive, withArchiving } from './archive/node-archive.ts';
 import { addressOf } from './node-address.ts';
-import { diskOf, meteredStore } from './node-metrics.ts';
+import { diskOf, meteredStore, usageMeter } from './node-metrics.ts';
 import { openNodeStorage } from './node-storage.ts';
 import { withRemovalNotice } from './removal-notice.ts';
 import { seekLeader } from './seek-leader.ts';
@@ -227,6 +227,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     incarnation: randomUUID(),
     metrics,
     tracing,
+    usage: metrics === null ? undefined : usageMeter(metrics, config.dataFolder),
     bootstrapResponse: () => bootstrapper.answer(),
     warnings: () =>
       [

@@ -18,7 +18,7 @@ import { tracingOf } from './node-tracing.ts';
 import { operatorAt } from '#server/functions/operator-calls.ts';
 import { callsBetween } from './thread-calls.ts';
 
-const { clusterId, config, position, shared, version } = workerData as ThreadStart;
+const { clusterId, config, position, queries, shared, version } = workerData as ThreadStart;
 if (parentPort === null) throw new Error('this file runs as a thread of a node');
 keepTicksFast();
 const log = createLogger({ level: config.logLevel, node: config.nodeId, cluster: config.clusterName });
@@ -29,7 +29,7 @@ const ended = (error: Error): never => {
 };
 process.on('unhandledRejection', unhandledRejection(log, ended));
 
-const metrics = createThreadMetrics({ node: config.nodeId, cluster: config.clusterName });
+const metrics = createThreadMetrics({ node: config.nodeId, cluster: config.clusterName }, queries);
 /** Those that have arrived before the gateway was there. */
 let credentials: Credentials = config;
 const own: Partial<ThreadCalls> = {

@@ -27,6 +27,7 @@ export interface ThreadStart {
   readonly clusterId: string;
   readonly version: string;
   readonly shared: SharedCounts;
+  readonly queries: Metrics['queries'];
 }
 
 /** Memory that all gateway threads of a node read and write. */
@@ -163,7 +164,8 @@ export class GatewayThreads {
   #run(position: number, onServing: () => void): Promise<void> {
     const { clusterId, log, service, version } = this.#options;
     const config = { ...this.#options.config, ...this.#credentials };
-    const workerData: ThreadStart = { position, config, clusterId, version, shared: this.#shared };
+    const { queries } = this.#options.metrics;
+    const workerData: ThreadStart = { position, config, clusterId, version, shared: this.#shared, queries };
     const worker = new Worker(threadFile, {
       workerData,
       name: `gateway ${position}`,

@@ -1,4 +1,5 @@
 import { statfsSync } from 'node:fs';
+import type { UsageReport } from '#server/cluster/node-service.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import type { Metrics, DiskStats } from '#server/observability/metrics.ts';
 
@@ -47,4 +48,27 @@ export function diskOf(folder: string): DiskStats | null {
   } catch {
     return null;
   }
+}
+
+const usageEveryMs = 1_000;
+
+/** Returns a function that tells what the node uses. Watchers of the cluster get every change, so the figures are rounded, and hold for a second. */
+export function usageMeter({ queries }: Metrics, folder: string): () => UsageReport {
+  const rounded = (value: number): number => Number(value.toPrecision(3));
+  let last = { atMs: performance.now(), count: 0 };
+  let usage: UsageReport | null = null;
+  return () => {
+    const now = { atMs: performance.now(), count: Atomics.load(queries, 0) };
+    if (usage !== null && now.atMs - last.atMs < usageEveryMs) return usage;
+    const disk = diskOf(folder);
+    usage = {
+      readsPerSecond: rounded(
+        (((now.count - last.count) >>> 0) * 1_000) / Math.max(now.atMs - last.atMs, usageEveryMs),
+      ),
+      memoryBytes: rounded(process.memoryUsage.rss()),
+      diskFreeBytes: disk && rounded(disk.freeBytes),
+    };
+    last = now;
+    return usage;
+  };
 }

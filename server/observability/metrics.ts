@@ -32,10 +32,13 @@ export function createMetrics(options: MetricsOptions) {
   const help = 'Always 1; the labels name the node and its version';
   const build = gauge(registry, 'instaface_build_info', help, 'version', 'runtime');
   build.set({ version: options.version, runtime: process.version }, 1);
+  const queries = new Uint32Array(new SharedArrayBuffer(Uint32Array.BYTES_PER_ELEMENT));
   return {
     /** For the gateway's `/metrics`. */
     registry,
-    gateway: gatewayMetrics(registry),
+    /** The number of queries that all threads have answered. It wraps around. */
+    queries,
+    gateway: gatewayMetrics(registry, queries),
     log: logMetrics(registry),
     elections: electionMetrics(registry),
     links: linkMetrics(registry),
@@ -46,14 +49,14 @@ export function createMetrics(options: MetricsOptions) {
 }
 
 /** The metrics of one gateway thread. `mergedMetrics` adds them up. */
-export function createThreadMetrics({ node, cluster }: Pick<MetricsOptions, 'node' | 'cluster'>) {
+export function createThreadMetrics({ node, cluster }: Pick<MetricsOptions, 'node' | 'cluster'>, queries: Uint32Array) {
   const registry = new Registry();
   registry.setDefaultLabels({ node, cluster });
   const help = 'Time that the event loops of the gateway threads were not waiting for anything to do';
   exposeValue(registry, 'instaface_gateway_active_seconds_total', help, activeSeconds);
   return {
     registry,
-    gateway: gatewayMetrics(registry),
+    gateway: gatewayMetrics(registry, queries),
     exposeCache: (read: MetricSources['cache']): void => exposeStats(registry, ofCache, read),
   };
 }
@@ -113,7 +116,7 @@ function deprecateTotals(registry: Registry): void {
   }
 }
 
-function gatewayMetrics(registry: Registry) {
+function gatewayMetrics(registry: Registry, queries: Uint32Array) {
   const seconds = histogram(registry, 'instaface_operation_seconds', 'One GraphQL operation, by kind', 'kind');
   const errors = counter(registry, 'instaface_operation_errors_total', 'Errors in answers, by code', 'code');
   const runs = new Histogram({
@@ -135,7 +138,10 @@ function gatewayMetrics(registry: Registry) {
     subscription: seconds.labels('subscription'),
   } satisfies Record<OperationKind, unknown>;
   return {
-    operation: (kind: OperationKind, ms: number): void => ofKind[kind].observe(ms / 1_000),
+    operation: (kind: OperationKind, ms: number): void => {
+      ofKind[kind].observe(ms / 1_000);
+      if (kind === 'query') Atomics.add(queries, 0, 1);
+    },
     /** By the code in the error's extensions; codes that the API does not name count as INTERNAL_SERVER_ERROR. */
     error: (code: string): void => errors.inc({ code: known.has(code) ? code : 'INTERNAL_SERVER_ERROR' }),
     /** How many runs an operation needed until its whole answer belonged to one log index. */

@@ -1,15 +1,15 @@
 // Goal: during a failover, readers can keep using the page: the switches stay where they are, the roles are shown in full, and a page whose
-// node is unplugged offers another node. Method: three node processes and Chromium; the positions of the switches are read with every frame.
+// node is unplugged moves to another node. Method: three node processes and Chromium; the positions of the switches are read with every frame.
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { askForData } from '../support/cluster/cluster-process.ts';
+import { ask, askForData, type TestCluster } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
 import { axeViolations, findChromium, openPage, sidewaysOverflow, type ChromiumService } from './chromium.ts';
+import { checkEveryLook } from './every-look.ts';
 import { serveSuite } from './served-client.ts';
 
 const testBoundMs = 180_000;
-const wide = { width: 1440, height: 900 };
 const phone = { width: 390, height: 844 };
 
 /** From now on, records every position that a switch of the table has. */
@@ -35,6 +35,33 @@ const cutRoles = (page: Page): Promise<readonly string[]> =>
   page.evaluate(`[...document.querySelectorAll('.node-table .role')]
     .filter((role) => role.scrollWidth > role.clientWidth)
     .map((role) => role.textContent)`);
+
+/** The fields of a mutation that cut or restore all links of a node. */
+function setLinks({ nodes }: TestCluster, id: string, connected: boolean): string {
+  return nodes
+    .filter(({ options }) => options.id !== id)
+    .flatMap(({ options }) => [`from: "${id}", to: "${options.id}"`, `from: "${options.id}", to: "${id}"`])
+    .map((ends, nth) => `l${nth}: setLink(${ends}, connected: ${connected}) { id }`)
+    .join(' ');
+}
+
+const createSomeone = (): string =>
+  `createUser(input: { handle: "p${crypto.randomUUID().slice(0, 8)}", name: "Someone" }) { commit { index } }`;
+
+/** Cuts the leader off, and lets it write an entry. Null: it stepped down first, and is connected again. */
+async function writeAlone(cluster: TestCluster): Promise<{ readonly id: string; readonly url: string } | null> {
+  const leader = await cluster.leader();
+  const [id, url] = [leader.options.id, leader.url];
+  ask(url, `mutation { ${setLinks(cluster, id, false)} ${createSomeone()} }`).catch(() => null);
+  const own = await waitFor('the leader to step down', async () => {
+    type State = { cluster: { nodes: { id: string; role: string; lastIndex: string; commitIndex: string }[] } };
+    const state = await askForData<State>(url, '{ cluster { nodes { id role lastIndex commitIndex } } }');
+    return state.cluster.nodes.find((node) => node.id === id && node.role !== 'LEADER') ?? null;
+  });
+  if (own.lastIndex !== own.commitIndex) return { id, url };
+  await askForData(url, `mutation { ${setLinks(cluster, id, true)} }`);
+  return null;
+}
 
 describeWithService('the page during a failover', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, async () => undefined);
@@ -88,34 +115,76 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     await suite.cluster.waitUntilReady();
   });
 
-  it.each([wide, phone])(
-    'says on a page of $width pixels that its node is unplugged, and offers another',
+  it(
+    'moves on when its own leader is unplugged, says who took over, and lets the reader stay',
     { timeout: testBoundMs },
-    async (viewport) => {
-      const [follower] = await suite.cluster.followers();
-      const id = String(follower?.options.id);
-      const { page, troubles, close } = await openPage(suite.browser, { viewport });
-      await page.goto(`${follower?.url}/`);
-      const plug = (plugged: boolean) =>
-        askForData(String(follower?.url), `mutation { setPlugged(node: "${id}", plugged: ${plugged}) { id } }`);
-      await page.getByRole('heading', { level: 1 }).waitFor();
-      await plug(false);
-      await page.getByText(`You are connected to ${id}, which is unplugged.`).waitFor();
-      expect(await axeViolations(page)).toEqual([]);
-      expect(await sidewaysOverflow(page)).toBeLessThanOrEqual(0);
+    async () => {
+      const {
+        url,
+        options: { id },
+      } = await suite.cluster.leader();
+      const { page, troubles, close } = await openPage(suite.browser);
+      await page.goto(`${url}/?monitor=ring`);
+      await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
+      await page.getByRole('switch', { name: `${id} plugged in` }).click();
+      await page.getByText(new RegExp(`${id} is unplugged. You are connected to n\\d now.`)).waitFor();
+      await page.getByRole('button', { name: new RegExp(`^Connection: live via (?!${id})`) }).waitFor();
+      await page.getByRole('button', { name: `Stay with ${id}` }).click();
+      await page
+        .getByText(
+          new RegExp(
+            `^n\\d took over from ${id}: writes paused for about [\\d.]+ m?s, and no confirmed change was lost`,
+          ),
+        )
+        .waitFor();
       const offer = page.getByRole('button', { name: /^Switch to n\d$/ });
-      const next = (await offer.innerText()).slice(-2);
-      expect(next).not.toBe(id);
+      await offer.waitFor();
+      await page.reload();
+      await page.getByText(`You are connected to ${id}, which is unplugged.`).waitFor();
+      await checkEveryLook(page);
       await offer.click();
-      await page.waitForURL(`**/?via=${next}`);
+      await page.waitForURL(new RegExp(`via=(?!${id})`));
       await page.getByText(`You are connected to ${id}`).waitFor({ state: 'detached' });
-      await page.getByRole('button', { name: new RegExp(`^Connection: live via ${next}`) }).waitFor();
-      await plug(true);
+      await page.getByRole('button', { name: new RegExp(`^Connection: live via (?!${id})`) }).waitFor();
+      await askForData(url, `mutation { setPlugged(node: "${id}", plugged: true) { id } }`);
       await suite.cluster.waitUntilReady();
       expect(troubles).toEqual([]);
       await close();
     },
   );
+
+  it('shows how the entry of a former leader is replaced, and keeps its charts', { timeout: testBoundMs }, async () => {
+    const { page, close } = await openPage(suite.browser);
+    await page.goto(`${(await suite.cluster.followers())[0]?.url}/cluster`);
+    type Created = { createUser: { commit: { index: string } } };
+    const { createUser } = await askForData<Created>(
+      (await suite.cluster.leader()).url,
+      `mutation { ${createSomeone()} }`,
+    );
+    const spread = page.locator('.log [data-entry=committed]', { hasText: `#${createUser.commit.index} ` });
+    await expect.poll(() => spread.count(), { timeout: 30_000 }).toBe(3);
+
+    const { id, url } = await waitFor('a leader to write alone', () => writeAlone(suite.cluster), 60_000);
+    const log = page.getByRole('list', { name: `Log of ${id}` });
+    const [index, term] = (await log.locator('[data-entry=stale]').first().innerText()).split(/\s/);
+    await checkEveryLook(page);
+    await askForData(url, `mutation { ${setLinks(suite.cluster, id, true)} }`);
+    await log.locator('[data-entry=committed]', { hasText: `${index} `, hasNotText: `${term},` }).waitFor();
+
+    const usage = page.getByRole('region', { name: 'What each node uses' }).getByRole('row', { name: id });
+    await waitFor('the reads to be counted', async () => {
+      await askForData(url, '{ __typename }');
+      return /^n\d\s+[1-9][\d.]*\s+\d+ MB\s+[\d.,]+ [MG]B$/.test(await usage.innerText());
+    });
+    const samples = async () =>
+      ((await page.locator('path.chart-writes').getAttribute('d')) ?? '').split(/[ML]/).length;
+    await waitFor('some samples', () => ask(url, '{ __typename }').then(async () => (await samples()) > 5), 30_000);
+    const before = await samples();
+    await page.reload();
+    expect(await samples()).toBeGreaterThan(before);
+    await close();
+    await suite.cluster.waitUntilReady();
+  });
 
   it('says on a phone that it is not connected, until it is again', { timeout: testBoundMs }, async () => {
     const { page, close } = await openPage(suite.browser, { viewport: phone });
@@ -147,16 +216,11 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     const [follower] = await suite.cluster.followers();
     const id = String(follower?.options.id);
     const leader = await suite.cluster.leader();
-    const link = (connected: boolean) =>
-      suite.cluster.nodes
-        .filter((node) => node !== follower)
-        .flatMap(({ options }) => [`from: "${options.id}", to: "${id}"`, `from: "${id}", to: "${options.id}"`])
-        .map((ends, index) => `l${index}: setLink(${ends}, connected: ${connected}) { id }`);
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${follower?.url}/`);
     await page.getByRole('button', { name: `Connection: live via ${id}` }).waitFor();
     await page.getByText('Nobody has posted yet.').waitFor();
-    await askForData(leader.url, `mutation { ${link(false).join(' ')} }`);
+    await askForData(leader.url, `mutation { ${setLinks(suite.cluster, id, false)} }`);
     const input = '{ handle: "ada", name: "Ada", idempotencyKey: "ada" }';
     const { createUser } = await askForData<{ createUser: { user: { id: string } } }>(
       leader.url,
@@ -173,7 +237,7 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     await page.getByRole('button', { name: new RegExp(`^${id} `) }).click();
     await page.getByText(`You are connected to ${id}, which has lost the leader.`).waitFor();
     await page.getByRole('button', { name: /^Switch to n\d$/ }).waitFor();
-    await askForData(leader.url, `mutation { ${link(true).join(' ')} }`);
+    await askForData(leader.url, `mutation { ${setLinks(suite.cluster, id, true)} }`);
     await page.getByText(`You are connected to ${id}`).waitFor({ state: 'detached' });
     expect(troubles).toEqual([]);
     await close();

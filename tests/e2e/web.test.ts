@@ -244,7 +244,7 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
       const next = page.locator(`[data-status=leader]:not([data-node=${oldId}])`);
       await next.waitFor({ timeout: newLeaderBoundMs });
       await page.locator(`[data-node=${oldId}][data-status=unreachable]`).waitFor();
-      await page.getByText(`You are connected to ${oldId}, which is unplugged`).waitFor();
+      await page.getByText(`${oldId} is unplugged. You are connected to`).waitFor();
       await agrees();
       const nextId = await next.getAttribute('data-node');
       expect(Number(await page.locator(`[data-node-row=${nextId}] [data-cell=term]`).innerText())).toBeGreaterThan(
@@ -252,7 +252,7 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
       );
 
       // The unplugged node refuses the like, so the page sends it to another one.
-      await page.goto(`${old.url}/s/${suite.graph.statuses[8]}`);
+      await page.goto(`${old.url}/s/${suite.graph.statuses[8]}?via=${oldId}`);
       await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).click();
       await page.locator('.toast-ok').getByText('Liked').waitFor();
       await page.getByRole('button', { name: 'Like, 2 likes', pressed: true }).waitFor();
@@ -353,7 +353,7 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
       const plug = (plugged: boolean) =>
         askForData(follower.url, `mutation { setPlugged(node: "${id}", plugged: ${plugged}) { id } }`);
       await plug(false);
-      const { page, close } = await visit({ at: follower.url, path: '/' });
+      const { page, close } = await visit({ at: follower.url, path: `/?via=${id}` });
       // This node does not have the statuses in memory, and cannot ask the leader for them.
       await page.getByRole('link', { name: 'Ada Lovelace' }).first().waitFor();
       await waitFor('nothing to be wrong', async () => (await page.getByRole('alert').count()) === 0);

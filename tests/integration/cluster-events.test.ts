@@ -84,10 +84,15 @@ describe('the events of the cluster', () => {
     const former = await cluster.leader();
     await cluster.followers();
     const stories = cluster.running.map((node) => new Story(node));
-    await createUser(former, 'before');
+    const beganMs = performance.now();
+    const before = await createUser(former, 'before');
     await former.setPlugged(former.nodeId, false);
     const next = await cluster.leader(() => cluster.running.filter((node) => node !== former));
-    await createUser(next, 'after');
+    const after = await createUser(next, 'after');
+    const takeover = next.clusterState().members.find(({ report }) => report.id === next.nodeId)?.report.takeover;
+    expect(takeover?.from).toBe(former.nodeId);
+    expect(takeover?.pauseMs).toSatisfy((ms) => ms > 0 && ms < performance.now() - beganMs);
+    expect(takeover?.firstIndex).toSatisfy((index) => index > before.commit.index && index < after.commit.index);
     await waitFor('the former leader to step down', () => former.raftStatus().role !== 'LEADER');
     await next.setPlugged(former.nodeId, true);
     await waitFor('the former leader to follow', () => former.health().leader === next.nodeId);

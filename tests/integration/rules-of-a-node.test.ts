@@ -74,11 +74,12 @@ test('the state of the cluster shows the log and the cache only to operators', a
   const [note = ''] = await write([{ createNote: { owner: ada } }]);
   await graph.query(`{ note(id: "${note}") { id } }`);
   const fields =
-    'cluster { nodes { cache { entries bytes hits misses leaderFetches databaseFetches hitRate } log(last: 20) { summary entityIds } } }';
+    'cluster { nodes { cache { entries bytes hits misses leaderFetches databaseFetches hitRate } usage { memoryBytes } log(last: 20) { summary entityIds } } }';
   await expect.poll(async () => JSON.stringify(await graph.query(`{ ${fields} }`))).toContain(note);
+  expect(JSON.stringify(await graph.query(`{ ${fields} }`))).toContain('memoryBytes');
   const cache = { entries: 0, bytes: 0, hits: 0, misses: 0, leaderFetches: 0, databaseFetches: 0, hitRate: 0 };
   const expectHidden = (state: unknown): void => {
-    expect(state).toMatchObject({ cluster: { nodes: [{ cache }] } });
+    expect(state).toMatchObject({ cluster: { nodes: [{ cache, usage: null }] } });
     expect(JSON.stringify(state)).toContain('"summary":"1 mutation"');
     expect(JSON.stringify(state)).not.toMatch(/Note|Person|"entityIds":\["/);
   };

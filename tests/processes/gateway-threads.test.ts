@@ -40,6 +40,18 @@ test('what a client has written is there on every connection, whichever thread a
   }
 });
 
+test('the reads of the threads count for their node', async () => {
+  type Usages = { cluster: { nodes: { id: string; usage: { readsPerSecond: number } }[] } };
+  const reading = async (): Promise<readonly string[]> => {
+    const state = await askForData<Usages>(
+      cluster.node('n2').url,
+      '{ cluster { nodes { id usage { readsPerSecond } } } }',
+    );
+    return state.cluster.nodes.filter(({ usage }) => usage.readsPerSecond > 0).map(({ id }) => id);
+  };
+  await expect.poll(reading).toEqual(['n2']);
+});
+
 test('an operator sees a change of the cluster at once, and gets the same errors as from one thread', async () => {
   const unplug = 'mutation ($node: ID!, $on: Boolean!) { setPlugged(node: $node, plugged: $on) { plugged } }';
   const [follower] = await cluster.followers();

@@ -28,6 +28,12 @@ describe('the notices', () => {
     expect(noticesOf(telemetryOf(null), 0)).toEqual([]);
   });
 
+  it('do not say that all is well before every node follows', () => {
+    expect(texts(clusterOf({ nodes: [leader, nodeOf('n2', { knownLeader: null }), nodeOf('n3')] }))).toEqual([
+      'Still working without n2: n1 is the leader; 1 of 2 followers connected. Changes stop if another node fails.',
+    ]);
+  });
+
   it('say who is left behind by a single direction to or from the leader', () => {
     const nodes = [leader, nodeOf('n2', { appliedIndex: '3' }), nodeOf('n3'), nodeOf('n4', { plugged: false })];
     const cut = (from: string, to: string) => ({ ...linkOf(from, to), connected: false });
@@ -59,7 +65,7 @@ describe('the notices', () => {
     const nodes = [leader, nodeOf('n2'), nodeOf('n3', { knownLeader: 'n2' }), nodeOf('n4', { knownLeader: null })];
     const at = (nowMs: number) =>
       noticesOf(telemetryOf(clusterOf({ nodes }), { differingSinceMs: 5_000 }), nowMs).map(({ title }) => title);
-    expect(at(5_900)).toEqual(['All is well']);
+    expect(at(5_900)).toEqual(['Still working without 2 nodes']);
     expect(at(6_000)).toEqual(['The nodes disagree about the leader']);
   });
 

@@ -90,23 +90,24 @@ export function noticesOf(telemetry: Telemetry, nowMs: number): readonly Notice[
 
 function usualNotice(cluster: ClusterState): Notice {
   const { nodes, leader } = cluster;
-  const followers = nodes.filter((node) => statusOf(node, cluster) === 'follower');
-  const following = followers.filter((node) => node.knownLeader === leader?.id).length;
-  const away = nodes.filter((node) => statusOf(node, cluster) === 'unreachable');
+  const others = nodes.filter(({ id }) => id !== leader?.id);
+  // A node that has just come back is reachable before it follows.
+  const away = others.filter((node) => statusOf(node, cluster) !== 'follower' || node.knownLeader !== leader?.id);
   const name = leader?.id ?? 'No node';
   if (nodes.length === 1)
     return { tone: 'calm', title: 'All is well', text: `${name} is the leader and the only node.` };
-  const text = `${name} is the leader; ${following} of ${nodes.length - 1} followers connected. ${whatMayFail(cluster, away.length > 0)}`;
+  const text = `${name} is the leader; ${others.length - away.length} of ${others.length} followers connected. ${whatMayFail(cluster, away)}`;
   if (away.length === 0) return { tone: 'calm', title: 'All is well', text };
   const without = away.length === 1 ? away[0]?.id : `${away.length} nodes`;
   return { tone: 'warn', title: `Still working without ${without}`, text };
 }
 
 /** How many more nodes may fail before changes stop. */
-function whatMayFail(cluster: ClusterState, isOneAway: boolean): string {
-  const { connected, needed } = quorumOf(cluster);
-  const spare = connected - needed;
-  if (spare === 0) return `Changes stop if ${isOneAway ? 'another' : 'a'} node fails.`;
+function whatMayFail(cluster: ClusterState, away: readonly NodeState[]): string {
+  const { voters, needed } = quorumOf(cluster);
+  const spare = voters - away.filter(({ voter }) => voter).length - needed;
+  const isOneAway = away.length > 0;
+  if (spare <= 0) return `Changes stop if ${isOneAway ? 'another' : 'a'} node fails.`;
   return `${spare === 1 ? 'One' : spare} ${isOneAway ? 'more ' : ''}${spare === 1 ? 'node' : 'nodes'} may fail.`;
 }
 

@@ -7,10 +7,13 @@ import { EmptyPanel, Skeleton } from '../parts/states.tsx';
 import { formatCount, formatDuration, formatRate } from '../parts/format.ts';
 import { useNow } from '../parts/time.tsx';
 import { ClusterHealth } from './cluster-health.tsx';
-import { CommitCharts } from './commit-charts.tsx';
+import { CommitCharts, keepSamples } from './commit-charts.tsx';
 import { Members } from './members-dialog.tsx';
+import { LOG_ENTRIES_MAX, NodeLogs } from './node-logs.tsx';
 import { NodeRing } from './nodes/node-ring.tsx';
 import { NodeTable } from './nodes/node-table.tsx';
+import { UsageTable } from './nodes/usage-table.tsx';
+import { useClusterDetails, type ClusterDetails } from './telemetry/cluster-details.ts';
 import { useNodeReadings, useTelemetry } from './telemetry/cluster-feed.ts';
 import { useEvents } from './events.ts';
 import { isElection, WhatHappened } from './what-happened.tsx';
@@ -21,14 +24,19 @@ import '../styles/charts.css';
 import '../styles/ring.css';
 import '../styles/members.css';
 import '../styles/happened.css';
+import '../styles/logs.css';
 
 export { CutOffNotice } from './cut-off-notice.tsx';
+
+// Every page takes samples, and loads this chunk when it is idle.
+addEventListener('pagehide', keepSamples);
 
 /** `selected`: the id of the node whose details are shown. */
 export function ClusterPage({ selected }: { readonly selected: string | null }): ReactNode {
   const readings = useNodeReadings();
   const { kind } = useConnection();
   const { happened, traffic } = useEvents();
+  const details = useClusterDetails(LOG_ENTRIES_MAX);
   return (
     <div className="cluster">
       <h1 className="unseen">Cluster</h1>
@@ -38,9 +46,12 @@ export function ClusterPage({ selected }: { readonly selected: string | null }):
       {readings.length === 0 ? null : (
         <div className="cluster-body">
           <ClusterStats electedAtMs={happened.find(({ event }) => isElection(event))?.atMs} />
-          <CommitCharts />
           <NodeRing readings={readings} selected={selected} traffic={traffic} isOnClusterPage />
           <NodeTable readings={readings} selected={selected} />
+          <Takeover details={details} />
+          {details === null ? null : <NodeLogs details={details} />}
+          <CommitCharts />
+          {details === null ? null : <UsageTable readings={readings} details={details} />}
           <WhatHappened happened={happened} />
           <footer className="tools cluster-foot">
             <DatabaseLine />
@@ -52,7 +63,19 @@ export function ClusterPage({ selected }: { readonly selected: string | null }):
   );
 }
 
-const DATABASE_NAMES: Readonly<Record<string, string>> = { sqlite: 'SQLite', mysql: 'MySQL' };
+/** The last change of leader. It stands below the switches, so that they do not move. */
+function Takeover({ details }: { readonly details: ClusterDetails | null }): ReactNode {
+  if (!details?.leader?.takeover) return null;
+  const { from, pauseMs } = details.leader.takeover;
+  const pause = pauseMs < 1_000 ? `${Math.round(pauseMs)} ms` : formatDuration(pauseMs);
+  return (
+    <p className="takeover">
+      {details.leader.id} took over from {from}: writes paused for about {pause}, and no confirmed change was lost.
+    </p>
+  );
+}
+
+const DATABASE_NAMES: Readonly<Record<string, string>> = { sqlite: 'SQLite', mysql: 'MySQL', mariadb: 'MariaDB' };
 
 function DatabaseLine(): ReactNode {
   const database = useTelemetry().cluster?.database;
@@ -69,6 +92,7 @@ function DatabaseLine(): ReactNode {
 export function ClusterPanel(): ReactNode {
   const readings = useNodeReadings();
   const { traffic } = useEvents();
+  const details = useClusterDetails(0);
   return (
     <div className="cluster cluster-narrow">
       <div className="cluster-bar">
@@ -93,6 +117,7 @@ export function ClusterPanel(): ReactNode {
           <ClusterStats />
           <NodeRing readings={readings} selected={null} traffic={traffic} isOnClusterPage={false} />
           <NodeTable readings={readings} />
+          <Takeover details={details} />
         </div>
       )}
     </div>

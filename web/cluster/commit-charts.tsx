@@ -1,16 +1,35 @@
-import { memo, useRef, type ReactNode } from 'react';
+import { memo, useMemo, useRef, type ReactNode } from 'react';
 import { formatCount, formatMs, formatRate } from '../parts/format.ts';
+import { store, stored } from '../parts/stored.ts';
 import { useWidth } from '../parts/use-width.ts';
-import { useTelemetry } from './telemetry/cluster-feed.ts';
+import { telemetry, useTelemetry } from './telemetry/cluster-feed.ts';
 import { COMMIT_SAMPLES_MAX, type CommitSample } from './telemetry/telemetry-store.ts';
 
 const SPAN_MS = COMMIT_SAMPLES_MAX * 1_000;
 const HEIGHT_PX = 56;
 const WIDTH_FIRST_PX = 480;
 
-/** Writes and their latency in the last five minutes, as far as the page has been open. */
+const keyOf = (clusterId: string | undefined): string => `instaface.charts.${clusterId}`;
+
+/** Puts the samples that this tab took before it was loaded again in front of the new ones. */
+function withEarlier(clusterId: string | undefined, samples: readonly CommitSample[]): readonly CommitSample[] {
+  const kept = stored(sessionStorage, keyOf(clusterId));
+  const earlier: readonly CommitSample[] = Array.isArray(kept) ? kept : [];
+  const firstMs = samples[0]?.atMs ?? 0;
+  const isShown = ({ atMs }: CommitSample): boolean => atMs < firstMs && atMs > Date.now() - SPAN_MS;
+  return [...earlier.filter(isShown), ...samples];
+}
+
+export function keepSamples(): void {
+  const { cluster, commitSamples } = telemetry.get();
+  if (cluster !== null) store(sessionStorage, keyOf(cluster.id), withEarlier(cluster.id, commitSamples));
+}
+
+/** Writes and their latency in the last five minutes, as far as this tab has been open. */
 export function CommitCharts(): ReactNode {
-  return <Charts samples={useTelemetry().commitSamples} />;
+  const { cluster, commitSamples } = useTelemetry();
+  const clusterId = cluster?.id;
+  return <Charts samples={useMemo(() => withEarlier(clusterId, commitSamples), [clusterId, commitSamples])} />;
 }
 
 /** Drawn again only with a new sample, not with every update of the cluster. */

@@ -1,7 +1,7 @@
 import { TriangleAlert } from 'lucide-react';
-import { useEffect, useState, type ReactNode } from 'react';
+import { useEffect, useEffectEvent, useState, type ReactNode } from 'react';
 import { connect } from '#server/client/client.ts';
-import { connection, useConnection, useEndpoints } from '../connection/page-client.ts';
+import { connection, useConnection } from '../connection/page-client.ts';
 import { currentToken } from '../connection/token.ts';
 import { NodeViewDocument } from '../generated/later/graphql.ts';
 import { countOf, formatDuration } from '../parts/format.ts';
@@ -9,7 +9,7 @@ import { showToast } from '../parts/toasts.ts';
 import { useNow } from '../parts/time.tsx';
 import { useChooseNode } from '../shell/connection-chip.tsx';
 import { AGED_MS } from './cluster-health.tsx';
-import { lastWellNode, useAnsweringNode, useTelemetry } from './telemetry/cluster-feed.ts';
+import { lastWell, useAnsweringNode, useTelemetry } from './telemetry/cluster-feed.ts';
 import { healthOf, isCutOff, newestCommit } from './telemetry/cluster-reading.ts';
 import type { ClusterState } from './telemetry/telemetry-store.ts';
 
@@ -20,8 +20,8 @@ const REASONS: Record<CutOff['reason'], string> = {
 };
 
 /**
- * A notice on every page while it may show old data. While the connected node takes no part in the cluster, it has a button that switches to
- * another node. If that node was not unplugged, the page moves by itself.
+ * A notice on every page while it may show old data. If the connected node takes no part in the cluster, the page moves to
+ * another one, unless the reader has chosen to stay.
  */
 export function CutOffNotice(): ReactNode {
   const state = useConnection();
@@ -51,21 +51,15 @@ function Offline({ lostAtMs }: { readonly lostAtMs: number }): ReactNode {
 function NodeNotice(): ReactNode {
   const { cluster } = useTelemetry();
   const answeringId = useAnsweringNode();
-  const endpoints = useEndpoints();
-  const cutOff = cutOffOf(cluster, answeringId, (id) => endpoints.some(({ nodeId }) => nodeId === id));
-  if (cutOff === null) return null;
-  return cutOff.reason === 'unplugged' ? <Notice cutOff={cutOff} /> : <Lost key={cutOff.id} cutOff={cutOff} />;
+  const cutOff = cutOffOf(cluster, answeringId);
+  return cutOff === null ? null : <Notice key={cutOff.id} cutOff={cutOff} />;
 }
 
-/** Without the leader or the majority. An election soon ends that, so the notice waits until the other nodes were asked. */
-function Lost({ cutOff }: { readonly cutOff: CutOff }): ReactNode {
-  const instead = useOtherNode(cutOff.id);
-  return instead === undefined ? null : <Notice cutOff={{ ...cutOff, instead }} />;
-}
-
-function Notice({ cutOff }: { readonly cutOff: CutOff }): ReactNode {
+/** An election or a move to another node soon ends this state, so the notice waits until the other nodes were asked. */
+function Notice({ cutOff: { id, reason, behind } }: { readonly cutOff: CutOff }): ReactNode {
   const choose = useChooseNode();
-  const { id, reason, behind, instead } = cutOff;
+  const instead = useOtherNode(id, reason === 'unplugged');
+  if (instead === undefined) return null;
   return (
     <div className="toast toast-warn">
       <TriangleAlert size={16} aria-hidden />
@@ -87,6 +81,8 @@ function Notice({ cutOff }: { readonly cutOff: CutOff }): ReactNode {
 
 /** How often the other nodes are asked. The first time is late enough for a usual election to be over. */
 const ASK_EVERY_MS = 3_000;
+/** An unplugged node does not come back by itself. */
+const UNPLUGGED_ASK_EVERY_MS = 1_000;
 
 /** The id of a node that takes part in the cluster; null if none answers so. Undefined until the nodes were asked. */
 type OtherNode = string | null | undefined;
@@ -95,26 +91,30 @@ type OtherNode = string | null | undefined;
  * Looks for another node while the connected one, `id`, has lost the others, and moves the page there. The page stays if the reader has
  * chosen this node although it was cut off: they want to watch it.
  */
-function useOtherNode(id: string): OtherNode {
+function useOtherNode(id: string, isUnplugged: boolean): OtherNode {
   const [other, setOther] = useState<OtherNode>(undefined);
+  const choose = useChooseNode();
+  const onAsked = useEffectEvent((found: string | null) => {
+    const last = lastWell.id;
+    const isChosen = last === null ? new URLSearchParams(location.search).get('via') === id : last !== id;
+    if (found === null || isChosen) return setOther(found);
+    lastWell.id = found;
+    connection.choose(found);
+    const text = `${id} ${isUnplugged ? 'is unplugged' : 'has lost the other nodes'}. You are connected to ${found} now.`;
+    showToast({ tone: 'ok', text, note: '', retry: null, undo: () => choose(id), undoLabel: `Stay with ${id}` });
+  });
   useEffect(() => {
     const left = new AbortController();
     const look = async (): Promise<void> => {
       const found = await nodeWithLeader(id, AbortSignal.timeout(ASK_EVERY_MS));
-      if (left.signal.aborted) return;
-      const last = lastWellNode();
-      setOther(found);
-      if (found === null || (last !== null && last !== id)) return;
-      connection.choose(found);
-      const text = `${id} has lost the other nodes. You are connected to ${found} now.`;
-      showToast({ tone: 'ok', text, note: '', retry: null });
+      if (!left.signal.aborted) onAsked(found);
     };
-    const timer = setInterval(() => void look(), ASK_EVERY_MS);
+    const timer = setInterval(() => void look(), isUnplugged ? UNPLUGGED_ASK_EVERY_MS : ASK_EVERY_MS);
     return () => {
       clearInterval(timer);
       left.abort();
     };
-  }, [id]);
+  }, [id, isUnplugged]);
   return other;
 }
 
@@ -125,7 +125,8 @@ async function nodeWithLeader(except: string, signal: AbortSignal): Promise<stri
     const node = connect([origin], { token: currentToken, patienceMs: 0 });
     const { cluster } = await node.query(NodeViewDocument, {}, signal);
     const own = cluster.nodes.find(({ id }) => id === nodeId);
-    if (!cluster.hasQuorum || typeof own?.knownLeader !== 'string') throw new Error('it is cut off, too');
+    if (!cluster.hasQuorum || !own?.plugged || own.knownLeader === null || own.knownLeader === except)
+      throw new Error('it is cut off, too');
     return nodeId;
   });
   return Promise.any(asked).catch(() => null);
@@ -138,25 +139,13 @@ interface CutOff {
   readonly reason: 'unplugged' | 'leaderless' | 'minority';
   /** Committed entries that this node does not have. */
   readonly behind: bigint;
-  /** The id of a node to use instead; null if there is none, or if only the nodes themselves can tell. */
-  readonly instead: string | null;
 }
 
-/** Null if the connected node takes part in the cluster. `isKnown`: whether the page has an address of this node. */
-export function cutOffOf(
-  cluster: ClusterState | null,
-  answeringId: string | null,
-  isKnown: (id: string) => boolean,
-): CutOff | null {
+/** Null if the connected node takes part in the cluster. */
+export function cutOffOf(cluster: ClusterState | null, answeringId: string | null): CutOff | null {
   const own = cluster?.nodes.find(({ id }) => id === answeringId);
   if (cluster === null || own === undefined || !isCutOff(cluster, answeringId)) return null;
   const behind = newestCommit(cluster) - BigInt(own.appliedIndex);
-  const common = { id: own.id, behind: behind > 0n ? behind : 0n };
-  // What such a node reports about the others is old.
-  if (own.plugged)
-    return { ...common, reason: healthOf(cluster) === 'no-quorum' ? 'minority' : 'leaderless', instead: null };
-  const others = cluster.nodes.filter(({ id, plugged, reachable }) => plugged && reachable && isKnown(id));
-  // A node without a leader may be cut off, too.
-  const instead = others.find(({ knownLeader }) => knownLeader !== null && knownLeader !== own.id) ?? others[0];
-  return { ...common, reason: 'unplugged', instead: instead?.id ?? null };
+  const lost = healthOf(cluster) === 'no-quorum' ? 'minority' : 'leaderless';
+  return { id: own.id, behind: behind > 0n ? behind : 0n, reason: own.plugged ? lost : 'unplugged' };
 }

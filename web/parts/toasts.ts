@@ -13,6 +13,7 @@ export interface Toast {
   readonly retry: (() => void) | null;
   /** Takes the change back. */
   readonly undo?: (() => void) | undefined;
+  readonly undoLabel?: string;
 }
 
 const SHOWN_MAX = 3;

@@ -23,7 +23,7 @@ export function ToastLine({ toast }: { readonly toast: Toast }): ReactNode {
             act();
           }}
         >
-          {toast.retry === null ? 'Undo' : 'Retry'}
+          {toast.retry === null ? (toast.undoLabel ?? 'Undo') : 'Retry'}
         </button>
       )}
       <IconButton icon={X} size={14} label="Dismiss" onClick={() => dismissToast(toast.id)} />

@@ -10,7 +10,14 @@ import type { NodeCore } from '../node-core.ts';
 import type { Clock } from '../clock.ts';
 import type { EntryBytes } from '../read-view/applier.ts';
 import type { FetchCost } from '../read-view/fills.ts';
-import type { CommitReport, DatabaseReport, LogEntryReport, NodeReport } from '../node-service.ts';
+import type {
+  CommitReport,
+  DatabaseReport,
+  LogEntryReport,
+  NodeReport,
+  TakeoverReport,
+  UsageReport,
+} from '../node-service.ts';
 import { nodeRoleOf } from '../raft-status.ts';
 
 interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | 'clock' | 'declarations'> {
@@ -22,6 +29,8 @@ interface OwnReportOptions extends Pick<NodeCore, 'self' | 'links' | 'cache' | '
   readonly fetches: () => Readonly<FetchCost>;
   readonly database: () => DatabaseReport;
   readonly commits: () => CommitReport;
+  readonly usage: () => UsageReport | null;
+  readonly takeover: () => TakeoverReport | null;
   readonly problems: () => readonly string[];
 }
 
@@ -82,6 +91,8 @@ export class OwnReport {
       links: this.#links(status),
       database: isLeader ? database() : null,
       commits: isLeader ? commits() : null,
+      usage: this.#options.usage(),
+      takeover: this.#options.takeover(),
     };
   }
 

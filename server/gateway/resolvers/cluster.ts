@@ -87,6 +87,7 @@ export const clusterResolvers: ResolverMap = {
   },
   ClusterNode: {
     cache: ({ cache }: NodeReport, _args, { isBound }) => (isBound ? hiddenCache : cache),
+    usage: ({ usage }: NodeReport, _args, { isBound }) => (isBound ? null : usage),
     uptimeSeconds: ({ uptimeSeconds }: NodeReport) => Math.floor(uptimeSeconds),
     log: ({ log }: NodeReport, { last }: ClusterNodeLogArgs) => {
       if (last < 0 || last > logEntriesMax)

@@ -139,7 +139,7 @@ function RingNode({ position, readings, hears, isSelected, isOnClusterPage }: Ri
       to="/cluster"
       search={isSelected ? {} : { sel: node.id }}
       className={`ring-node ring-${status}`}
-      style={{ '--hue': hueOf(node.term) } as CSSProperties}
+      style={{ '--hue': termColour(node.term) } as CSSProperties}
       aria-label={`${node.id} ${word} T${node.term} · #${applied}, hears ${hears} of ${readings.length - 1}`}
       aria-current={isSelected ? 'true' : undefined}
       data-node={node.id}
@@ -164,7 +164,7 @@ function RingNode({ position, readings, hears, isSelected, isOnClusterPage }: Ri
 }
 
 /** One of five hues. They repeat, so the term is always shown as a number too. */
-function hueOf(term: number): string {
+export function termColour(term: number): string {
   return `var(--term-${term % 5})`;
 }
 

@@ -13,8 +13,7 @@ export const telemetry = new TelemetryStore({
 });
 
 /** The last node that the page was connected to while it took part in the cluster. */
-let lastWell: string | null = null;
-export const lastWellNode = (): string | null => lastWell;
+export const lastWell: { id: string | null } = { id: null };
 
 /** Subscribes to the state of the cluster while the component is mounted. */
 export function useClusterFeed(): void {
@@ -29,7 +28,7 @@ export function useClusterFeed(): void {
             connection.learn(cluster.nodes);
             const { nodeId } = connection.state.endpoint;
             const mayBeOld = isCutOff(cluster, nodeId);
-            if (!mayBeOld) lastWell = nodeId;
+            if (!mayBeOld) lastWell.id = nodeId;
             allowStale(mayBeOld);
             telemetry.receive(cluster);
           },

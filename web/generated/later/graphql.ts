@@ -339,7 +339,7 @@ export type SetBotMutation = { setBot: { id: string, settings: { rate: number, s
 export type NodeViewQueryVariables = Exact<{ [key: string]: never; }>;
 
 
-export type NodeViewQuery = { cluster: { hasQuorum: boolean, nodes: Array<{ id: string, knownLeader: string | null }> } };
+export type NodeViewQuery = { cluster: { hasQuorum: boolean, nodes: Array<{ id: string, plugged: boolean, knownLeader: string | null }> } };
 
 export type SetPluggedMutationVariables = Exact<{
   node: string;
@@ -409,6 +409,13 @@ export type ClusterClockQueryVariables = Exact<{ [key: string]: never; }>;
 
 
 export type ClusterClockQuery = { cluster: { atMicros: number } };
+
+export type ClusterDetailsSubscriptionVariables = Exact<{
+  entries: number;
+}>;
+
+
+export type ClusterDetailsSubscription = { cluster: { leader: { id: string, term: number, takeover: { from: string, pauseMs: number, firstIndex: string } | null } | null, nodes: Array<{ id: string, lastIndex: string, usage: { readsPerSecond: number, memoryBytes: number, diskFreeBytes: number | null } | null, log: Array<{ index: string, term: number, committed: boolean, summary: string }> | null }> } };
 
 export type FoundPeopleQueryVariables = Exact<{
   text: string;
@@ -811,6 +818,7 @@ export const NodeViewDocument = gql`
     hasQuorum
     nodes {
       id
+      plugged
       knownLeader
     }
   }
@@ -900,6 +908,36 @@ export const ClusterClockDocument = gql`
   }
 }
     ` as unknown as DocumentNode<ClusterClockQuery, ClusterClockQueryVariables>;
+export const ClusterDetailsDocument = gql`
+    subscription ClusterDetails($entries: Int!) {
+  cluster {
+    leader {
+      id
+      term
+      takeover {
+        from
+        pauseMs
+        firstIndex
+      }
+    }
+    nodes {
+      id
+      lastIndex
+      usage {
+        readsPerSecond
+        memoryBytes
+        diskFreeBytes
+      }
+      log(last: $entries) {
+        index
+        term
+        committed
+        summary
+      }
+    }
+  }
+}
+    ` as unknown as DocumentNode<ClusterDetailsSubscription, ClusterDetailsSubscriptionVariables>;
 export const FoundPeopleDocument = gql`
     query FoundPeople($text: String!, $first: Int!, $after: String) {
   searchUsers(text: $text, first: $first, after: $after) {
