@@ -697,8 +697,16 @@ export type DateTimeFilter = {
 
 /** The entity types that the schema of a node declares. */
 export type Declared = {
+  /** What depends on these entities, as far as this client may read it. Nothing is deleted. */
+  readonly deletion: Maybe<DeletionPreview>;
   /** The entity types. */
   readonly entityTypes: ReadonlyArray<DeclaredEntityType>;
+  /** For operators: the last 200 lines that functions have logged at the reachable nodes, the latest first. A node forgets them when it stops. */
+  readonly functionLog: Maybe<ReadonlyArray<FunctionLogLine>>;
+  /** The entity type of jobs. Null if the app has no functions. */
+  readonly jobType: Maybe<Scalars['String']['output']>;
+  /** The mutations that functions of the app answer. */
+  readonly mutations: ReadonlyArray<DeclaredMutation>;
   /**
    * What this client may do with an entity, so that a page can offer only that. The leader authorizes each mutation again. Null if there is no such
    * entity.
@@ -706,12 +714,28 @@ export type Declared = {
   readonly rights: Maybe<EntityRights>;
   /** Whether the built-in users and statuses are part of the schema. */
   readonly social: Scalars['Boolean']['output'];
+  /** The property with `@subject`. Null if the rules know no people. */
+  readonly subject: Maybe<DeclaredSubject>;
+};
+
+
+/** The entity types that the schema of a node declares. */
+export type DeclaredDeletionArgs = {
+  ids: ReadonlyArray<Scalars['ID']['input']>;
 };
 
 
 /** The entity types that the schema of a node declares. */
 export type DeclaredRightsArgs = {
   id: Scalars['ID']['input'];
+};
+
+/** An argument of a mutation. */
+export type DeclaredArgument = {
+  /** The argument, described like a property. Input objects and nested lists have the type `JSON`. */
+  readonly property: DeclaredProperty;
+  /** Its type as a variable declares it, such as `[ID!]!`. */
+  readonly type: Scalars['String']['output'];
 };
 
 /** A field that is an association, or a list of them. */
@@ -776,6 +800,18 @@ export type DeclaredEntityType = {
   readonly update: Scalars['String']['output'];
 };
 
+/** A mutation that the app declares. */
+export type DeclaredMutation = {
+  /** Its arguments. */
+  readonly arguments: ReadonlyArray<DeclaredArgument>;
+  /** Its description. */
+  readonly description: Maybe<Scalars['String']['output']>;
+  /** The name of the field. */
+  readonly name: Scalars['String']['output'];
+  /** The object types that its result can have. Empty for a scalar or an enum. */
+  readonly returns: ReadonlyArray<Scalars['String']['output']>;
+};
+
 /** A property of an entity or of an association. */
 export type DeclaredProperty = {
   /** The value of entities that have none. */
@@ -814,6 +850,14 @@ export type DeclaredProperty = {
   readonly values: Maybe<ReadonlyArray<Scalars['String']['output']>>;
 };
 
+/** The property that connects an entity with the tokens of a person. */
+export type DeclaredSubject = {
+  /** The name of the property. */
+  readonly property: Scalars['String']['output'];
+  /** The entity type of people. */
+  readonly type: Scalars['String']['output'];
+};
+
 /** The entity to delete. */
 export type DeleteInput = {
   /** The entity. */
@@ -848,6 +892,16 @@ export type DeleteUsersInput = {
   readonly where: UserFilter;
 };
 
+/** The entities that a deletion affects through `onDelete`. */
+export type DeletionPreview = {
+  /** Those that would be deleted too. */
+  readonly deleted: ReadonlyArray<EntitiesOfType>;
+  /** Whether there may be more. Counting stops after about 1,000 entities. */
+  readonly isCut: Scalars['Boolean']['output'];
+  /** Those that forbid the deletion. */
+  readonly restricting: ReadonlyArray<EntitiesOfType>;
+};
+
 /** What happens to an entity when another one that it leads to is deleted. */
 export type DeletionRule =
   /** It is deleted too. */
@@ -856,6 +910,14 @@ export type DeletionRule =
   | 'DETACH'
   /** The deletion is refused with CONFLICT. */
   | 'RESTRICT';
+
+/** A number of entities of one type. */
+export type EntitiesOfType = {
+  /** The number. */
+  readonly count: Scalars['Int']['output'];
+  /** The name of the type. */
+  readonly type: Scalars['String']['output'];
+};
 
 /** An entity of the graph, with key-value properties. All types that are declared with `@entity` implement this interface. */
 export type Entity = {
@@ -1029,6 +1091,20 @@ export type FriendshipPayload = {
   readonly friend: Maybe<User>;
   /** One user. */
   readonly user: Maybe<User>;
+};
+
+/** What a function has logged, or why it has failed. */
+export type FunctionLogLine = {
+  /** The name of the function. */
+  readonly function: Scalars['String']['output'];
+  /** Whether the node has logged it as a warning or an error. */
+  readonly isProblem: Scalars['Boolean']['output'];
+  /** The node that ran the function. */
+  readonly node: Scalars['ID']['output'];
+  /** The first 1,000 characters. */
+  readonly text: Scalars['String']['output'];
+  /** When it was logged, by the clock of the node. */
+  readonly time: Scalars['DateTime']['output'];
 };
 
 /** Conditions on an id. */

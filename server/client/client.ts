@@ -47,6 +47,8 @@ export interface ClientOptions {
    * refused the last token, so get another one. Default: INSTAFACE_TOKEN, in Node.
    */
   readonly token?: string | ((isRefused: boolean) => Token | Promise<Token>) | undefined;
+  /** For operators: the subject of the person with whose rights the client reads and writes. */
+  readonly as?: string | undefined;
   /** Where the session is kept, such as `localStorage`. Default: in memory. */
   readonly storage?: SessionStore | undefined;
   /** How long a query or a mutation is tried, at all nodes together. Default: 30 seconds. */
@@ -103,7 +105,7 @@ export class Client implements Operations {
     this.#learnsAddresses = typeof address === 'string';
     this.connection = new Connection(typeof address === 'string' ? [address] : address, {
       leavesSilent: options.leavesSilent ?? true,
-      token: (isRefused) => this.#token(isRefused),
+      token: (isRefused) => this.token(isRefused),
       onOpen: (acknowledged) => {
         options.onOpen?.(acknowledged);
         this.#askNodesAtMs = 0;
@@ -261,7 +263,7 @@ export class Client implements Operations {
     for (let attempt = 1; ; attempt++) {
       const { origin } = endpoint;
       const {
-        token = await this.#token().catch((error: unknown) => failure(`there is no access token: ${String(error)}`)),
+        token = await this.token().catch((error: unknown) => failure(`there is no access token: ${String(error)}`)),
       } = options;
       // What one person has asked for is never done as another one, or as a visitor.
       if (options.isMutation && options.token === undefined && changes !== this.#sessions.changes) return last;
@@ -384,6 +386,13 @@ export class Client implements Operations {
     if (this.#sessions.changes > 0) return this.session && ((isRefused) => this.#sessions.token(isRefused));
     const { token = typeof process === 'undefined' ? null : process.env['INSTAFACE_TOKEN'] } = this.#options;
     return token;
+  }
+
+  /** The token that the next request would carry, for a request that the app sends itself. */
+  token(isRefused = false): Promise<string | null> {
+    const { as } = this.#options;
+    const own = this.#token(isRefused);
+    return as === undefined ? own : own.then((token) => `as:${encodeURIComponent(as)};by=${token ?? ''}`);
   }
 
   /** Requests that are refused at the same time share the next token. */

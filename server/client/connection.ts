@@ -444,7 +444,7 @@ export function reportOf({ extensions }: GraphResult): NodeReport {
 /** Whom a token stands for. Of a JSON Web Token only the claims count that say so, since some apps sign a new one for each request. */
 function holderOf(token: string | null): string | null {
   const claims = token?.split('.')[1];
-  if (claims === undefined) return token;
+  if (claims === undefined || token?.startsWith('as:')) return token;
   try {
     const text = atob(claims.replaceAll('-', '+').replaceAll('_', '/'));
     const { iss, sub, client_id: program, person, session } = JSON.parse(text) as Readonly<Record<string, unknown>>;

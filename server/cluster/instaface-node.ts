@@ -28,6 +28,7 @@ import { databaseTrouble, healthOf, type DatabaseTrouble } from './telemetry/hea
 import type { InstafaceNodeOptions, RaftMember } from './node-core.ts';
 import { buildParts, type NodeParts } from './node-parts.ts';
 import { logRepairs } from './telemetry/own-events.ts';
+import { collectFunctionLines, isFunctionLinesRequest } from './telemetry/function-lines.ts';
 
 /** How long a stopping leader may take to hand over. */
 const handOverMsMax = 800;
@@ -158,6 +159,12 @@ export class InstafaceNode implements NodeService {
       feed.stop();
     };
     return { calls: feed.calls, stop };
+  }
+
+  functionLog(): ReturnType<NodeService['functionLog']> {
+    const { links, functionLines = [] } = this.#options;
+    const nodes = this.clusterState().members.flatMap(({ reachable, report }) => (reachable ? report.id : []));
+    return collectFunctionLines(links, nodes, functionLines);
   }
 
   clusterState(): ClusterState {
@@ -297,6 +304,7 @@ export class InstafaceNode implements NodeService {
     if (isBootstrapRequest(payload)) return this.#answerBootstrap(from, payload);
     if (isProbeRequest(payload)) return databaseHandOver.answer();
     if (isEventsRequest(payload)) return Promise.resolve(relay.answer(payload));
+    if (isFunctionLinesRequest(payload)) return Promise.resolve({ lines: this.#options.functionLines ?? [] });
     return operator.onRequest(payload);
   }
 

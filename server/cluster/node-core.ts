@@ -9,6 +9,7 @@ import type { Declarations } from '#server/graph/declarations.ts';
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
+import type { FunctionLine } from '#server/observability/function-log.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
@@ -54,6 +55,8 @@ export interface InstafaceNodeOptions {
   readonly appDigests?: AppDigests | undefined;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null | undefined;
+  /** The last lines that they have logged here. The list changes. */
+  readonly functionLines?: readonly FunctionLine[] | undefined;
   /** Absent: there are none. */
   readonly modules?: readonly ClusterModule[];
   readonly log: Log;

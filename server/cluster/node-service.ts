@@ -14,6 +14,7 @@ import type {
   TimeMs,
 } from '#server/graph/identifiers.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
+import type { FunctionLine } from '#server/observability/function-log.ts';
 
 export type Consistency = 'LOCAL' | 'SESSION' | 'LINEARIZABLE';
 
@@ -311,6 +312,8 @@ export interface NodeService {
    * because the consumer is too slow.
    */
   clusterEvents(options: ClusterEventsOptions): AsyncIterable<FeedEvent>;
+  /** The last lines that functions have logged at the reachable nodes, the latest first. */
+  functionLog(): Promise<readonly (FunctionLine & { readonly node: NodeId })[]>;
   /**
    * Uses the `monitor` channel, so it reaches an unplugged node too. `clusterState` shows the change once this resolves. Rejects with
    * NOT_FOUND for an unknown node, NO_LEADER if the node cannot be reached, and OUTCOME_UNKNOWN if its answer got lost. The same holds for

@@ -50,8 +50,12 @@ export function besideApp<Resolver>(
   type: string,
   resolvers: Readonly<Record<string, Resolver>>,
 ): Readonly<Record<string, Resolver>> {
-  const isBuiltIn = (field?: FieldDefinitionNode) => field && (!field.loc || laterSources.has(field.loc.source));
+  const isBuiltIn = (field?: FieldDefinitionNode) => field && (!field.loc || isInLaterFile(field));
   return Object.fromEntries(Object.entries(resolvers).filter(([name]) => isBuiltIn(known.field(type, name))));
+}
+
+export function isInLaterFile(node: Pick<DefinitionNode, 'loc'> | null | undefined): boolean {
+  return node?.loc !== undefined && laterSources.has(node.loc.source);
 }
 
 /** Leaves out the paths of `@through` that need an association which `all` definitions lack. Its file may be left out. */

@@ -1,6 +1,7 @@
 import type { ModuleSwitches } from '#server/config/module-settings.ts';
 import { accounts, storedAccounts } from './accounts/module.ts';
 import { bot } from './bot/module.ts';
+import { inspection } from './inspection/module.ts';
 import type { Module } from './module.ts';
 import { pictures } from './pictures/module.ts';
 import { noSocialGraph, socialGraph } from './social/module.ts';
@@ -20,5 +21,6 @@ export function modulesOf(switches: Partial<ModuleSwitches> = {}): readonly Modu
     pictures,
     bot,
     undelete,
+    inspection,
   ];
 }

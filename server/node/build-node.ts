@@ -47,6 +47,7 @@ export interface BuildNodeOptions {
   readonly appDigests?: AppDigests | undefined;
   /** The functions of the app. Absent: there are none. */
   readonly functions?: AppFunctions | null;
+  readonly functionLines?: InstafaceNodeOptions['functionLines'];
   readonly log: Log;
   /** Null: nothing is measured. */
   readonly metrics: Metrics | null;
@@ -220,6 +221,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
     declarations,
     appDigests: options.appDigests,
     functions: functionsOf(modules, options.functions ?? null),
+    functionLines: options.functionLines,
     modules,
     log,
     clock: systemClock,

@@ -18,6 +18,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
 import { addressOf } from './node-address.ts';
 import { appDigestsOf } from './comparison/app-digests.ts';
+import { functionLog } from '#server/observability/function-log.ts';
 import { openAppFunctions } from './node-functions.ts';
 import type { NodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
@@ -112,10 +113,11 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   let threads: GatewayThreads | null = null;
   const warnings = (): readonly string[] => threads?.warnings() ?? [];
   const appDigests = appDigestsOf(config.schema, schema.ownDefinitions);
-  const functions = await openAppFunctions(config.schema, schema, log);
+  const appLog = functionLog(log);
+  const functions = await openAppFunctions(config.schema, schema, appLog);
   opened.add(() => functions?.close());
   const built = { ...options, config, appDigests, functions, warnings, tracing, peerTls: certificates.now };
-  const node = await buildInFolder(built, waits);
+  const node = await buildInFolder({ ...built, functionLines: appLog.lines }, waits);
   opened.add(() => node.close());
   if (options.alone !== undefined) refuseOthers(node.service, config);
   waits.waitsFor = () => node.service.health().reasons.map((reason) => ({ reason }))[0] ?? null;
@@ -124,7 +126,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   if (options.alone !== undefined) await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
   const counters = metrics.gateway;
   const { clusterId, service } = node;
-  const { deliver, doJobs } = openJobs({ ...options, functions, service }, opened);
+  const { deliver, doJobs } = openJobs({ ...options, functions, service, log: appLog }, opened);
   const parts = { ...schema, service, config, log, tracing, counters, deliver };
   const stop = () => opened.close();
   if (http === null || port === null || webFiles === null) {
@@ -180,7 +182,8 @@ interface Waits {
 }
 
 async function buildInFolder(
-  options: StartNodeOptions & Pick<BuildNodeOptions, 'appDigests' | 'functions' | 'tracing' | 'peerTls'>,
+  options: StartNodeOptions &
+    Pick<BuildNodeOptions, 'appDigests' | 'functions' | 'functionLines' | 'tracing' | 'peerTls'>,
   waits: Waits,
 ): Promise<BuiltNode> {
   const { config, directory, lock, log, schema, signal } = options;

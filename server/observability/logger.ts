@@ -81,6 +81,7 @@ function describeError(error: unknown, depth = 0): DescribedError {
 }
 
 /** `mysql://user:password@host` → `mysql://host`, wherever it stands in the text. */
-function withoutCredentials(text: string): string {
+export function withoutCredentials(text: string): string {
+  if (!text.includes('@')) return text;
   return text.replaceAll(/([a-z][a-z0-9+.-]*:\/\/)[^\s/@]*(?:@[^\s/@]*)*@/gi, '$1');
 }

@@ -85,6 +85,7 @@ export class ReadViewFeed implements RaftNodeEvents {
       setLink: operator(service.setLink.bind(service)),
       transferLeadership: operator(service.transferLeadership.bind(service)),
       changeMembers: operator(service.changeMembers.bind(service)),
+      functionLog: () => service.functionLog(),
       watch: (isWatched) => Promise.resolve(this.#watch(isWatched)),
       openEvents: (wanted) => {
         const end = new AbortController();

@@ -10,7 +10,10 @@ import { CommittedBefore, nodeRoleOf } from '../raft-status.ts';
 import type { LinksToLeader } from './fills.ts';
 import { ReadView, type LeaderBeside, type ReadViewOptions } from './read-view.ts';
 
-type OperatorCalls = Pick<NodeService, 'setPlugged' | 'setLink' | 'transferLeadership' | 'changeMembers'>;
+type OperatorCalls = Pick<
+  NodeService,
+  'setPlugged' | 'setLink' | 'transferLeadership' | 'changeMembers' | 'functionLog'
+>;
 
 /** What a member does for a read view in another thread. Arguments and results are copied on their way. */
 export interface MemberCalls extends OperatorCalls {
@@ -191,6 +194,7 @@ class RemoteMember {
       setLink: (...link) => member.setLink(...link),
       transferLeadership: (to) => member.transferLeadership(to),
       changeMembers: (change) => member.changeMembers(change),
+      functionLog: () => member.functionLog(),
       clusterState: () => this.#view.state,
       watchCluster: (listener) => this.#watch(() => listener(this.#view.state)),
       clusterEvents: (options) => this.#events(options),

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
+import { unescape } from 'node:querystring';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
@@ -70,7 +71,8 @@ export class Access {
     void this.check(held);
     const waitMs = client.expiresAtMs === null ? null : Math.max(0, client.expiresAtMs - Date.now());
     const timer = waitMs === null ? undefined : setTimeout(end, Math.min(waitMs, waitMsMax)).unref();
-    const stopFollowing = client.session && this.sessions?.follow(client.session, () => void this.check(held));
+    const session = client.session ?? client.operatorSession;
+    const stopFollowing = session && this.sessions?.follow(session, () => void this.check(held));
     return () => {
       stopFollowing?.();
       clearTimeout(timer);
@@ -88,10 +90,33 @@ export class Access {
 
   /** The client, according to the tokens that are accepted when the result is ready. Never rejects. */
   clientOf(token: string | undefined, address: string | undefined): MaybePromise<Client> {
-    const found = this.#find(token, address);
+    const [, subject, own] = actingBy.exec(token ?? '') ?? [];
+    const found =
+      subject === undefined
+        ? this.#find(token, address)
+        : this.#findActing(unescape(subject), own || undefined, address);
     if (!isPromise(found)) return found;
     const issuer = this.#jsonWebTokens;
     return found.then((client) => (issuer === this.#jsonWebTokens ? client : this.clientOf(token, address)));
+  }
+
+  /** `token`: that of the operator. */
+  #findActing(subject: string, token: string | undefined, address: string | undefined): MaybePromise<Client> {
+    return andThen(this.#find(token, address), (operator): MaybePromise<Client> => {
+      if (operator.role === null) return operator;
+      if (operator.role !== 'operate') return stranger(address, 'TOKEN_NOT_OPERATOR');
+      const { name, expiresAtMs, session } = operator;
+      const person = { ...actorNamed(subject, address), name, expiresAtMs };
+      if (session === undefined || this.sessions === null) return person;
+      // The commands of the person carry no session that the leader could check, and this node may lag.
+      return this.sessions.confirm(session).then(
+        () => ({ ...person, operatorSession: session }),
+        (error: unknown) => {
+          const problem = this.#unchecked(error);
+          return stranger(address, problem.code === 'UNAUTHENTICATED' ? 'TOKEN_EXPIRED' : problem);
+        },
+      );
+    });
   }
 
   #find(token: string | undefined, address: string | undefined): MaybePromise<Client> {
@@ -149,6 +174,8 @@ function everyone(address: string | undefined): Client {
 
 /** How the token of a person begins where nobody needs one. So rules and functions can be tried before there is an issuer of tokens. */
 const actingAs = 'as:';
+/** The same in any cluster: a percent-encoded subject, and the token of an operator. */
+const actingBy = /^as:([^;]+);by=(.*)$/;
 
 function actorNamed(subject: string, address: string | undefined): Client {
   return {

@@ -141,6 +141,7 @@ export const tokenProblems = {
   TOKEN_NOT_YET_VALID:
     'the token that was sent is not valid yet (nbf): check the clocks of this node and of the issuer',
   TOKEN_INCOMPLETE: 'the token that was sent lacks a valid claim `iss` or `exp`',
+  TOKEN_NOT_OPERATOR: 'only an operator can act as another person',
   TOKEN_ROLE_MISSING:
     'the token that was sent has none of the roles read, write and operate where this node looks for them',
 } as const;

@@ -189,6 +189,8 @@ export class MemoryNode implements NodeService {
     throw new GraphError('NOT_FOUND', `there is no link from ${from} to ${to}`);
   }
 
+  readonly functionLog: NodeService['functionLog'] = async () => [];
+
   async transferLeadership(to: NodeId): Promise<void> {
     if (to !== this.nodeId) throw new GraphError('NOT_FOUND', `there is no node ${to}`);
   }

@@ -7,6 +7,10 @@ import { assert, GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { storedCommand, type OperationContext } from '#server/gateway/context/operation-context.ts';
+import { allOf, andThen } from '#server/gateway/context/maybe-promise.ts';
+import { boundedList } from '#server/gateway/resolvers/arguments.ts';
+import { decodeGlobalId } from '#server/graph/opaque-text.ts';
+import { accountOf } from './account.ts';
 import type { Caller } from './account-writer.ts';
 import { Accounts } from './accounts.ts';
 import type { OpenIdAnswer } from './open-id.ts';
@@ -40,7 +44,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
   const create = resolver?.readInput;
   if (create === undefined || known.field('Mutation', 'signUp') === undefined) return {};
   return {
-    Query: { me: (_, _args, context) => personOf(context), ...besideApp(known, 'Query', { myEmail }) },
+    Query: { me: (_, _args, context) => personOf(context), ...besideApp(known, 'Query', { myEmail, rolesOfAccounts }) },
     Mutation: {
       ...besideApp(known, 'Mutation', linkMutations),
       ...besideApp(known, 'Mutation', { ...openIdMutations, signUpWithOpenId: forVisitors(signUpWith(create)) }),
@@ -85,6 +89,14 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
 
 const myEmail: Resolver = (_, _args, context, info) =>
   context.once(info, () => accountsOf(context).emailOf(callerOf(context)));
+
+const rolesOfAccounts: Resolver = (_, { people }: { readonly people: readonly string[] }, { isBound, reader }) => {
+  if (isBound) throw new GraphError('FORBIDDEN', 'only operators see who has an account');
+  const ids = boundedList(people, 'people').map((text) => decodeGlobalId(text, 'people').id);
+  return andThen(allOf(ids.map((id) => reader.entity(id))), (all) =>
+    all.map(accountOf).map((account) => account && (account.operates ? 'operate' : 'write')),
+  );
+};
 
 const linkMutations: FieldResolvers = {
   requestEmailConfirmation: accountMutation((accounts, caller, args: Password & { readonly email: string }) =>

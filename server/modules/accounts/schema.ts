@@ -27,6 +27,8 @@ function linksText(session: string): string {
     type Query {
       "The confirmed address of one's own account."
       myEmail: String
+      "For operators: the role of each person's account, \`write\` or \`operate\`. Null for a person without one."
+      rolesOfAccounts("The ids of at most 1,000 people." people: [ID!]!): [String]
     }
     type Mutation {
       "Sends a link with a code for \`confirmEmail\`. Until then the account keeps its present address."

@@ -322,6 +322,23 @@ export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null 
 
 export type CommitNoteFragment = { index: string, term: number, leader: string, replayed: boolean };
 
+export type AppQueryVariables = Exact<{ [key: string]: never; }>;
+
+
+export type AppQuery = { declared: { jobType: string | null, subject: { type: string, property: string } | null, mutations: Array<{ name: string, description: string | null, returns: Array<string>, arguments: Array<{ type: string, property: { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null } }> }> } };
+
+export type FunctionLogQueryVariables = Exact<{ [key: string]: never; }>;
+
+
+export type FunctionLogQuery = { declared: { functionLog: Array<{ time: string, node: string, function: string, isProblem: boolean, text: string }> | null } };
+
+export type DependentsQueryVariables = Exact<{
+  ids: Array<string> | string;
+}>;
+
+
+export type DependentsQuery = { declared: { deletion: { isCut: boolean, deleted: Array<{ type: string, count: number }>, restricting: Array<{ type: string, count: number }> } | null } };
+
 export type BotConductFragment = { rate: number, seed: number, version: string, mix: Array<{ action: BotAction, weight: number }> };
 
 export type BotQueryVariables = Exact<{ [key: string]: never; }>;
@@ -775,6 +792,58 @@ export const PropertyOfTypeFragmentDoc = gql`
   maxItems
 }
     ` as unknown as DocumentNode<PropertyOfTypeFragment, unknown>;
+export const AppDocument = gql`
+    query App {
+  declared {
+    subject {
+      type
+      property
+    }
+    jobType
+    mutations {
+      name
+      description
+      returns
+      arguments {
+        type
+        property {
+          ...PropertyOfType
+        }
+      }
+    }
+  }
+}
+    ${PropertyOfTypeFragmentDoc}` as unknown as DocumentNode<AppQuery, AppQueryVariables>;
+export const FunctionLogDocument = gql`
+    query FunctionLog {
+  declared {
+    functionLog {
+      time
+      node
+      function
+      isProblem
+      text
+    }
+  }
+}
+    ` as unknown as DocumentNode<FunctionLogQuery, FunctionLogQueryVariables>;
+export const DependentsDocument = gql`
+    query Dependents($ids: [ID!]!) {
+  declared {
+    deletion(ids: $ids) {
+      deleted {
+        type
+        count
+      }
+      restricting {
+        type
+        count
+      }
+      isCut
+    }
+  }
+}
+    ` as unknown as DocumentNode<DependentsQuery, DependentsQueryVariables>;
 export const BotDocument = gql`
     query Bot {
   bot {
