@@ -97,18 +97,18 @@ export const Cost = inChunk(async () => (await loadDialogs()).Cost, <footer clas
 export const Help = inChunk(async () => (await loadDialogs()).Help, null);
 export const OwnTaskDialog = inChunk(async () => (await loadDialogs()).OwnTaskDialog, null);
 export const Palette = inChunk(async () => (await loadDialogs()).Palette, null);
+export const RightsChip = inChunk(async () => (await loadDialogs()).RightsChip, null, optional);
 export const SignIn = inChunk(async () => (await loadDialogs()).SignIn, null);
 export const ToastLine = inChunk(async () => (await loadDialogs()).ToastLine, null, optional);
 export const TokenDialog = inChunk(async () => (await loadDialogs()).TokenDialog, null);
 
 export const BotPage = inChunk(async () => (await import('./bot/bot-page.tsx')).BotPage, loadingPage);
 const loadData = () => import('./data/data-pages.ts');
-export const TypesPage = inChunk(async () => (await loadData()).TypesPage, loadingPage);
+export const AppPage = inChunk(async () => (await loadData()).AppPage, loadingPage);
 export const EntitiesPage = inChunk(async () => (await loadData()).EntitiesPage, loadingPage);
 export const EntityPage = inChunk(async () => (await loadData()).EntityPage, loadingPage);
 export const PersonList = inChunk(async () => (await loadData()).PersonList);
 export const PersonListLinks = inChunk(async () => (await loadData()).PersonListLinks, null, optional);
-export const AppTypes = inChunk(async () => (await loadData()).AppTypes, null, optional);
 export const PathPage = inChunk(async () => (await import('./social/path-page.tsx')).PathPage, loadingPage);
 export const FoundPage = inChunk(async () => (await import('./social/found-page.tsx')).FoundPage, loadingPage);
 /** Also leads from a handle to its person. */

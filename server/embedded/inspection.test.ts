@@ -49,7 +49,7 @@ test('a preview counts each dependent once, hides what the rules hide, and stops
         },
       },
     });
-  await add(Array.from({ length: 1_000 }, () => ({ createTool: { owner: bob } })));
+  for (const length of [500, 500]) await add(Array.from({ length }, () => ({ createTool: { owner: bob } })));
   expect(await graph.query(query, { ids: [bob] })).toMatchObject({ declared: { deletion: { isCut: true } } });
 });
 

@@ -6,6 +6,7 @@ import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
 import { hasAccounts, providerHost, sessionStore } from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';
 import { graphCache } from './urql-cache.ts';
+import { viewAs, viewedPerson } from './viewed-person.ts';
 
 /**
  * Where the client begins, without a slash at the end: `http://127.0.0.1:4000`. If a proxy serves the client below a path, this includes
@@ -73,7 +74,11 @@ function beginAnew(): void {
 
 /** The client of the cluster that apps use, too. */
 export const graph = connect(pageRoot, {
-  token: (isRefused) => (isRefused ? waitForToken() : currentToken()),
+  token: (isRefused) => {
+    if (isRefused && viewedPerson !== null) viewAs(null);
+    return isRefused ? waitForToken() : currentToken();
+  },
+  as: viewedPerson?.subject,
   storage: sessionStore,
   onOpen,
   atLeast: wantedIndex,
@@ -93,7 +98,7 @@ export function followSession(actAs: (person: Session['person']) => void): void 
     if (whoIsIn() === first) return;
     stop();
     if (graph.session === null) actAs(null);
-    location.reload();
+    viewAs(null);
   });
 }
 

@@ -1,21 +1,19 @@
 import { Link } from '@tanstack/react-router';
 import { X } from 'lucide-react';
-import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
-import type { TypedDocumentNode } from 'urql';
+import { useEffect, useMemo, useState, type FormEvent, type ReactNode } from 'react';
+import { useLiveList } from '#server/client/react.ts';
+import { graph } from '../connection/page-client.ts';
 import { FormEnd } from '../parts/form-parts.tsx';
 import { IconButton } from '../parts/icon-button.tsx';
-import { useLiveList } from '../social/lists/live-list.tsx';
-import { PagedList } from '../social/lists/paged-list.tsx';
 import { formatKnown } from '../parts/format.ts';
 import { Modal } from '../parts/modal.tsx';
 import { Problem } from '../parts/states.tsx';
 import { associatedDocument, type Entity } from './entity-documents.ts';
 import { useOperation } from './entity-dialog.tsx';
 import { associationInput, referencesIn, type Written } from './entity-input.ts';
-
-import { EntityTable, cellsOf } from './entity-table.tsx';
+import { EntityTable, ListEnd } from './entity-table.tsx';
 import { labelOf, writeReference, type Association, type EntityType, type Labelled } from './entity-types.ts';
-import { EntityLink } from './field-value.tsx';
+import { EntityLink, FieldValue } from './field-value.tsx';
 import { AssociationField } from './form-fields.tsx';
 import { NewEntity } from './new-entity.tsx';
 import type { Rights } from './own-rights.ts';
@@ -78,71 +76,53 @@ interface ListProps extends EntityProps {
 export function AssociationList(props: ListProps): ReactNode {
   const { type, types, entity, rights, association, readAgain } = props;
   const { field, to, properties } = association;
-  const list = useLiveList(field);
   const query = useMemo(() => associatedDocument(type, association, types), [type, association, types]);
   const [target = null, other = null] = types.filter((each) => to.includes(each.type));
   const only = other === null ? target : null;
   const back = only?.associations.find((each) => each.type === association.inverse) ?? null;
   const mayRemove = rights.remove.includes(field) && back?.isRequired !== true;
-  const onChanged = (): void => {
-    list.showNew();
-    readAgain();
-  };
-  const common = {
-    document: query,
-    variables: { id: entity.id },
-    pick: (data: DataOf<typeof query>) => data.entity?.list,
-    empty: 'None yet.',
-    skeleton: 'line',
-    list,
-  } as const;
-  const removal = (listed: Labelled): ReactNode =>
-    mayRemove ? <Removal {...{ type, entity, association, listed, onChanged }} /> : null;
+  const list = useLiveList(graph, query, { id: entity.id, first: 20 }, { list: (data) => data.entity?.list });
+  // The count above the list follows it.
+  useEffect(() => void (list.data && readAgain()), [list.data, list.edges.length, readAgain]);
+  const removal = (listed: Labelled | null): ReactNode =>
+    mayRemove && listed && <Removal {...{ type, entity, association, listed }} />;
   return (
     <section aria-label={field} className="data-main">
-      <Additions {...props} only={only} back={back} onChanged={onChanged} />
+      <Additions {...props} only={only} back={back} />
       {only === null ? (
-        <PagedList
-          {...common}
-          render={(listed) => (
-            <p className="listed">
-              <EntityLink entity={listed} /> <span className="faint">{listed.__typename}</span> {removal(listed)}
-            </p>
-          )}
-        />
+        list.edges.map(({ cursor, node }) => (
+          <p key={cursor} className="listed">
+            {removal(node)} <EntityLink entity={node} /> <span className="faint">{node?.__typename}</span>
+          </p>
+        ))
       ) : (
-        <EntityTable type={only} known={back?.field} ofEdge={properties} act={mayRemove ? 'Remove' : undefined}>
-          {(columns) => (
-            <PagedList
-              {...common}
-              columns={columns}
-              render={(listed, _time, values) => {
-                const act = mayRemove ? { act: removal(listed) } : {};
-                return cellsOf(only, listed, { known: back?.field, ofEdge: properties, values, ...act });
-              }}
-            />
-          )}
-        </EntityTable>
+        <EntityTable
+          type={only}
+          rows={list.edges}
+          known={back?.field}
+          control={removal}
+          added={properties.map((each) => [
+            each.name,
+            (row) => <FieldValue property={each} value={row.properties?.[each.name]} />,
+          ])}
+        />
       )}
+      <ListEnd list={list} empty="None yet." />
     </section>
   );
 }
 
-/** What a document returns. */
-type DataOf<Document> = Document extends TypedDocumentNode<infer Data, infer _Variables> ? Data : never;
-
 interface RemovalProps extends Pick<ListProps, 'type' | 'entity' | 'association'> {
   readonly listed: Labelled;
-  readonly onChanged: () => void;
 }
 
 /** Removes an entity from the list. The entity itself stays. */
-function Removal({ type, entity, association, listed, onChanged }: RemovalProps): ReactNode {
+function Removal({ type, entity, association, listed }: RemovalProps): ReactNode {
   const { isSending, problem, change } = useOperation();
   const remove = async (): Promise<void> => {
     if (isSending) return;
     const operation = { [type.update]: { id: entity.id, [association.input]: { disconnect: [listed.id] } } };
-    if ('data' in (await change(operation, `${labelOf(listed)} removed`))) onChanged();
+    await change(operation, `${labelOf(listed)} removed`);
   };
   return (
     <>
@@ -162,11 +142,10 @@ interface AdditionsProps extends ListProps {
   readonly only: EntityType | null;
   /** The field that leads back. */
   readonly back: Association | null;
-  readonly onChanged: () => void;
 }
 
 /** Buttons for a new entity in the list, and for one that there is already. */
-function Additions({ type, types, entity, rights, association, only, back, onChanged }: AdditionsProps): ReactNode {
+function Additions({ type, types, entity, rights, association, only, back }: AdditionsProps): ReactNode {
   const [isOpen, setIsOpen] = useState(false);
   const close = (): void => setIsOpen(false);
   const mayAdd = rights.add.includes(association.field);
@@ -174,7 +153,7 @@ function Additions({ type, types, entity, rights, association, only, back, onCha
     <div className="tools list-tools">
       {association.description === null ? null : <p className="faint">{association.description}</p>}
       {mayAdd && back !== null && only?.mayCreate === true ? (
-        <NewEntity type={only} types={types} given={{ [back.field]: writeReference(entity) }} onDone={onChanged} />
+        <NewEntity type={only} types={types} given={{ [back.field]: writeReference(entity) }} />
       ) : null}
       {mayAdd && back?.isRequired !== true ? (
         <button type="button" className="button" onClick={() => setIsOpen(true)}>
@@ -183,14 +162,7 @@ function Additions({ type, types, entity, rights, association, only, back, onCha
       ) : null}
       {isOpen ? (
         <Modal title={`Add to ${association.field}`} isWrittenIn onClose={close}>
-          <AdditionForm
-            {...{ type, types, entity, association }}
-            onDone={() => {
-              close();
-              onChanged();
-            }}
-            onCancel={close}
-          />
+          <AdditionForm {...{ type, types, entity, association }} onDone={close} onCancel={close} />
         </Modal>
       ) : null}
     </div>

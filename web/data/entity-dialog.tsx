@@ -11,12 +11,18 @@ import { edgeValuesOf, writeReference, labelOf, type EntityType, type Labelled }
 import { AssociationField, PropertyField } from './form-fields.tsx';
 import { writeField } from './field-values.ts';
 
-/** Sends one operation of `batch`, such as `{ createTool: { … } }`, and returns the id of the entity. */
+/** Sends an operation of `batch`, such as `{ createTool: { … } }`, or a list of them. Returns the id of the first entity. */
 export function useOperation() {
   const { isSending, problem, setProblem, send } = useSending<{ readonly operation: object }>();
   const change = async (operation: object, done: string): Promise<Outcome<string>> => {
     const outcome = await send({ operation }, ({ key }) =>
-      perform({ document: ChangeEntitiesDocument, input: { operations: [operation] }, done, key, mistakes: null }),
+      perform({
+        document: ChangeEntitiesDocument,
+        input: { operations: [operation].flat() },
+        done,
+        key,
+        mistakes: null,
+      }),
     );
     return 'failure' in outcome ? outcome : { data: outcome.data.batch?.ids[0] ?? '' };
   };

@@ -1,7 +1,8 @@
 /** Makes the queries for entities of any type, in the words of the schema. The playground can show them. */
 import { gql, type TypedDocumentNode } from 'urql';
 import type { Page } from '../social/lists/paged-list.tsx';
-import { labelOf, labelOfType, listedOf, type Association, type EntityType, type Labelled } from './entity-types.ts';
+import { labelOf, labelOfType, listedOf } from './entity-types.ts';
+import type { Association, EntityType, Labelled, Mutation } from './entity-types.ts';
 
 /** An entity with its label, its properties, and the entities to which its single associations lead. */
 export interface Entity extends Labelled {
@@ -19,11 +20,16 @@ export interface ListVariables {
 }
 
 /** What tells entities of these types from others. Each type has its own name for the label, since the fields may differ. */
-function labelFields(names: readonly string[], types: readonly EntityType[]): string {
+function labelFields(names: readonly string[], types: readonly EntityType[], partsMax = 2): string {
   const labels = names.flatMap((name) => {
     const type = types.find((each) => each.type === name);
-    const label = type === undefined ? null : labelOfType(type);
-    return type === undefined ? [] : `... on ${name} { id ${label === null ? '' : `label_${name}: ${label.name}`} }`;
+    if (type === undefined) return [];
+    const label = labelOfType(type);
+    const parts = type.associations
+      .filter(({ isList }) => !isList && label?.isRequired !== true)
+      .slice(0, partsMax)
+      .map(({ field, to }, nth) => `part${nth}_${name}: ${field} { ${labelFields(to, types, 0)} }`);
+    return `... on ${name} { id ${label === null ? '' : `label_${name}: ${label.name}`} ${parts.join(' ')} }`;
   });
   return `__typename ${labels.join(' ')}`;
 }
@@ -69,10 +75,12 @@ export function countDocument(
   { readonly where?: object | undefined; readonly text?: string | undefined }
 > {
   return isSearch && type.search !== null
-    ? gql(`query Count($text: String!, $where: ${type.filter}) {
+    ? gql(`query Count($text: String!, $where: ${type.filter}) @live(throttle: 1000) {
         list: ${type.search}(text: $text, first: 1, where: $where) { count: totalCount }
       }`)
-    : gql(`query Count($where: ${type.filter}) { list: ${type.aggregate}(where: $where) { count } }`);
+    : gql(
+        `query Count($where: ${type.filter}) @live(throttle: 1000) { list: ${type.aggregate}(where: $where) { count } }`,
+      );
 }
 
 /** One entity, with the counts of its lists, each under the name of its field. */
@@ -106,6 +114,18 @@ export function associatedDocument(
       list: ${field}(first: $first, after: $after) { edges { cursor time ${ofEdge} node { ${node} } } ${pageInfo} }
     }
   }`);
+}
+
+/** A mutation of the app, with a variable for each argument. */
+export function mutationDocument(
+  { name, arguments: all, returns }: Mutation,
+  types: readonly EntityType[],
+): TypedDocumentNode<{ readonly result: Labelled | readonly Labelled[] | boolean | null }> {
+  const listed = (texts: readonly string[]): string => (texts.length === 0 ? '' : `(${texts.join(', ')})`);
+  const variables = listed(all.map(({ property, type }) => `$${property.name}: ${type}`));
+  const given = listed(all.map(({ property }) => `${property.name}: $${property.name}`));
+  const result = returns.length === 0 ? '' : `{ ${labelFields(returns, types)} }`;
+  return gql(`mutation Run${variables} { result: ${name}${given} ${result} }`);
 }
 
 /** Without a way to find entities of a type, the latest ones are compared with the text (`entitiesIn`). */

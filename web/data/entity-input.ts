@@ -13,7 +13,11 @@ export interface EntityInput {
 }
 
 /** `saved`: the texts as the form began. Only fields that differ are sent. Null: the entity is new. */
-export function entityInput(type: EntityType, written: Written, saved: Written | null): EntityInput {
+export function entityInput(
+  type: Pick<EntityType, 'properties' | 'associations'>,
+  written: Written,
+  saved: Written | null,
+): EntityInput {
   const input: Record<string, unknown> = {};
   const problems: Record<string, string> = {};
   const isChanged = (name: string): boolean => saved === null || (written[name] ?? '') !== (saved[name] ?? '');

@@ -3,12 +3,12 @@ import { useMemo, useState, type ReactNode } from 'react';
 import { isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import { formatCount } from '../parts/format.ts';
-import { Modal, type ModalProps } from '../parts/modal.tsx';
-import { EmptyPanel, ErrorPanel, Problem, Skeleton } from '../parts/states.tsx';
+import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { useTitle } from '../parts/window.ts';
 import { AssociationLists, type EntityProps } from './association-lists.tsx';
+import { Deletion } from './deletion.tsx';
 import { entityDocument, type Entity } from './entity-documents.ts';
-import { EntityDialog, useOperation } from './entity-dialog.tsx';
+import { EntityDialog } from './entity-dialog.tsx';
 import { edgeValuesOf, labelOf, type Association, type EntityType, type Labelled } from './entity-types.ts';
 import { EntityLink, FieldValue } from './field-value.tsx';
 import { useRights, type Rights } from './own-rights.ts';
@@ -128,6 +128,8 @@ function Acts({ type, types, entity, rights, readAgain }: EntityProps): ReactNod
   const [open, setOpen] = useState<'form' | 'deletion' | null>(null);
   const singles = type.associations.filter(({ isList }) => !isList).map(({ field }) => field);
   const close = (): void => setOpen(null);
+  const navigate = useNavigate();
+  const leave = (): void => void navigate({ to: '/data/$type', params: { type: type.type } });
   return (
     <div className="tools person-actions">
       <SocialLink entity={entity} />
@@ -155,7 +157,7 @@ function Acts({ type, types, entity, rights, readAgain }: EntityProps): ReactNod
           onClose={close}
         />
       ) : null}
-      {open === 'deletion' ? <Deletion type={type} entity={entity} onClose={close} /> : null}
+      {open === 'deletion' ? <Deletion type={type} entities={[entity]} onDone={leave} onClose={close} /> : null}
     </div>
   );
 }
@@ -167,35 +169,5 @@ function SocialLink({ entity: { __typename: type, id } }: { readonly entity: Lab
     <Link to={type === 'User' ? '/u/$id' : '/s/$id'} params={{ id }} className="button">
       {type === 'User' ? 'Profile' : 'Show status'}
     </Link>
-  );
-}
-
-function Deletion({
-  type,
-  entity,
-  onClose,
-}: Pick<EntityProps, 'type' | 'entity'> & Pick<ModalProps, 'onClose'>): ReactNode {
-  const navigate = useNavigate();
-  const { isSending, problem, change } = useOperation();
-  const remove = async (): Promise<void> => {
-    if (isSending) return;
-    const outcome = await change({ [type.delete]: { id: entity.id } }, `${type.type} deleted`);
-    if ('failure' in outcome) return;
-    onClose();
-    await navigate({ to: '/data/$type', params: { type: type.type } });
-  };
-  return (
-    <Modal title={`Delete ${labelOf(entity)}?`} onClose={onClose}>
-      <p>Its associations are deleted too, and the entities that cannot be without it. This cannot be undone.</p>
-      <Problem text={problem} />
-      <div className="buttons">
-        <button type="button" className="button button-danger" aria-disabled={isSending} onClick={() => void remove()}>
-          Delete
-        </button>
-        <button type="button" className="button" onClick={onClose}>
-          Cancel
-        </button>
-      </div>
-    </Modal>
   );
 }

@@ -1,6 +1,13 @@
 import { ArrowDown, ArrowUp } from 'lucide-react';
-import type { ReactNode } from 'react';
-import type { Entity } from './entity-documents.ts';
+import { useEffect, type ReactNode } from 'react';
+import { CombinedError } from 'urql';
+import { useLive, type LiveList } from '#server/client/react.ts';
+import { graph } from '../connection/page-client.ts';
+import { formatKnown } from '../parts/format.ts';
+import { focusPage } from '../parts/keyboard.ts';
+import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
+import type { Page } from '../social/lists/paged-list.tsx';
+import { countDocument, type Entity, type ListVariables } from './entity-documents.ts';
 import { labelOfType, listedOf, type EntityType, type Labelled, type Property } from './entity-types.ts';
 import { EntityLink, FieldValue } from './field-value.tsx';
 import { indexedOf, nextSort } from './list-conditions.ts';
@@ -29,30 +36,32 @@ function columnsOf(type: EntityType, known: string | undefined): readonly Column
   ];
 }
 
+export type Row = Page<Entity>['edges'][number];
+
 interface EntityTableProps {
+  readonly rows: readonly Row[];
   readonly type: EntityType;
   /** A field that is left out, since it leads back to the entity that has the list. */
   readonly known?: string | undefined;
   readonly sort?: string | undefined;
   /** Absent: the table has the order of its list. */
   readonly onSort?: (sort: string | undefined) => void;
-  /** The properties of the associations that lead to the entities. */
-  readonly ofEdge?: readonly Property[];
-  /** What a button in the last column of each row does. */
-  readonly act?: string | undefined;
-  /** The body: a `PagedList` with `columns`. */
-  readonly children: (columns: number) => ReactNode;
+  /** Further columns after the label, by their names. */
+  readonly added?: readonly (readonly [name: string, cell: (row: Row) => ReactNode])[];
+  /** A control before the label of a row. Null: the head of the table. */
+  readonly control?: ((entity: Entity | null) => ReactNode) | undefined;
 }
 
 /** Entities of one type, with a column for each property and each single association. */
-export function EntityTable({ type, known, sort, onSort, ofEdge = [], act, children }: EntityTableProps): ReactNode {
-  const label = labelOfType(type)?.name ?? 'id';
+export function EntityTable({ type, known, sort, onSort, rows, added = [], control }: EntityTableProps): ReactNode {
+  const label = labelOfType(type)?.name ?? type.singular;
   const sorted = new Set(onSort === undefined ? [] : indexedOf(type).map(({ name }) => name));
-  const head = (name: string, description: string | null): ReactNode => {
+  const head = (name: string, description: string | null, before?: ReactNode): ReactNode => {
     const order = sort === name ? 'ascending' : sort === `-${name}` ? 'descending' : undefined;
     const Arrow = order === 'descending' ? ArrowDown : ArrowUp;
     return (
       <th key={name} scope="col" title={description ?? undefined} aria-sort={order}>
+        {before}
         {sorted.has(name) ? (
           <button type="button" className="sort" onClick={() => onSort?.(nextSort(name, sort))}>
             {name}
@@ -70,57 +79,67 @@ export function EntityTable({ type, known, sort, onSort, ofEdge = [], act, child
       <table className="entities">
         <thead>
           <tr>
-            {head(label, labelOfType(type)?.description ?? null)}
-            {ofEdge.map(({ name, description }) => (
-              <th key={`ofEdge ${name}`} scope="col" title={description ?? undefined}>
+            {head(label, labelOfType(type)?.description ?? null, control?.(null))}
+            {added.map(([name]) => (
+              <th key={name} scope="col">
                 {name}
               </th>
             ))}
             {columns.map(({ name, description }) => head(name, description))}
-            {act === undefined ? null : (
-              <th scope="col">
-                <span className="unseen">{act}</span>
-              </th>
-            )}
           </tr>
         </thead>
-        {children(1 + ofEdge.length + columns.length + (act === undefined ? 0 : 1))}
+        <tbody>
+          {rows.map(
+            ({ node, ...edge }) =>
+              node && (
+                <tr key={node.id}>
+                  <th scope="row">
+                    {control?.(node)}
+                    <EntityLink entity={node} />
+                  </th>
+                  {added.map(([name, cell]) => (
+                    <td key={name}>{cell({ node, ...edge })}</td>
+                  ))}
+                  {columns.map((column) => (
+                    <td key={column.name}>{cellOf(node, column)}</td>
+                  ))}
+                </tr>
+              ),
+          )}
+        </tbody>
       </table>
     </div>
   );
 }
 
-interface CellOptions {
-  readonly known?: string | undefined;
-  readonly ofEdge?: readonly Property[];
-  /** The values of these properties. */
-  readonly values?: Readonly<Record<string, unknown>> | undefined;
-  readonly act?: ReactNode;
+function cellOf(entity: Entity, { name, property }: Column): ReactNode {
+  if (property !== null) return <FieldValue property={property} value={entity[name]} />;
+  return <EntityLink entity={(entity[name] as Labelled | null | undefined) ?? null} />;
 }
 
-/** The cells of an entity, for a table with the same options. */
-export function cellsOf(type: EntityType, entity: Entity, options: CellOptions = {}): ReactNode {
-  const { known, ofEdge = [], values = {}, act } = options;
-  return (
-    <>
-      <th scope="row">
-        <EntityLink entity={entity} />
-      </th>
-      {ofEdge.map((property) => (
-        <td key={`ofEdge ${property.name}`}>
-          <FieldValue property={property} value={values[property.name]} />
-        </td>
-      ))}
-      {columnsOf(type, known).map(({ name, property }) => (
-        <td key={name}>
-          {property === null ? (
-            <EntityLink entity={(entity[name] as Labelled | null | undefined) ?? null} />
-          ) : (
-            <FieldValue property={property} value={entity[name]} />
-          )}
-        </td>
-      ))}
-      {act === undefined ? null : <td>{act}</td>}
-    </>
-  );
+/** What follows the rows of a live list: why there are none, or a button for more. */
+export function ListEnd({ list, empty }: { readonly list: LiveList<unknown, Row>; readonly empty: string }): ReactNode {
+  const { edges, error, hasMore, isLoading, loadMore } = list;
+  // The focus may have been in a row that is gone, or on the button.
+  useEffect(() => () => void requestAnimationFrame(focusPage), [edges.length]);
+  if (error) return <ErrorPanel error={new CombinedError({ graphQLErrors: [error] })} onRetry={loadMore} />;
+  if (hasMore)
+    return (
+      <p className="paged-more">
+        <button type="button" className="button" aria-disabled={isLoading} onClick={loadMore}>
+          Show more
+        </button>
+      </p>
+    );
+  if (isLoading) return <Skeleton rows={12} kind="line" />;
+  return edges.length === 0 ? <EmptyPanel>{empty}</EmptyPanel> : null;
+}
+
+/** How many entities of a type there are, now and after each change. */
+export function Total({
+  type,
+  ...variables
+}: { readonly type: EntityType } & Pick<ListVariables, 'text' | 'where'>): ReactNode {
+  const { data } = useLive(graph, countDocument(type, variables.text !== undefined), variables);
+  return <span className="figure faint">{formatKnown(data?.list?.count)}</span>;
 }

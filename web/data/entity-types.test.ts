@@ -18,10 +18,12 @@ test.each([
   expect(labelOfType(type)?.name ?? null).toBe(name);
 });
 
-test('an entity without a label is known by its id, and one with a long text by its beginning', () => {
+test('an entity without a label is known by those to which it belongs or by its number, and one with a long text by its beginning', () => {
   const entity = { __typename: 'Tool', id: 't1', label_Tool: 'Drill' };
   expect(labelOf(entity)).toBe('Drill');
-  expect(labelOf({ ...entity, label_Tool: null })).toBe('t1');
+  const loan = { __typename: 'Loan', id: 'TG9hbjo0OTE1Mg' };
+  expect(labelOf({ ...loan, part0_Loan: null })).toBe('Loan 49152');
+  expect(labelOf({ ...loan, part0_Loan: entity, part1_Loan: { ...entity, label_Tool: 'Saw' } })).toBe('Drill · Saw');
   expect(labelOf({ ...entity, label_Tool: 'x'.repeat(5_000) })).toHaveLength(101);
 });
 

@@ -1,8 +1,9 @@
 import { beginningOf } from '../parts/format.ts';
-import type { EntityTypesQuery, PropertyOfTypeFragment } from '../generated/later/graphql.ts';
+import type { AppQuery, EntityTypesQuery, PropertyOfTypeFragment } from '../generated/later/graphql.ts';
 
 export type EntityType = EntityTypesQuery['declared']['entityTypes'][number];
 export type Association = EntityType['associations'][number];
+export type Mutation = AppQuery['declared']['mutations'][number];
 export type Property = PropertyOfTypeFragment;
 
 /** An entity as other ones show it. Its label is in the field `label_Tool`, after its type (`labelFields`). */
@@ -18,11 +19,11 @@ const titles: ReadonlySet<string> = new Set(['name', 'title', 'label', 'subject'
 const LISTED_CHARACTERS_MAX = 8_192;
 
 /** The properties that lists show. Long texts would make a page load megabytes. */
-export function listedOf({ properties }: Pick<EntityType, 'properties'>): readonly Property[] {
-  return properties.filter(({ maxLength }) => (maxLength ?? 0) <= LISTED_CHARACTERS_MAX);
+export function listedOf<Of extends Pick<Property, 'maxLength'>>(type: { readonly properties: readonly Of[] }): Of[] {
+  return type.properties.filter(({ maxLength }) => (maxLength ?? 0) <= LISTED_CHARACTERS_MAX);
 }
 
-/** The property that people know an entity of the type by. Null: it has none, and only its id tells it from others. */
+/** The property that people know an entity of the type by. Null: it has none. */
 export function labelOfType({ properties, key }: Pick<EntityType, 'properties' | 'key'>): Property | null {
   const texts = listedOf({ properties }).filter(({ type, isList }) => type === 'String' && !isList);
   return (
@@ -36,10 +37,13 @@ export function labelOfType({ properties, key }: Pick<EntityType, 'properties' |
 
 const LABEL_CHARACTERS_MAX = 100;
 
-/** The label of an entity, or its id. Of a long text it is the beginning. */
+/** The beginning of the label of an entity. Without one, the labels of those to which it belongs, or else its type and number. */
 export function labelOf(entity: Labelled): string {
   const label = entity[`label_${entity.__typename}`];
-  return typeof label === 'string' && label.trim() !== '' ? beginningOf(label, LABEL_CHARACTERS_MAX) : entity.id;
+  if (typeof label === 'string' && label.trim() !== '') return beginningOf(label, LABEL_CHARACTERS_MAX);
+  const parts = [0, 1].flatMap((nth) => (entity[`part${nth}_${entity.__typename}`] as Labelled | null) ?? []);
+  if (parts.length > 0) return parts.map(labelOf).join(' · ');
+  return `${entity.__typename} ${atob(entity.id.replaceAll('-', '+').replaceAll('_', '/')).split(':')[1]}`;
 }
 
 /** An entity that a form refers to, as its text: the id, a space, and the label. */

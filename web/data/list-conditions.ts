@@ -1,6 +1,6 @@
 /** The conditions and the order of a list, as its URL has them and as the schema takes them. */
 import { operatorName } from '#schema/logical-operators.ts';
-import type { Association, EntityType, Property } from './entity-types.ts';
+import { labelOfType, type Association, type EntityType, type Property } from './entity-types.ts';
 import { readField, type Written } from './field-values.ts';
 
 /** Such as `['stars', 'gte', '4']`. The value is written as in a form. */
@@ -97,8 +97,15 @@ export function conditionFields(type: EntityType): readonly ConditionField[] {
   return [...ofProperties, ...ofAssociations];
 }
 
+/** For a type without `@search`: the texts in which the node can look. Empty if the label is not among them. */
+export function searchedOf(type: EntityType): readonly Property[] {
+  return type.search === null && labelOfType(type)?.isIndexed
+    ? indexedOf(type).filter((each) => each.type === 'String')
+    : [];
+}
+
 /** The argument `where`. Undefined: there are no conditions. Those that do not fit the type are left out. */
-export function whereOf(type: EntityType, conditions: readonly Condition[]): object | undefined {
+export function whereOf(type: EntityType, conditions: readonly Condition[], text = ''): object | undefined {
   const isTaken = (name: string): boolean =>
     type.properties.some((property) => property.name === name) || type.associations.some(({ field }) => field === name);
   const fields = conditionFields(type);
@@ -110,6 +117,8 @@ export function whereOf(type: EntityType, conditions: readonly Condition[]): obj
     const holds = { [name]: filter.is };
     return [filter.isNegated ? { [operatorName('not', isTaken)]: holds } : holds];
   });
+  const searched = text === '' ? [] : searchedOf(type).map(({ name }) => ({ [name]: { contains: text } }));
+  if (searched.length > 0) joined.push({ [operatorName('or', isTaken)]: searched });
   if (joined.length === 0) return undefined;
   return joined.length === 1 ? joined[0] : { [operatorName('and', isTaken)]: joined };
 }

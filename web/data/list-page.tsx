@@ -1,18 +1,21 @@
 import { useNavigate } from '@tanstack/react-router';
-import { RefreshCw, Search } from 'lucide-react';
-import { useMemo, useState, type FormEvent, type ReactNode } from 'react';
-import { useSteadyQuery } from '../connection/steady-query.ts';
+import { Search, SquareTerminal } from 'lucide-react';
+import { useEffect, useMemo, useState, type FormEvent, type ReactNode } from 'react';
+import { stringifyDocument } from 'urql';
+import { useLive, useLiveList } from '#server/client/react.ts';
+import { graph } from '../connection/page-client.ts';
+import { useHasAccounts } from '../connection/session.ts';
 import { useMay } from '../connection/token.ts';
 import { IconButton } from '../parts/icon-button.tsx';
-import { useGeneration, useLiveList, type LiveList } from '../social/lists/live-list.tsx';
-import { PagedList } from '../social/lists/paged-list.tsx';
-import { formatKnown } from '../parts/format.ts';
 import { useTitle } from '../parts/window.ts';
-import { countDocument, listDocument } from './entity-documents.ts';
-import { EntityTable, cellsOf } from './entity-table.tsx';
-import { readReference, type EntityType } from './entity-types.ts';
+import { addressOf } from '../playground/operation-address.ts';
+import { useApp } from './app/use-app.ts';
+import { Deletion } from './deletion.tsx';
+import { listDocument, type Entity } from './entity-documents.ts';
+import { EntityTable, ListEnd, Total, type Row } from './entity-table.tsx';
+import { labelOf, readReference, type EntityType } from './entity-types.ts';
 import { ListFilters } from './list-filters.tsx';
-import { conditionFields, orderOf, whereOf, type Condition, type ListSearch } from './list-conditions.ts';
+import { conditionFields, orderOf, searchedOf, whereOf, type Condition, type ListSearch } from './list-conditions.ts';
 import { NewEntity } from './new-entity.tsx';
 import { OfType } from './of-type.tsx';
 import '../styles/data.css';
@@ -31,20 +34,30 @@ interface EntitiesProps {
 function Entities({ type, types, search }: EntitiesProps): ReactNode {
   const navigate = useNavigate();
   const mayWrite = useMay('write');
-  const list = useLiveList(type.type);
   useTitle(type.type);
   const { q = '', where = [], sort } = search;
   const show = useChangedSearch(type, search);
   const isSearch = type.search !== null && q !== '';
   const query = useMemo(() => listDocument(type, types, isSearch), [type, types, isSearch]);
-  const filter = whereOf(type, idsOnly(type, where));
-  const variables = isSearch ? { text: q, where: filter } : { where: filter, orderBy: orderOf(type, sort) };
+  const matching = { where: whereOf(type, idsOnly(type, where), q), ...(isSearch && { text: q }) };
+  // Where the node cannot search, the page looks through many rows.
+  const isScan = q !== '' && !isSearch && searchedOf(type).length === 0;
+  const variables = { ...matching, first: isScan ? 500 : 20, ...(!isSearch && { orderBy: orderOf(type, sort) }) };
+  const list = useLiveList(graph, query, variables, { list: (data) => data.list });
+  const rows = isScan
+    ? list.edges.filter(({ node }) => textIn(node).toLowerCase().includes(q.toLowerCase()))
+    : list.edges;
+  const selection = useSelection(type, rows);
+  const added = useAccountColumn(type, rows);
+  const openQuery = async (): Promise<void> => {
+    const content = { query: stringifyDocument(query), variables: JSON.stringify(variables, null, 2) };
+    await navigate({ to: '/playground', search: await addressOf(content) });
+  };
   return (
     <>
       <header className="page-head">
         <h1>
-          {type.type}{' '}
-          <Total type={type} variables={isSearch ? { text: q, where: filter } : { where: filter }} list={list} />
+          {type.type} {isScan ? null : <Total type={type} {...matching} />}
         </h1>
         {type.mayCreate && mayWrite ? (
           <NewEntity
@@ -57,30 +70,30 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
       </header>
       {type.description === null ? null : <p className="faint">{type.description}</p>}
       <div className="tools list-tools">
-        {type.search === null ? null : <SearchBox key={q} text={q} onSearch={(text) => show({ q: text })} />}
+        <SearchBox text={q} onSearch={(text) => show({ q: text })} />
         <ListFilters type={type} types={types} where={where} onChange={(next) => show({ where: next })} />
-        <RefreshButton list={list} />
+        <IconButton
+          icon={SquareTerminal}
+          size={16}
+          label="Open as a query"
+          title="Open as a query"
+          onClick={() => void openQuery()}
+        />
+        {selection.deletion}
       </div>
       <EntityTable
         type={type}
         sort={isSearch ? undefined : sort}
         {...(isSearch ? {} : { onSort: (next: string | undefined) => show({ sort: next }) })}
-      >
-        {(columns) => (
-          <PagedList
-            key={JSON.stringify(variables)}
-            document={query}
-            variables={variables}
-            pick={(data) => data.list}
-            render={(entity) => cellsOf(type, entity)}
-            empty={filter === undefined && !isSearch ? 'None yet.' : 'No matches.'}
-            more="Show more"
-            skeleton="line"
-            columns={columns}
-            list={list}
-          />
-        )}
-      </EntityTable>
+        rows={rows}
+        added={added}
+        control={mayWrite ? selection.checkbox : undefined}
+      />
+      {isScan && list.hasMore ? <p className="faint">Only the first {list.edges.length} rows were searched.</p> : null}
+      <ListEnd
+        list={{ ...list, edges: rows }}
+        empty={matching.where === undefined && q === '' ? 'None yet.' : 'No matches.'}
+      />
     </>
   );
 }
@@ -105,17 +118,55 @@ function useChangedSearch({ type }: EntityType, search: ListSearch): (change: Se
   };
 }
 
-function RefreshButton({ list }: { readonly list: LiveList }): ReactNode {
-  return (
-    <IconButton
-      icon={RefreshCw}
-      size={15}
-      label="Read the list again"
-      title="Read the list again (n)"
-      data-show-new
-      onClick={list.showNew}
-    />
+/** The values of a row, with the labels of the entities in it. */
+function textIn(value: unknown): string {
+  if (typeof value !== 'object') return typeof value === 'string' ? value : JSON.stringify(value);
+  const shown = Object.entries(value ?? {}).filter(([name]) => !/^(id|__typename|version|(cre|upd)atedAt)$/.test(name));
+  return shown.map(([, part]) => textIn(part)).join(' ');
+}
+
+/** As many as a `batch`, or an argument with ids, may have. */
+const IDS_MAX = 1_000;
+
+/** Rows are selected to delete them. Only those that are still shown count. */
+function useSelection(type: EntityType, rows: readonly Row[]) {
+  const [ids, setIds] = useState<readonly string[]>([]);
+  const [asked, setAsked] = useState<readonly Entity[] | null>(null);
+  const shown = rows.flatMap(({ node }) => node ?? []);
+  const chosen = shown.filter(({ id }) => ids.includes(id));
+  const checkbox = (entity: Entity | null): ReactNode => {
+    const own = entity === null ? shown.slice(0, IDS_MAX).map(({ id }) => id) : [entity.id];
+    const checked = own.length > 0 && own.every((id) => ids.includes(id));
+    const toggle = () => setIds([...(checked ? [] : own), ...ids.filter((id) => !own.includes(id))].slice(0, IDS_MAX));
+    const label = `Select ${entity === null ? 'all shown' : labelOf(entity)}`;
+    return <input type="checkbox" aria-label={label} checked={checked} onChange={toggle} />;
+  };
+  const deletion = (
+    <>
+      {chosen.length === 0 ? null : (
+        <button type="button" className="button button-danger delete-selected" onClick={() => setAsked(chosen)}>
+          Delete {chosen.length} selected
+        </button>
+      )}
+      {asked && <Deletion type={type} entities={asked} onClose={() => setAsked(null)} />}
+    </>
   );
+  return { checkbox, deletion };
+}
+
+/** Operators see who has an account. */
+function useAccountColumn({ type }: EntityType, rows: readonly Row[]) {
+  const isShown = [useHasAccounts(), useMay('operate'), useApp().subject?.type === type].every(Boolean);
+  const people = rows.slice(-IDS_MAX).flatMap(({ node }) => node?.id ?? []);
+  const query = isShown ? 'query ($people: [ID!]!) { roles: rolesOfAccounts(people: $people) }' : null;
+  const { data } = useLive<{ readonly roles: readonly ('write' | 'operate' | null)[] | null }>(graph, query, {
+    people,
+  });
+  const cell = ({ node }: Row): ReactNode => {
+    const role = data?.roles?.[people.indexOf(node?.id ?? '')];
+    return role === null ? <span className="faint">no</span> : role && { write: 'yes', operate: 'operator' }[role];
+  };
+  return isShown ? [['account', cell] as const] : [];
 }
 
 /** Conditions about an entity have its label, too, for readers. */
@@ -128,21 +179,9 @@ function idsOnly(type: EntityType, where: readonly Condition[]): readonly Condit
   ]);
 }
 
-function Total(props: {
-  readonly type: EntityType;
-  readonly variables: { text?: string; where?: object | undefined };
-  readonly list: LiveList;
-}) {
-  const { type, variables, list } = props;
-  const isSearch = variables.text !== undefined;
-  const query = useMemo(() => countDocument(type, isSearch), [type, isSearch]);
-  const [{ data }, readAgain] = useSteadyQuery({ query, variables, requestPolicy: 'cache-and-network' });
-  useGeneration(list.generation, readAgain);
-  return <span className="figure faint">{formatKnown(data?.list?.count)}</span>;
-}
-
 function SearchBox(props: { readonly text: string; readonly onSearch: (text: string) => void }): ReactNode {
   const [text, setText] = useState(props.text);
+  useEffect(() => setText(props.text), [props.text]);
   const search = (event: FormEvent): void => {
     event.preventDefault();
     props.onSearch(text.trim());

@@ -10,7 +10,7 @@ interface NewEntityProps {
   /** What it begins with. */
   readonly given?: Written;
   readonly isPrimary?: boolean;
-  readonly onDone: (id: string) => void;
+  readonly onDone?: (id: string) => void;
 }
 
 /** A button that opens the form for a new entity. */
@@ -29,7 +29,7 @@ export function NewEntity({ isPrimary = false, onDone, ...props }: NewEntityProp
           entity={null}
           onDone={(id) => {
             close();
-            onDone(id);
+            onDone?.(id);
           }}
           onClose={close}
         />

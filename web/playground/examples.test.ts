@@ -9,10 +9,11 @@ test('the examples of a type use its own queries and mutations, with a value for
   });
   const optional = { name: 'caption', type: { kind: 'SCALAR', ofType: null } };
   const inputFields = [required('url', 'String'), required('kind', 'Kind', ['SEA']), required('sizes', null), optional];
-  const photo = { type: 'Photo', singular: 'photo', plural: 'photos' };
+  const photo = { type: 'Photo', singular: 'photo', plural: 'photos', properties: [{ name: 'url', maxLength: null }] };
   const queries = examplesOfType(photo, { inputFields }).map(({ query }) => query);
   for (const query of queries) expect(() => parse(query)).not.toThrow();
   expect(queries[0]).toContain('photos(first: 10)');
+  expect(queries[0]).toContain('nodes { id url }');
   expect(queries[1]).toContain(
     'createPhoto(input: { url: "example", kind: SEA, sizes: [], idempotencyKey: "playground-photo" })',
   );

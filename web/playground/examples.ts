@@ -1,4 +1,6 @@
 import { graph } from '../connection/page-client.ts';
+import { listedOf, type Property } from '../data/entity-types.ts';
+import { isOwnType } from '../social/use-declared.ts';
 
 interface Example {
   readonly query: string;
@@ -9,6 +11,8 @@ interface Example {
 const nobody = 'the id of a person';
 /** Time limit for finding a person, because the editors open only afterwards. */
 const somebodyWithinMs = 1_000;
+/** Without its types, an app would get examples that are not about it. */
+const typesWithinMs = 5_000;
 
 const read = `# Reads. Ctrl+Enter runs it; any node answers.
 query Read {
@@ -67,13 +71,13 @@ export async function examples(): Promise<readonly Example[]> {
   ];
 }
 
-/** Null if the cluster has the built-in users and statuses, or does not answer in time. */
+/** Null if the cluster has only the built-in users and statuses, or does not answer in time. */
 async function ownTypeExamples(): Promise<readonly Example[] | null> {
   try {
-    const signal = AbortSignal.timeout(somebodyWithinMs);
+    const signal = AbortSignal.timeout(typesWithinMs);
     const { declared } = await graph.query<{ readonly declared: DeclaredTypes }>(declaredTypes, {}, signal);
-    const [first] = declared.entityTypes;
-    if (declared.social || first === undefined) return null;
+    const first = declared.entityTypes.find((type) => !declared.social || isOwnType(type));
+    if (first === undefined) return null;
     const name = `Create${first.type}Input`;
     const input = await graph.query<{ readonly __type: CreateInput | null }>(createInput, { name }, signal);
     return examplesOfType(first, input.__type);
@@ -97,11 +101,12 @@ async function somebody(): Promise<string | null> {
   }
 }
 
-/** Examples for a cluster whose entity types are all those of an app: its first type is listed, created and followed. */
+/** Examples for an app: its first type is listed, created and followed. */
 interface DeclaredType {
   readonly type: string;
   readonly singular: string;
   readonly plural: string;
+  readonly properties: readonly Pick<Property, 'name' | 'maxLength'>[];
 }
 
 interface DeclaredTypes {
@@ -122,16 +127,17 @@ interface LeafType {
   readonly enumValues: readonly { readonly name: string }[] | null;
 }
 
-const declaredTypes = '{ declared { social entityTypes { type singular plural } } }';
+const declaredTypes = '{ declared { social entityTypes { type singular plural properties { name maxLength } } } }';
 const createInput = `query ($name: String!) {
   __type(name: $name) { inputFields { name type { kind ofType { name enumValues { name } } } } }
 }`;
 
 export function examplesOfType(
-  { type, singular, plural }: DeclaredType,
+  { type, singular, plural, properties }: DeclaredType,
   input: CreateInput | null,
 ): readonly { readonly query: string }[] {
   const required = (input?.inputFields ?? []).filter((field) => field.type.kind === 'NON_NULL');
+  const fields = ['id', ...listedOf({ properties }).map(({ name }) => name)].join(' ');
   const given = required.map((field) => `${field.name}: ${literalOf(field.type.ofType)}`);
   return [
     {
@@ -139,7 +145,7 @@ export function examplesOfType(
 query Read {
   ${plural}(first: 10) {
     totalCount
-    nodes { id properties }
+    nodes { ${fields} }
   }
 }
 `,
@@ -148,7 +154,7 @@ query Read {
       query: `# Writes. The answer names the commit; sent again with the same key, it takes effect once.
 mutation Write {
   create${type.charAt(0).toUpperCase()}${type.slice(1)}(input: { ${[...given, `idempotencyKey: "playground-${singular}"`].join(', ')} }) {
-    ${singular} { id properties version }
+    ${singular} { ${fields} version }
     commit { index term leader replayed }
   }
 }

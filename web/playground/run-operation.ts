@@ -1,6 +1,6 @@
 import { OperationTypeNode, Kind, parse, type ExecutionResult, type OperationDefinitionNode } from 'graphql';
-import { connection } from '../connection/page-client.ts';
-import { currentToken, tokenNeed } from '../connection/token.ts';
+import { connection, graph } from '../connection/page-client.ts';
+import { tokenNeed } from '../connection/token.ts';
 
 interface Operation {
   readonly query: string;
@@ -19,14 +19,14 @@ export async function post(
   { query, operationName, variables }: Operation,
   ownHeaders: Readonly<Record<string, string>>,
 ): Promise<ExecutionResult> {
-  const token = currentToken();
+  const token = await graph.token();
   const response = await fetch(`${connection.origin}/graphql`, {
     method: 'POST',
     headers: {
       'content-type': 'application/json',
       accept: 'application/graphql-response+json, application/json',
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
-      ...ownHeaders,
+      ...Object.fromEntries(new Headers(ownHeaders)),
     },
     body: JSON.stringify({ query, variables: variables ?? {}, ...(operationName ? { operationName } : {}) }),
   });

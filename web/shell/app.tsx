@@ -5,6 +5,7 @@ import { useClusterFeed } from '../cluster/telemetry/cluster-feed.ts';
 import {
   AccountDialog,
   ActingPersonDialog,
+  AppPage,
   ClusterPanel,
   Cost,
   Help,
@@ -12,7 +13,6 @@ import {
   Palette,
   SignIn,
   TokenDialog,
-  TypesPage,
   loadingPage,
 } from '../chunks.tsx';
 import { connection, useEndpoints } from '../connection/page-client.ts';
@@ -85,7 +85,7 @@ export function App(): ReactNode {
 function PageAboutPeople(): ReactNode {
   const [{ data, error }, readAgain] = useDeclared();
   if (data?.declared.social === true) return <Outlet />;
-  if (data !== undefined) return <TypesPage />;
+  if (data !== undefined) return <AppPage />;
   if (error === undefined) return loadingPage;
   return (
     <div className="page">

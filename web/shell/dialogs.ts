@@ -7,3 +7,4 @@ export { Help } from './help.tsx';
 export { SignIn, TokenDialog } from './token-dialog.tsx';
 export { Cost } from './cost.tsx';
 export { ToastLine } from './toast-line.tsx';
+export { RightsChip } from '../data/app/rights-chip.tsx';

@@ -12,9 +12,9 @@ export function rootSearchOf({ via, monitor }: Search): {
   return { ...(typeof via === 'string' ? { via } : {}), ...(monitor === 'ring' ? { monitor } : {}) };
 }
 
-/** Whether the start page shows the statuses of friends instead of everybody's. */
-export function startSearchOf({ feed }: Search): { readonly feed?: 'friends' } {
-  return feed === 'friends' ? { feed } : {};
+/** Whether the start page shows the statuses of friends or everybody's. An app's start page shows none by default. */
+export function startSearchOf({ feed }: Search): { readonly feed?: 'friends' | 'all' } {
+  return feed === 'friends' || feed === 'all' ? { feed } : {};
 }
 
 /** The text that is searched for, and whether in statuses. The router parses a text that consists of digits as a number. */

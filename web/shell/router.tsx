@@ -1,6 +1,7 @@
 import { createRootRoute, createRoute, createRouter, Link, retainSearchParams } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import {
+  AppPage,
   BotPage,
   ClusterPage,
   EntitiesPage,
@@ -8,13 +9,13 @@ import {
   FoundPage,
   PathPage,
   PlaygroundPage,
-  TypesPage,
 } from '../chunks.tsx';
 import { pagePath } from '../connection/page-client.ts';
 import { readEgoView } from '../social/ego-graph/ego-view.ts';
 import { PersonPage } from '../social/person-page.tsx';
 import { StartPage } from '../social/start-page.tsx';
 import { StatusPage } from '../social/status-page.tsx';
+import { useHasOwnTypes } from '../social/use-declared.ts';
 import {
   atLeastOf,
   personSearchOf,
@@ -43,7 +44,7 @@ const start = createRoute({
   validateSearch: startSearchOf,
   component: function StartRoute(): ReactNode {
     const { feed } = useValidSearch(startSearchOf);
-    return <StartPage isOfFriends={feed === 'friends'} />;
+    return useHasOwnTypes() && feed === undefined ? <AppPage /> : <StartPage isOfFriends={feed === 'friends'} />;
   },
 });
 
@@ -108,7 +109,7 @@ const path = createRoute({
   },
 });
 
-const data = createRoute({ getParentRoute: () => root, path: '/data', component: TypesPage });
+const data = createRoute({ getParentRoute: () => root, path: '/data', component: AppPage });
 
 const entities = createRoute({
   getParentRoute: () => root,

@@ -4,7 +4,7 @@ import { useLayoutEffect, type ReactNode } from 'react';
 import { ClusterLight } from '../cluster/cluster-light.tsx';
 import { useClusterId } from '../cluster/telemetry/cluster-feed.ts';
 import { askWhoActs, useActingPerson } from '../social/actions/acting-person.ts';
-import { Notifications } from '../chunks.tsx';
+import { Notifications, RightsChip } from '../chunks.tsx';
 import { Avatar } from '../social/people/person-line.tsx';
 import { PersonPicker } from '../social/people/person-picker.tsx';
 import { usePerson } from '../social/people/use-person.ts';
@@ -43,6 +43,7 @@ export function TopBar(props: { readonly offersMonitor: boolean }): ReactNode {
       <p className="crumbs">
         <span title={clusterId}>{pageName}</span>
       </p>
+      <RightsChip />
       {isSocial === true ? <People /> : <span className="top-search" />}
       {isSocial === false && isOfAccounts ? <WhoActs /> : null}
       <ConnectionChip />

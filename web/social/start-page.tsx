@@ -17,7 +17,7 @@ import {
 import { countOf, formatCount, formatKnown } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { showFailure } from '../parts/toasts.ts';
-import { AppTypes, Composer, EgoPreview } from '../chunks.tsx';
+import { Composer, EgoPreview } from '../chunks.tsx';
 import { askWhoActs, useActingPerson } from './actions/acting-person.ts';
 import { NewPill, useLiveList, type LiveList } from './lists/live-list.tsx';
 import { PagedList } from './lists/paged-list.tsx';
@@ -25,6 +25,7 @@ import { PersonLine } from './people/person-line.tsx';
 import { usePerson } from './people/use-person.ts';
 import { StatusCard } from './lists/status-card.tsx';
 import { useStatusesPosted, useLiveQuery } from './use-changes.ts';
+import { useHasOwnTypes } from './use-declared.ts';
 
 /** Recent statuses, the people with the most friends, and a button that opens a random person. */
 export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): ReactNode {
@@ -54,7 +55,6 @@ export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): R
           {me === null ? null : <EgoPreview id={me.id} name={name} />}
           <h2 id="most-connected">Most connected</h2>
           <MostConnected />
-          <AppTypes />
         </aside>
       </div>
     </div>
@@ -92,9 +92,10 @@ function Welcome(): ReactNode {
 
 /** Whose statuses are shown. */
 function FeedChoice(): ReactNode {
+  const all = useHasOwnTypes() ? ({ feed: 'all' } as const) : {};
   return (
     <nav className="views" aria-label="Whose statuses">
-      <Link to="/" className="view-link" activeOptions={{ exact: true }} replace resetScroll={false}>
+      <Link to="/" search={all} className="view-link" activeOptions={{ exact: true }} replace resetScroll={false}>
         Everyone
       </Link>
       <Link to="/" search={{ feed: 'friends' }} className="view-link" replace resetScroll={false}>

@@ -12,6 +12,15 @@ export function useIsSocial(): boolean | null {
   return useDeclared()[0].data?.declared.social ?? null;
 }
 
+/** Whether an app has declared the type. */
+export function isOwnType({ type }: { readonly type: string }): boolean {
+  return !/^(User|Status|(Instaface)?Job)$/.test(type);
+}
+
+export function useHasOwnTypes(): boolean {
+  return useDeclared()[0].data?.declared.entityTypes.some(isOwnType) ?? false;
+}
+
 /** Whether friendships are asked for and accepted, as in clusters with accounts. Null until a node has answered. */
 export function useAsksForFriends(): boolean | null {
   const [{ data }] = useQuery({ query: DeclaredDocument });

@@ -13,13 +13,11 @@ export interface Page<Node> {
     /** When the edge was created. Absent if the list is not one of associations. */
     readonly time?: string;
     /** Those of the association, if the query asks for them. */
-    readonly properties?: Properties;
+    readonly properties?: Readonly<Record<string, unknown>>;
     readonly node: Node | null;
   }[];
   readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor: string | null };
 }
-
-type Properties = Readonly<Record<string, unknown>>;
 
 interface PageVariables {
   readonly first: number;
@@ -32,13 +30,11 @@ export interface PagedListProps<Data, Variables, Node> {
   /** The list in a response; null if it could not be read or its entity does not exist. */
   readonly pick: (data: Data) => Page<Node> | null | undefined;
   /** `time`: when the edge was created. */
-  readonly render: (node: Node, time: string, properties?: Properties) => ReactNode;
+  readonly render: (node: Node, time: string) => ReactNode;
   readonly empty: ReactNode;
   /** The button that loads the next page. Default: `Show older`. */
   readonly more?: string;
   readonly skeleton: 'card' | 'line';
-  /** The list is the body of a table with so many columns, and `render` returns the cells of a row. */
-  readonly columns?: number;
   /** Counts new members, and says when the reader asks for them. It receives the log index at which the first page was read. */
   readonly list?: LiveList;
 }
@@ -69,31 +65,17 @@ export function PagedList<Data, Variables, Node>(props: PagedListProps<Data, Var
   const [isKept] = useState(() => openPages.has(key) && readIndexes.has(listKey));
   const [depth, setDepth] = useState(() => openPages.get(key) ?? 1);
   useEffect(() => keep(openPages, key, depth), [key, depth]);
-  const pages = (
-    <PageOf
-      {...props}
-      listKey={listKey}
-      isKept={isKept}
-      after={null}
-      depth={depth}
-      onDeepen={() => setDepth(depth + 1)}
-    />
-  );
-  return props.columns === undefined ? <ol className="paged">{pages}</ol> : <tbody>{pages}</tbody>;
-}
-
-/** What is not an item of the list, in its place. */
-function Aside(props: {
-  readonly columns: number | undefined;
-  readonly className?: string;
-  readonly children: ReactNode;
-}): ReactNode {
-  const { columns, ...rest } = props;
-  if (columns === undefined) return <li {...rest} />;
   return (
-    <tr>
-      <td colSpan={columns} {...rest} />
-    </tr>
+    <ol className="paged">
+      <PageOf
+        {...props}
+        listKey={listKey}
+        isKept={isKept}
+        after={null}
+        depth={depth}
+        onDeepen={() => setDepth(depth + 1)}
+      />
+    </ol>
   );
 }
 
@@ -107,8 +89,7 @@ interface PageProps<Data, Variables, Node> extends PagedListProps<Data, Variable
 }
 
 function PageOf<Data, Variables, Node>(props: PageProps<Data, Variables, Node>): ReactNode {
-  const { after, listKey, isKept, columns } = props;
-  const Item = columns === undefined ? 'li' : 'tr';
+  const { after, listKey, isKept } = props;
   const { generation = 0, onReadAt } = props.list ?? {};
   const isHead = after === null;
   const [result, readAgain] = useSteadyQuery({
@@ -130,43 +111,35 @@ function PageOf<Data, Variables, Node>(props: PageProps<Data, Variables, Node>):
   const { error, fetching } = result;
   if (page === null) {
     return (
-      <Aside columns={columns}>
+      <li>
         {error === undefined ? null : <ErrorPanel error={error} onRetry={readAgain} />}
         {error === undefined && fetching ? <Skeleton rows={12} kind={props.skeleton} /> : null}
         {error === undefined && !fetching ? <EmptyPanel>{props.empty}</EmptyPanel> : null}
-      </Aside>
+      </li>
     );
   }
   const { hasNextPage, endCursor } = page.pageInfo;
   if (isHead && page.edges.length === 0 && (!hasNextPage || endCursor === null)) {
     return (
-      <Aside columns={columns}>
+      <li>
         <EmptyPanel>{props.empty}</EmptyPanel>
-      </Aside>
+      </li>
     );
   }
   return (
     <>
-      {/* Some values may have failed, for example those from before a change of the schema. */}
-      {columns === undefined || error === undefined ? null : (
-        <Aside columns={columns}>
-          <ErrorPanel error={error} onRetry={readAgain} />
-        </Aside>
-      )}
       {page.edges.map((edge) => (
-        <Item key={edge.cursor}>
-          {edge.node === null ? null : props.render(edge.node, edge.time ?? '', edge.properties)}
-        </Item>
+        <li key={edge.cursor}>{edge.node === null ? null : props.render(edge.node, edge.time ?? '')}</li>
       ))}
       {hasNextPage && endCursor !== null && props.depth > 1 ? (
         <PageOf {...props} after={endCursor} depth={props.depth - 1} />
       ) : null}
       {hasNextPage && props.depth === 1 ? (
-        <Aside columns={columns} className="paged-more">
+        <li className="paged-more">
           <button type="button" className="button" onClick={props.onDeepen}>
             {props.more ?? 'Show older'}
           </button>
-        </Aside>
+        </li>
       ) : null}
     </>
   );

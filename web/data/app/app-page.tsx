@@ -1,0 +1,83 @@
+import { Link } from '@tanstack/react-router';
+import { useState, type ReactNode } from 'react';
+import { ownRole } from '../../connection/token.ts';
+import { useObservable } from '../../parts/observable.ts';
+import { EmptyPanel, ErrorPanel, Skeleton } from '../../parts/states.tsx';
+import { isOwnType, useIsSocial } from '../../social/use-declared.ts';
+import { Total } from '../entity-table.tsx';
+import type { EntityType, Mutation } from '../entity-types.ts';
+import { useEntityTypes } from '../use-entity-types.ts';
+import { FailedJobs, FunctionLog } from './function-reports.tsx';
+import { MutationDialog } from './mutation-dialog.tsx';
+import { useApp } from './use-app.ts';
+import '../../styles/data.css';
+
+/** Each count is a live query, of which a connection may have 100. */
+const COUNTED_MAX = 60;
+
+/** The types and the functions of the schema. It is also Home if an app has declared types. */
+export function AppPage(): ReactNode {
+  const { types, isReady, error, readAgain } = useEntityTypes();
+  const { jobType, mutations } = useApp();
+  const isOperator = useObservable(ownRole) === 'operate';
+  const jobs = isOperator ? types.find(({ type }) => type === jobType) : undefined;
+  const shown = types.filter(({ type }) => isOperator || type !== jobType);
+  return (
+    <div className="page">
+      <header className="page-head">
+        <h1>Data</h1>
+        <div className="tools">
+          {useIsSocial() === true && types.some(isOwnType) ? (
+            <Link to="/" search={{ feed: 'all' }} className="button">
+              Recent statuses
+            </Link>
+          ) : null}
+          <Link to="/playground" className="button">
+            Query it
+          </Link>
+        </div>
+      </header>
+      {isReady || error !== undefined ? null : <Skeleton rows={6} kind="line" />}
+      {!isReady && error !== undefined ? <ErrorPanel error={error} onRetry={readAgain} /> : null}
+      {isReady && types.length === 0 ? <EmptyPanel>The schema declares no entity types.</EmptyPanel> : null}
+      <div className="app-parts">
+        <ul className="type-list">
+          {[...shown.filter(isOwnType), ...shown.filter((type) => !isOwnType(type))].map((type, index) => (
+            <li key={type.type}>
+              <Link to="/data/$type" params={{ type: type.type }}>
+                <span>{type.type}</span>
+                {index < COUNTED_MAX ? <Total type={type} /> : null}
+              </Link>
+              {type.description === null ? null : <p className="faint">{type.description}</p>}
+            </li>
+          ))}
+        </ul>
+        <div className="data-main">
+          {mutations.length > 0 && jobType !== null ? <Mutations mutations={mutations} types={types} /> : null}
+          {jobs && <FailedJobs type={jobs} />}
+          {jobs && <FunctionLog />}
+        </div>
+      </div>
+    </div>
+  );
+}
+
+function Mutations(props: { readonly mutations: readonly Mutation[]; readonly types: readonly EntityType[] }) {
+  const [open, setOpen] = useState<Mutation | null>(null);
+  return (
+    <section aria-label="Mutations">
+      <h2>Mutations</h2>
+      <ul className="type-list">
+        {props.mutations.map((mutation) => (
+          <li key={mutation.name} className="listed">
+            <button type="button" className="button" onClick={() => setOpen(mutation)}>
+              {mutation.name}
+            </button>
+            <span className="faint">{mutation.description}</span>
+          </li>
+        ))}
+      </ul>
+      {open && <MutationDialog mutation={open} types={props.types} onClose={() => setOpen(null)} />}
+    </section>
+  );
+}
