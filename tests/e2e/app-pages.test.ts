@@ -71,6 +71,7 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await open('Home');
     await click(page, 'borrow');
     await pick(page, 'tool', 'Drill');
+    await page.locator('.chosen button:focus').waitFor();
     await page.getByLabel('days').fill('-1');
     await click(page, 'Run');
     await page.getByText('a loan ends after its start').waitFor();

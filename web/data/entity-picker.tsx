@@ -1,9 +1,17 @@
 import { X } from 'lucide-react';
 import { useMemo, type ReactNode } from 'react';
+import { flushSync } from 'react-dom';
 import { ChoiceBox, usePicker, ChoiceNote } from '../parts/choice-box.tsx';
 import { IconButton } from '../parts/icon-button.tsx';
 import { useEntitySearch } from './entity-search.ts';
-import { labelOf, readReference, writeReference, type EntityType, type Labelled } from './entity-types.ts';
+import {
+  labelOf,
+  numberedName,
+  readReference,
+  writeReference,
+  type EntityType,
+  type Labelled,
+} from './entity-types.ts';
 
 const FOUND_OF_EACH = 8;
 
@@ -22,9 +30,15 @@ interface EntityPickerProps {
 
 /** A field that refers to an entity. It is found by its words or its label. */
 export function EntityPicker(props: EntityPickerProps): ReactNode {
-  const { label, written, onWrite } = props;
+  const { label, written } = props;
+  const onWrite = (next: string): void => {
+    // The control that has the focus is replaced.
+    const row = document.activeElement?.closest('.form-row, form');
+    flushSync(() => props.onWrite(next));
+    row?.querySelector<HTMLElement>(next === '' ? '.picker input' : '.chosen button')?.focus();
+  };
   const chosen = readReference(written);
-  if (chosen === null) return <SearchBox {...props} />;
+  if (chosen === null) return <SearchBox {...props} onWrite={onWrite} />;
   return (
     <span className="chosen">
       <bdi>{chosen.label}</bdi>
@@ -75,7 +89,7 @@ export function FoundEntity(props: { readonly entity: Labelled; readonly isOfSev
   return (
     <>
       <bdi className="person-name">{labelOf(entity)}</bdi>
-      <span className="figure faint">{isOfSeveral ? entity.__typename : entity.id}</span>
+      <span className="figure faint">{isOfSeveral ? entity.__typename : numberedName(entity)}</span>
     </>
   );
 }

@@ -43,7 +43,12 @@ export function labelOf(entity: Labelled): string {
   if (typeof label === 'string' && label.trim() !== '') return beginningOf(label, LABEL_CHARACTERS_MAX);
   const parts = [0, 1].flatMap((nth) => (entity[`part${nth}_${entity.__typename}`] as Labelled | null) ?? []);
   if (parts.length > 0) return parts.map(labelOf).join(' · ');
-  return `${entity.__typename} ${atob(entity.id.replaceAll('-', '+').replaceAll('_', '/')).split(':')[1]}`;
+  return numberedName(entity);
+}
+
+/** An id as people can read it: `Loan 49152`. */
+export function numberedName({ __typename: type, id }: Labelled): string {
+  return `${type} ${atob(id.replaceAll('-', '+').replaceAll('_', '/')).split(':')[1]}`;
 }
 
 /** An entity that a form refers to, as its text: the id, a space, and the label. */

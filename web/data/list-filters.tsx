@@ -1,6 +1,7 @@
 import { ListFilter, X } from 'lucide-react';
-import { useState, type FormEvent, type ReactNode } from 'react';
+import { useEffect, useState, type FormEvent, type ReactNode } from 'react';
 import { IconButton } from '../parts/icon-button.tsx';
+import { focusPage } from '../parts/keyboard.ts';
 import { Problem } from '../parts/states.tsx';
 import { EntityPicker } from './entity-picker.tsx';
 import { readReference, type EntityType } from './entity-types.ts';
@@ -20,6 +21,7 @@ interface ListFiltersProps {
 export function ListFilters({ type, types, where, onChange }: ListFiltersProps): ReactNode {
   const [isOpen, setIsOpen] = useState(false);
   const fields = conditionFields(type);
+  useEffect(() => focusPage, [isOpen, where.length]);
   return (
     <div className="tools filters">
       {where.map((condition, index) => (

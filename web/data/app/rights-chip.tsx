@@ -74,7 +74,7 @@ function Choice(): ReactNode {
           <Modal title="View as a person" isWrittenIn onClose={() => setIsOpen(false)}>
             <p>No rules apply to an operator. As a person, this tab reads and changes only what that person may.</p>
             {viewedPerson === null ? null : (
-              <button type="button" className="button" onClick={() => choose(null)}>
+              <button type="button" className="button button-primary" onClick={() => choose(null)}>
                 View as operator again
               </button>
             )}
