@@ -9,7 +9,7 @@ export interface Answer {
   /** Time since this node last heard from a leader; null if it never has. */
   readonly leaderHeardMs: number | null;
   /** Under rules, only operators get the stats below. For others they are 0. */
-  readonly hidesStats?: true;
+  readonly hidesFigures?: true;
   readonly cacheHits: number;
   readonly cacheMisses: number;
   readonly leaderFetches: number;

@@ -73,10 +73,11 @@ function KnownEntity(
 function Fields(props: { readonly type: EntityType; readonly entity: Entity; readonly rights: Rights }): ReactNode {
   const { type, entity, rights } = props;
   const time = { type: 'DateTime', isList: false };
+  const isLong = (value: unknown): boolean => typeof value === 'string' && value.length > 2_000;
   const row = (name: string, description: string | null, shown: ReactNode): ReactNode => (
     <div key={name}>
       <dt title={description ?? undefined}>{name}</dt>
-      <dd>{shown}</dd>
+      <dd {...(isLong(entity[name]) && { className: 'scroll-box', tabIndex: 0 })}>{shown}</dd>
     </div>
   );
   return (

@@ -16,7 +16,7 @@ export function Cost(): ReactNode {
     await navigate({ to: '/playground', search: await addressOf(content) });
   };
   const parts = [
-    answer.hidesStats ? null : countOf(answer.cacheHits, 'cache hit', 'cache hits'),
+    answer.hidesFigures ? null : countOf(answer.cacheHits, 'cache hit', 'cache hits'),
     answer.cacheMisses > 0 ? countOf(answer.cacheMisses, 'miss', 'misses') : null,
     answer.leaderFetches > 0 ? countOf(answer.leaderFetches, 'leader fetch', 'leader fetches') : null,
     answer.databaseFetches > 0 ? countOf(answer.databaseFetches, 'database fetch', 'database fetches') : null,

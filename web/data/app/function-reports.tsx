@@ -59,7 +59,7 @@ export function FunctionLog(): ReactNode {
     <section aria-label="Function log">
       <h2>Function log</h2>
       {error === undefined ? null : <ErrorPanel error={error} onRetry={readAgain} />}
-      <ol className="type-list function-log" tabIndex={0}>
+      <ol className="type-list scroll-box" tabIndex={0}>
         {lines?.length === 0 ? <li className="faint">Nothing was logged since the nodes started.</li> : null}
         {lines?.map((line, index) => (
           <li key={`${line.time} ${lines.length - index}`}>
