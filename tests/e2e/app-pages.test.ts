@@ -108,7 +108,6 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await checkEveryLook(page);
     await click(page, 'Delete');
     await rows().toEqual(['Ladder']);
-    await page.locator('main:focus').waitFor();
 
     await open('Manual');
     await open('drill and bits');

@@ -141,7 +141,9 @@ export const urqlClient = new Client({
       onResult: (result) => {
         const answer = readAnswer(result.extensions);
         const { kind, query, variables } = result.operation;
-        if (answer !== null && kind === 'query') lastAnswer.set({ ...answer, query, variables });
+        // Queries about the schema say nothing about the page.
+        if (answer !== null && kind === 'query' && !('declared' in (result.data ?? {})))
+          lastAnswer.set({ ...answer, query, variables });
       },
     }),
     graphCache,

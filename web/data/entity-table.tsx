@@ -1,10 +1,9 @@
 import { ArrowDown, ArrowUp } from 'lucide-react';
-import { useEffect, type ReactNode } from 'react';
+import type { ReactNode } from 'react';
 import { CombinedError } from 'urql';
 import { useLive, type LiveList } from '#server/client/react.ts';
 import { graph } from '../connection/page-client.ts';
 import { formatKnown } from '../parts/format.ts';
-import { focusPage } from '../parts/keyboard.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import type { Page } from '../social/lists/paged-list.tsx';
 import { countDocument, type Entity, type ListVariables } from './entity-documents.ts';
@@ -120,8 +119,6 @@ function cellOf(entity: Entity, { name, property }: Column): ReactNode {
 /** What follows the rows of a live list: why there are none, or a button for more. */
 export function ListEnd({ list, empty }: { readonly list: LiveList<unknown, Row>; readonly empty: string }): ReactNode {
   const { edges, error, hasMore, isLoading, loadMore } = list;
-  // The focus may have been in a row that is gone, or on the button.
-  useEffect(() => () => void requestAnimationFrame(focusPage), [edges.length]);
   if (error) return <ErrorPanel error={new CombinedError({ graphQLErrors: [error] })} onRetry={loadMore} />;
   if (hasMore)
     return (

@@ -1,7 +1,6 @@
 import { ListFilter, X } from 'lucide-react';
-import { useEffect, useState, type FormEvent, type ReactNode } from 'react';
+import { useState, type FormEvent, type ReactNode } from 'react';
 import { IconButton } from '../parts/icon-button.tsx';
-import { focusPage } from '../parts/keyboard.ts';
 import { Problem } from '../parts/states.tsx';
 import { EntityPicker } from './entity-picker.tsx';
 import { readReference, type EntityType } from './entity-types.ts';
@@ -21,7 +20,6 @@ interface ListFiltersProps {
 export function ListFilters({ type, types, where, onChange }: ListFiltersProps): ReactNode {
   const [isOpen, setIsOpen] = useState(false);
   const fields = conditionFields(type);
-  useEffect(() => focusPage, [isOpen, where.length]);
   return (
     <div className="tools filters">
       {where.map((condition, index) => (
