@@ -14,7 +14,6 @@ import './styles/tokens.css';
 import './styles/base.css';
 import './styles/shell.css';
 import './styles/picker.css';
-import './styles/toasts.css';
 import './styles/switch.css';
 import './styles/page.css';
 import './styles/people.css';

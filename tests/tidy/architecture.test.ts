@@ -66,6 +66,7 @@ const moduleNames = {
   accounts: /account/i,
   pictures: /picture/i,
   undelete: /undelete/i,
+  inspection: /inspection/i,
   bot: /\bbots?(\b|(?=[A-Z]))|Bots?(\b|(?=[A-Z]))/,
 };
 /** Files in which the word means something else: a title of a column, a service of Keycloak, a statement of MySQL. */

@@ -83,7 +83,7 @@ export function AssociationList(props: ListProps): ReactNode {
   const mayRemove = rights.remove.includes(field) && back?.isRequired !== true;
   const list = useLiveList(graph, query, { id: entity.id, first: 20 }, { list: (data) => data.entity?.list });
   // The count above the list follows it.
-  useEffect(() => void (list.data && readAgain()), [list.data, list.edges.length, readAgain]);
+  useEffect(() => list.data && readAgain(), [list.data, list.edges.length, readAgain]);
   const removal = (listed: Labelled | null): ReactNode =>
     mayRemove && listed && <Removal {...{ type, entity, association, listed }} />;
   return (

@@ -2,6 +2,7 @@ import { Check, Hourglass, TriangleAlert, X } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { IconButton } from '../parts/icon-button.tsx';
 import { dismissToast, type Toast } from '../parts/toasts.ts';
+import '../styles/toasts.css';
 
 const ICONS: Record<Toast['tone'], typeof Check> = { ok: Check, bad: TriangleAlert, wait: Hourglass };
 
