@@ -112,10 +112,10 @@ export function nextAction(faker: Faker, known: KnownGraph, mix: Mix = usualMix)
 }
 
 /** `suffix` ends the handle, so that people with the same name seldom want the same one. */
-export function join(faker: Faker, suffix = faker.string.numeric(2)): Action {
+export function join(faker: Faker, suffix = faker.string.numeric(4)): Action {
   const firstName = faker.person.firstName();
   const lastName = faker.person.lastName();
-  const handle = `${firstName}.${lastName}${suffix}`;
+  const handle = `${firstName}${suffix}`;
   return {
     name: 'join',
     document: documents.join,

@@ -109,6 +109,11 @@ export const EntitiesPage = inChunk(async () => (await loadData()).EntitiesPage,
 export const EntityPage = inChunk(async () => (await loadData()).EntityPage, loadingPage);
 export const PersonList = inChunk(async () => (await loadData()).PersonList);
 export const PersonListLinks = inChunk(async () => (await loadData()).PersonListLinks, null, optional);
+export const SettingsPage = inChunk(
+  async () => (await import('./account/settings-page.tsx')).SettingsPage,
+  loadingPage,
+);
+export const StatusPage = inChunk(async () => (await import('./social/status-page.tsx')).StatusPage, loadingPage);
 export const PathPage = inChunk(async () => (await import('./social/path-page.tsx')).PathPage, loadingPage);
 export const FoundPage = inChunk(async () => (await import('./social/found-page.tsx')).FoundPage, loadingPage);
 /** Also leads from a handle to its person. */
@@ -156,7 +161,7 @@ export const StatusTools = inChunk(
   null,
   optional,
 );
-export const Replies = inChunk(async () => (await import('./social/replies.tsx')).Replies);
+export const RepliedTo = inChunk(async () => (await import('./social/replies.tsx')).RepliedTo, null, optional);
 export const PersonProperties = inChunk(
   async () => (await import('./social/people/person-properties.tsx')).PersonProperties,
 );

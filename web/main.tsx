@@ -7,6 +7,7 @@ import { connection, followSession, urqlClient, pagePath } from './connection/pa
 import { actAs, followOtherTabs } from './social/actions/acting-person.ts';
 import { DeclaredDocument } from './generated/graphql.ts';
 import { loadClusterNow, loadChunksSoon } from './chunks.tsx';
+import { keepFocus } from './parts/focus.ts';
 import { router } from './shell/router.tsx';
 import './parts/theme.ts';
 import './styles/fonts.css';
@@ -23,6 +24,7 @@ takeArrival();
 addEventListener('hashchange', takeArrival);
 followSession(actAs);
 followOtherTabs();
+keepFocus();
 // Before anything asks for it, so that the state of the cluster is shown soon.
 connection.retryNow();
 // Pages about people wait for it.

@@ -2601,7 +2601,7 @@ export type User = Entity & Node & {
   /**
    * What others did for this user, the latest first. The `path` of an edge tells what it was. For `friendRequests`, `friends` and `statuses.likedBy` the node is
    * the other user, and for `statuses.replies` it is the reply. `from` is the status that was liked or replied to, one of the user's 500 newest.
-   * People whom the user has blocked are left out.
+   * People whom the user has blocked or muted are left out.
    */
   readonly notices: Maybe<EntityThroughConnection>;
   /** What this user looks like. */

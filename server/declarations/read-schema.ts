@@ -76,16 +76,17 @@ function builtInFiles(
   own: readonly ParsedFile[],
 ) {
   const read = (file: string): ParsedFile => readAndParse(basename(file), file);
+  // An app that marks a subject has rules of its own.
+  const hasSubject = own.some((file) => usesDirective(file, 'subject'));
   const ofModules = (kind: 'files' | 'laterFiles'): readonly ParsedFile[] =>
-    modules.flatMap((module) => module[kind] ?? []).map((path) => read(join(programFolder, path)));
+    modules
+      .flatMap((module) => module[kind] ?? [])
+      .map((path) => read(join(programFolder, path)))
+      .filter((file) => !hasSubject || !usesDirective(file, 'access'));
   const ofEngine = Object.groupBy(filesIn(folder), (file) =>
     laterEngineFiles.has(basename(file)) ? 'later' : 'first',
   );
-  const hasSubject = own.some(marksSubject);
-  const first = [
-    ...(ofEngine.first ?? []).map(read),
-    ...ofModules('files').filter((file) => !hasSubject || !marksSubject(file)),
-  ];
+  const first = [...(ofEngine.first ?? []).map(read), ...ofModules('files')];
   const jobs = functions ? [join(folder, jobsFile)] : [];
   const later = [...[...(ofEngine.later ?? []), ...jobs].map(read), ...ofModules('laterFiles')];
   const types = new Set([...first, ...later].flatMap(({ definitions }) => definitions.filter(isNamed).map(nameOf)));
@@ -95,14 +96,14 @@ function builtInFiles(
   return { first, later: later.filter(extendsBuiltIn) };
 }
 
-function marksSubject({ definitions }: ParsedFile): boolean {
+function usesDirective({ definitions }: ParsedFile, name: string): boolean {
   return definitions.some(
     (each) =>
       (each.kind === Kind.OBJECT_TYPE_DEFINITION ||
         each.kind === Kind.OBJECT_TYPE_EXTENSION ||
         each.kind === Kind.INTERFACE_TYPE_DEFINITION ||
         each.kind === Kind.INTERFACE_TYPE_EXTENSION) &&
-      [each, ...(each.fields ?? [])].some((node) => directiveOf(node, 'subject') !== undefined),
+      [each, ...(each.fields ?? [])].some((node) => directiveOf(node, name) !== undefined),
   );
 }
 

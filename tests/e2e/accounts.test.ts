@@ -23,7 +23,8 @@ const phone = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' as co
 
 describeWithService('people with accounts', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, async () => undefined, { env: { INSTAFACE_ACCOUNTS: '1' } });
-  const cardOf = (page: Page, text: string) => page.locator('[data-card]').filter({ hasText: text });
+  const cardOf = (page: Page, text: string) =>
+    page.locator('[data-card]').filter({ has: page.locator('.card-text', { hasText: text }) });
   /** Browsers have passkeys for names of hosts alone. */
   const byName = (url = ''): string => url.replace('127.0.0.1', 'localhost');
 
@@ -56,10 +57,13 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
       await createAccount(page, who);
 
       await page.getByRole('link', { name: `Your profile: ${who}` }).click();
-      await page.getByRole('button', { name: 'Edit profile' }).click();
+      await page.getByRole('link', { name: 'Edit profile' }).click();
       await chooseFile(page, 'Choose a picture', picture);
+      await page.getByRole('button', { name: 'Use this picture' }).click();
       await page.getByRole('button', { name: 'Remove' }).waitFor();
       await page.getByRole('button', { name: 'Save' }).click();
+      await page.getByText('Profile saved').waitFor();
+      await page.goBack();
       await page.getByRole('button', { name: `Picture of ${who}` }).waitFor();
 
       // Find a friend, and be accepted.
@@ -155,22 +159,18 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
         await expect.poll(() => closed, { timeout: 30_000 }).toBeGreaterThan(before);
         return route.fulfill({ response });
       });
-      const dialog = page.getByRole('dialog');
-      const openAccount = () =>
-        page
-          .getByRole('button', { name: /account/i })
-          .first()
-          .click();
+      const openAccount = () => page.getByRole('link', { name: 'Settings' }).click();
       await openAccount();
-      await dialog.getByText('Change the password').click();
-      await dialog.getByLabel('Present password').fill(password);
-      await dialog.getByLabel('New password').fill('another long phrase');
-      await Promise.all([page.waitForEvent('load'), dialog.getByRole('button', { name: 'Change password' }).click()]);
+      await page.getByText('Change the password').click();
+      await page.getByLabel('Present password').fill(password);
+      await page.getByLabel('New password').fill('another long phrase');
+      await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Change password' }).click()]);
+      await page.getByRole('link', { name: 'Home', exact: true }).click();
       await postIn(page, 'After the change');
       await postIn(other, 'From the other tab');
 
       await openAccount();
-      await dialog.getByRole('button', { name: 'Sign out everywhere' }).click();
+      await page.getByRole('button', { name: 'Sign out everywhere' }).click();
       for (const tab of [page, other]) await tab.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
       await close();
     },
@@ -253,23 +253,23 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
     await page.goto(byName(suite.cluster.urls[0]));
     await createAccount(page, 'Sophie Germain');
     const dialog = page.getByRole('dialog');
-    const openAccount = () =>
-      page
-        .getByRole('button', { name: /account/i })
-        .first()
-        .click();
+    const openAccount = () => page.getByRole('link', { name: 'Settings' }).click();
     await openAccount();
-    await dialog.getByText('Add a passkey').first().click();
-    await dialog.getByLabel('Your password').fill(password);
-    await dialog.getByRole('button', { name: 'Add a passkey' }).click();
+    await page.getByText('Passkeys', { exact: true }).click();
+    await page.getByLabel('Your password').fill(password);
+    await page.getByRole('button', { name: 'Add a passkey' }).click();
     await page.getByText('You can sign in with your passkey now.').waitFor();
     await openAccount();
-    await dialog.getByRole('button', { name: 'Sign out', exact: true }).click();
+    await page.getByRole('button', { name: 'Sign out', exact: true }).click();
     // Any node signs people in.
     await page.goto(byName(suite.cluster.urls[1]));
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();
     await dialog.getByRole('button', { name: 'Sign in with a passkey' }).click();
     await page.getByRole('link', { name: 'Your profile: Sophie Germain' }).waitFor();
+    await openAccount();
+    await page.getByText('Delete your account').click();
+    await page.getByRole('button', { name: 'Delete with a passkey' }).click();
+    await page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
     await close();
   });
 });

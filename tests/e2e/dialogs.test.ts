@@ -14,14 +14,14 @@ const outside = { x: 20, y: 300 };
 describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
-  const openProfile = async () => {
+  const openEditor = async () => {
     const watched = await openPage(suite.browser, { reducedMotion: 'reduce' });
     const me = suite.graph.people[0];
     const value = JSON.stringify(JSON.stringify(me));
     await watched.page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
     await watched.page.goto(`${suite.cluster.urls[0]}/u/${me?.id}`);
-    await watched.page.getByRole('button', { name: 'Edit profile' }).click();
-    await watched.page.getByLabel('About you').waitFor();
+    await watched.page.getByRole('button', { name: 'Edit' }).first().click();
+    await watched.page.getByLabel('Text of the status').waitFor();
     return watched;
   };
 
@@ -31,26 +31,26 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
     'stay open when a selection of text ends outside, or a click misses a changed form',
     { timeout: testBoundMs },
     async () => {
-      const { page, troubles, close } = await openProfile();
+      const { page, troubles, close } = await openEditor();
       const dialog = page.getByRole('dialog');
-      const name = dialog.getByLabel('Name');
-      await name.and(page.locator(':focus')).waitFor();
-      const box = await name.boundingBox();
+      const text = dialog.getByLabel('Text of the status');
+      await text.and(page.locator(':focus')).waitFor();
+      const box = await text.boundingBox();
       if (box === null) throw new Error('the field is not shown');
-      await page.mouse.move(box.x + box.width - 10, box.y + box.height / 2);
+      await page.mouse.move(box.x + box.width - 10, box.y + 15);
       await page.mouse.down();
-      await page.mouse.move(outside.x, outside.y, { steps: 4 });
+      await page.mouse.move(outside.x, box.y + 15, { steps: 4 });
       await page.mouse.up();
       await page.keyboard.type('Ada King');
-      expect(await name.inputValue()).toBe('Ada King');
+      expect(await text.inputValue()).toBe('Ada King');
       await clickOutside(page);
       // A dialog that closes is gone with the next frame.
       await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
-      expect(await name.inputValue()).toBe('Ada King');
+      expect(await text.inputValue()).toBe('Ada King');
       await page.keyboard.press('Escape');
       await dialog.waitFor({ state: 'detached' });
 
-      await page.getByRole('button', { name: 'Edit profile' }).click();
+      await page.getByRole('button', { name: 'Edit' }).first().click();
       await dialog.waitFor();
       await clickOutside(page);
       await dialog.waitFor({ state: 'detached' });
@@ -60,46 +60,47 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
   );
 
   it('keep what was typed, however they are closed', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openProfile();
+    const { page, troubles, close } = await openEditor();
     const dialog = page.getByRole('dialog');
-    const about = dialog.getByLabel('About you');
-    const edit = page.getByRole('button', { name: 'Edit profile' });
+    const text = dialog.getByLabel('Text of the status');
+    const edit = page.getByRole('button', { name: 'Edit' }).first();
     const profile = page.url();
-    await about.fill('Half a thought');
+    const saved = await text.inputValue();
+    await text.fill('Half a thought');
     await page.keyboard.press('Escape');
     await dialog.waitFor({ state: 'detached' });
     await edit.click();
     await dialog.getByText('You have not saved this yet.').waitFor();
-    expect(await about.inputValue()).toBe('Half a thought');
+    expect(await text.inputValue()).toBe('Half a thought');
 
     await dialog.getByRole('button', { name: 'Discard' }).click();
-    expect(await about.inputValue()).toBe('');
+    expect(await text.inputValue()).toBe(saved);
     await dialog.getByRole('button', { name: 'Undo' }).click();
-    expect(await about.inputValue()).toBe('Half a thought');
-    await about.fill('A whole thought');
+    expect(await text.inputValue()).toBe('Half a thought');
+    await text.fill('A whole thought');
     await dialog.getByRole('button', { name: 'Close' }).click();
 
     // Back leaves the page of the dialog.
     await page.getByRole('link', { name: 'Home' }).click();
     await page.getByRole('link', { name: /^Your profile/ }).click();
     await edit.click();
-    await about.waitFor();
+    await text.waitFor();
     await page.goBack();
     await dialog.waitFor({ state: 'detached' });
     await page.goto(profile);
     await edit.click();
-    expect(await about.inputValue()).toBe('A whole thought');
+    expect(await text.inputValue()).toBe('A whole thought');
     await dialog.getByRole('button', { name: 'Save' }).click();
-    await page.getByText(/Profile saved committed/).waitFor();
+    await page.getByText(/Changed the status committed/).waitFor();
     await edit.click();
-    await about.waitFor();
+    await text.waitFor();
     expect(await dialog.getByText('You have not saved this yet.').count()).toBe(0);
     expect(troubles).toEqual([]);
     await close();
   });
 
   it('go on with a newer version when somebody else has changed the status', { timeout: testBoundMs }, async () => {
-    const { page, close } = await openProfile();
+    const { page, close } = await openEditor();
     const dialog = page.getByRole('dialog');
     const text = dialog.getByLabel('Text of the status');
     const status = suite.graph.statuses[0];
@@ -156,8 +157,9 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
     expect(lost).toBe(suite.cluster.urls.length);
 
     await loseAnswersTo('deleteUser(');
-    await page.getByRole('button', { name: 'Delete' }).click();
-    await dialog.getByRole('button', { name: 'Delete' }).click();
+    await page.getByRole('link', { name: 'Edit profile' }).click();
+    await page.getByText('Delete your profile').click();
+    await page.getByRole('button', { name: 'Delete my profile' }).click();
     await page.getByText(/Profile deleted committed/).waitFor();
     expect(lost).toBe(suite.cluster.urls.length);
     await close();

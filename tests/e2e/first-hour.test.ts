@@ -27,7 +27,7 @@ describeWithService('the first hour', findChromium(), (chromium: ChromiumService
     await page.goto(home?.url ?? '');
 
     // Open the page, like a status, and create a profile, which the like needs. Then the like takes effect.
-    await page.getByText('One social network').waitFor();
+    await page.getByText('Instaface is one social network').waitFor();
     await cardOf(page, 'Status 16')
       .getByRole('button', { name: /^Like, \d/ })
       .click();
@@ -85,12 +85,11 @@ describeWithService('the first hour', findChromium(), (chromium: ChromiumService
 
     // Change the profile's name, which the page header shows at once. Post a status, and be notified of a like.
     await page.getByRole('link', { name: /^Your profile/ }).click();
-    await page.getByRole('button', { name: 'Edit profile' }).click();
-    await dialog.getByLabel('Name', { exact: true }).fill(`Dr. ${who}`);
-    await dialog.getByRole('button', { name: 'Save' }).click();
+    await page.getByRole('link', { name: 'Edit profile' }).click();
+    await page.getByLabel('Name', { exact: true }).fill(`Dr. ${who}`);
+    await page.getByRole('button', { name: 'Save' }).click();
     await page.getByRole('link', { name: `Your profile: Dr. ${who}` }).waitFor();
-    // The new name is shown before it is committed, and until then the dialog keeps the focus.
-    await dialog.waitFor({ state: 'hidden' });
+    await page.goBack();
     await page.getByLabel(`Post as Dr. ${who}`).fill('Does anybody read this?');
     await page.getByRole('button', { name: 'Post', exact: true }).click();
     await cardOf(page, 'Does anybody read this?').getByRole('link', { name: 'Does anybody read this?' }).click();

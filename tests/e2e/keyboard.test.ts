@@ -105,6 +105,9 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
       await isWhole(dialog.getByLabel('Enable single-key shortcuts'));
       await page.keyboard.press('Escape');
       await dialog.waitFor({ state: 'detached' });
+      // Nothing had the focus before the dialog, so the page gets it.
+      await page.locator('main:focus').waitFor();
+      await page.getByRole('link', { name: 'Skip to content' }).focus();
 
       await open(page, 'button', 'Choose a profile');
       await page.getByRole('combobox', { name: 'Find a profile' }).and(page.locator(':focus')).waitFor();

@@ -119,10 +119,13 @@ describeWithService('pictures', findChromium(), (chromium: ChromiumService) => {
     expect(await seen(page, address)).toEqual({ width: 1_200, height: 1_600, left: true, right: false });
 
     await page.goto(`${url}/u/${me?.id ?? ''}`);
-    await page.getByRole('button', { name: 'Edit profile' }).click();
+    await page.getByRole('link', { name: 'Edit profile' }).click();
     await chooseFile(page, 'Choose a picture', file);
+    await page.getByRole('button', { name: 'Use this picture' }).click();
     await page.getByRole('button', { name: 'Remove' }).waitFor();
     await page.getByRole('button', { name: 'Save' }).click();
+    await page.getByText('Profile saved').waitFor();
+    await page.goBack();
     await page.getByRole('button', { name: `Picture of ${me?.name ?? ''}` }).waitFor();
     expect(await axeViolations(page)).toEqual([]);
     expect(troubles).toEqual([]);
@@ -142,15 +145,18 @@ describeWithService('pictures', findChromium(), (chromium: ChromiumService) => {
     const empty: string = await page.evaluate(`document.createElement('canvas').toDataURL().split(',')[1]`);
     const file = join(folder, 'empty.png');
     writeFileSync(file, Buffer.from(empty, 'base64'));
-    await page.getByRole('button', { name: 'Edit profile' }).click();
+    await page.getByRole('link', { name: 'Edit profile' }).click();
     await chooseFile(page, 'Choose a picture', file);
+    await page.getByRole('button', { name: 'Use this picture' }).click();
     await page.getByRole('button', { name: 'Remove' }).waitFor();
     await page.getByRole('button', { name: 'Save' }).click();
+    await page.getByText('Profile saved').waitFor();
+    await page.goBack();
     const image = page.locator('.person-picture img[data-loaded]');
     const sent = await fetch((await image.getAttribute('src')) ?? '');
     expect(sent.headers.get('content-type')).toBe('image/png');
-    const ground = `getComputedStyle(document.querySelector('.avatar-large img')).backgroundImage`;
-    expect(await page.evaluate(ground)).toContain('linear-gradient');
+    const ground = `getComputedStyle(document.querySelector('.avatar-large img')).backgroundColor`;
+    expect(await page.evaluate(ground)).toContain('oklch');
     await close();
   });
 });

@@ -123,7 +123,7 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
           likes: [15, 9, 3].map((nth) => ({ text: `Status ${nth} of Edsger Dijkstra`, author: 'edsger.dijkstra' })),
         },
       ],
-      Status: [16, 10, 4].map((nth) => ({ text: `Status ${nth} of Leslie Lamport`, author: 'leslie.lamport' })),
+      Status: [4, 10, 16].map((nth) => ({ text: `Status ${nth} of Leslie Lamport`, author: 'leslie.lamport' })),
     });
 
     const read = async (content: string): Promise<void> => {
@@ -136,7 +136,7 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await read(text);
     await page.getByText('own.json: Nothing new').waitFor();
     await read(text.replace('Status 4 of', 'A new status by'));
-    await page.getByText('own.json: 1 new entity').waitFor();
+    await page.getByText('own.json: 1 new item').waitFor();
     await read('{ "Status": [\n{ "text": "Hello", "author": "nobody" }] }');
     await page.getByText('own.json, line 2: neither the file nor the graph has a User nobody').waitFor();
     expect(await axeViolations(page)).toEqual([]);
@@ -181,7 +181,7 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     );
     await page.goto(url);
     const graph = (text: string) => page.locator(`.ego-preview [aria-label^="${text}"]`);
-    await graph('Kim and').waitFor();
+    await page.getByRole('heading', { name: 'People to befriend' }).waitFor();
     await page.getByRole('link', { name: 'Your profile: Kim' }).click();
     await writeBatch(url, [{ addAssociation: { from: id, type: 'friend', to: friend } }]);
     await page.getByRole('link', { name: 'Home', exact: true }).click();

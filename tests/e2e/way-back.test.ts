@@ -39,20 +39,17 @@ describeWithService('a person without their password', findChromium(), (chromium
     const { browser, cluster } = served;
     const [home = '', other = ''] = (await cluster.followers()).map(({ url }) => url);
     const { page } = await openPage(browser, { viewport: { width: 390, height: 844 }, colorScheme: 'light' });
-    const dialog = page.getByRole('dialog');
+    const forms = page.locator('dialog, body:not(:has(dialog)) section[aria-label=Account]');
     const send = async (name: string, fields: Readonly<Record<string, string>> = {}): Promise<void> => {
       for (const [label, text] of Object.entries(fields))
-        await dialog.getByLabel(label, { exact: true }).filter({ visible: true }).fill(text);
-      expect(await dialog.filter({ hasText: name }).evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
-      await dialog.getByRole('button', { name, exact: true }).click();
+        await forms.getByLabel(label, { exact: true }).filter({ visible: true }).fill(text);
+      expect(await forms.filter({ hasText: name }).evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
+      await forms.getByRole('button', { name, exact: true }).click();
     };
     const openSignIn = () => page.getByRole('button', { name: 'Sign in', exact: true }).click();
     const openAccount = async (name: string): Promise<void> => {
       await page.getByRole('link', { name: `Your profile: ${name}` }).waitFor();
-      await page
-        .getByRole('button', { name: /account/i })
-        .first()
-        .click();
+      await page.getByRole('link', { name: 'Settings' }).click();
     };
     const mailed = async (nth: number): Promise<string> => {
       const read = (): string => readFileSync(join(folder, 'links'), 'utf8').split(' ')[nth] ?? '';
@@ -67,7 +64,7 @@ describeWithService('a person without their password', findChromium(), (chromium
     await openSignIn();
     await send('Sign in', { Handle: 'ada', Password: password });
     await openAccount('Ada');
-    await dialog.getByText('Set your email address').click();
+    await forms.getByText('Set your email address').click();
     expect(await axeViolations(page)).toEqual([]);
     await send('Send me a link', { 'New address': 'ada@example.org', Password: password });
     // At another node, she has not signed in yet.
@@ -80,7 +77,7 @@ describeWithService('a person without their password', findChromium(), (chromium
     await openAccount('Ada');
     register(`${home}/`);
     const withProvider = `Sign in with ${new URL(openId.issuer).host}`;
-    await dialog.getByText(withProvider).click();
+    await forms.getByText(withProvider).click();
     await send('Connect', { Password: password });
     await page.getByText('Your account is connected.').waitFor();
     await openAccount('Ada');
@@ -105,7 +102,7 @@ describeWithService('a person without their password', findChromium(), (chromium
       .poll(() => page.evaluate(`performance.getEntriesByType('navigation')[0].type`), { timeout: 30_000 })
       .toBe('reload');
     await send('Set the password', { 'New password': next });
-    await dialog.getByText('This link is used').waitFor();
+    await forms.getByText('This link is used').waitFor();
 
     // The reset has removed the identity, and the same address does not bring it back.
     await page.goto(home);
@@ -115,6 +112,11 @@ describeWithService('a person without their password', findChromium(), (chromium
     await send(withProvider);
     await send('Create the account', { Name: 'Augusta', Handle: 'augusta' });
     await openAccount('Augusta');
+    // She has no password, so the provider confirms her deletion.
+    await page.getByText('Delete your account').click();
+    await page.getByRole('button', { name: withProvider.replace('Sign in', 'Delete') }).click();
+    await page.getByRole('button', { name: 'Sign in', exact: true }).waitFor();
+    expect(await connect([home]).query('{ user(handle: "augusta") { id } }')).toEqual({ user: null });
 
     const stored = readdirSync(dirname(leader.folder), { recursive: true, withFileTypes: true })
       .filter((entry) => entry.isFile())

@@ -1,4 +1,5 @@
-import { useState, type ReactNode } from 'react';
+import { useNavigate } from '@tanstack/react-router';
+import { useEffect, useState, type ReactNode } from 'react';
 import { sessionFields } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { canUsePasskeys, signInWithPasskey } from '../connection/passkeys.ts';
@@ -13,14 +14,13 @@ import { AccountForm, closeAccountDialog, NEW_PASSWORD, PRESENT_PASSWORD } from 
 import { arrival } from './arrival.ts';
 import { ConfirmForm, ForgottenForm, NameField, ResetForm } from './link-forms.tsx';
 import { BackFromProvider, goToProvider, TicketForm } from './open-id.tsx';
-import { OwnAccount } from './own-account.tsx';
 
 const SIGN_UP = `mutation ($input: CreateUserInput!, $password: String!) { signUp(input: $input, password: $password) { ${sessionFields} } }`;
 
 const FORMS = { 'Sign in': SignInForm, 'Create an account': SignUpForm, 'Reset your password': ForgottenForm };
 type Title = keyof typeof FORMS;
 
-/** Signs the reader in, or lets them change their account. */
+/** Signs the reader in, or finishes what a link has begun. */
 export function AccountDialog(): ReactNode {
   const [title, setTitle] = useState<Title>('Sign in');
   // The page is loaded again when this changes.
@@ -39,7 +39,7 @@ export function AccountDialog(): ReactNode {
       </>,
     );
   if (isSignedIn && purpose === 'confirm-email') return dialog('Confirm your address', <ConfirmForm code={code} />);
-  if (isSignedIn) return dialog('Your account', <OwnAccount />);
+  if (isSignedIn) return <ToSettings />;
   const offer = (question: string, other: Title): ReactNode => (
     <p className="faint">
       {question}{' '}
@@ -68,6 +68,15 @@ function dialog(title: string, content: ReactNode): ReactNode {
       {content}
     </Modal>
   );
+}
+
+function ToSettings(): ReactNode {
+  const navigate = useNavigate();
+  useEffect(() => {
+    closeAccountDialog();
+    void navigate({ to: '/settings' });
+  }, [navigate]);
+  return null;
 }
 
 function SignInForm(): ReactNode {

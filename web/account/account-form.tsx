@@ -15,17 +15,19 @@ interface AccountFormProps {
   /** The text of the button that sends the form. */
   readonly does: string;
   readonly act: Act;
+  readonly tone?: 'primary' | 'danger';
   /** Further buttons, by their texts. */
   readonly others?: Readonly<Record<string, Act>>;
   readonly children: ReactNode;
 }
 
 /** Fields, buttons, and why the last attempt has failed. */
-export function AccountForm({ act, children, does, others = {} }: AccountFormProps): ReactNode {
+export function AccountForm({ act, children, does, others = {}, tone = 'primary' }: AccountFormProps): ReactNode {
   const [problem, setProblem] = useState<string | null>(null);
   const [isSending, setIsSending] = useState(false);
   const send = (event: SyntheticEvent, chosen: Act): void => {
     event.preventDefault();
+    if (isSending) return;
     setIsSending(true);
     setProblem(null);
     void chosen()
@@ -36,7 +38,7 @@ export function AccountForm({ act, children, does, others = {} }: AccountFormPro
     <form className="fields join" onSubmit={(event) => send(event, act)}>
       {children}
       <Problem text={problem} />
-      <button type="submit" className="button button-primary" disabled={isSending}>
+      <button type="submit" className={`button button-${tone}`} aria-disabled={isSending}>
         {does}
       </button>
       {Object.entries(others).map(([text, other]) => (
@@ -44,7 +46,7 @@ export function AccountForm({ act, children, does, others = {} }: AccountFormPro
           key={text}
           type="button"
           className="button"
-          disabled={isSending}
+          aria-disabled={isSending}
           onClick={(event) => send(event, other)}
         >
           {text}
@@ -61,10 +63,13 @@ function problemOf(error: unknown): string {
     const { code, field } = error;
     if (field === 'code') return 'This link is used, has expired, or is for another account. Ask for a new one.';
     if (code === 'CONFLICT' && field === 'handle') return 'This handle is taken.';
+    if (/^\S*handle may only/.test(error.message)) return 'A handle cannot contain spaces or invisible characters.';
     if (code === 'RATE_LIMITED') return 'Too many attempts. Wait a few minutes and try again.';
-    if (code === 'UNAUTHENTICATED' && graph.session !== null) return 'The password is wrong.';
+    if (code === 'UNAUTHENTICATED' && graph.session !== null && error.message.includes('password'))
+      return 'The password is wrong.';
   }
-  return `${error.message.charAt(0).toUpperCase()}${error.message.slice(1).replace(/\.$/, '')}.`;
+  const message = error.message.replace(/^(input|properties)\./, 'the ');
+  return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}.`;
 }
 
 export function closeAccountDialog(): void {
@@ -75,6 +80,15 @@ export function closeAccountDialog(): void {
 export function done(text: string): void {
   showToast({ text, tone: 'ok', note: '', retry: null });
   closeAccountDialog();
+}
+
+const DELETE = `mutation ($password: String, $passkey: JSON, $attempt: String, $answer: String, $along: [String!]) {
+  deleteAccount(password: $password, passkey: $passkey, attempt: $attempt, answer: $answer, along: $along) }`;
+
+export async function deleteAccount(variables: Record<string, unknown>): Promise<void> {
+  await graph.mutate(DELETE, variables);
+  closeAccountDialog();
+  graph.signOut();
 }
 
 /** Tells password managers whose password the form is about. */

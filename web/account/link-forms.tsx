@@ -56,6 +56,7 @@ export function EmailForm(): ReactNode {
   }, []);
   const ask = async (): Promise<void> => {
     await graph.mutate(REQUEST_CONFIRMATION, { email, password });
+    setPassword('');
     done(`Open the link that is on its way to ${email}.`);
   };
   return (

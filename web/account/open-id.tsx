@@ -6,7 +6,7 @@ import { Field } from '../parts/form-parts.tsx';
 import { Problem } from '../parts/states.tsx';
 import { store, stored } from '../parts/stored.ts';
 import { ProfileFields } from '../social/actions/acting-person-dialog.tsx';
-import { AccountForm, closeAccountDialog, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
+import { AccountForm, closeAccountDialog, deleteAccount, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
 import { ATTEMPT_KEY, setArrival, type Arrival } from './arrival.ts';
 
 const REQUEST = `mutation ($returnTo: String!, $password: String) { request: openIdRequest(returnTo: $returnTo, password: $password) }`;
@@ -14,11 +14,14 @@ const SIGN_IN = `mutation ($attempt: String!, $answer: String!) { signInWithOpen
 const ADD = `mutation ($attempt: String!, $answer: String!) { addOpenId(attempt: $attempt, answer: $answer) }`;
 const SIGN_UP = `mutation ($input: CreateUserInput!, $ticket: String!) { signUpWithOpenId(input: $input, ticket: $ticket) { ${sessionFields} } }`;
 
-/** With a password, the reader's account gets the identity. */
-export async function goToProvider(password?: string): Promise<void> {
+const DELETION_KEY = 'instaface.deletion';
+
+/** With a password, the reader's account gets the identity. With `along`, it is deleted on return, and so are these lists. */
+export async function goToProvider({ password, along }: { password?: string; along?: string[] } = {}): Promise<void> {
   type Data = { readonly request: { readonly url: string; readonly attempt: string } };
   const { request } = await graph.mutate<Data>(REQUEST, { returnTo: `${pageRoot}/`, password });
   store(sessionStorage, ATTEMPT_KEY, request.attempt);
+  store(sessionStorage, DELETION_KEY, along ?? null);
   location.assign(request.url);
 }
 
@@ -37,6 +40,8 @@ export function BackFromProvider({ code }: Pick<Arrival, 'code'>): ReactNode {
 async function redeem(answer: string): Promise<void> {
   const variables = { attempt: stored(sessionStorage, ATTEMPT_KEY) ?? '', answer };
   sessionStorage.removeItem(ATTEMPT_KEY);
+  const along = stored(sessionStorage, DELETION_KEY);
+  if (along !== null) return deleteAccount({ ...variables, along });
   try {
     await (graph.session === null ? graph.signInWith(SIGN_IN, variables) : graph.mutate(ADD, variables));
     done('Your account is connected.');
@@ -64,10 +69,11 @@ export function ProviderForm(): ReactNode {
   const [password, setPassword] = useState('');
   const remove = async (): Promise<void> => {
     await graph.mutate('mutation ($password: String!) { removeOpenId(password: $password) }', { password });
+    setPassword('');
     done('Your account is no longer connected.');
   };
   return (
-    <AccountForm does="Connect" act={() => goToProvider(password)} others={{ Disconnect: remove }}>
+    <AccountForm does="Connect" act={() => goToProvider({ password })} others={{ Disconnect: remove }}>
       <KnownName />
       <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
     </AccountForm>

@@ -34,7 +34,7 @@ export function OwnAccount(): ReactNode {
       </details>
       {canUsePasskeys && (
         <details name="account">
-          <summary>Add a passkey</summary>
+          <summary>Passkeys</summary>
           <PasskeyForm />
         </details>
       )}
@@ -76,6 +76,7 @@ function PasskeyForm(): ReactNode {
   const [password, setPassword] = useState('');
   const add = async (): Promise<void> => {
     await addPasskey(password);
+    setPassword('');
     done('You can sign in with your passkey now.');
   };
   const removeAll = async (): Promise<void> => {

@@ -13,10 +13,14 @@ const site = location.hostname;
 /** Browsers have passkeys for names of hosts, not for IP addresses, and on secure pages alone. */
 export const canUsePasskeys = isSecureContext && !/^\[|^[\d.]+$/.test(site) && browserSupportsWebAuthn();
 
-/** Asks the reader for a passkey of this site, and signs in with it. */
-export async function signInWithPasskey(): Promise<void> {
+/** Asks the reader for a passkey of this site. */
+export async function askForPasskey(): Promise<object> {
   const { options } = await graph.mutate<{ readonly options: RequestOptions }>(OPTIONS, { site });
-  const answer = await startAuthentication({ optionsJSON: options });
+  return startAuthentication({ optionsJSON: options });
+}
+
+export async function signInWithPasskey(): Promise<void> {
+  const answer = await askForPasskey();
   await graph.signInWith(`mutation ($answer: JSON!) { signInWithPasskey(answer: $answer) { ${sessionFields} } }`, {
     answer,
   });

@@ -2,14 +2,8 @@
 // own cache and mutations, in a client whose network answers a mutation when the test decides.
 import { Client, fetchExchange, gql } from 'urql';
 import { expect, it, vi } from 'vitest';
-import {
-  BefriendDocument,
-  LikeStatusDocument,
-  PersonByHandleDocument,
-  UnfriendDocument,
-  UnlikeStatusDocument,
-  UpdatePersonDocument,
-} from '../generated/graphql.ts';
+import { LikeStatusDocument, PersonByHandleDocument, UnlikeStatusDocument } from '../generated/graphql.ts';
+import { BefriendDocument, UnfriendDocument, UpdatePersonDocument } from '../generated/later/graphql.ts';
 import { graphCache } from './urql-cache.ts';
 
 const waiting = { timeout: 10_000, interval: 5 };

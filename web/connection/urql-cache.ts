@@ -74,6 +74,8 @@ export const graphCache = cacheExchange({
 function forgetBlocked(args: Variables, cache: Cache): void {
   for (const { addAssociation, removeAssociation } of (args['input'] as BatchInput).operations) {
     const edge = addAssociation ?? removeAssociation;
+    if (edge?.type === 'blocks' || edge?.type === 'mutes')
+      cache.invalidate('Query', 'associations', { from: edge.from, type: edge.type, first: 1000 });
     if (edge?.type !== 'blocks') continue;
     cache.invalidate('Status');
     cache.invalidate({ __typename: 'User', id: edge.to });

@@ -5,14 +5,6 @@ type Exact<T extends { [key: string]: unknown }> = { [K in keyof T]: T[K] };
 export type Incremental<T> = T | { [P in keyof T]?: P extends ' $fragmentName' | '__typename' ? T[P] : never };
 import type { TypedDocumentNode as DocumentNode } from '@graphql-typed-document-node/core';
 import { gql } from 'urql';
-/** Changes of a list of associations. Those that are neither added nor removed stay. */
-export type AssociationListChanges = {
-  /** The ids of entities to add to the list. Those that are in it stay as they are. */
-  connect?: Array<string> | null | undefined;
-  /** The ids of entities to remove from the list. Those that are not in it are ignored. */
-  disconnect?: Array<string> | null | undefined;
-};
-
 /** The kinds of changes. */
 export type ChangeKind =
   /** Created or added. */
@@ -21,18 +13,6 @@ export type ChangeKind =
   | 'CHANGED'
   /** Deleted or removed. */
   | 'REMOVED';
-
-/** A new friendship. */
-export type FriendshipInput = {
-  /** The other user. */
-  friend: string;
-  /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
-  idempotencyKey?: string | null | undefined;
-  /** Key-value properties of the friendship, the same in both directions. */
-  properties?: Record<string, unknown> | null | undefined;
-  /** One user. */
-  user: string;
-};
 
 /** A like. */
 export type LikeInput = {
@@ -66,16 +46,6 @@ export type TimelineKind =
   /** The user posted the status. */
   | 'POSTED';
 
-/** A friendship to end. */
-export type UnfriendInput = {
-  /** The other user. */
-  friend: string;
-  /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
-  idempotencyKey?: string | null | undefined;
-  /** One user. */
-  user: string;
-};
-
 /** A like to remove. */
 export type UnlikeInput = {
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
@@ -86,71 +56,12 @@ export type UnlikeInput = {
   user: string;
 };
 
-/** Only the given properties change. Null removes a property. */
-export type UpdateStatusInput = {
-  /** The user who posted it. Null if that user was deleted. */
-  author?: string | null | undefined;
-  /** The status. */
-  id: string;
-  /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
-  idempotencyKey?: string | null | undefined;
-  /** Refuses the change with CONFLICT if the entity has another version by now. */
-  ifVersion?: string | null | undefined;
-  /** The status to which this one replies. Null if it is no reply, or if that status was deleted. */
-  inReplyTo?: string | null | undefined;
-  /** The users who like it, the latest like first. */
-  likedBy?: AssociationListChanges | null | undefined;
-  /** What each picture shows, in the same order, for those who do not see it. */
-  pictureTexts?: Array<string> | null | undefined;
-  /** Pictures that belong to the text. */
-  pictures?: Array<string> | null | undefined;
-  /** Further key-value properties. Null removes a property. */
-  properties?: Record<string, unknown> | null | undefined;
-  /** The statuses that reply to this one, the latest first. */
-  replies?: AssociationListChanges | null | undefined;
-  /** The new text. */
-  text?: string | null | undefined;
-};
-
-/** Only the given properties change. Null removes a property. */
-export type UpdateUserInput = {
-  /** A text by which this user introduces themselves. Null removes it. */
-  bio?: string | null | undefined;
-  /** The friends of this user, the latest friendship first. Friendships are symmetric. */
-  friends?: AssociationListChanges | null | undefined;
-  /** The new handle. */
-  handle?: string | null | undefined;
-  /** The user. */
-  id: string;
-  /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
-  idempotencyKey?: string | null | undefined;
-  /** Refuses the change with CONFLICT if the entity has another version by now. */
-  ifVersion?: string | null | undefined;
-  /** The statuses that this user likes, the latest like first. */
-  likes?: AssociationListChanges | null | undefined;
-  /** The new name. */
-  name?: string | null | undefined;
-  /** What this user looks like. */
-  picture?: string | null | undefined;
-  /** Further key-value properties. Null removes a property. */
-  properties?: Record<string, unknown> | null | undefined;
-  /** The statuses of this user, newest first. */
-  statuses?: AssociationListChanges | null | undefined;
-};
-
 export type PersonLiveQueryVariables = Exact<{
   id: string;
 }>;
 
 
 export type PersonLiveQuery = { user: { bio: string | null, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null } | null };
-
-export type StatusLiveQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type StatusLiveQuery = { status: { updatedAt: string, version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
 
 export type MostConnectedLiveQueryVariables = Exact<{
   first: number;
@@ -187,11 +98,11 @@ export type DeclaredQuery = { declared: { social: boolean, entityTypes: Array<{ 
 
 export type PersonLineFragment = { id: string, handle: string, name: string, properties: Record<string, unknown> };
 
-export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
+export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
 
 export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
-export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
 
@@ -210,14 +121,6 @@ export type OwnEdgesQuery = { associations: { edges: Array<{ node:
         | { id: string }
        | null }> } | null };
 
-export type FriendshipQueryVariables = Exact<{
-  me: string;
-  friend: string;
-}>;
-
-
-export type FriendshipQuery = { association: { properties: Record<string, unknown> } | null };
-
 export type LikeCountsFragment = { status: { id: string, likedBy: { totalCount: number | null } | null } | null, user: { id: string, likes: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } };
 
 export type LikeStatusMutationVariables = Exact<{
@@ -233,36 +136,6 @@ export type UnlikeStatusMutationVariables = Exact<{
 
 
 export type UnlikeStatusMutation = { unlikeStatus: { status: { id: string, likedBy: { totalCount: number | null } | null } | null, user: { id: string, likes: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
-
-export type FriendCountsFragment = { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } };
-
-export type BefriendMutationVariables = Exact<{
-  input: FriendshipInput;
-}>;
-
-
-export type BefriendMutation = { befriend: { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
-
-export type UnfriendMutationVariables = Exact<{
-  input: UnfriendInput;
-}>;
-
-
-export type UnfriendMutation = { unfriend: { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
-
-export type UpdatePersonMutationVariables = Exact<{
-  input: UpdateUserInput;
-}>;
-
-
-export type UpdatePersonMutation = { updateUser: { user: { bio: string | null, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown> } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
-
-export type UpdateStatusMutationVariables = Exact<{
-  input: UpdateStatusInput;
-}>;
-
-
-export type UpdateStatusMutation = { updateStatus: { status: { id: string, text: string, properties: Record<string, unknown>, updatedAt: string, version: string } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type PersonHeadFragment = { bio: string | null, createdAt: string, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null } | null, statuses: { totalCount: number | null } | null, likes: { totalCount: number | null } | null };
 
@@ -294,7 +167,7 @@ export type PersonTimelineQueryVariables = Exact<{
 }>;
 
 
-export type PersonTimelineQuery = { user: { id: string, timeline: { edges: Array<{ cursor: string, node: { kind: TimelineKind, time: string, status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null } }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonTimelineQuery = { user: { id: string, timeline: { edges: Array<{ cursor: string, node: { kind: TimelineKind, time: string, status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null } }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type PersonLikesQueryVariables = Exact<{
   id: string;
@@ -303,7 +176,18 @@ export type PersonLikesQueryVariables = Exact<{
 }>;
 
 
-export type PersonLikesQuery = { user: { id: string, likes: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonLikesQuery = { user: { id: string, likes: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+
+export type AvoidedPeopleQueryVariables = Exact<{
+  me: string;
+  type: string;
+}>;
+
+
+export type AvoidedPeopleQuery = { associations: { edges: Array<{ node:
+        | { __typename: 'Status', id: string }
+        | { __typename: 'User', id: string, handle: string, name: string, properties: Record<string, unknown> }
+       | null }> } | null };
 
 export type RecentStatusesQueryVariables = Exact<{
   first: number;
@@ -311,7 +195,7 @@ export type RecentStatusesQueryVariables = Exact<{
 }>;
 
 
-export type RecentStatusesQuery = { statuses: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
+export type RecentStatusesQuery = { statuses: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
 export type PersonFeedQueryVariables = Exact<{
   id: string;
@@ -320,7 +204,7 @@ export type PersonFeedQueryVariables = Exact<{
 }>;
 
 
-export type PersonFeedQuery = { user: { id: string, feed: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type PersonFeedQuery = { user: { id: string, feed: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type FeedLiveQueryVariables = Exact<{
   id: string;
@@ -351,24 +235,6 @@ export type SearchPeopleQueryVariables = Exact<{
 
 export type SearchPeopleQuery = { search: Array<{ id: string, handle: string, name: string, properties: Record<string, unknown> }> };
 
-export type StatusHeadFragment = { updatedAt: string, version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
-
-export type StatusQueryVariables = Exact<{
-  id: string;
-}>;
-
-
-export type StatusQuery = { status: { updatedAt: string, version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
-
-export type StatusLikersQueryVariables = Exact<{
-  id: string;
-  first: number;
-  after?: string | null | undefined;
-}>;
-
-
-export type StatusLikersQuery = { status: { id: string, likedBy: { edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
-
 export const PersonLineFragmentDoc = gql`
     fragment PersonLine on User {
   id
@@ -392,6 +258,7 @@ export const StatusCardFragmentDoc = gql`
   text
   properties
   createdAt
+  updatedAt
   author {
     ...PersonLine
   }
@@ -442,25 +309,6 @@ export const LikeCountsFragmentDoc = gql`
   }
 }
     ` as unknown as DocumentNode<LikeCountsFragment, unknown>;
-export const FriendCountsFragmentDoc = gql`
-    fragment FriendCounts on FriendshipPayload {
-  user {
-    id
-    friends(first: 1) {
-      totalCount
-    }
-  }
-  friend {
-    id
-    friends(first: 1) {
-      totalCount
-    }
-  }
-  commit {
-    ...CommitNote
-  }
-}
-    ` as unknown as DocumentNode<FriendCountsFragment, unknown>;
 export const PersonHeadFragmentDoc = gql`
     fragment PersonHead on User {
   ...PersonLine
@@ -487,13 +335,6 @@ export const PersonWithFriendsFragmentDoc = gql`
   }
 }
     ` as unknown as DocumentNode<PersonWithFriendsFragment, unknown>;
-export const StatusHeadFragmentDoc = gql`
-    fragment StatusHead on Status {
-  ...StatusCard
-  updatedAt
-  version
-}
-    ` as unknown as DocumentNode<StatusHeadFragment, unknown>;
 export const PersonLiveDocument = gql`
     query PersonLive($id: ID!) @live {
   user(id: $id) {
@@ -502,15 +343,6 @@ export const PersonLiveDocument = gql`
 }
     ${PersonHeadFragmentDoc}
 ${PersonLineFragmentDoc}` as unknown as DocumentNode<PersonLiveQuery, PersonLiveQueryVariables>;
-export const StatusLiveDocument = gql`
-    query StatusLive($id: ID!) @live {
-  status(id: $id) {
-    ...StatusHead
-  }
-}
-    ${StatusHeadFragmentDoc}
-${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<StatusLiveQuery, StatusLiveQueryVariables>;
 export const MostConnectedLiveDocument = gql`
     query MostConnectedLive($first: Int!) @live(throttle: 1000) {
   mostConnected(first: $first) {
@@ -619,13 +451,6 @@ export const OwnEdgesDocument = gql`
   }
 }
     ` as unknown as DocumentNode<OwnEdgesQuery, OwnEdgesQueryVariables>;
-export const FriendshipDocument = gql`
-    query Friendship($me: ID!, $friend: ID!) {
-  association(from: $me, type: "friend", to: $friend) {
-    properties
-  }
-}
-    ` as unknown as DocumentNode<FriendshipQuery, FriendshipQueryVariables>;
 export const LikeStatusDocument = gql`
     mutation LikeStatus($input: LikeInput!) {
   likeStatus(input: $input) {
@@ -642,54 +467,6 @@ export const UnlikeStatusDocument = gql`
 }
     ${LikeCountsFragmentDoc}
 ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnlikeStatusMutation, UnlikeStatusMutationVariables>;
-export const BefriendDocument = gql`
-    mutation Befriend($input: FriendshipInput!) {
-  befriend(input: $input) {
-    ...FriendCounts
-  }
-}
-    ${FriendCountsFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<BefriendMutation, BefriendMutationVariables>;
-export const UnfriendDocument = gql`
-    mutation Unfriend($input: UnfriendInput!) {
-  unfriend(input: $input) {
-    ...FriendCounts
-  }
-}
-    ${FriendCountsFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnfriendMutation, UnfriendMutationVariables>;
-export const UpdatePersonDocument = gql`
-    mutation UpdatePerson($input: UpdateUserInput!) {
-  updateUser(input: $input) {
-    user {
-      ...PersonLine
-      bio
-      updatedAt
-      version
-    }
-    commit {
-      ...CommitNote
-    }
-  }
-}
-    ${PersonLineFragmentDoc}
-${CommitNoteFragmentDoc}` as unknown as DocumentNode<UpdatePersonMutation, UpdatePersonMutationVariables>;
-export const UpdateStatusDocument = gql`
-    mutation UpdateStatus($input: UpdateStatusInput!) {
-  updateStatus(input: $input) {
-    status {
-      id
-      text
-      properties
-      updatedAt
-      version
-    }
-    commit {
-      ...CommitNote
-    }
-  }
-}
-    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UpdateStatusMutation, UpdateStatusMutationVariables>;
 export const PersonDocument = gql`
     query Person($id: ID!) {
   user(id: $id) {
@@ -754,6 +531,19 @@ export const PersonLikesDocument = gql`
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<PersonLikesQuery, PersonLikesQueryVariables>;
+export const AvoidedPeopleDocument = gql`
+    query AvoidedPeople($me: ID!, $type: String!) {
+  associations(from: $me, type: $type, first: 1000) {
+    edges {
+      node {
+        __typename
+        id
+        ...PersonLine
+      }
+    }
+  }
+}
+    ${PersonLineFragmentDoc}` as unknown as DocumentNode<AvoidedPeopleQuery, AvoidedPeopleQueryVariables>;
 export const RecentStatusesDocument = gql`
     query RecentStatuses($first: Int!, $after: String) {
   statuses(first: $first, after: $after) {
@@ -826,29 +616,3 @@ export const SearchPeopleDocument = gql`
   }
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<SearchPeopleQuery, SearchPeopleQueryVariables>;
-export const StatusDocument = gql`
-    query Status($id: ID!) {
-  status(id: $id) {
-    ...StatusHead
-  }
-}
-    ${StatusHeadFragmentDoc}
-${StatusCardFragmentDoc}
-${PersonLineFragmentDoc}` as unknown as DocumentNode<StatusQuery, StatusQueryVariables>;
-export const StatusLikersDocument = gql`
-    query StatusLikers($id: ID!, $first: Int!, $after: String) {
-  status(id: $id) {
-    id
-    likedBy(first: $first, after: $after) {
-      edges {
-        ...ListedPerson
-      }
-      pageInfo {
-        ...NextPage
-      }
-    }
-  }
-}
-    ${ListedPersonFragmentDoc}
-${PersonLineFragmentDoc}
-${NextPageFragmentDoc}` as unknown as DocumentNode<StatusLikersQuery, StatusLikersQueryVariables>;

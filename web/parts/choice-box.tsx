@@ -24,7 +24,8 @@ interface ChoiceBoxProps extends Omit<ComponentProps<'input'>, 'list'> {
 }
 
 /** The index of the selected choice; null: there is none to take. Arrow keys select another one. */
-function useChosen({ choices, settled, isShown = true, onClose }: ChoiceBoxProps) {
+export function useChosen(props: Pick<ChoiceBoxProps, 'choices' | 'settled' | 'isShown' | 'onClose'>) {
+  const { choices, settled, isShown = true, onClose } = props;
   const [at, setAt] = useState(0);
   // Enter was pressed. It is carried out as soon as there is a choice to take.
   const [taking, setTaking] = useState<{ readonly isOther: boolean } | null>(null);
@@ -35,7 +36,7 @@ function useChosen({ choices, settled, isShown = true, onClose }: ChoiceBoxProps
     setTaking(null);
     choices[chosen]?.run(taking.isOther);
   });
-  const onKeyDown = (event: KeyboardEvent<HTMLInputElement>): void => {
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
     if (isComposing(event)) return;
     if (event.key === 'ArrowDown') setAt(Math.min(chosen + 1, last));
     else if (event.key === 'ArrowUp') setAt(Math.max(chosen - 1, 0));
@@ -78,31 +79,43 @@ export function ChoiceBox(props: ChoiceBoxProps): ReactNode {
           input.onBlur?.(event);
         }}
       />
-      <ul
-        id={listId}
-        role="listbox"
-        aria-label={list.name}
-        className={list.className}
-        hidden={!isShown || (choices.length === 0 && children === undefined)}
-      >
-        {choices.map(({ key, shows, run }, index) => (
-          <li
-            key={key}
-            id={`${listId}-${index}`}
-            ref={index === chosen ? keepInView : undefined}
-            role="option"
-            aria-selected={index === chosen}
-            className="picker-option"
-            // The box keeps the focus, without which the list might close before the click.
-            onMouseDown={(event) => event.preventDefault()}
-            onClick={(event) => run(event.shiftKey)}
-          >
-            {shows}
-          </li>
-        ))}
+      <ChoiceList id={listId} {...{ choices, chosen, list, isShown }}>
         {children}
-      </ul>
+      </ChoiceList>
     </>
+  );
+}
+
+type ChoiceListProps = Pick<ChoiceBoxProps, 'id' | 'choices' | 'list' | 'isShown' | 'children'> & {
+  readonly chosen: number | null;
+};
+
+export function ChoiceList({ id, choices, chosen, list, isShown, children }: ChoiceListProps): ReactNode {
+  return (
+    <ul
+      id={id}
+      role="listbox"
+      aria-label={list.name}
+      className={list.className}
+      hidden={!isShown || (choices.length === 0 && children === undefined)}
+    >
+      {choices.map(({ key, shows, run }, index) => (
+        <li
+          key={key}
+          id={`${id}-${index}`}
+          ref={index === chosen ? keepInView : undefined}
+          role="option"
+          aria-selected={index === chosen}
+          className="picker-option"
+          // The box keeps the focus, without which the list might close before the click.
+          onMouseDown={(event) => event.preventDefault()}
+          onClick={(event) => run(event.shiftKey)}
+        >
+          {shows}
+        </li>
+      ))}
+      {children}
+    </ul>
   );
 }
 

@@ -1,8 +1,8 @@
 /**
  * The colour of a person or a group, by a direction from 0 to 1. White text on it has a contrast of 4.5. The range leaves out olive.
  */
-export function colourOf(hue: number, { strength = 1, alpha = 1 } = {}): string {
-  return `oklch(0.53 ${(0.04 + 0.11 * strength).toFixed(3)} ${Math.round(145 + 270 * (hue % 1)) % 360} / ${alpha})`;
+export function colourOf(hue: number, { alpha = 1 } = {}): string {
+  return `oklch(0.53 0.15 ${Math.round(145 + 270 * (hue % 1)) % 360} / ${alpha})`;
 }
 
 /** The direction that stands for a person, which follows from the id. */

@@ -86,14 +86,6 @@ function actOn(key: string): boolean {
   }
 }
 
-/**
- * For when the focused link or button is gone, as after a link was followed, a profile was chosen or a status was deleted. Tab would then
- * begin at the top of the window.
- */
-export function focusPage(): void {
-  if (document.activeElement === document.body) document.getElementById('main')?.focus({ preventScroll: true });
-}
-
 function focusSearch(): boolean {
   const box = document.querySelector<HTMLInputElement>('[data-search]');
   box?.focus();

@@ -2,7 +2,6 @@ import { X } from 'lucide-react';
 import { useLayoutEffect, useRef, type ReactNode } from 'react';
 import '../styles/dialogs.css';
 import { IconButton } from './icon-button.tsx';
-import { focusPage } from './keyboard.ts';
 
 export interface ModalProps {
   readonly title: string;
@@ -23,9 +22,8 @@ export function Modal(props: ModalProps): ReactNode {
   const isChanged = useRef(false);
   useLayoutEffect(() => {
     const { current } = dialog;
-    const opener = document.activeElement;
     current?.showModal();
-    if (isWrittenIn) current?.querySelector<HTMLElement>('input:not([hidden])')?.focus();
+    if (isWrittenIn) current?.querySelector<HTMLElement>('input:not([hidden]), textarea')?.focus();
     const close = (): void => current?.close();
     // Back leads to another page, to which the dialog does not belong.
     addEventListener('popstate', close);
@@ -33,9 +31,6 @@ export function Modal(props: ModalProps): ReactNode {
       removeEventListener('popstate', close);
       // Closed before it is removed, because removing an open dialog loses the focus.
       close();
-      requestAnimationFrame(() => {
-        if (opener?.isConnected === false) focusPage();
-      });
     };
   }, [isWrittenIn]);
   return (

@@ -19,11 +19,12 @@ import { connection, useEndpoints } from '../connection/page-client.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { ownRole, tokenNeed, useMay } from '../connection/token.ts';
 import { personPrompt } from '../social/actions/acting-person.ts';
-import { ownTask } from '../social/actions/own-tools.tsx';
+import { ownTask } from '../social/actions/own-tools.ts';
 import { useOwnEdgeReports } from '../social/actions/own-actions.ts';
 import { useDeclared } from '../social/use-declared.ts';
 import { ErrorBoundary, ErrorPanel } from '../parts/states.tsx';
-import { focusPage, isHelpOpen, isPaletteOpen, useKeyboard } from '../parts/keyboard.ts';
+import { restoreFocus } from '../parts/focus.ts';
+import { isHelpOpen, isPaletteOpen, useKeyboard } from '../parts/keyboard.ts';
 import { useMedia } from '../parts/window.ts';
 import { useObservable } from '../parts/observable.ts';
 import { rootSearchOf, useValidSearch } from './page-search.ts';
@@ -40,6 +41,7 @@ export function App(): ReactNode {
   const isPlayground = path === '/playground';
   // By the page that is shown: the address changes before it.
   const isData = useMatches({ select: (matches) => matches.at(-1)?.fullPath.startsWith('/data') === true });
+  const isSettings = useMatches({ select: (matches) => matches.at(-1)?.fullPath === '/settings' });
   const showsMonitor = isWide && !isClusterPage && !isPlayground && monitor === 'ring';
   useClusterFeed();
   useOwnEdgeReports();
@@ -60,7 +62,7 @@ export function App(): ReactNode {
         <div className={showsMonitor ? 'halves' : 'whole'}>
           <main id="main" tabIndex={-1}>
             <ErrorBoundary key={path} name="This page">
-              {isClusterPage || isPlayground || isData ? <Outlet /> : <PageAboutPeople />}
+              {isClusterPage || isPlayground || isData || isSettings ? <Outlet /> : <PageAboutPeople />}
             </ErrorBoundary>
             {isClusterPage || isPlayground ? null : <Cost />}
           </main>
@@ -100,7 +102,7 @@ function useFocusOnNewPage(path: string): void {
   useEffect(() => {
     if (shown.current === path) return undefined;
     shown.current = path;
-    const frame = requestAnimationFrame(focusPage);
+    const frame = requestAnimationFrame(restoreFocus);
     return () => cancelAnimationFrame(frame);
   }, [path]);
 }

@@ -4,12 +4,13 @@ import { stringifyDocument } from 'urql';
 import { lastAnswer, type Answered } from '../connection/answers.ts';
 import { countOf, formatCount, formatMs } from '../parts/format.ts';
 import { useObservable } from '../parts/observable.ts';
+import { useSeesEngine } from '../parts/use-sees-engine.ts';
 
 /** The cost of the latest query for the cluster, in one line below the graph. A click opens this query in the playground. */
 export function Cost(): ReactNode {
   const navigate = useNavigate();
   const answer = useObservable(lastAnswer);
-  if (answer === null) return <footer className="cost" />;
+  if (!useSeesEngine() || answer === null) return <footer className="cost" />;
   const open = async ({ query, variables }: Answered): Promise<void> => {
     const { addressOf } = await import('../playground/operation-address.ts');
     const content = { query: stringifyDocument(query), variables: JSON.stringify(variables, null, 2) };

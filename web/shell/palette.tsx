@@ -112,7 +112,7 @@ function useCommands(types: readonly EntityType[]): readonly Command[] {
       ? [
           { title: 'Go to the bot', keys: 'g b', run: () => void navigate({ to: '/bot' }) },
           {
-            title: isOfAccounts ? (me === null ? 'Sign in' : 'Your account') : 'Choose a profile',
+            title: isOfAccounts ? (me === null ? 'Sign in' : 'Settings') : 'Choose a profile',
             run: () => askWhoActs(),
           },
         ]

@@ -7,14 +7,16 @@ import {
   EntitiesPage,
   EntityPage,
   FoundPage,
+  NobodyHere,
   PathPage,
   PlaygroundPage,
+  SettingsPage,
+  StatusPage,
 } from '../chunks.tsx';
 import { pagePath } from '../connection/page-client.ts';
 import { readEgoView } from '../social/ego-graph/ego-view.ts';
 import { PersonPage } from '../social/person-page.tsx';
 import { StartPage } from '../social/start-page.tsx';
-import { StatusPage } from '../social/status-page.tsx';
 import { useHasOwnTypes } from '../social/use-declared.ts';
 import {
   atLeastOf,
@@ -78,6 +80,21 @@ const person = createRoute({
     return <PersonPage key={id} id={id} view={view ?? 'timeline'} list={list} ego={readEgoView(ego)} />;
   },
 });
+
+const handle = createRoute({
+  getParentRoute: () => root,
+  path: '/@{$name}',
+  component: function HandleRoute(): ReactNode {
+    const { name } = handle.useParams();
+    return (
+      <div className="page">
+        <NobodyHere id={name} />
+      </div>
+    );
+  },
+});
+
+const settings = createRoute({ getParentRoute: () => root, path: '/settings', component: SettingsPage });
 
 const status = createRoute({
   getParentRoute: () => root,
@@ -150,6 +167,8 @@ export const router = createRouter({
     entity,
     bot,
     person,
+    handle,
+    settings,
     status,
     pathFrom,
     path,

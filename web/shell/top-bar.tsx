@@ -1,5 +1,5 @@
 import { Link, useMatches, useNavigate } from '@tanstack/react-router';
-import { ChevronsUpDown, UserRound } from 'lucide-react';
+import { ChevronsUpDown, Settings, UserRound } from 'lucide-react';
 import { useLayoutEffect, type ReactNode } from 'react';
 import { ClusterLight } from '../cluster/cluster-light.tsx';
 import { useClusterId } from '../cluster/telemetry/cluster-feed.ts';
@@ -16,6 +16,8 @@ const PAGE_NAMES: Record<string, string> = {
   '/': 'Home',
   '/search': 'Search',
   '/u/$id': 'Person',
+  '/@{$name}': 'Person',
+  '/settings': 'Settings',
   '/s/$id': 'Status',
   '/path/$a': 'Path',
   '/path/$a/$b': 'Path',
@@ -41,7 +43,7 @@ export function TopBar(props: { readonly offersMonitor: boolean }): ReactNode {
   return (
     <header className="top">
       <p className="crumbs">
-        <span title={clusterId}>{pageName}</span>
+        <span title={clusterId}>{pageName === 'Home' ? 'Instaface' : pageName}</span>
       </p>
       <RightsChip />
       {isSocial === true ? <People /> : <span className="top-search" />}
@@ -95,7 +97,13 @@ function People(): ReactNode {
 function WhoActs(): ReactNode {
   const me = useActingPerson();
   const isOfAccounts = useHasAccounts();
-  const change = isOfAccounts ? 'Your account' : 'Switch profile';
+  if (isOfAccounts && me !== null)
+    return (
+      <Link to="/settings" className="icon-button me-switch" title="Settings" aria-label="Settings">
+        <Settings size={16} aria-hidden />
+      </Link>
+    );
+  const change = 'Switch profile';
   return (
     <button
       type="button"

@@ -8,7 +8,9 @@ import { beginningOf } from '../parts/format.ts';
 import { Time } from '../parts/time.tsx';
 import { PersonByIdDocument, type PersonLineFragment } from '../generated/graphql.ts';
 import { actAs, actingPerson, type ActingPerson } from './actions/acting-person.ts';
-import { ownFriendsOf } from './actions/own-actions.ts';
+import { ownFriendsOf } from './actions/own-friends.ts';
+import { Friendship } from './people/friendship.tsx';
+import { useAvoided } from './people/use-avoided.ts';
 import { Avatar } from './people/person-line.tsx';
 import { useLiveQuery, type LiveQueryOptions } from './use-changes.ts';
 import '../styles/notifications.css';
@@ -23,7 +25,9 @@ export function Notifications({ me }: { readonly me: ActingPerson }): ReactNode 
   const handle = useReader(me)?.handle;
   const edges = useLiveData({ query: NoticesDocument, variables: { id: me.id } })?.user?.notices?.edges;
   const found = useLiveData({ query: MentionsDocument, variables: { text: `@${handle}` }, isPaused: !handle });
-  const notices = noticesIn(edges ?? [], found?.searchStatuses?.nodes ?? [], me.id, ownFriendsOf(me.id));
+  const muted = useAvoided('mutes');
+  const mentions = found?.searchStatuses?.nodes.filter((status) => !muted?.has(status?.author?.id ?? ''));
+  const notices = noticesIn(edges ?? [], mentions ?? [], me.id, ownFriendsOf(me.id));
   const [seenAt, setSeenAt] = useSeenAt(me.id, edges === undefined ? null : (notices[0]?.time ?? BEGINNING));
   const isNew = ({ time }: Notice): boolean => seenAt !== null && Date.parse(time) > Date.parse(seenAt);
   const count = notices.filter(isNew).length;
@@ -53,6 +57,11 @@ export function Notifications({ me }: { readonly me: ActingPerson }): ReactNode 
           {notices.map((notice) => (
             <li key={notice.key} data-new={isNew(notice) || undefined}>
               <NoticeLink notice={notice} onOpen={() => menu.current?.hidePopover()} />
+              {notice.path === 'friendRequests' && (
+                <div className="buttons">
+                  <Friendship person={notice.person} isBrief />
+                </div>
+              )}
             </li>
           ))}
         </ol>

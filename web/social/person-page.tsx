@@ -32,7 +32,6 @@ import { PERSON_VIEWS, type PersonView } from '../shell/page-search.ts';
 import { actAs, useActingPerson, type ActingPerson } from './actions/acting-person.ts';
 import { writeEgoView, type EgoView } from './ego-graph/ego-view.ts';
 import { NewPill, useLiveList, type LiveList } from './lists/live-list.tsx';
-import { OwnTool } from './actions/own-tools.tsx';
 import { useEdgeChanges, useLiveQuery } from './use-changes.ts';
 import { PagedList } from './lists/paged-list.tsx';
 import { StatusCard } from './lists/status-card.tsx';
@@ -135,7 +134,13 @@ function PersonHead(props: { readonly person: PersonHeadFragment }): ReactNode {
         <p className="figure faint">@{person.handle}</p>
       </div>
       <div className="tools person-actions">
-        {me?.id === person.id ? <OwnActs id={person.id} /> : <OthersActs person={person} me={me} />}
+        {me?.id === person.id ? (
+          <Link to="/settings" className="button">
+            Edit profile
+          </Link>
+        ) : (
+          <OthersActs person={person} me={me} />
+        )}
       </div>
       {person.bio === null || person.bio === '' ? null : (
         <p className="person-bio written" dir="auto">
@@ -143,19 +148,6 @@ function PersonHead(props: { readonly person: PersonHeadFragment }): ReactNode {
         </p>
       )}
     </header>
-  );
-}
-
-function OwnActs({ id }: { readonly id: string }): ReactNode {
-  return (
-    <>
-      <OwnTool does="edit" kind="profile" id={id} className="button">
-        Edit profile
-      </OwnTool>
-      <OwnTool does="delete" kind="profile" id={id} className="act">
-        Delete
-      </OwnTool>
-    </>
   );
 }
 

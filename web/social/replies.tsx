@@ -30,6 +30,9 @@ function RepliesTo({ id }: { readonly id: string }): ReactNode {
     list.showNew();
     conversations.read(id);
   };
+  useEffect(() => {
+    if (location.hash === '#replies') focusReplyBox();
+  }, []);
   useEdgeChanges({
     from: id,
     types: REPLIES,
@@ -61,7 +64,7 @@ function RepliesTo({ id }: { readonly id: string }): ReactNode {
   );
 }
 
-/** Among the actions of a status: a link to its replies, and one to the status to which it replies. */
+/** Among the actions of a status: a link to its replies. */
 export function ReplyNote({ status }: { readonly status: string }): ReactNode {
   return useHaveReplies() ? <Note status={status} /> : null;
 }
@@ -70,20 +73,28 @@ function Note({ status }: { readonly status: string }): ReactNode {
   const conversation = useSyncExternalStore(conversations.subscribe, () => conversations.get(status));
   useEffect(() => conversations.read(status), [status]);
   // The link does not wait for the number, which a node that is cut off may not know.
-  const inReplyTo = conversation?.inReplyTo ?? null;
-  const author = usePerson(inReplyTo?.author ?? null);
   const count = conversation?.replies?.totalCount ?? 0;
   return (
-    <>
-      <Link to="/s/$id" params={{ id: status }} hash="replies" className="act">
-        <MessageCircle size={15} aria-hidden />
-        {count === 0 ? 'Reply' : countOf(count, 'reply', 'replies')}
-      </Link>
-      {inReplyTo === null ? null : (
-        <Link to="/s/$id" params={{ id: inReplyTo.id }} className="act act-to" title={beginningOf(inReplyTo.text, 200)}>
-          to <bdi>{inReplyTo.author === null ? 'a deleted user' : author?.name}</bdi>
-        </Link>
-      )}
-    </>
+    <Link to="/s/$id" params={{ id: status }} hash="replies" className="act" onClick={focusReplyBox}>
+      <MessageCircle size={15} aria-hidden />
+      {count === 0 ? 'Reply' : countOf(count, 'reply', 'replies')}
+    </Link>
+  );
+}
+
+function focusReplyBox(): void {
+  document.querySelector<HTMLElement>('.replies :is(textarea, .composer-closed)')?.focus();
+}
+
+/** Above a reply: the status that it answers. The `ReplyNote` of the reply reads it. */
+export function RepliedTo({ status }: { readonly status: string }): ReactNode {
+  const asked = useSyncExternalStore(conversations.subscribe, () => conversations.get(status))?.inReplyTo;
+  const author = usePerson(asked?.author ?? null);
+  if (!asked) return null;
+  return (
+    <Link to="/s/$id" params={{ id: asked.id }} className="replied-to">
+      In answer to <bdi>{asked.author === null ? 'a deleted user' : author?.name}</bdi>:{' '}
+      <q dir="auto">{beginningOf(asked.text, 500)}</q>
+    </Link>
   );
 }

@@ -13,6 +13,7 @@ import {
   SomePersonDocument,
   FeedLiveDocument,
   PersonFeedDocument,
+  type StatusCardFragment,
 } from '../generated/graphql.ts';
 import { countOf, formatCount, formatKnown } from '../parts/format.ts';
 import { EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
@@ -26,6 +27,7 @@ import { usePerson } from './people/use-person.ts';
 import { StatusCard } from './lists/status-card.tsx';
 import { useStatusesPosted, useLiveQuery } from './use-changes.ts';
 import { useHasOwnTypes } from './use-declared.ts';
+import { useAvoided } from './people/use-avoided.ts';
 
 /** Recent statuses, the people with the most friends, and a button that opens a random person. */
 export function StartPage({ isOfFriends }: { readonly isOfFriends: boolean }): ReactNode {
@@ -70,7 +72,7 @@ function Welcome(): ReactNode {
   return (
     <section className="welcome" aria-label="Welcome">
       <div>
-        <p className="welcome-title">One social network, served by any number of machines.</p>
+        <p className="welcome-title">Instaface is one social network, served by any number of machines.</p>
         <p>
           {cluster === null
             ? 'They agree on every post, like and friendship.'
@@ -107,6 +109,7 @@ function FeedChoice(): ReactNode {
 
 /** The statuses of everyone. New ones are counted until the reader asks for them. */
 function RecentStatuses({ list }: { readonly list: LiveList }): ReactNode {
+  const unlessMuted = useUnlessMuted();
   useStatusesPosted({
     after: list.readAt,
     onChange: ({ entityId, commitIndex }) => list.onChange({ member: entityId, kind: 'ADDED', commitIndex }),
@@ -117,12 +120,18 @@ function RecentStatuses({ list }: { readonly list: LiveList }): ReactNode {
       document={RecentStatusesDocument}
       variables={{}}
       pick={(data) => data.statuses}
-      render={(status) => <StatusCard status={status} />}
+      render={unlessMuted}
       empty="Nobody has posted yet."
       skeleton="card"
       list={list}
     />
   );
+}
+
+/** The cluster leaves muted people in these lists: others can read them too, and would see who is missing. */
+function useUnlessMuted(): (status: StatusCardFragment) => ReactNode {
+  const muted = useAvoided('mutes');
+  return (status) => (muted?.has(status.author?.id ?? '') ? null : <StatusCard status={status} />);
 }
 
 const MOST_CONNECTED = { first: 10 };
@@ -185,6 +194,7 @@ function SurpriseButton(): ReactNode {
 
 /** The statuses that a person's friends posted. New ones are counted until the reader asks for them. */
 function Feed({ id, list }: { readonly id: string; readonly list: LiveList }): ReactNode {
+  const unlessMuted = useUnlessMuted();
   useLiveQuery({
     query: FeedLiveDocument,
     variables: { id },
@@ -202,7 +212,7 @@ function Feed({ id, list }: { readonly id: string; readonly list: LiveList }): R
       document={PersonFeedDocument}
       variables={{ id }}
       pick={(data) => data.user?.feed}
-      render={(status) => <StatusCard status={status} />}
+      render={unlessMuted}
       empty="Your friends have not posted yet. Add friends to see more here."
       skeleton="card"
       list={list}

@@ -4,20 +4,27 @@ import type { CombinedError } from 'urql';
 import { readAnswer } from '../connection/answers.ts';
 import { isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
-import { StatusDocument, StatusLikersDocument, StatusLiveDocument, type StatusQuery } from '../generated/graphql.ts';
+import {
+  StatusDocument,
+  StatusLikersDocument,
+  StatusLiveDocument,
+  type StatusQuery,
+} from '../generated/later/graphql.ts';
 import { ErrorBoundary, EmptyPanel, ErrorPanel, Skeleton } from '../parts/states.tsx';
 import { beginningOf, countOf } from '../parts/format.ts';
 import { LinkedText } from '../parts/linked-text.tsx';
 import { useTitle } from '../parts/window.ts';
 import { Time } from '../parts/time.tsx';
-import { OwnProperties, Properties, Replies, StatusPictures } from '../chunks.tsx';
+import { OwnProperties, Properties, StatusPictures } from '../chunks.tsx';
 import { useActingPerson } from './actions/acting-person.ts';
 import { NewPill, useLiveList, type LiveList } from './lists/live-list.tsx';
-import { updateStatus } from './actions/own-actions.ts';
+import { updateStatus } from './actions/own-updates.ts';
 import { PagedList } from './lists/paged-list.tsx';
 import { Avatar, personSince } from './people/person-line.tsx';
-import { Author, StatusActs } from './lists/status-card.tsx';
+import { Author, Edited, StatusActs } from './lists/status-card.tsx';
+import { RepliedTo, Replies } from './replies.tsx';
 import { useEdgeChanges, useLiveQuery } from './use-changes.ts';
+import { useSeesEngine } from '../parts/use-sees-engine.ts';
 
 const OWN_LISTS = ['likedby'] as const;
 /** The text of a status is required and cannot be removed. */
@@ -27,7 +34,6 @@ type ShownStatus = NonNullable<StatusQuery['status']>;
 
 export function StatusPage(props: { readonly id: string }): ReactNode {
   const { id } = props;
-  const me = useActingPerson();
   const list = useLiveList('');
   const [result, readNow] = useSteadyQuery({
     query: StatusDocument,
@@ -62,6 +68,7 @@ export function StatusPage(props: { readonly id: string }): ReactNode {
   }
   return (
     <div className="page">
+      <RepliedTo status={id} />
       <StatusHead status={status} />
       <div className="page-columns">
         <ErrorBoundary name="The replies">
@@ -71,17 +78,7 @@ export function StatusPage(props: { readonly id: string }): ReactNode {
           <h2>Liked by {countOf(status.likedBy?.totalCount, 'person', 'people')}</h2>
           <NewPill list={list} one="like" many="likes" />
           <Likers id={id} list={list} />
-          <h2>Details</h2>
-          {me !== null && me.id === status.author?.id ? (
-            <OwnProperties
-              entity={status}
-              texts={TEXTS}
-              needed={TEXTS}
-              update={(what, change) => updateStatus(status.id, `Changed ${what}`, change)}
-            />
-          ) : (
-            <Properties entity={status} />
-          )}
+          <Details status={status} />
         </aside>
       </div>
     </div>
@@ -96,6 +93,7 @@ function StatusHead({ status }: { readonly status: ShownStatus }): ReactNode {
         <p className="card-head">
           <Author author={status.author} />
           <Time iso={status.createdAt} />
+          <Edited status={status} />
         </p>
         <h1 className="status-text written" dir="auto">
           <LinkedText text={status.text} />
@@ -104,6 +102,26 @@ function StatusHead({ status }: { readonly status: ShownStatus }): ReactNode {
         <StatusActs status={status} />
       </div>
     </article>
+  );
+}
+
+function Details({ status }: { readonly status: ShownStatus }): ReactNode {
+  const me = useActingPerson();
+  if (!useSeesEngine()) return null;
+  return (
+    <>
+      <h2>Details</h2>
+      {me !== null && me.id === status.author?.id ? (
+        <OwnProperties
+          entity={status}
+          texts={TEXTS}
+          needed={TEXTS}
+          update={(what, change) => updateStatus(status.id, `Changed ${what}`, change)}
+        />
+      ) : (
+        <Properties entity={status} />
+      )}
+    </>
   );
 }
 

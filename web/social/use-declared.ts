@@ -23,10 +23,14 @@ export function useHasOwnTypes(): boolean {
 
 /** Whether friendships are asked for and accepted, as in clusters with accounts. Null until a node has answered. */
 export function useAsksForFriends(): boolean | null {
+  return useHaveUsersList('asks');
+}
+
+export function useHaveUsersList(associationType: string): boolean | null {
   const [{ data }] = useQuery({ query: DeclaredDocument });
   if (data === undefined) return null;
   const user = data.declared.entityTypes.find(({ type }) => type === 'User');
-  return user?.associations.some(({ type }) => type === 'asks') ?? false;
+  return user?.associations.some(({ type }) => type === associationType) ?? false;
 }
 
 /** Whether statuses have replies; null until a node has answered. They have none if an app has declared something else under their names. */

@@ -31,14 +31,33 @@ export async function findPresent(
   entities: readonly SeedEntity[],
 ): Promise<ReadonlyMap<SeedEntity, PresentEntity>> {
   const present = new Map<SeedEntity, PresentEntity>();
+  for (const entity of entities) if (entity.existing) present.set(entity, { id: entity.existing.id, ends: new Map() });
   const keyed = entities.filter((entity) => uniqueOf(entity) !== null);
   const found = await lookUp(client, keyed.map(uniqueValueOf), { perRequest: lookUpsPerRequest });
   for (const [nth, entity] of keyed.entries()) if (found[nth]) present.set(entity, presentOf(found[nth], entity.type));
-  const others = entities.filter((entity) => uniqueOf(entity) === null);
+  const others = entities.filter((entity) => uniqueOf(entity) === null && !entity.existing);
   const finder = new KeylessFinder(client, entities, present);
   await finder.readCandidates(others);
   for (const level of levelsOf(others)) await finder.find(level);
   return present;
+}
+
+/** Leaves out the entities with `$existing` that the graph does not have, and removes the links to them. */
+export async function withoutGone(client: Client, entities: readonly SeedEntity[]): Promise<readonly SeedEntity[]> {
+  const gone = new Set<SeedEntity>();
+  for (const some of chunks(
+    entities.filter(({ existing }) => existing),
+    lookUpsPerRequest,
+  )) {
+    const { nodes } = await client.query<{ readonly nodes: readonly ({ readonly createdAt?: string } | null)[] }>(
+      'query Existing($ids: [ID!]!) { nodes(ids: $ids) { ... on Entity { createdAt } } }',
+      { ids: some.map(({ existing }) => existing?.id) },
+    );
+    for (const [nth, entity] of some.entries())
+      if (nodes[nth]?.createdAt !== entity.existing?.createdAt) gone.add(entity);
+  }
+  for (const entity of entities) entity.links = entity.links.filter(({ to }) => !gone.has(to));
+  return entities.filter((entity) => !gone.has(entity));
 }
 
 /** A unique property that has a value. Null: there is none. */
@@ -86,7 +105,7 @@ class KeylessFinder {
   constructor(client: Client, entities: readonly SeedEntity[], present: Map<SeedEntity, PresentEntity>) {
     this.#client = client;
     this.#present = present;
-    this.#settled = new Set(entities.filter((entity) => uniqueOf(entity) !== null));
+    this.#settled = new Set(entities.filter((entity) => uniqueOf(entity) !== null || entity.existing));
     for (const from of entities)
       for (const { association, to } of from.links) {
         this.#addEnd(from, association.type, to);

@@ -19,7 +19,9 @@ export interface SeedEntity {
   readonly properties: Values;
   /** Properties that the type need not declare: those in the field `properties`. */
   readonly further: Values;
-  readonly links: SeedLink[];
+  links: SeedLink[];
+  /** It is named by its id in a graph. Another graph may use the id for another entity, so the time must fit too. */
+  readonly existing?: { readonly id: string; readonly createdAt: string };
 }
 
 export interface SeedLink {
@@ -185,7 +187,10 @@ export class SeedReader {
         return property === undefined;
       });
       const parts = partsOf(Object.fromEntries(own), () => false);
-      if (parts.values.length > 0) {
+      if ('$existing' in fields) {
+        const to = this.#existing(this.#typeAt(association, parts.type, ofEnd), fields, ofEnd);
+        join(from, { association, to, properties });
+      } else if (parts.values.length > 0) {
         const type = this.#typeAt(association, parts.type, ofEnd);
         const to = this.#add(
           type,
@@ -201,6 +206,17 @@ export class SeedReader {
         );
       }
     }
+  }
+
+  #existing(type: SeedType, { $existing: id, createdAt }: JsonObject, line: number): SeedEntity {
+    if (typeof id !== 'string' || typeof createdAt !== 'string')
+      this.#refuse(line, '$existing must be an id, with createdAt beside it');
+    const empty = { properties: new Map(), further: new Map(), links: [] };
+    return this.#register(
+      { type, line, isMentioned: true, ...empty, existing: { id, createdAt } },
+      [`$existing ${id}`],
+      true,
+    );
   }
 
   #typeAt({ field, targets }: SeedAssociation, name: string | null, line: number): SeedType {

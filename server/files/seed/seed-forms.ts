@@ -2,6 +2,9 @@
 import { ofEveryEntity, plain } from '#server/files/formats/columns.ts';
 import { isComment, type JsonObject } from './located-json.ts';
 
+/** Beside the types: the files to which entities refer. */
+export const filesMember = '$files';
+
 /** A file that cannot be written as it is. The message names the file and the line. */
 export class SeedError extends Error {
   override readonly name = 'SeedError';
@@ -27,7 +30,9 @@ export function isOfCluster(field: string): boolean {
 /** The groups of entities, by the names of their types. */
 export function groupsIn(value: JsonObject): readonly (readonly [name: string, group: unknown])[] {
   const { __collections__: collections } = value;
-  return Object.entries(isObject(collections) ? collections : value).filter(([name]) => !isComment(name));
+  return Object.entries(isObject(collections) ? collections : value).filter(
+    ([name]) => !isComment(name) && name !== filesMember,
+  );
 }
 
 /** A list of entities, an object that names them, or a single one. Null: something else. */

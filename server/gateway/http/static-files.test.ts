@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => gateway.close());
 
-test.each(['/bot', '/playground', '/u/solon.dickens', '/u/node.js', '/solon.dickens'])(
+test.each(['/bot', '/playground', '/u/solon.dickens', '/u/node.js', '/solon.dickens', '/@ada', '/@node.js'])(
   'answers %s with the page, to a browser and to a program that takes anything',
   async (path) => {
     const answers = await Promise.all(

@@ -103,9 +103,10 @@ function accepts(header = '', coding: string): boolean {
 
 /**
  * Whether the path can be a page of the client. Below the top level only `/assets/` contains files, so other names there may have any
- * ending: a handle may contain dots, and may well be `node.js`.
+ * ending: a handle may contain dots, and may well be `node.js`. So may a name after `/@`.
  */
 function isPage(path: string): boolean {
+  if (/^\/(?:@|%40)[^/]+$/.test(path)) return true;
   const isAtTop = dirname(path) === '/';
   return /^\/[a-z]/i.test(path) && !path.startsWith('/assets/') && !(isAtTop && extname(path) in contentTypes);
 }

@@ -105,7 +105,7 @@ export class MemoryNode implements NodeService {
     if (this.failing.mutate !== undefined) throw this.failing.mutate;
     validateCommand(request.command, this.#declarations);
     const hash = hashCommand(request.command);
-    const key = request.idempotencyKey ?? `own-${this.mutations.length}`;
+    const key = request.idempotencyKey ?? `own-${crypto.randomUUID()}`;
     const before = this.#recorded.get(key);
     if (before !== undefined && before.hash !== hash)
       throw new GraphError('IDEMPOTENCY_MISMATCH', 'the key was used for another mutation');

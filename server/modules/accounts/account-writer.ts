@@ -2,7 +2,7 @@ import type { NodeService } from '#server/cluster/node-service.ts';
 import { credentialsProperty } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Operation, Session } from '#server/graph/evaluation/command.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { accountOf, changedAccount, sessionEnded, type Account, type AccountChange } from './account.ts';
 import type { People } from './people.ts';
 import type { Sessions } from './sessions.ts';
@@ -30,6 +30,9 @@ interface WriterOptions {
 /** For mixed nodes of 0.2.1: how often a change is sent to such a leader, which refuses it if the profile has changed in the meantime. */
 const formerAttemptsMax = 5;
 
+const deletionsAtOnce = 50;
+const deletionsMax = 10_000;
+
 /** Sends the changes of accounts to the leader. */
 export class AccountWriter {
   readonly #options: WriterOptions;
@@ -55,6 +58,42 @@ export class AccountWriter {
       if (typeof change.identity === 'string') throw error;
       await this.#commitAsUpdate(caller, id, change);
     }
+  }
+
+  /** Rules and triggers apply. The person goes last, so that they can send this again if it is interrupted. */
+  async deletePerson(caller: Caller & { readonly session: Session }, along: readonly AssociationType[]): Promise<void> {
+    const { requestId, session, traceparent } = caller;
+    const { people, service } = this.#options;
+    const remove = (id: EntityId) => {
+      const operations = [{ kind: 'delete-entity', id, expectedType: null, ifVersion: null }] as const;
+      return service.mutate({
+        command: { operations, actor: session.name, session },
+        idempotencyKey: null,
+        requestId,
+        traceparent,
+      });
+    };
+    let deleted = 0;
+    for (const type of along) {
+      const next = () => people.listed(session.person, type, deletionsAtOnce);
+      for (let ids = await next(); ids.length > 0;) {
+        if (deleted >= deletionsMax)
+          throw new GraphError(
+            'LIMIT_EXCEEDED',
+            `${deleted} entities are deleted, and more are left: try again to go on`,
+          );
+        const results = await Promise.allSettled(ids.map(remove));
+        const left = await next();
+        // A failure does not matter if the entity is gone anyway, for example with another one.
+        const failed = results.find(
+          (result, nth) => result.status === 'rejected' && left.some((id) => id === ids[nth]),
+        );
+        if (failed?.status === 'rejected') throw failed.reason;
+        deleted += ids.length;
+        ids = left;
+      }
+    }
+    await remove(session.person);
   }
 
   /** For mixed nodes of 0.2.1: such a leader takes an account only as a whole, in an update of the person, and does not check the session. */

@@ -147,3 +147,22 @@ test('a very long name is refused at once', async () => {
     'UNAUTHENTICATED',
   ]);
 });
+
+test('deleting an account needs its password, and takes along only what the person may delete', async () => {
+  const { codeOf, data, signUp: join } = await serveWithAccounts();
+  const [ada, bob] = [await join('ada'), await join('bob')];
+  for (const who of [bob, ...Array.from({ length: 51 }, () => ada)])
+    await data(`mutation { postStatus(input: { author: "${who.id}", text: "x" }) { __typename } }`, who);
+  await data(`mutation { befriend(input: { user: "${ada.id}", friend: "${bob.id}" }) { changed } }`, ada);
+  const remove = (args: string, who = ada) => codeOf(`mutation { deleteAccount(${args}) }`, who);
+  const all = () => data('{ users { nodes { handle } } statuses(first: 100) { nodes { author { handle } } } }');
+  const before = await all();
+  expect(await remove('along: "posted"')).toBe('BAD_INPUT');
+  expect(await remove('password: "wrong", along: "posted"')).toBe('UNAUTHENTICATED');
+  expect(await remove(`password: "${password}", along: "nothing"`)).toBe('BAD_INPUT');
+  expect(await remove(`password: "${password}", along: "asks"`)).toBe('FORBIDDEN');
+  expect(await all()).toEqual(before);
+  expect(await remove(`password: "${password}", along: "posted"`)).toBe('done');
+  expect(await remove(`password: "${password}"`, bob)).toBe('done');
+  expect(await all()).toEqual({ users: { nodes: [] }, statuses: { nodes: [{ author: null }] } });
+});

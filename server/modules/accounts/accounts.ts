@@ -5,7 +5,7 @@ import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
 import { accountOf, changedAccount } from './account.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
-import type { EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { storedKey } from '#server/graph/key-text.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import { AccountLimits, type AccountLimitsOptions } from './account-limits.ts';
@@ -27,6 +27,14 @@ interface AccountsOptions
 
 /** Commits a new person with their account, acting under the name. */
 type CreatePerson = (withAccount: PropertyChanges, name: string) => Promise<EntityId>;
+
+/** One of the ways to sign in. */
+export interface Proof {
+  readonly password?: string | null;
+  readonly passkey?: unknown;
+  readonly attempt?: string | null;
+  readonly answer?: string | null;
+}
 
 /** An import may take hours. */
 const operatorSeconds = 24 * 3_600;
@@ -220,6 +228,22 @@ export class Accounts implements ModuleService {
   /** It needs the password, so that nobody removes their only way in. */
   async removeOpenId(caller: Caller, password: string): Promise<void> {
     await this.#writer.commit(caller, (await this.#ownWith(caller, password)).id, { identity: null });
+  }
+
+  async deleteAccount(caller: Caller, proof: Proof, along: readonly AssociationType[]): Promise<void> {
+    const session = this.sessions.of(await this.#own(caller));
+    if ((await this.#provenBy(caller, proof)) !== session.person)
+      throw new GraphError('FORBIDDEN', 'this passkey or identity does not belong to your account');
+    await this.#writer.deletePerson({ ...caller, session }, along);
+  }
+
+  async #provenBy(caller: Caller, { answer, attempt, passkey, password }: Proof): Promise<EntityId | undefined> {
+    if (typeof password === 'string') return (await this.#ownWith(caller, password)).id;
+    if (passkey) return (await this.signInWithPasskey(caller, passkey)).person;
+    if (!attempt || !answer) throw new GraphError('BAD_INPUT', 'give password, or passkey, or attempt and answer');
+    this.#limits.countAttemptFrom(caller.address);
+    const { identity } = await this.#openId.identify({ attempt, answer }, null);
+    return (await this.#people.withIdentity(identity))?.id;
   }
 
   #nameIn(properties: PropertyChanges): string {

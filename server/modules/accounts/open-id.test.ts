@@ -86,3 +86,13 @@ test.each([
   const env = { INSTAFACE_OIDC_ISSUER: issuer, INSTAFACE_OIDC_CLIENT_ID: 'app' };
   expect(() => readConfig({ flags: { id: 'n1' }, env })).toThrow(problem);
 });
+
+test('an account without a password is deleted with its own identity, and no other', async () => {
+  const { begin, codeOf, newTicket, signUp, trip } = await serve();
+  const [ada, bob] = [await begin(signUpAs('ada', await newTicket())), await signUp('bob')];
+  const remove = ({ answer, attempt }: Back) =>
+    `mutation { deleteAccount(attempt: "${attempt}", answer: "${answer}") }`;
+  expect(await codeOf(remove(await trip()), bob)).toBe('FORBIDDEN');
+  expect(await codeOf(remove(await trip()), ada)).toBe('done');
+  expect(await codeOf(signIn(await trip()))).toBe('NOT_FOUND');
+});

@@ -3,12 +3,13 @@ import { accountOf, identities, nameOfPerson } from './account.ts';
 import { foldedKey, foldedName, foldedNames } from './folded-names.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
 import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import type { Reader } from '#server/gateway/context/reader.ts';
+import { readPage } from '#server/gateway/resolvers/pages.ts';
 
 export interface PeopleOptions {
   readonly subject: SubjectProperty;
@@ -60,6 +61,14 @@ export class People {
       const person = id === null ? null : await reader.entity(id);
       return accountOf(person)?.identity === identity ? person : null;
     });
+  }
+
+  /** The first ids of one of their lists. */
+  async listed(from: EntityId, type: AssociationType, first: number): Promise<readonly EntityId[]> {
+    const { edges } = await this.#read('LINEARIZABLE', (reader) =>
+      readPage(reader, { from, type, first, after: null }),
+    );
+    return edges.map(({ to }) => to);
   }
 
   #read<Value>(consistency: Consistency, read: (reader: Reader) => MaybePromise<Value>): MaybePromise<Value> {

@@ -12,7 +12,8 @@ import { boundedList } from '#server/gateway/resolvers/arguments.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { accountOf } from './account.ts';
 import type { Caller } from './account-writer.ts';
-import { Accounts } from './accounts.ts';
+import { typeNamed } from '#server/graph/schema-names.ts';
+import { Accounts, type Proof } from './accounts.ts';
 import type { OpenIdAnswer } from './open-id.ts';
 import type { SignedIn } from './sessions.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
@@ -46,7 +47,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
   return {
     Query: { me: (_, _args, context) => personOf(context), ...besideApp(known, 'Query', { myEmail, rolesOfAccounts }) },
     Mutation: {
-      ...besideApp(known, 'Mutation', linkMutations),
+      ...besideApp(known, 'Mutation', { ...linkMutations, deleteAccount }),
       ...besideApp(known, 'Mutation', { ...openIdMutations, signUpWithOpenId: forVisitors(signUpWith(create)) }),
       signUp: forVisitors(signUpWith(create)),
       signIn: forVisitors(
@@ -97,6 +98,22 @@ const rolesOfAccounts: Resolver = (_, { people }: { readonly people: readonly st
     all.map(accountOf).map((account) => account && (account.operates ? 'operate' : 'write')),
   );
 };
+
+const deleteAccount: Resolver = (
+  _,
+  { along, ...proof }: Proof & { readonly along?: readonly string[] | null },
+  context,
+  info,
+) =>
+  context.once(info, async () => {
+    const types = [...new Set(along)].map((name) => {
+      const declared = typeNamed(context.declarations.associations, name);
+      if (declared) return declared.type;
+      throw new GraphError('BAD_INPUT', `along: there is no association type ${name.slice(0, 200)}`);
+    });
+    await accountsOf(context).deleteAccount(callerOf(context), proof, types);
+    return true;
+  });
 
 const linkMutations: FieldResolvers = {
   requestEmailConfirmation: accountMutation((accounts, caller, args: Password & { readonly email: string }) =>

@@ -14,13 +14,31 @@ export function withAccounts(schema: DocumentNode): DocumentNode {
   const text = operationsText(person, session) + sessionText(person.type, session);
   for (const definition of parse(text, { noLocation: true }).definitions)
     if (definition.kind === Kind.OBJECT_TYPE_DEFINITION) known.extend(definition);
-  for (const definition of parse(linksText(session) + openIdText(person, session), { noLocation: true }).definitions) {
+  for (const definition of parse(linksText(session) + openIdText(person, session) + deletionText, { noLocation: true })
+    .definitions) {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) continue;
     const { fields = [], name: type } = definition;
     known.extend({ ...definition, fields: fields.filter(({ name }) => !known.field(type.value, name.value)) });
   }
   return { ...schema, definitions: known.all };
 }
+
+const deletionText = `
+  type Mutation {
+    "Deletes one's own person and account, if the rules allow that. It needs one proof: the password, a passkey, or an answer of the provider."
+    deleteAccount(
+      "The own password."
+      password: String
+      "As the answer of \`signInWithPasskey\`."
+      passkey: JSON
+      "As for \`signInWithOpenId\`."
+      attempt: String
+      "As for \`signInWithOpenId\`."
+      answer: String
+      "Association types. The entities in these lists of the person are deleted first."
+      along: [String!]
+    ): Boolean
+  }`;
 
 function linksText(session: string): string {
   return `

@@ -19,11 +19,11 @@ export const noSocialGraph: Module = {
   resolvers: { Declared: { social: () => false } },
 };
 
-/** `peopleSignIn`: it then has rules, friend requests and blocks. */
+/** `peopleSignIn`: it then has rules, friend requests, blocks and mutes. */
 export function socialGraph({ peopleSignIn }: { readonly peopleSignIn: boolean }): Module {
   return {
     files: [file('social'), ...(peopleSignIn ? [file('people')] : [])],
-    laterFiles: [file('declared'), file('replies'), file('notices')],
+    laterFiles: [file('declared'), file('replies'), file('notices'), ...(peopleSignIn ? [file('mutes')] : [])],
     howToLeaveOut: 'leave out the built-in users and statuses with --no-social',
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },

@@ -154,3 +154,21 @@ test('notices have what others did, but nothing of the user or of people whom th
   ]) as unknown;
   expect(await data(query, ada)).toEqual({ user: { notices: { totalCount: 3, edges } } });
 });
+
+test('a muted person is left out of the notices, and can neither see nor end that', async () => {
+  const { ada, ask, data, eve, post } = await serve();
+  const asked = await post(ada);
+  await post(eve, `, inReplyTo: "${asked}"`);
+  await data(`mutation { likeStatus(input: { user: "${eve.id}", status: "${asked}" }) { changed } }`, eve);
+  const change = (how: string) =>
+    `mutation { updateUser(input: { id: "${ada.id}", muted: { ${how}: ["${eve.id}"] } }) { __typename } }`;
+  const notices = () => data('{ me { notices { edges { path } } } }', ada);
+  await data(change('connect'), ada);
+  expect(await data(`{ associations(from: "${eve.id}", type: "mutedby") { totalCount } }`, eve)).toEqual({
+    associations: { totalCount: 0 },
+  });
+  await ask(change('disconnect'), eve);
+  expect(await notices()).toHaveProperty('me.notices.edges.length', 0);
+  await data(change('disconnect'), ada);
+  expect(await notices()).toHaveProperty('me.notices.edges.length', 2);
+});

@@ -98,6 +98,7 @@ const attempts = ({ ada, bob, cyd, status }: Ids): Readonly<Record<string, reado
   signUpWithOpenId: ['(input: { handle: "dan", name: "Dan" }, ticket: "x") { token }'],
   addOpenId: ['(attempt: "x", answer: "")'],
   removeOpenId: ['(password: "a wrong password")'],
+  deleteAccount: ['(password: "a wrong password", along: ["posted"])', '(passkey: {})'],
   renewSession: ['(renewal: "x") { token }'],
 });
 

@@ -193,6 +193,18 @@ export type EventPosition = {
   source: string;
 };
 
+/** A new friendship. */
+export type FriendshipInput = {
+  /** The other user. */
+  friend: string;
+  /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
+  idempotencyKey?: string | null | undefined;
+  /** Key-value properties of the friendship, the same in both directions. */
+  properties?: Record<string, unknown> | null | undefined;
+  /** One user. */
+  user: string;
+};
+
 /** A new status. */
 export type PostStatusInput = {
   /** The user who posts it. */
@@ -244,6 +256,16 @@ export type SetBotInput = {
   rate?: number | null | undefined;
   /** From 0 to 2147483647. Restarts the random numbers. */
   seed?: number | null | undefined;
+};
+
+/** A friendship to end. */
+export type UnfriendInput = {
+  /** The other user. */
+  friend: string;
+  /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
+  idempotencyKey?: string | null | undefined;
+  /** One user. */
+  user: string;
 };
 
 /** Only the given properties change. Null removes a property. */
@@ -312,11 +334,11 @@ export type UpdateUserInput = {
 
 export type PersonLineFragment = { id: string, handle: string, name: string, properties: Record<string, unknown> };
 
-export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
+export type StatusCardFragment = { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
 
 export type ListedPersonFragment = { cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null };
 
-export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+export type ListedStatusFragment = { cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
 
 export type NextPageFragment = { hasNextPage: boolean, endCursor: string | null };
 
@@ -460,7 +482,7 @@ export type FoundStatusesQueryVariables = Exact<{
 }>;
 
 
-export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
+export type FoundStatusesQuery = { searchStatuses: { edges: Array<{ cursor: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null };
 
 export type PersonFriendsQueryVariables = Exact<{
   id: string;
@@ -480,6 +502,35 @@ export type MutualFriendsQueryVariables = Exact<{
 
 export type MutualFriendsQuery = { user: { id: string, mutualFriends: { edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
+export type SuggestedPeopleQueryVariables = Exact<{ [key: string]: never; }>;
+
+
+export type SuggestedPeopleQuery = { mostConnected: Array<{ id: string, handle: string, name: string, properties: Record<string, unknown> } | null>, users: { nodes: Array<{ id: string, handle: string, name: string, properties: Record<string, unknown> } | null> } | null };
+
+export type FriendshipQueryVariables = Exact<{
+  me: string;
+  friend: string;
+}>;
+
+
+export type FriendshipQuery = { association: { properties: Record<string, unknown> } | null };
+
+export type FriendCountsFragment = { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } };
+
+export type BefriendMutationVariables = Exact<{
+  input: FriendshipInput;
+}>;
+
+
+export type BefriendMutation = { befriend: { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+
+export type UnfriendMutationVariables = Exact<{
+  input: UnfriendInput;
+}>;
+
+
+export type UnfriendMutation = { unfriend: { user: { id: string, friends: { totalCount: number | null } | null } | null, friend: { id: string, friends: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+
 export type EgoMapQueryVariables = Exact<{
   id: string;
   first: number;
@@ -487,7 +538,7 @@ export type EgoMapQueryVariables = Exact<{
 }>;
 
 
-export type EgoMapQuery = { user: { id: string, name: string, friends: { totalCount: number | null, edges: Array<{ node: { id: string, name: string, friends: { edges: Array<{ node: { id: string, name: string } | null }> } | null } | null }> } | null } | null };
+export type EgoMapQuery = { user: { id: string, name: string, properties: Record<string, unknown>, friends: { totalCount: number | null, edges: Array<{ node: { id: string, name: string, properties: Record<string, unknown>, friends: { edges: Array<{ node: { id: string, name: string } | null }> } | null } | null }> } | null } | null };
 
 export type ReaderQueryVariables = Exact<{
   id: string;
@@ -547,7 +598,7 @@ export type OwnStatusesQueryVariables = Exact<{
 }>;
 
 
-export type OwnStatusesQuery = { user: { list: { nodes: Array<{ properties: Record<string, unknown>, createdAt: string } | null>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type OwnStatusesQuery = { user: { list: { nodes: Array<{ id: string, properties: Record<string, unknown>, createdAt: string } | null>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type OwnLikesQueryVariables = Exact<{
   id: string;
@@ -555,7 +606,7 @@ export type OwnLikesQueryVariables = Exact<{
 }>;
 
 
-export type OwnLikesQuery = { user: { list: { nodes: Array<{ text: string, author: { handle: string } | null } | null>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type OwnLikesQuery = { user: { list: { nodes: Array<{ id: string, createdAt: string, text: string, author: { handle: string } | null } | null>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
 
 export type FriendPathQueryVariables = Exact<{
   from: string;
@@ -578,7 +629,7 @@ export type PostStatusMutationVariables = Exact<{
 }>;
 
 
-export type PostStatusMutation = { postStatus: { status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+export type PostStatusMutation = { postStatus: { status: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
 
 export type CreatePersonMutationVariables = Exact<{
   input: CreateUserInput;
@@ -608,7 +659,21 @@ export type SomePeopleQueryVariables = Exact<{
 
 export type SomePeopleQuery = { randomUsers: Array<{ id: string, handle: string, name: string, properties: Record<string, unknown> }> };
 
-export type ConversationFragment = { id: string, inReplyTo: { id: string, text: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null, replies: { totalCount: number | null } | null };
+export type UpdatePersonMutationVariables = Exact<{
+  input: UpdateUserInput;
+}>;
+
+
+export type UpdatePersonMutation = { updateUser: { user: { bio: string | null, updatedAt: string, version: string, id: string, handle: string, name: string, properties: Record<string, unknown> } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+
+export type UpdateStatusMutationVariables = Exact<{
+  input: UpdateStatusInput;
+}>;
+
+
+export type UpdateStatusMutation = { updateStatus: { status: { id: string, text: string, properties: Record<string, unknown>, updatedAt: string, version: string } | null, commit: { index: string, term: number, leader: string, replayed: boolean } } | null };
+
+export type ConversationFragment = { id: string, inReplyTo: { id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null, replies: { totalCount: number | null } | null };
 
 export type ConversationsQueryVariables = Exact<{
   ids: Array<string> | string;
@@ -616,7 +681,7 @@ export type ConversationsQueryVariables = Exact<{
 
 
 export type ConversationsQuery = { nodes: Array<
-    | { id: string, inReplyTo: { id: string, text: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null, replies: { totalCount: number | null } | null }
+    | { id: string, inReplyTo: { id: string, text: string, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null } | null, replies: { totalCount: number | null } | null }
     | Record<PropertyKey, never>
    | null> };
 
@@ -627,7 +692,32 @@ export type RepliesQueryVariables = Exact<{
 }>;
 
 
-export type RepliesQuery = { status: { id: string, replies: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+export type RepliesQuery = { status: { id: string, replies: { edges: Array<{ cursor: string, time: string, node: { id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+
+export type StatusHeadFragment = { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null };
+
+export type StatusQueryVariables = Exact<{
+  id: string;
+}>;
+
+
+export type StatusQuery = { status: { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
+
+export type StatusLikersQueryVariables = Exact<{
+  id: string;
+  first: number;
+  after?: string | null | undefined;
+}>;
+
+
+export type StatusLikersQuery = { status: { id: string, likedBy: { edges: Array<{ cursor: string, time: string, node: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null }>, pageInfo: { hasNextPage: boolean, endCursor: string | null } } | null } | null };
+
+export type StatusLiveQueryVariables = Exact<{
+  id: string;
+}>;
+
+
+export type StatusLiveQuery = { status: { version: string, id: string, text: string, properties: Record<string, unknown>, createdAt: string, updatedAt: string, author: { id: string, handle: string, name: string, properties: Record<string, unknown> } | null, likedBy: { totalCount: number | null } | null } | null };
 
 export type PropertyOfTypeFragment = { name: string, input: string, description: string | null, type: string, values: Array<string> | null, isList: boolean, isRequired: boolean, isUnique: boolean, isIndexed: boolean, isGuarded: boolean, isComputed: boolean, defaultValue: unknown, min: number | null, max: number | null, minLength: number | null, maxLength: number | null, maxItems: number | null };
 
@@ -673,6 +763,7 @@ export const StatusCardFragmentDoc = gql`
   text
   properties
   createdAt
+  updatedAt
   author {
     ...PersonLine
   }
@@ -696,14 +787,6 @@ export const NextPageFragmentDoc = gql`
   endCursor
 }
     ` as unknown as DocumentNode<NextPageFragment, unknown>;
-export const CommitNoteFragmentDoc = gql`
-    fragment CommitNote on Commit {
-  index
-  term
-  leader
-  replayed
-}
-    ` as unknown as DocumentNode<CommitNoteFragment, unknown>;
 export const BotConductFragmentDoc = gql`
     fragment BotConduct on BotSettings {
   rate
@@ -715,6 +798,33 @@ export const BotConductFragmentDoc = gql`
   version
 }
     ` as unknown as DocumentNode<BotConductFragment, unknown>;
+export const CommitNoteFragmentDoc = gql`
+    fragment CommitNote on Commit {
+  index
+  term
+  leader
+  replayed
+}
+    ` as unknown as DocumentNode<CommitNoteFragment, unknown>;
+export const FriendCountsFragmentDoc = gql`
+    fragment FriendCounts on FriendshipPayload {
+  user {
+    id
+    friends(first: 1) {
+      totalCount
+    }
+  }
+  friend {
+    id
+    friends(first: 1) {
+      totalCount
+    }
+  }
+  commit {
+    ...CommitNote
+  }
+}
+    ` as unknown as DocumentNode<FriendCountsFragment, unknown>;
 export const NoticedStatusFragmentDoc = gql`
     fragment NoticedStatus on Status {
   __typename
@@ -762,6 +872,7 @@ export const ConversationFragmentDoc = gql`
   inReplyTo {
     id
     text
+    createdAt
     author {
       ...PersonLine
     }
@@ -771,6 +882,12 @@ export const ConversationFragmentDoc = gql`
   }
 }
     ` as unknown as DocumentNode<ConversationFragment, unknown>;
+export const StatusHeadFragmentDoc = gql`
+    fragment StatusHead on Status {
+  ...StatusCard
+  version
+}
+    ` as unknown as DocumentNode<StatusHeadFragment, unknown>;
 export const PropertyOfTypeFragmentDoc = gql`
     fragment PropertyOfType on DeclaredProperty {
   name
@@ -1095,17 +1212,54 @@ export const MutualFriendsDocument = gql`
     ${ListedPersonFragmentDoc}
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<MutualFriendsQuery, MutualFriendsQueryVariables>;
+export const SuggestedPeopleDocument = gql`
+    query SuggestedPeople {
+  mostConnected(first: 3) {
+    ...PersonLine
+  }
+  users(first: 6) {
+    nodes {
+      ...PersonLine
+    }
+  }
+}
+    ${PersonLineFragmentDoc}` as unknown as DocumentNode<SuggestedPeopleQuery, SuggestedPeopleQueryVariables>;
+export const FriendshipDocument = gql`
+    query Friendship($me: ID!, $friend: ID!) {
+  association(from: $me, type: "friend", to: $friend) {
+    properties
+  }
+}
+    ` as unknown as DocumentNode<FriendshipQuery, FriendshipQueryVariables>;
+export const BefriendDocument = gql`
+    mutation Befriend($input: FriendshipInput!) {
+  befriend(input: $input) {
+    ...FriendCounts
+  }
+}
+    ${FriendCountsFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<BefriendMutation, BefriendMutationVariables>;
+export const UnfriendDocument = gql`
+    mutation Unfriend($input: UnfriendInput!) {
+  unfriend(input: $input) {
+    ...FriendCounts
+  }
+}
+    ${FriendCountsFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<UnfriendMutation, UnfriendMutationVariables>;
 export const EgoMapDocument = gql`
     query EgoMap($id: ID!, $first: Int!, $reach: Int!) {
   user(id: $id) {
     id
     name
+    properties
     friends(first: $first) {
       totalCount
       edges {
         node {
           id
           name
+          properties
           friends(first: $reach) {
             edges {
               node {
@@ -1178,6 +1332,7 @@ export const OwnStatusesDocument = gql`
   user(id: $id) {
     list: statuses(first: 1000, after: $after) {
       nodes {
+        id
         properties
         createdAt
       }
@@ -1193,6 +1348,8 @@ export const OwnLikesDocument = gql`
   user(id: $id) {
     list: likes(first: 1000, after: $after) {
       nodes {
+        id
+        createdAt
         text
         author {
           handle
@@ -1276,6 +1433,38 @@ export const SomePeopleDocument = gql`
   }
 }
     ${PersonLineFragmentDoc}` as unknown as DocumentNode<SomePeopleQuery, SomePeopleQueryVariables>;
+export const UpdatePersonDocument = gql`
+    mutation UpdatePerson($input: UpdateUserInput!) {
+  updateUser(input: $input) {
+    user {
+      ...PersonLine
+      bio
+      updatedAt
+      version
+    }
+    commit {
+      ...CommitNote
+    }
+  }
+}
+    ${PersonLineFragmentDoc}
+${CommitNoteFragmentDoc}` as unknown as DocumentNode<UpdatePersonMutation, UpdatePersonMutationVariables>;
+export const UpdateStatusDocument = gql`
+    mutation UpdateStatus($input: UpdateStatusInput!) {
+  updateStatus(input: $input) {
+    status {
+      id
+      text
+      properties
+      updatedAt
+      version
+    }
+    commit {
+      ...CommitNote
+    }
+  }
+}
+    ${CommitNoteFragmentDoc}` as unknown as DocumentNode<UpdateStatusMutation, UpdateStatusMutationVariables>;
 export const ConversationsDocument = gql`
     query Conversations($ids: [ID!]!) {
   nodes(ids: $ids) {
@@ -1302,6 +1491,41 @@ export const RepliesDocument = gql`
 ${StatusCardFragmentDoc}
 ${PersonLineFragmentDoc}
 ${NextPageFragmentDoc}` as unknown as DocumentNode<RepliesQuery, RepliesQueryVariables>;
+export const StatusDocument = gql`
+    query Status($id: ID!) {
+  status(id: $id) {
+    ...StatusHead
+  }
+}
+    ${StatusHeadFragmentDoc}
+${StatusCardFragmentDoc}
+${PersonLineFragmentDoc}` as unknown as DocumentNode<StatusQuery, StatusQueryVariables>;
+export const StatusLikersDocument = gql`
+    query StatusLikers($id: ID!, $first: Int!, $after: String) {
+  status(id: $id) {
+    id
+    likedBy(first: $first, after: $after) {
+      edges {
+        ...ListedPerson
+      }
+      pageInfo {
+        ...NextPage
+      }
+    }
+  }
+}
+    ${ListedPersonFragmentDoc}
+${PersonLineFragmentDoc}
+${NextPageFragmentDoc}` as unknown as DocumentNode<StatusLikersQuery, StatusLikersQueryVariables>;
+export const StatusLiveDocument = gql`
+    query StatusLive($id: ID!) @live {
+  status(id: $id) {
+    ...StatusHead
+  }
+}
+    ${StatusHeadFragmentDoc}
+${StatusCardFragmentDoc}
+${PersonLineFragmentDoc}` as unknown as DocumentNode<StatusLiveQuery, StatusLiveQueryVariables>;
 export const EntityTypesDocument = gql`
     query EntityTypes {
   declared {

@@ -92,6 +92,7 @@ export const PROFILE_MISTAKES = {
 
 interface ProfileFieldsProps {
   readonly profile: Profile;
+  readonly isHandleFixed?: boolean;
   readonly onChange: (change: Partial<Profile>) => void;
 }
 
@@ -99,7 +100,7 @@ interface ProfileFieldsProps {
 const notBlank = { pattern: '.*\\S.*', title: 'Not only spaces' };
 
 /** The name and the handle of a person, with the lengths that the API allows. */
-export function ProfileFields({ profile, onChange }: ProfileFieldsProps): ReactNode {
+export function ProfileFields({ profile, isHandleFixed, onChange }: ProfileFieldsProps): ReactNode {
   return (
     <>
       <Field
@@ -114,6 +115,7 @@ export function ProfileFields({ profile, onChange }: ProfileFieldsProps): ReactN
       <Field
         {...notBlank}
         label="Handle"
+        readOnly={isHandleFixed}
         maxLength={64}
         autoComplete="username"
         className="figure"

@@ -1,5 +1,6 @@
 import { useSyncExternalStore, type FormEvent, type ReactNode } from 'react';
 import { Problem } from '../../parts/states.tsx';
+import { MentionBox } from '../people/mention-box.tsx';
 import { Avatar } from '../people/person-line.tsx';
 import { usePerson } from '../people/use-person.ts';
 import { DraftPictures } from '../pictures/draft-pictures.tsx';
@@ -29,14 +30,14 @@ export function Composer({ me, inReplyTo, onPosted }: ComposerProps): ReactNode 
     <form className="composer" onSubmit={(event) => void send(event)}>
       <Avatar of={person} />
       <div className="composer-box">
-        <textarea
+        <MentionBox
           dir="auto"
           rows={text.includes('\n') || text.length > 80 ? 3 : 1}
           value={text}
           aria-label={person === null ? act : `${act} as ${person.name}`}
           placeholder={inReplyTo === undefined ? 'What’s new?' : 'Write a reply'}
           aria-invalid={problem !== null}
-          onChange={(event) => posts.write(slot, event.target.value)}
+          onWrite={(written) => posts.write(slot, written)}
         />
         <Problem text={problem} />
       </div>

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { toasts, UNDO_MS } from '../../parts/toasts.ts';
 import { actAs, actingPerson } from './acting-person.ts';
 import { deleteLater, unfriendLater } from './deletions.ts';
-import { deleting } from './own-tools.tsx';
+import { deleting } from './own-tools.ts';
 import type * as Perform from './perform.ts';
 
 const sent: unknown[] = [];

@@ -1,13 +1,13 @@
-import { UnfriendDocument, type PersonLineFragment } from '../../generated/graphql.ts';
-import { DeletePersonDocument, DeleteStatusDocument } from '../../generated/later/graphql.ts';
+import type { PersonLineFragment } from '../../generated/graphql.ts';
+import { UnfriendDocument, DeletePersonDocument, DeleteStatusDocument } from '../../generated/later/graphql.ts';
 import { dismissToast, showToast, UNDO_MS } from '../../parts/toasts.ts';
 import { actAs, actingPerson, type ActingPerson } from './acting-person.ts';
 import { settle } from './own-actions.ts';
-import { deleting, type OwnTask } from './own-tools.tsx';
+import { deleting } from './own-tools.ts';
 import { perform, type Outcome } from './perform.ts';
 
 /** Hides a status or a profile of the reader at once, and deletes it later. */
-export function deleteLater({ kind, id }: Pick<OwnTask, 'kind' | 'id'>): void {
+export function deleteLater({ kind, id }: { readonly kind: 'status' | 'profile'; readonly id: string }): void {
   const me = actingPerson.get();
   const name = kind === 'status' ? 'Status' : 'Profile';
   const common = { input: { id }, keepalive: true, done: `${name} deleted`, refused: `${name} not deleted` };

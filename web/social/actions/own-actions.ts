@@ -1,18 +1,11 @@
 import { useSyncExternalStore } from 'react';
 import { urqlClient } from '../../connection/page-client.ts';
-import {
-  LikeStatusDocument,
-  OwnEdgesDocument,
-  UnlikeStatusDocument,
-  UpdatePersonDocument,
-  UpdateStatusDocument,
-} from '../../generated/graphql.ts';
+import { LikeStatusDocument, OwnEdgesDocument, UnlikeStatusDocument } from '../../generated/graphql.ts';
 import { useEdgeChanges, type EdgeChange } from '../use-changes.ts';
 import { useAsksForFriends, useIsSocial } from '../use-declared.ts';
-import { store, stored } from '../../parts/stored.ts';
 import { actingPerson, askWhoActs, useActingPerson, type ActingPerson } from './acting-person.ts';
 import { OWN_EDGE_TYPES, OwnEdges, REQUEST_TYPES, type OwnEdge, type OwnEdgeType } from './own-edges.ts';
-import { perform, type Mistakes, type Outcome } from './perform.ts';
+import { perform, type Outcome } from './perform.ts';
 
 const ownEdges = new OwnEdges({
   load: async (me, type, to) => {
@@ -88,28 +81,6 @@ export function setLiked(status: string, isLiked: boolean, repeated?: Repeated):
   settle(sent, { me, type: 'likes', to: status, isPresent: isLiked });
 }
 
-export interface EntityChange {
-  readonly key: string;
-  /** Properties and their new values; null removes one. */
-  readonly change: Readonly<Record<string, unknown>>;
-  /** The version that the reader saw. If the entity has changed since, the update is refused, so that nothing is overwritten. */
-  readonly ifVersion?: string;
-  readonly mistakes?: Mistakes;
-}
-
-/** `done`: the text of the toast. */
-export function updatePerson(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
-  return perform({ ...actOf(id, edited), document: UpdatePersonDocument, done });
-}
-
-export function updateStatus(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
-  return perform({ ...actOf(id, edited), document: UpdateStatusDocument, done });
-}
-
-function actOf(id: string, { change, ifVersion, key, mistakes }: EntityChange) {
-  return { input: { id, properties: change, ifVersion }, key, mistakes };
-}
-
 interface ChangedEdge {
   readonly me: ActingPerson;
   readonly type: OwnEdgeType;
@@ -129,23 +100,4 @@ export function settle(sent: Promise<Outcome<unknown>>, { me, type, to, isPresen
     if ('data' in outcome) ownEdges.commit(type, to, isPresent);
     else ownEdges.rollBack(type, to);
   });
-}
-
-const STORAGE_KEY = 'instaface.own-friends';
-const KEPT_MAX = 50;
-
-/**
- * The people whom a person has befriended in this browser. Notifications leave them out. The graph does not record who began a friendship,
- * because friendships are symmetric.
- */
-export function ownFriendsOf(me: string): ReadonlySet<string> {
-  return new Set(friendships().flatMap(([from, to]) => (from === me ? [to] : [])));
-}
-
-export function rememberOwnFriend(me: string, friend: string): void {
-  store(localStorage, STORAGE_KEY, [...friendships(), [me, friend]].slice(-KEPT_MAX));
-}
-
-function friendships() {
-  return (stored(localStorage, STORAGE_KEY) ?? []) as readonly (readonly [from: string, to: string])[];
 }

@@ -1,14 +1,20 @@
 import type { TypedDocumentNode } from 'urql';
-import { graph } from '../../connection/page-client.ts';
+import { connection, graph } from '../../connection/page-client.ts';
 import {
+  ConversationsDocument,
   OwnFriendsDocument,
   OwnLikesDocument,
   OwnProfileDocument,
   OwnStatusesDocument,
 } from '../../generated/later/graphql.ts';
+import { isPicture } from '../../parts/picture.tsx';
+import { chunks } from '#server/files/seed/look-up.ts';
 
 /** Everything that a person has written, and whom and what they have chosen, as a file that `instaface seed` and the page read. */
-export async function ownData(id: string): Promise<object> {
+export async function ownData(
+  id: string,
+  has: { readonly replies: boolean; readonly requests: boolean },
+): Promise<object> {
   const { user } = await graph.query(OwnProfileDocument, { id });
   if (user === null) throw new Error('This profile was deleted.');
   const { handle: author, properties } = user;
@@ -17,28 +23,47 @@ export async function ownData(id: string): Promise<object> {
     allOf(OwnStatusesDocument, id),
     allOf(OwnLikesDocument, id),
   ]);
-  const liked = likes.map((status) => ({
-    text: status.text,
-    ...(status.author === null ? {} : { author: status.author.handle }),
-  }));
+  const own = new Set(statuses.map((status) => status.id));
+  // An import must not create the statuses of others.
+  const named = ({ id: $existing, createdAt, text, author: by }: (typeof likes)[number]) =>
+    own.has($existing) ? $existing : { $existing, createdAt, text, author: by?.handle };
+  const answered = new Map<string, ReturnType<typeof named>>();
+  for (const ids of has.replies ? chunks([...own], 200) : [])
+    for (const node of (await graph.query(ConversationsDocument, { ids: [...ids] })).nodes)
+      if (node && 'inReplyTo' in node && node.inReplyTo) answered.set(node.id, named(node.inReplyTo));
+  const values = [user, ...statuses].flatMap((entity) => Object.values(entity.properties).flat());
+  const $files: Record<string, string> = {};
+  for (const address of values.filter(isPicture)) $files[address] ??= await dataUrlOf(address);
   return {
     User: [
       {
         ...fieldsOf(properties, ['handle', 'name', 'bio']),
-        friends: friends.map(({ handle }) => handle),
-        likes: liked,
+        // Where a friendship needs both people, a file cannot bring it back. An import skips comments.
+        [has.requests ? '// friends' : 'friends']: friends.map(({ handle }) => handle),
+        likes: likes.map(named),
       },
     ],
-    Status: statuses.map((status) => ({
+    // An import creates them in this order.
+    Status: statuses.toReversed().map((status) => ({
+      id: status.id,
       ...fieldsOf(status.properties, ['text']),
       author,
       createdAt: status.createdAt,
+      inReplyTo: answered.get(status.id),
     })),
+    $files,
   };
 }
 
+async function dataUrlOf(address: string): Promise<string> {
+  const answer = await fetch(`${connection.origin}/${address}`, { signal: AbortSignal.timeout(30_000) });
+  if (!answer.ok) throw new Error('One of your pictures could not be loaded. Try again.');
+  const bytes = Array.from(new Uint8Array(await answer.arrayBuffer()), (byte) => String.fromCharCode(byte));
+  return `data:${answer.headers.get('content-type')};base64,${btoa(bytes.join(''))}`;
+}
+
 /** Properties that are not built in stand in `properties`, since a type need not declare them. */
-export function fieldsOf(given: Readonly<Record<string, unknown>>, builtIn: readonly string[]) {
+function fieldsOf(given: Readonly<Record<string, unknown>>, builtIn: readonly string[]) {
   const [own, others] = [true, false].map((isBuiltIn) =>
     Object.fromEntries(Object.entries(given).filter(([name]) => builtIn.includes(name) === isBuiltIn)),
   );
@@ -54,7 +79,7 @@ interface ListAnswer<Node> {
   } | null;
 }
 
-async function allOf<Node>(
+export async function allOf<Node>(
   document: TypedDocumentNode<ListAnswer<Node>, { id: string; after?: string | null }>,
   id: string,
 ): Promise<readonly Node[]> {

@@ -5,7 +5,7 @@ import { inBatches } from '../in-batches.ts';
 export const OWN_EDGE_TYPES = ['friend', 'likes'] as const;
 /** Only where friendships are asked for (`useAsksForFriends`). */
 export const REQUEST_TYPES = ['asks', 'askedby', 'blocks'] as const;
-const ALL_TYPES = [...OWN_EDGE_TYPES, ...REQUEST_TYPES];
+const ALL_TYPES = [...OWN_EDGE_TYPES, ...REQUEST_TYPES, 'mutes'] as const;
 export type OwnEdgeType = (typeof ALL_TYPES)[number];
 
 export interface OwnEdge {

@@ -9,12 +9,15 @@ import { countOf } from '../../parts/format.ts';
 import { Problem } from '../../parts/states.tsx';
 import { showToast } from '../../parts/toasts.ts';
 import { ownData } from './own-data.ts';
+import { useAsksForFriends, useHaveReplies } from '../use-declared.ts';
+import '../../styles/properties.css';
 
 /** A larger file would keep the page busy for long. `instaface seed` takes it. */
-const fileBytesMax = 10_000_000;
+const fileBytesMax = 200_000_000;
 
 /** The reader's data as a file, and a file with entities for the graph. */
 export function OwnFiles({ id, handle }: { readonly id: string; readonly handle: string }): ReactNode {
+  const has = { replies: useHaveReplies() === true, requests: useAsksForFriends() === true };
   const chooser = useRef<HTMLInputElement>(null);
   const [isBusy, setIsBusy] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
@@ -26,18 +29,17 @@ export function OwnFiles({ id, handle }: { readonly id: string; readonly handle:
     setIsBusy(false);
   };
   return (
-    <section className="own-files" aria-label="Files">
-      <h2>Files</h2>
+    <section className="own-files" aria-label="Your data">
+      <h2>Your data</h2>
       <p className="faint">
-        A file has the entities of each type as JSON, such as{' '}
-        <code>{`{ "Status": [{ "text": "Hello", "author": "${handle}" }] }`}</code>
+        One file has your profile, statuses, pictures, likes and friends. You can import it again.
       </p>
       <div className="buttons">
         <button
           type="button"
           className="button"
           aria-disabled={isBusy}
-          onClick={() => void attempt(async () => save(`${handle}.json`, await ownData(id)))}
+          onClick={() => void attempt(async () => save(`${handle}.json`, await ownData(id, has)))}
         >
           <Download size={15} aria-hidden /> Download your data
         </button>
@@ -88,9 +90,10 @@ async function importFile(file: File): Promise<void> {
     ...json,
     file: file.name,
     client: graph,
+    sendFile: (client, picture) => client.sendPicture(picture),
     send: (batch) => sendLines(graph, { ...batch, keyOf: () => newKey() }, sending),
   });
-  const text = created === 0 ? 'Nothing new' : countOf(created, 'new entity', 'new entities');
+  const text = created === 0 ? 'Nothing new' : countOf(created, 'new item', 'new items');
   showToast({
     tone: 'ok',
     text: `${file.name}: ${text}`,

@@ -5,7 +5,7 @@ import { showToast } from '../../parts/toasts.ts';
 import { isComposing } from '../../parts/keyboard.ts';
 import { UnsavedNote, useUnsaved } from '../../parts/unsaved.tsx';
 import { Attempts } from './attempts.ts';
-import type { EntityChange } from './own-actions.ts';
+import type { EntityChange } from './own-updates.ts';
 import type { Outcome } from './perform.ts';
 import { Properties, type PropertiesProps } from './properties.tsx';
 

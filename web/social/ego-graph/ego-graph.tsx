@@ -12,6 +12,8 @@ import { EgoMap } from './ego-map.tsx';
 import { EgoTools } from './ego-tools.tsx';
 import { readEgoView, writeEgoView, searchThere, type EgoView } from './ego-view.ts';
 import { mapPeopleOf, totalsOf, detailsOf, nameOf, type MapPerson } from './map-people.ts';
+import { useActingPerson } from '../actions/acting-person.ts';
+import { SuggestedPeople } from '../people/suggested-people.tsx';
 import '../../styles/ego.css';
 
 /** How many friends are read, latest first, and how many friends of each: enough for 2,000 people. A link leads to the list of all. */
@@ -33,6 +35,7 @@ export interface EgoGraphProps {
 export function EgoGraph({ id, view, list }: EgoGraphProps): ReactNode {
   const box = useRef<HTMLDivElement>(null);
   const size = useSize(box);
+  const isOwn = useActingPerson()?.id === id;
   const navigate = useNavigate();
   const [result, readAgain] = useSteadyQuery({
     query: EgoMapDocument,
@@ -65,6 +68,7 @@ export function EgoGraph({ id, view, list }: EgoGraphProps): ReactNode {
     <div className={`ego ego-${view.as}`}>
       {result.error === undefined ? null : <ErrorPanel error={result.error} onRetry={readAgain} />}
       {isAlone ? <EmptyPanel>No friends yet.</EmptyPanel> : <EgoTools view={view} onChange={show} />}
+      {isAlone && isOwn ? <SuggestedPeople id={id} /> : null}
       <div ref={box} className="ego-stage">
         {person === null && result.fetching ? <Skeleton rows={8} kind="line" /> : null}
         {people.length > 0 && !isAlone && view.as === 'list' ? (
@@ -88,8 +92,6 @@ export function EgoGraph({ id, view, list }: EgoGraphProps): ReactNode {
 
 /** A small picture of a person among their friends. It leads to the large one. */
 export function EgoPreview({ id, name }: { readonly id: string; readonly name: string }): ReactNode {
-  const box = useRef<HTMLDivElement>(null);
-  const size = useSize(box);
   const [{ data }] = useSteadyQuery({
     query: EgoMapDocument,
     variables: { id, ...PREVIEWED },
@@ -97,6 +99,7 @@ export function EgoPreview({ id, name }: { readonly id: string; readonly name: s
   });
   const user = data?.user ?? null;
   const people = useSame(useMemo(() => (user === null ? [] : mapPeopleOf(user, VIEW)), [user]));
+  if (useActingPerson()?.id === id && people.length === 1) return <SuggestedPeople id={id} />;
   return (
     <Link
       to="/u/$id"
@@ -105,12 +108,18 @@ export function EgoPreview({ id, name }: { readonly id: string; readonly name: s
       className="ego-preview"
       aria-label={`Graph of ${name}`}
     >
-      <div ref={box} inert>
-        {size === null || people.length === 0 ? null : (
-          <EgoMap people={people} size={size} view={VIEW} onChange={noChange} />
-        )}
-      </div>
+      <StillMap people={people} />
     </Link>
+  );
+}
+
+function StillMap({ people }: { readonly people: readonly MapPerson[] }): ReactNode {
+  const box = useRef<HTMLDivElement>(null);
+  const size = useSize(box);
+  return (
+    <div ref={box} inert>
+      {size && people.length > 0 && <EgoMap people={people} size={size} view={VIEW} onChange={noChange} />}
+    </div>
   );
 }
 

@@ -1,7 +1,10 @@
 import { useNavigate, useRouter } from '@tanstack/react-router';
 import { useEffect, useEffectEvent, useMemo, useRef, useState, type ReactNode } from 'react';
+import { connection } from '../../connection/page-client.ts';
+import { isPicture } from '../../parts/picture.tsx';
 import { countOf } from '../../parts/format.ts';
 import { useTheme } from '../../parts/theme.ts';
+import { useDelayed } from '../../parts/use-delayed.ts';
 import { useMedia } from '../../parts/window.ts';
 import type { Size } from '../../parts/use-width.ts';
 import { EgoSelection } from './ego-tools.tsx';
@@ -38,14 +41,15 @@ export function EgoMap({ people, size, view, onChange }: EgoMapProps): ReactNode
   const spot = useSpot(indexOf(pointed) ?? selected);
   const paintSpot = (): void => {
     const canvas = box.current?.querySelectorAll('canvas')[2 + spot.layer];
-    if (spot.isOn) paintAround(canvas, { motion, camera: camera(), size }, spot.person);
+    if (spot.isOn) paintAround(canvas, { motion, camera: camera(), size, avatars }, spot.person);
   };
   const paint = (): void => {
     if (box.current === null) return;
-    const picture = { motion, camera: camera(), size };
+    const picture = { motion, camera: camera(), size, avatars };
     paintEverybody([...box.current.querySelectorAll('canvas')], picture, { isNamed: !spot.isOn });
     paintSpot();
   };
+  const avatars = useAvatars(people, paint);
   const at = selected === null ? null : { x: motion.layout.x[selected] ?? 0, y: motion.layout.y[selected] ?? 0 };
   const { camera, look, change, isStill } = useCamera({ view, size, selected: at, onChange, paint });
   const isThere = useGlide(motion, PEOPLE_MOVE_MS, (share) => {
@@ -99,6 +103,22 @@ function useMapMotion(people: readonly MapPerson[], { width, height }: Size, vie
   const next = new MapMotion(layout, last);
   setLast(next);
   return next;
+}
+
+/** The pictures of people, by their ids. The map is painted again when they arrive. */
+function useAvatars(people: readonly MapPerson[], paint: () => void): ReadonlyMap<string, HTMLImageElement> {
+  const [avatars] = useState(() => new Map<string, HTMLImageElement>());
+  const paintSoon = useDelayed(paint, 50);
+  useEffect(() => {
+    avatars.clear();
+    for (const { id, properties: { picture } = {} } of people) {
+      if (!isPicture(picture)) continue;
+      const image = Object.assign(new Image(), { crossOrigin: '', src: `${connection.origin}/${picture}` });
+      image.addEventListener('load', paintSoon);
+      avatars.set(id, image);
+    }
+  }, [people, avatars, paintSoon]);
+  return avatars;
 }
 
 /** The person on whom the light is. Two canvases alternate, so that one person fades out while the next one fades in. */

@@ -12,6 +12,7 @@ function centreOf(order: 1 | -1 = 1): Centre {
   const ordered = <Item>(items: readonly Item[]): Item[] => (order === 1 ? [...items] : items.toReversed());
   const friends = Array.from({ length: 100 }, (_, index) => ({
     ...user(`f${index}`),
+    properties: {},
     friends: {
       edges: ordered(
         Array.from({ length: 40 }, (__, other) => ({
@@ -20,7 +21,11 @@ function centreOf(order: 1 | -1 = 1): Centre {
       ),
     },
   }));
-  return { ...user('c'), friends: { totalCount: 100, edges: ordered(friends.map((node) => ({ node }))) } };
+  return {
+    ...user('c'),
+    properties: {},
+    friends: { totalCount: 100, edges: ordered(friends.map((node) => ({ node }))) },
+  };
 }
 
 const size = { width: 1200, height: 700 };
@@ -50,7 +55,7 @@ it('gives everybody a position of their own around the middle, the same each tim
 });
 
 it('is nobody but the person where there are no friends', () => {
-  const people = mapPeopleOf({ id: 'c', name: 'Alone', friends: { totalCount: 0, edges: [] } });
-  expect(people).toEqual([{ id: 'c', name: 'Alone', hop: 0, knows: [] }]);
+  const people = mapPeopleOf({ id: 'c', name: 'Alone', properties: {}, friends: { totalCount: 0, edges: [] } });
+  expect(people).toEqual([{ id: 'c', name: 'Alone', properties: {}, hop: 0, knows: [] }]);
   expect([...new MapLayout(people, size).x]).toEqual([0]);
 });

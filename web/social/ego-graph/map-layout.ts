@@ -1,4 +1,4 @@
-import { colourOf } from '../../parts/colours.ts';
+import { colourOf, hueOf } from '../../parts/colours.ts';
 import type { Size } from '../../parts/use-width.ts';
 import type { MapPerson } from './map-people.ts';
 import type { Point } from './ego-view.ts';
@@ -25,13 +25,11 @@ const RINGS_MAX = 4;
 const BETWEEN_GROUPS = 2.5;
 /** So few different colours that the canvas seldom has to change them, which takes longer than to draw a disc. */
 const HUES = 48;
-const STRENGTHS = 3;
 
 /**
  * The positions and colours of everybody on the map. People move from near the middle towards a target: friends around the person, with those
  * who know each other side by side and a gap between groups; friends of friends near the friends who know them. On the way people push each
- * other apart, so that no disc covers another one. The direction from the middle is also the colour, so a group has one colour, and people
- * between groups are paler.
+ * other apart, so that no disc covers another one. A disc has the colour of its person's avatar.
  */
 export class MapLayout {
   readonly people: readonly MapPerson[];
@@ -39,7 +37,7 @@ export class MapLayout {
   readonly x: Float64Array;
   readonly y: Float64Array;
   readonly radius: Float64Array;
-  /** The direction from the middle, from 0 to below 1. It is also the colour. */
+  /** The direction from the middle, from 0 to below 1. It is the colour of lines and light, so each group has its own. */
   readonly hue: Float64Array;
   readonly colours: readonly string[];
   /** In this order they are drawn: dots below discs, the person in the middle on top, and between them those of one colour together. */
@@ -83,10 +81,7 @@ export class MapLayout {
       const hue = (Math.atan2(y, x) / (2 * Math.PI) + 1.25) % 1;
       return Math.floor(hue * HUES) / HUES;
     });
-    this.colours = directions.map(({ x, y }, index) => {
-      const strength = Math.min(1, Math.ceil(Math.hypot(x, y) * 2.5 * STRENGTHS) / STRENGTHS);
-      return colourOf(this.hue[index] ?? 0, { strength });
-    });
+    this.colours = people.map(({ id }) => colourOf(hueOf(id)));
     const colourOrder = (index: number): string => `${2 - (people[index]?.hop ?? 2)}${this.colours[index]}`;
     this.order = [...people.keys()].toSorted((a, b) => (colourOrder(a) < colourOrder(b) ? -1 : 1));
     this.targets = targetsOf(people, new Map([...friends, ...pinned])).map(({ x, y }) => ({

@@ -9,6 +9,8 @@ interface MapPicture {
   readonly motion: MapMotion;
   readonly camera: Camera;
   readonly size: Size;
+  /** By the id of the person. */
+  readonly avatars: ReadonlyMap<string, HTMLImageElement>;
 }
 
 /** Smaller maps have no names. */
@@ -18,7 +20,6 @@ const NAME_MAX_PX = 150;
 /** Discs below these radii have no name, and no initials. */
 const NAMED_FROM_PX = 6;
 const INITIALS_FROM_PX = 9;
-const CENTRE_COLOUR = 'oklch(0.45 0.16 262)';
 /** Lines are drawn in this many colours, one path for each. */
 const LINE_HUES = 12;
 /** With up to this many people lines are drawn at full strength; with more, they are fainter. */
@@ -89,10 +90,12 @@ function paintPeople(context: Context, picture: MapPicture, lit: number | null):
     if (near?.has(index) === false) continue;
     const [x, y, radius] = seen(index, motion, camera, size);
     if (x < -radius || y < -radius || x > size.width + radius || y > size.height + radius) continue;
-    const { name = '', hop = 2 } = people[index] ?? {};
+    const { id = '', name = '', hop = 2 } = people[index] ?? {};
     if (hop < 2) paintDisc(context, [x, y, radius + 2], backgroundColor);
-    paintDisc(context, [x, y, radius], index === 0 ? CENTRE_COLOUR : (colours[index] ?? ''));
-    if (radius < INITIALS_FROM_PX) continue;
+    paintDisc(context, [x, y, radius], colours[index] ?? '');
+    const avatar = picture.avatars.get(id);
+    if (avatar?.naturalWidth) paintAvatar(context, [x, y, radius], avatar);
+    if (avatar?.naturalWidth || radius < INITIALS_FROM_PX) continue;
     context.fillStyle = '#fff';
     context.font = `600 ${Math.max(radius * 0.72, 8)}px ${fontFamily}`;
     context.fillText(initialsOf(name), x, y + radius * 0.05);
@@ -244,6 +247,17 @@ function paintDisc(context: Context, [x, y, radius]: Seen, colour: string): void
   context.arc(x, y, radius, 0, 2 * Math.PI);
   context.fillStyle = colour;
   context.fill();
+}
+
+/** Covers the disc that was painted last. */
+function paintAvatar(context: Context, [x, y, radius]: Seen, image: HTMLImageElement): void {
+  const scale = radius / Math.min(image.naturalWidth, image.naturalHeight);
+  const [across, down] = [image.naturalWidth * scale, image.naturalHeight * scale];
+  context.save();
+  context.clip();
+  context.imageSmoothingQuality = 'medium';
+  context.drawImage(image, x - across, y - down, 2 * across, 2 * down);
+  context.restore();
 }
 
 type Context = CanvasRenderingContext2D;

@@ -6,6 +6,8 @@ import { countOf } from '../../parts/format.ts';
 export interface MapPerson {
   readonly id: string;
   readonly name: string;
+  /** With the picture. Friends of friends are mostly dots, so theirs are not read. */
+  readonly properties?: Centre['properties'];
   readonly hop: 0 | 1 | 2;
   /** Indexes of their friends on the map, as far as those were read. */
   readonly knows: readonly number[];
@@ -36,16 +38,17 @@ export function mapPeopleOf(centre: Centre, { hops, hidden }: Pick<EgoView, 'hop
       join(friend.id, node.id);
     }
   }
-  const near = new Set([centre.id, ...friends.map(({ id }) => id)]);
+  const near = new Map([centre, ...friends].map(({ id, properties }) => [id, { properties }]));
   const weight = (id: string): number => known.get(id)?.size ?? 0;
   const far = [...known.keys()]
     .filter((id) => !near.has(id))
     .toSorted((a, b) => weight(b) - weight(a) || (a < b ? -1 : 1));
-  const all = [...near, ...far].slice(0, MAP_PEOPLE_MAX);
+  const all = [...near.keys(), ...far].slice(0, MAP_PEOPLE_MAX);
   const indexes = new Map(all.map((id, index) => [id, index]));
   return all.map((id, index) => ({
     id,
     name: names.get(id) ?? '',
+    ...near.get(id),
     hop: index === 0 ? 0 : near.has(id) ? 1 : 2,
     knows: [...(known.get(id) ?? [])].flatMap((other) => indexes.get(other) ?? []),
   }));

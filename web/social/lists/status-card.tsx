@@ -2,12 +2,12 @@ import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import { Heart } from 'lucide-react';
 import type { StatusCardFragment } from '../../generated/graphql.ts';
-import { beginningOf, formatKnown } from '../../parts/format.ts';
+import { beginningOf, formatKnown, formatTime } from '../../parts/format.ts';
 import { LinkedText } from '../../parts/linked-text.tsx';
 import { Time } from '../../parts/time.tsx';
 import { useObservable } from '../../parts/observable.ts';
-import { deleting } from '../actions/own-tools.tsx';
-import { StatusPictures, StatusTools } from '../../chunks.tsx';
+import { deleting } from '../actions/own-tools.ts';
+import { RepliedTo, StatusPictures, StatusTools } from '../../chunks.tsx';
 import { Avatar } from '../people/person-line.tsx';
 import { setLiked, useOwnEdge } from '../actions/own-actions.ts';
 
@@ -23,6 +23,7 @@ export function StatusCard(props: StatusCardProps): ReactNode {
   if (useObservable(deleting).has(status.id)) return null;
   return (
     <article className="card" data-card tabIndex={-1} aria-label={`Status: ${beginningOf(status.text, 80)}`}>
+      <RepliedTo status={status.id} />
       {liked === undefined ? null : (
         <p className="card-reason faint">
           <bdi>{liked.name}</bdi> liked · <Time iso={liked.time} />
@@ -36,6 +37,7 @@ export function StatusCard(props: StatusCardProps): ReactNode {
             <Link to="/s/$id" params={{ id: status.id }} data-open>
               <Time iso={status.createdAt} />
             </Link>
+            <Edited status={status} />
           </p>
           <p className="card-text written" dir="auto">
             <LinkedText
@@ -62,6 +64,15 @@ export function StatusActs({ status }: { readonly status: StatusCardFragment }):
       <LikeButton status={status.id} count={status.likedBy?.totalCount ?? null} />
       <StatusTools status={status} />
     </div>
+  );
+}
+
+export function Edited({ status }: Pick<StatusCardProps, 'status'>): ReactNode {
+  if (status.updatedAt === status.createdAt) return null;
+  return (
+    <span className="time faint" title={formatTime(status.updatedAt)}>
+      edited
+    </span>
   );
 }
 

@@ -5,7 +5,7 @@ import type { StatusCardFragment } from '../../generated/graphql.ts';
 import { beginningOf } from '../../parts/format.ts';
 import { showToast } from '../../parts/toasts.ts';
 import { useActingPerson } from '../actions/acting-person.ts';
-import { OwnTool } from '../actions/own-tools.tsx';
+import { ownTask } from '../actions/own-tools.ts';
 import { ReplyNote } from '../replies.tsx';
 
 /** What a reader can do with a status besides liking it. */
@@ -25,12 +25,12 @@ export function StatusTools({ status }: { readonly status: StatusCardFragment })
       </button>
       {me === null || status.author?.id !== me.id ? null : (
         <>
-          <OwnTool does="edit" kind="status" id={status.id} className="act">
+          <button type="button" className="act" onClick={() => ownTask.set({ does: 'edit', id: status.id })}>
             Edit
-          </OwnTool>
-          <OwnTool does="delete" kind="status" id={status.id} className="act">
+          </button>
+          <button type="button" className="act" onClick={() => ownTask.set({ does: 'delete', id: status.id })}>
             Delete
-          </OwnTool>
+          </button>
         </>
       )}
     </>

@@ -1,34 +1,54 @@
 import { UserCheck, UserPlus } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { urqlClient } from '../../connection/page-client.ts';
+import type { PersonLineFragment } from '../../generated/graphql.ts';
 import {
   BefriendDocument,
   FriendshipDocument,
   UnfriendDocument,
-  type PersonLineFragment,
-} from '../../generated/graphql.ts';
-import { ChangeEntitiesDocument } from '../../generated/later/graphql.ts';
+  ChangeEntitiesDocument,
+} from '../../generated/later/graphql.ts';
 import { useObservable } from '../../parts/observable.ts';
 import { askWhoActs, useActingPerson, type ActingPerson, actingPerson } from '../actions/acting-person.ts';
 import { friendshipWith, unfriendLater } from '../actions/deletions.ts';
-import { rememberOwnFriend, settle, type Repeated, useOwnEdge } from '../actions/own-actions.ts';
+import { settle, type Repeated, useOwnEdge } from '../actions/own-actions.ts';
+import { rememberOwnFriend } from '../actions/own-friends.ts';
 import type { OwnEdgeType } from '../actions/own-edges.ts';
-import { deleting } from '../actions/own-tools.tsx';
+import { deleting } from '../actions/own-tools.ts';
 import { perform } from '../actions/perform.ts';
 import { conversations } from '../conversations.ts';
 import { useAsksForFriends } from '../use-declared.ts';
+import { useAvoided } from './use-avoided.ts';
+
+export interface FriendshipProps {
+  readonly person: PersonLineFragment;
+  /** For a line in a list: short labels, and no button to block or mute. */
+  readonly isBrief?: boolean;
+}
 
 /** What the reader can do about a friendship with another person. */
-export function Friendship({ person }: { readonly person: PersonLineFragment }): ReactNode {
+export function Friendship(props: FriendshipProps): ReactNode {
   const asksForFriends = useAsksForFriends();
   if (asksForFriends === null) return null;
-  return asksForFriends ? <AskedFriendship person={person} /> : <BefriendButton person={person} />;
+  return asksForFriends ? <AskedFriendship {...props} /> : <BefriendButton {...props} />;
+}
+
+export function MuteButton({ person: { id, name } }: FriendshipProps): ReactNode {
+  const [me, isMuted] = [useActingPerson(), useAvoided('mutes')?.has(id)];
+  if (me === null || isMuted === undefined) return null;
+  const change: EdgeChanges = isMuted
+    ? { add: [], remove: ['mutes'], done: `${name} is no longer muted` }
+    : { add: ['mutes'], remove: [], done: `${name} is muted on Home and in your notifications` };
+  return (
+    <button type="button" className="button" onClick={() => changeEdges(me, id, change)}>
+      {isMuted ? 'Unmute' : 'Mute'}
+    </button>
+  );
 }
 
 /** Adds or removes a friendship of the acting person. Not shown on their own page. */
-function BefriendButton(props: { readonly person: PersonLineFragment }): ReactNode {
+function BefriendButton({ person, isBrief = false }: FriendshipProps): ReactNode {
   const me = useActingPerson();
-  const { person } = props;
   const edge = useOwnEdge('friend', person.id);
   if (me?.id === person.id) return null;
   const isFriend = edge.isPresent === true;
@@ -42,21 +62,21 @@ function BefriendButton(props: { readonly person: PersonLineFragment }): ReactNo
       onClick={() => isOff || setFriend(person.id, person.name, !isFriend)}
     >
       {isFriend ? <UserCheck size={15} aria-hidden /> : <UserPlus size={15} aria-hidden />}
-      {isFriend ? 'Unfriend' : 'Add friend'}
+      {isFriend ? 'Unfriend' : isBrief ? 'Add' : 'Add friend'}
     </button>
   );
 }
 
 /** The same where friendships are asked for and accepted. */
-function AskedFriendship({ person }: { readonly person: PersonLineFragment }): ReactNode {
+function AskedFriendship({ person, isBrief = false }: FriendshipProps): ReactNode {
   const me = useActingPerson();
   const { id, name } = person;
   const friend = useOwnEdge('friend', id);
   const asks = useOwnEdge('asks', id);
   const askedBy = useOwnEdge('askedby', id);
   const blocks = useOwnEdge('blocks', id);
-  if (me?.id === id) return null;
   const isEnding = useObservable(deleting).has(friendshipWith(id));
+  if (me?.id === id) return null;
   const isPending = isEnding || [friend, asks, askedBy, blocks].some((edge) => edge.isPending);
   const isOff = isPending || (me !== null && friend.isPresent === null);
   const button = (text: string, act: (me: ActingPerson) => void, icon?: ReactNode): ReactNode => (
@@ -72,21 +92,26 @@ function AskedFriendship({ person }: { readonly person: PersonLineFragment }): R
       }}
     >
       {icon}
-      {text}
+      {isBrief ? text.split(' ')[0] : text}
     </button>
   );
   if (blocks.isPresent === true)
     return [
-      <span key="blocked" className="faint">
+      <span key="blocked" className="faint" hidden={isBrief}>
         Blocked: neither of you sees the other’s statuses.
       </span>,
       button('Unblock', (my) =>
         changeEdges(my, id, { add: [], remove: ['blocks'], done: `${name} is no longer blocked` }),
       ),
     ];
-  const block = button('Block', (my) =>
-    changeEdges(my, id, { add: ['blocks'], remove: ['friend', 'asks', 'askedby'], done: `${name} is blocked` }),
-  );
+  const block = isBrief
+    ? null
+    : [
+        <MuteButton key="mute" person={person} />,
+        button('Block', (my) =>
+          changeEdges(my, id, { add: ['blocks'], remove: ['friend', 'asks', 'askedby'], done: `${name} is blocked` }),
+        ),
+      ];
   if (friend.isPresent === true)
     return [button('Unfriend', (my) => unfriendLater(my, person), <UserCheck size={15} aria-hidden />), block];
   if (askedBy.isPresent === true)

@@ -17,11 +17,8 @@ export function Avatar({ of, size = 'small' }: AvatarProps): ReactNode {
   const className = `avatar avatar-${size}`;
   if (of === null) return <span className={className} aria-hidden />;
   const { picture } = of.properties ?? {};
-  const hue = hueOf(of.id);
-  // Towards the other end of the range, because the colours between its ends are left out.
-  const background = `linear-gradient(135deg, ${colourOf(hue)}, ${colourOf(hue < 0.86 ? hue + 0.14 : hue - 0.14)})`;
   return (
-    <span className={className} style={{ background }} aria-hidden>
+    <span className={className} style={{ background: colourOf(hueOf(of.id)) }} aria-hidden>
       {initialsOf(of.name)}
       {isPicture(picture) ? <Picture address={picture} text="" /> : null}
     </span>

@@ -28,7 +28,7 @@ export function PictureField({ person, onChange }: PictureFieldProps): ReactNode
         <PictureInput
           pictures={isPicture(picture) ? [picture] : []}
           sideMax={SIDE_MAX}
-          isShown
+          isAvatar
           onChange={([chosen = '']) => onChange(chosen)}
         />
       )}

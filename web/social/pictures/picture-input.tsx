@@ -1,5 +1,6 @@
 import { useRef, useState, type ReactNode } from 'react';
 import { Problem } from '../../parts/states.tsx';
+import { CropDialog } from './crop-dialog.tsx';
 import { sendPicture } from './send-picture.ts';
 import { PicturesInValue } from './shown-pictures.tsx';
 
@@ -15,19 +16,24 @@ interface PictureInputProps {
   readonly isList?: boolean;
   /** The longest side with which it is sent, in pixels. */
   readonly sideMax: number;
-  /** Whether it is shown elsewhere. */
-  readonly isShown?: boolean;
+  /** The reader crops it to a square, and it is shown elsewhere. */
+  readonly isAvatar?: boolean;
   readonly onChange: (pictures: readonly string[]) => void;
 }
 
 /** A field for pictures: each is sent when it is chosen, so that the form only has its address. */
 export function PictureInput(props: PictureInputProps): ReactNode {
-  const { pictures, isList = false, sideMax, isShown = false, onChange } = props;
+  const { pictures, isList = false, sideMax, isAvatar = false, onChange } = props;
   const input = useRef<HTMLInputElement>(null);
   const [isSending, setIsSending] = useState(false);
   const [problem, setProblem] = useState<string | null>(null);
-  const send = async (file: File | undefined): Promise<void> => {
-    if (file === undefined) return;
+  const [uncropped, setUncropped] = useState<ImageBitmap | null>(null);
+  const choose = (file: File | null): Promise<void> =>
+    // Sending says why a file cannot be read.
+    file && isAvatar ? createImageBitmap(file).then(setUncropped, () => send(file)) : send(file);
+  const send = async (file: Blob | null): Promise<void> => {
+    setUncropped(null);
+    if (file === null) return;
     setIsSending(true);
     const sent = await sendPicture(file, sideMax);
     setIsSending(false);
@@ -36,7 +42,7 @@ export function PictureInput(props: PictureInputProps): ReactNode {
   };
   return (
     <div className="tools picture-input">
-      {isShown ? null : <PicturesInValue value={pictures}>{null}</PicturesInValue>}
+      {isAvatar ? null : <PicturesInValue value={pictures}>{null}</PicturesInValue>}
       <button
         type="button"
         id={props.id}
@@ -60,10 +66,11 @@ export function PictureInput(props: PictureInputProps): ReactNode {
         accept="image/*"
         hidden
         onChange={({ target }) => {
-          void send(target.files?.[0]);
+          void choose(target.files?.[0] ?? null);
           target.value = '';
         }}
       />
+      {uncropped && <CropDialog picture={uncropped} side={sideMax} onDone={(square) => void send(square)} />}
       <Problem text={problem} />
     </div>
   );

@@ -1,5 +1,6 @@
+import { useLocation, useRouter } from '@tanstack/react-router';
 import { ChevronLeft, ChevronRight } from 'lucide-react';
-import { useState, type KeyboardEvent, type ReactNode } from 'react';
+import { useId, useState, type KeyboardEvent, type ReactNode } from 'react';
 import type { PersonLineFragment, StatusCardFragment } from '../../generated/graphql.ts';
 import { pageRoot } from '../../connection/page-client.ts';
 import { IconButton } from '../../parts/icon-button.tsx';
@@ -17,7 +18,7 @@ interface ShownPicture {
 /** The pictures of a status. Each opens in a larger view. */
 export function StatusPictures({ of }: { readonly of: Pick<StatusCardFragment, 'properties'> }): ReactNode {
   const pictures = picturesOf(of.properties);
-  const [open, setOpen] = useState<number | null>(null);
+  const [open, setOpen] = useOpenPicture();
   if (pictures.length === 0) return null;
   return (
     <div className={`pictures pictures-${pictures.length}`}>
@@ -33,18 +34,35 @@ export function StatusPictures({ of }: { readonly of: Pick<StatusCardFragment, '
 
 /** The large picture of a person, at the head of their page. */
 export function PersonPicture({ of }: { readonly of: PersonLineFragment }): ReactNode {
-  const [isOpen, setIsOpen] = useState(false);
+  const [open, setOpen] = useOpenPicture();
   const { picture } = of.properties;
   if (!isPicture(picture)) return <Avatar of={of} size="large" />;
   return (
     <span className="person-picture">
       <Avatar of={of} size="large" />
-      <button type="button" aria-label={`Picture of ${of.name}`} onClick={() => setIsOpen(true)} />
-      {isOpen ? (
-        <LargeView pictures={[{ address: picture, text: of.name }]} first={0} onClose={() => setIsOpen(false)} />
+      <button type="button" aria-label={`Picture of ${of.name}`} onClick={() => setOpen(0)} />
+      {open !== null ? (
+        <LargeView pictures={[{ address: picture, text: of.name }]} first={0} onClose={() => setOpen(null)} />
       ) : null}
     </span>
   );
+}
+
+declare module '@tanstack/react-router' {
+  interface HistoryState {
+    picture?: { readonly of: string; readonly index: number };
+  }
+}
+
+/** Which picture is open. It is an entry in the browser's history, so Back closes it and stays on the page. */
+function useOpenPicture(): readonly [number | null, (index: number | null) => void] {
+  const [of, { history, navigate }] = [useId(), useRouter()];
+  const open = useLocation({ select: ({ state: { picture } }) => (picture?.of === of ? picture.index : null) });
+  const setOpen = (index: number | null): void => {
+    if (index !== null) void navigate({ to: '.', search: true, state: { picture: { of, index } }, resetScroll: false });
+    else if (history.location.state.picture?.of === of) history.back();
+  };
+  return [open, setOpen];
 }
 
 interface PicturesInValueProps {

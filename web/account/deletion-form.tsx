@@ -1,0 +1,55 @@
+import { useState, type ReactNode } from 'react';
+import { graph } from '../connection/page-client.ts';
+import { askForPasskey, canUsePasskeys } from '../connection/passkeys.ts';
+import { providerHost } from '../connection/session.ts';
+import { DeleteStatusDocument, OwnStatusesDocument } from '../generated/later/graphql.ts';
+import { Field } from '../parts/form-parts.tsx';
+import { useObservable } from '../parts/observable.ts';
+import { deleteLater } from '../social/actions/deletions.ts';
+import { allOf } from '../social/actions/own-data.ts';
+import { AccountForm, deleteAccount, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
+import { goToProvider } from './open-id.tsx';
+
+/** Deletes the reader's account, or their profile if they have none. `user`: its id, if the person is of the social graph. */
+export function DeletionForm({ user }: { readonly user: string | null }): ReactNode {
+  const [password, setPassword] = useState('');
+  const [takesStatuses, setTakesStatuses] = useState(false);
+  const provider = useObservable(providerHost);
+  const offer = user !== null && (
+    <>
+      <p className="faint">
+        Your friendships and likes are deleted too. Statuses that you leave stay public, without your name.
+      </p>
+      <label className="check">
+        <input type="checkbox" checked={takesStatuses} onChange={({ target }) => setTakesStatuses(target.checked)} />
+        Also delete my statuses and their pictures, for good
+      </label>
+    </>
+  );
+  if (graph.session === null && user !== null) {
+    const remove = async (): Promise<void> => {
+      for (const { id } of takesStatuses ? await allOf(OwnStatusesDocument, user) : [])
+        await graph.mutate(DeleteStatusDocument, { input: { id } });
+      deleteLater({ kind: 'profile', id: user });
+    };
+    return (
+      <AccountForm does="Delete my profile" tone="danger" act={remove}>
+        {offer}
+      </AccountForm>
+    );
+  }
+  const along = takesStatuses ? ['posted'] : [];
+  const withPasskey = async (): Promise<void> => deleteAccount({ passkey: await askForPasskey(), along });
+  const others = {
+    ...(canUsePasskeys && { 'Delete with a passkey': withPasskey }),
+    ...(provider !== null && { [`Delete with ${provider}`]: () => goToProvider({ along }) }),
+  };
+  return (
+    <AccountForm does="Delete my account" tone="danger" act={() => deleteAccount({ password, along })} others={others}>
+      {offer}
+      <p className="faint">This cannot be undone.</p>
+      <KnownName />
+      <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
+    </AccountForm>
+  );
+}

@@ -1,0 +1,67 @@
+import type { ReactNode } from 'react';
+import { graph } from '../connection/page-client.ts';
+import { useHasAccounts } from '../connection/session.ts';
+import { askWhoActs, useActingPerson } from '../social/actions/acting-person.ts';
+import { OwnFiles } from '../social/actions/own-files.tsx';
+import { Friendship, MuteButton } from '../social/people/friendship.tsx';
+import { PersonLine } from '../social/people/person-line.tsx';
+import { useAvoided } from '../social/people/use-avoided.ts';
+import { usePerson } from '../social/people/use-person.ts';
+import { useIsSocial } from '../social/use-declared.ts';
+import { DeletionForm } from './deletion-form.tsx';
+import { OwnAccount } from './own-account.tsx';
+import { EditProfile } from './profile-form.tsx';
+import '../styles/settings.css';
+
+export function SettingsPage(): ReactNode {
+  const me = useActingPerson();
+  const user = usePerson(me);
+  const [isOfAccounts, isSocial] = [useHasAccounts(), useIsSocial()];
+  const isSignedIn = graph.session !== null;
+  return (
+    <div key={me?.id} className="page settings">
+      <h1>Settings</h1>
+      {me === null && !isSignedIn && (
+        <button type="button" className="composer composer-closed" onClick={() => askWhoActs()}>
+          {isOfAccounts ? 'Sign in' : 'Choose a profile'} to change your settings
+        </button>
+      )}
+      {isSocial && me && section('Profile', <EditProfile id={me.id} />)}
+      {isSignedIn && section('Account', <OwnAccount />)}
+      {user && <Avoided type="blocks" title="Blocked people" means="Neither of you sees the other’s statuses." />}
+      {user && <Avoided type="mutes" title="Muted people" means="They are left out of Home and your notifications." />}
+      {user && <OwnFiles id={user.id} handle={user.handle} />}
+      {(user || isSignedIn) && (
+        <details name="account">
+          <summary>Delete your {isSignedIn ? 'account' : 'profile'}</summary>
+          <DeletionForm user={isSocial && me ? me.id : null} />
+        </details>
+      )}
+    </div>
+  );
+}
+
+function section(title: string, content: ReactNode): ReactNode {
+  return (
+    <section aria-label={title}>
+      <h2>{title}</h2>
+      {content}
+    </section>
+  );
+}
+
+function Avoided(props: { readonly type: 'blocks' | 'mutes'; readonly title: string; readonly means: string }) {
+  const people = useAvoided(props.type);
+  if (people === null) return null;
+  return section(
+    props.title,
+    <div>
+      <p className="faint">{people.size === 0 ? 'Nobody. The button is on each person’s page.' : props.means}</p>
+      {Array.from(people.values(), (person) => (
+        <PersonLine key={person.id} person={person}>
+          {props.type === 'blocks' ? <Friendship person={person} isBrief /> : <MuteButton person={person} />}
+        </PersonLine>
+      ))}
+    </div>,
+  );
+}

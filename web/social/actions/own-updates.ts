@@ -1,0 +1,24 @@
+import { UpdatePersonDocument, UpdateStatusDocument } from '../../generated/later/graphql.ts';
+import { perform, type Mistakes, type Outcome } from './perform.ts';
+
+export interface EntityChange {
+  readonly key: string;
+  /** Properties and their new values; null removes one. */
+  readonly change: Readonly<Record<string, unknown>>;
+  /** The version that the reader saw. If the entity has changed since, the update is refused, so that nothing is overwritten. */
+  readonly ifVersion?: string;
+  readonly mistakes?: Mistakes;
+}
+
+/** `done`: the text of the toast. */
+export function updatePerson(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
+  return perform({ ...actOf(id, edited), document: UpdatePersonDocument, done });
+}
+
+export function updateStatus(id: string, done: string, edited: EntityChange): Promise<Outcome<unknown>> {
+  return perform({ ...actOf(id, edited), document: UpdateStatusDocument, done });
+}
+
+function actOf(id: string, { change, ifVersion, key, mistakes }: EntityChange) {
+  return { input: { id, properties: change, ifVersion }, key, mistakes };
+}
