@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
-import { AxeBuilder } from '@axe-core/playwright';
+import { existsSync, readFileSync } from 'node:fs';
+import type { RunOptions } from 'axe-core';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 import { waitFor } from '../support/wait.ts';
 
@@ -25,11 +25,20 @@ export function findChromium(): ChromiumService | { readonly kind: 'none'; reado
   return { kind: 'chromium', name: 'Chromium', program };
 }
 
-/** Runs without a sandbox, which does not work for root, and without connections in the background. */
+/**
+ * Runs without a sandbox, which does not work for root, and without connections in the background. The optimizing compilers are off, because
+ * a page of a test is closed before their work pays off.
+ */
 export function launch({ program }: ChromiumService): Promise<Browser> {
   return chromium.launch({
     executablePath: program,
-    args: ['--no-sandbox', '--disable-gpu', '--disable-background-networking', '--disable-component-update'],
+    args: [
+      '--no-sandbox',
+      '--disable-gpu',
+      '--disable-background-networking',
+      '--disable-component-update',
+      '--js-flags=--max-opt=1',
+    ],
   });
 }
 
@@ -41,23 +50,35 @@ const networkChanged = 'net::ERR_NETWORK_CHANGED';
 
 const loadsMax = 5;
 
-/** Makes `goto` load a page again after this error, as people do when the browser shows it. */
+/**
+ * Makes `goto` and `reload` load a page again after this error, as people do. If it hits the document, the browser shows it. If it hits a
+ * script or style, the page stays empty or plain.
+ */
 export function loadAgainAfter(reason: string, page: Page): void {
-  const load = page.goto.bind(page);
-  let errorPages = 0;
-  page.on('framenavigated', (frame) => void (frame.url().startsWith('chrome-error:') && errorPages++));
-  page.goto = async (url, how) => {
+  const [goto, reload] = [page.goto.bind(page), page.reload.bind(page)];
+  const seen = { errorPages: 0, lostFiles: 0 };
+  page.on('framenavigated', (frame) => void (frame.url().startsWith('chrome-error:') && seen.errorPages++));
+  page.on('requestfailed', (request) => {
+    if (['script', 'stylesheet'].includes(request.resourceType()) && request.failure()?.errorText === reason)
+      seen.lostFiles++;
+  });
+  const untilLoaded = async (load: Page['reload'], how: Parameters<Page['reload']>[0]) => {
     for (let loads = 1; ; loads++) {
-      const before = errorPages;
+      const before = { ...seen };
       try {
-        return await load(url, how);
+        const response = await load(how);
+        if (seen.lostFiles === before.lostFiles || loads === loadsMax) return response;
+        // With a fragment in the address, a second `goto` would load nothing.
+        load = reload;
       } catch (error) {
         if (!String(error).includes(reason) || loads === loadsMax) throw error;
-        // `goto` fails before Chromium has navigated to its error page, which would interrupt the next load.
-        await waitFor('the error page of Chromium', () => errorPages > before);
+        // The load fails before Chromium has navigated to its error page, which would interrupt the next one.
+        await waitFor('the error page of Chromium', () => seen.errorPages > before.errorPages);
       }
     }
   };
+  page.goto = (url, how) => untilLoaded(() => goto(url, how), how);
+  page.reload = (how) => untilLoaded(reload, how);
 }
 
 /** A page and everything that went wrong in it. */
@@ -87,16 +108,17 @@ export async function openPage(browser: Browser, options: BrowserContextOptions 
   return { page, troubles, close: () => context.close() };
 }
 
+const axeFile = new URL(import.meta.resolve('axe-core/axe.min.js'));
+
 /**
- * Each accessibility rule that the page breaks, with the first element. Our pages have no frames, and rules that pass are of no interest:
- * without both, axe takes half the time. With `rules`, only these are checked.
+ * Each accessibility rule that the page breaks, with the first element. With `rules`, only these are checked. Axe is loaded once for each
+ * document, and not into frames, of which our pages have none.
  */
 export async function axeViolations(page: Page, rules?: string[]): Promise<readonly string[]> {
-  const { violations } = await new AxeBuilder({ page })
-    .setLegacyMode()
-    .options({ resultTypes: ['violations'], ...(rules && { runOnly: rules }) })
-    .analyze();
-  return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html ?? ''}`);
+  if (!(await page.evaluate('"axe" in window'))) await page.evaluate(readFileSync(axeFile, 'utf8'));
+  const options: RunOptions = { resultTypes: ['violations'], ...(rules && { runOnly: rules }) };
+  return page.evaluate(`axe.run(document, ${JSON.stringify(options)})
+    .then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))`);
 }
 
 /** By how many pixels the page can be scrolled sideways. */
