@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { compiledFolder, ownProgram } from '../config/program-folder.ts';
 
 /** Starts a node with these additional variables, and returns what it has printed when it serves. */
-async function startNode(variables: Readonly<Record<string, string>> = {}): Promise<string> {
+async function startNode(variables: NodeJS.ProcessEnv): Promise<string> {
   const data = mkdtempSync(join(tmpdir(), 'instaface-'));
   onTestFinished(() => rmSync(data, { recursive: true, force: true }));
   const flags = ['--id', 'n1', '--port', '0', '--peer-port', '0', '--peers', 'n1=127.0.0.1:1', '--data', data];
@@ -30,8 +30,8 @@ async function startNode(variables: Readonly<Record<string, string>> = {}): Prom
 }
 
 test('a node that serves has left what it compiled to the next start, before anybody can kill it', async () => {
-  rmSync(compiledFolder, { recursive: true, force: true });
-  await startNode();
+  rmSync(compiledFolder, { recursive: true, force: true, maxRetries: 5 });
+  await startNode({ NODE_COMPILE_CACHE: undefined });
   await expect
     .poll(() => existsSync(compiledFolder) && readdirSync(compiledFolder).length, { timeout: 10_000 })
     .toBeGreaterThan(0);
