@@ -20,8 +20,11 @@ describePage('docs/example-app/README.md', (page) => {
     page.split('seed.json');
     page.notRun('every test of the manual uses its result', 'npm pack');
     const install = page.take('npm install', { '/path/to/clone': dirname(file) });
-    const env = { ...environmentOutsideNpm, npm_config_audit: 'false' };
-    execFileSync('bash', ['-c', install], { cwd: machine.folder, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    execFileSync('bash', ['-c', install], {
+      cwd: machine.folder,
+      env: environmentOutsideNpm,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
 
     const graph = await machine.up(page.take('npm run graph'));
     await machine.run(page.take('seed.json'));

@@ -34,7 +34,7 @@ describePage('README.md', (page) => {
     machine.env['PATH'] = PATH;
     page.split('npm install');
     const install = page.take('npm install', { '/path/to/clone': dirname((await sharedPackage()).file) });
-    const env = { ...environmentOutsideNpm, PATH, npm_config_audit: 'false' };
+    const env = { ...environmentOutsideNpm, PATH };
     execFileSync('bash', ['-ec', `npm init -y\n${install}`], {
       cwd: machine.folder,
       env,

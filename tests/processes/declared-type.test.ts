@@ -203,7 +203,9 @@ test('the tests that read the schema pass with the new type', { timeout: 240_000
   const suites = all.filter((file) => !file.endsWith('several-types.test.ts'));
   // Files that passed in an earlier step of `.ci/run` passed without the new type, so they must not be left out here.
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^TEST_\w+_FILE$/.test(name)));
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...vitest, '--reporter', 'dot', ...suites], {
+  // Each worker loads and optimizes the whole server again.
+  const options = ['--reporter', 'dot', '--maxWorkers', '2'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...vitest, ...options, ...suites], {
     cwd: copy.folder,
     encoding: 'utf8',
     env,

@@ -7,10 +7,15 @@ import { waitFor } from './wait.ts';
 
 const installMsMax = 600_000;
 
-/** The environment without the variables that npm sets for scripts, because they would make npm use other folders. */
-export const environmentOutsideNpm = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => !name.startsWith('npm_')),
-);
+/**
+ * The environment without the variables that npm sets for scripts, because they would make npm use other folders. npm takes what its cache
+ * has without asking the registry again.
+ */
+export const environmentOutsideNpm: NodeJS.ProcessEnv = {
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'))),
+  npm_config_audit: 'false',
+  npm_config_prefer_offline: 'true',
+};
 
 export interface SharedPackage {
   /** The file that `npm pack` has written. */
@@ -52,7 +57,7 @@ export function installPackage(folder: string, source: string): void {
   // Without this file, npm would install into the nearest folder above that has packages.
   const own = join(folder, 'package.json');
   if (!existsSync(own)) writeFileSync(own, '{ "private": true, "type": "module" }');
-  npm(folder, 'install', '--no-audit', '--no-fund', source);
+  npm(folder, 'install', '--no-fund', source);
 }
 
 function npm(cwd: string, ...args: readonly string[]): string {

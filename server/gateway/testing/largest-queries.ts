@@ -113,14 +113,17 @@ function withLength(schema: GraphQLSchema, document: DocumentNode, length: numbe
 /** With `__typename` at the end, so that there is something beside what a test may defer. */
 function repeated(document: DocumentNode, times: number): DocumentNode {
   return visit(document, {
-    [Kind.OPERATION_DEFINITION]: (node) => {
-      const copies = Array.from({ length: times }, (_, nth) =>
-        node.selectionSet.selections.map((each) =>
-          each.kind === Kind.FIELD ? { ...each, alias: { kind: Kind.NAME, value: `a${nth}` } as const } : each,
-        ),
-      );
-      const last = { kind: Kind.FIELD, name: { kind: Kind.NAME, value: '__typename' } } as const;
-      return { ...node, selectionSet: { ...node.selectionSet, selections: [...copies.flat(), last] } };
+    // On leaving, so that the copies are not visited.
+    [Kind.OPERATION_DEFINITION]: {
+      leave: (node) => {
+        const copies = Array.from({ length: times }, (_, nth) =>
+          node.selectionSet.selections.map((each) =>
+            each.kind === Kind.FIELD ? { ...each, alias: { kind: Kind.NAME, value: `a${nth}` } as const } : each,
+          ),
+        );
+        const last = { kind: Kind.FIELD, name: { kind: Kind.NAME, value: '__typename' } } as const;
+        return { ...node, selectionSet: { ...node.selectionSet, selections: [...copies.flat(), last] } };
+      },
     },
   });
 }

@@ -63,6 +63,9 @@ export function recordingLog(): Log & {
   return { lines, debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') };
 }
 
+/** Tests make thousands of gateways, which would validate the same documents again. */
+const documentCaches = new WeakMap<GraphQLSchema, DocumentCache>();
+
 /** Executes operations without HTTP, over a node in memory. */
 export class TestGateway {
   readonly node: MemoryNode;
@@ -83,7 +86,8 @@ export class TestGateway {
   constructor(served: ServedSchema = { schema, declarations }, node = new MemoryNode(served.declarations)) {
     this.#actors = new Actors(served.declarations);
     this.node = node;
-    this.#documents = new DocumentCache({ schema: served.schema, depthMax: 16 });
+    this.#documents = documentCaches.get(served.schema) ?? new DocumentCache({ schema: served.schema, depthMax: 16 });
+    documentCaches.set(served.schema, this.#documents);
     this.#executor = new OperationExecutor({
       ...served,
       service: this.node,
