@@ -58,10 +58,10 @@ export default defineConfig({
     // Node runs the sources itself. Through Vite, every use of an import is a call, and the tests take up to twice as long.
     experimental: { viteModuleRunner: false },
     setupFiles: [fileURLToPath(new URL('tests/support/compile-cache.ts', import.meta.url))],
-    // A quick suite keeps a core busy. A slow one waits half of the time for elections, processes and containers.
-    maxWorkers: isFullRun ? 4 : 2,
+    // A quick suite waits a quarter of the time for timers and the disk. A slow one also waits for elections, processes and containers.
+    maxWorkers: isFullRun ? 4 : 3,
     sequence: { sequencer: SlowFilesFirst },
-    // With twice the workers, a test may take twice as long.
+    // Beside clusters and browsers, a test may take twice as long.
     testTimeout: isFullRun ? 120_000 : 60_000,
     hookTimeout: 120_000,
     expect: { poll: { timeout: 10_000 } },

@@ -9,6 +9,10 @@ const slowFiles = [
   'e2e/accounts',
   'tests/manual/',
   'tests/faults/',
+  'e2e/deploying',
+  'declared-type',
+  'restore-until',
+  '/product.test',
 ];
 
 /**
