@@ -15,6 +15,10 @@ test('a random app with accounts runs from the package', { timeout: 600_000 }, a
     'the schema changes',
     'seed',
     'export and import',
+    'undelete',
+    'purge',
+    'an identity with an account',
+    'a long text',
   ];
   expect(wanted.filter((kind) => !seen.has(kind))).toEqual([]);
 });
