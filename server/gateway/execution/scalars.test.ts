@@ -1,19 +1,8 @@
-import * as fc from 'fast-check';
 import { GraphQLError, parseValue } from 'graphql';
 import { expect, test } from 'vitest';
-import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
 import { scalars } from './scalars.ts';
 
 const parse = (text: string): unknown => scalars['DateTime']?.parseValue?.(text);
-
-test('a time is written as by toISOString', () => {
-  fc.assert(
-    fc.property(fc.integer({ min: timeMsMin, max: timeMsMax }), (ms) => {
-      expect(scalars['DateTime']?.serialize?.(ms)).toBe(new Date(ms).toISOString());
-    }),
-    { numRuns: 2_000 },
-  );
-});
 
 test.each([
   ['2026-03-29T02:30:00+01:00', '2026-03-29T01:30:00.000Z'],

@@ -8,7 +8,7 @@ type Scalar = Partial<Pick<GraphQLScalarType, 'serialize' | 'parseValue' | 'pars
 /** How the schema's own scalars are read and written. Internally, times are milliseconds; log indexes and sequences are whole numbers. */
 export const scalars: Readonly<Record<string, Scalar>> = {
   DateTime: {
-    serialize: (value) => (typeof value === 'number' ? timeText(value) : inUtc(value)),
+    serialize: (value) => (typeof value === 'number' ? new Date(value).toISOString() : inUtc(value)),
     parseValue: parseDateTime,
     parseLiteral: (node) => withLocation(node, () => parseDateTime(node.kind === Kind.STRING ? node.value : undefined)),
   },
@@ -43,18 +43,6 @@ function wholeNumber(scalar: string): Scalar {
     parseValue: (value) => parseWholeNumber(scalar, value),
     parseLiteral: (node) => withLocation(node, () => parseWholeNumber(scalar, digitsOf(node))),
   };
-}
-
-const twoDigits = Array.from({ length: 60 }, (_, number) => String(number).padStart(2, '0'));
-
-/** The text of `toISOString`, but faster. A long list has thousands of times. */
-function timeText(ms: number): string {
-  const time = new Date(ms);
-  const year = time.getUTCFullYear();
-  if (!(year >= 1000 && year <= 9999)) return time.toISOString();
-  const day = `${year}-${twoDigits[time.getUTCMonth() + 1]}-${twoDigits[time.getUTCDate()]}`;
-  const clock = `${twoDigits[time.getUTCHours()]}:${twoDigits[time.getUTCMinutes()]}:${twoDigits[time.getUTCSeconds()]}`;
-  return `${day}T${clock}.${String(time.getUTCMilliseconds()).padStart(3, '0')}Z`;
 }
 
 /** Properties that were given as JSON hold a time as it was written, such as with an offset. */
