@@ -121,7 +121,7 @@ async function newApp() {
   copyFileSync((await sharedPackage()).file, join(folder, 'instaface-0.tgz'));
   const [peerPort, ...ports] = await freePorts(4);
   const own = Object.fromEntries(ports.map((port, nth) => [`N${nth + 1}_PORT`, String(port)]));
-  const env = { ...environmentOutsideNpm, ...own, npm_config_audit: 'false', npm_config_prefer_offline: 'true' };
+  const env = { ...environmentOutsideNpm, ...own };
   const local = (text: string): string =>
     text
       // One of the nodes stands for the proxy.

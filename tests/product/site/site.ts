@@ -6,7 +6,7 @@ import { v7 as newKey } from 'uuid';
 import { isPassing, type GraphResult } from '#server/client/client.ts';
 import { reportOf } from '#server/client/connection.ts';
 import { healthAt } from '#server/client/node-health.ts';
-import { compiledFolder, ownProgram } from '#server/config/program-folder.ts';
+import { ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { backUp } from '#server/node/backup.ts';
@@ -72,8 +72,6 @@ export class Site {
   constructor(setup: Setup, app: App) {
     this.setup = setup;
     this.#app = app;
-    // As the program does. Otherwise each thread of a node compiles its sources again, which takes most of a restart.
-    if (typeof setup.host === 'string') process.env['NODE_COMPILE_CACHE'] = compiledFolder;
     writeApp(this.folder, app);
     mkdirSync(join(this.folder, 'archive'));
   }
