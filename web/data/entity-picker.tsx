@@ -55,7 +55,7 @@ function SearchBox(props: EntityPickerProps): ReactNode {
   const { entities, isSearching, hasFailed } = useEntitySearch(text, search);
   const choices = entities.map((entity) => ({
     key: entity.id,
-    shows: <FoundEntity entity={entity} isOfSeveral={among.length > 1} />,
+    shows: <FoundEntity entity={entity} />,
     run: () => {
       clear();
       onWrite(writeReference(entity));
@@ -84,12 +84,11 @@ function SearchBox(props: EntityPickerProps): ReactNode {
 }
 
 /** An entity among others to choose from. */
-export function FoundEntity(props: { readonly entity: Labelled; readonly isOfSeveral: boolean }): ReactNode {
-  const { entity, isOfSeveral } = props;
+export function FoundEntity({ entity }: { readonly entity: Labelled }): ReactNode {
   return (
     <>
       <bdi className="person-name">{labelOf(entity)}</bdi>
-      <span className="figure faint">{isOfSeveral ? entity.__typename : numberedName(entity)}</span>
+      <span className="figure faint">{numberedName(entity)}</span>
     </>
   );
 }

@@ -1,6 +1,6 @@
 /** The conditions and the order of a list, as its URL has them and as the schema takes them. */
 import { operatorName } from '#schema/logical-operators.ts';
-import { labelOfType, type Association, type EntityType, type Property } from './entity-types.ts';
+import { labelOfType, readReference, type Association, type EntityType, type Property } from './entity-types.ts';
 import { readField, type Written } from './field-values.ts';
 
 /** Such as `['stars', 'gte', '4']`. The value is written as in a form. */
@@ -131,7 +131,7 @@ interface Filter {
 function filterOf({ property, association }: ConditionField, operator: Operator, written: string): Filter | null {
   const isNegated = operator === 'not' || operator === 'set';
   if (association !== null) {
-    const entity = { id: { eq: written } };
+    const entity = { id: { eq: readReference(written)?.id ?? '' } };
     if (!association.isList) return { is: isComplete(operator) ? null : entity, isNegated };
     if (operator === 'empty') return { is: { none: {} }, isNegated: false };
     if (operator === 'set') return { is: { some: {} }, isNegated: false };

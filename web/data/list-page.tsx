@@ -13,9 +13,9 @@ import { useApp } from './app/use-app.ts';
 import { Deletion } from './deletion.tsx';
 import { listDocument, type Entity } from './entity-documents.ts';
 import { EntityTable, ListEnd, Total, type Row } from './entity-table.tsx';
-import { labelOf, readReference, type EntityType } from './entity-types.ts';
+import { labelOf, type EntityType } from './entity-types.ts';
 import { ListFilters } from './list-filters.tsx';
-import { conditionFields, orderOf, searchedOf, whereOf, type Condition, type ListSearch } from './list-conditions.ts';
+import { orderOf, searchedOf, whereOf, type ListSearch } from './list-conditions.ts';
 import { NewEntity } from './new-entity.tsx';
 import { OfType } from './of-type.tsx';
 import '../styles/data.css';
@@ -39,7 +39,7 @@ function Entities({ type, types, search }: EntitiesProps): ReactNode {
   const show = useChangedSearch(type, search);
   const isSearch = type.search !== null && q !== '';
   const query = useMemo(() => listDocument(type, types, isSearch), [type, types, isSearch]);
-  const matching = { where: whereOf(type, idsOnly(type, where), q), ...(isSearch && { text: q }) };
+  const matching = { where: whereOf(type, where, q), ...(isSearch && { text: q }) };
   // Where the node cannot search, the page looks through many rows.
   const isScan = q !== '' && !isSearch && searchedOf(type).length === 0;
   const variables = { ...matching, first: isScan ? 500 : 20, ...(!isSearch && { orderBy: orderOf(type, sort) }) };
@@ -167,16 +167,6 @@ function useAccountColumn({ type }: EntityType, rows: readonly Row[]) {
     return role === null ? <span className="faint">no</span> : role && { write: 'yes', operate: 'operator' }[role];
   };
   return isShown ? [['account', cell] as const] : [];
-}
-
-/** Conditions about an entity have its label, too, for readers. */
-function idsOnly(type: EntityType, where: readonly Condition[]): readonly Condition[] {
-  const ofEntities = new Set(conditionFields(type).flatMap(({ name, association }) => (association ? [name] : [])));
-  return where.map(([name, operator, written]) => [
-    name,
-    operator,
-    ofEntities.has(name) ? (readReference(written)?.id ?? '') : written,
-  ]);
 }
 
 function SearchBox(props: { readonly text: string; readonly onSearch: (text: string) => void }): ReactNode {

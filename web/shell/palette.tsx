@@ -71,7 +71,7 @@ function useChoices(text: string) {
     ...entities.map((entity) => ({
       key: entity.id,
       run: () => void navigate({ to: '/data/$type/$id', params: { type: entity.__typename, id: entity.id } }),
-      shows: <FoundEntity entity={entity} isOfSeveral />,
+      shows: <FoundEntity entity={entity} />,
     })),
   ];
   const closing = all.map((choice) => ({

@@ -33,7 +33,7 @@ export function RightsChip(): ReactNode {
 function rightsOf(name: string): ReactNode {
   return (
     <>
-      <Eye size={15} aria-hidden />
+      <Eye size={15} className="chip-text" aria-hidden />
       <span>
         <span className="chip-text">Viewing </span>as <bdi>{name}</bdi>
       </span>
@@ -106,7 +106,8 @@ async function takeRights(id: string | null, type: EntityType, property: string)
   const query = `query ($id: ID!) { person: ${type.singular}(id: $id) { subject: ${property} label: ${labelOfType(type)?.name ?? property} } }`;
   try {
     const { person } = await own.query<{ person: Record<'subject' | 'label', string | null> | null }>(query, { id });
-    if (!person?.subject) throw new Error(`this person is deleted, or has no ${property}`);
+    if (person === null) return await takeRights(null, type, property);
+    if (!person.subject) throw new Error(`this person has no ${property}`);
     const { subject, label } = person;
     if (id !== viewedPerson?.id || subject !== viewedPerson.subject) viewAs({ id, subject, label: label ?? subject });
   } catch (error) {
