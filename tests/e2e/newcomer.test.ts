@@ -136,6 +136,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await page.goto(`${suite.cluster.urls[0]}/@bob`);
     await press('Mute');
     await page.getByRole('button', { name: 'Unmute' }).waitFor();
+    expect(await page.getByRole('link', { name: 'Muted' }).count()).toBe(0);
     await follow('Home');
     await cardOf('at nine').waitFor();
     expect(await cardOf(question).count()).toBe(0);

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type SeedSummary } from '#server/files/seed/write-seed.ts';
 import { seedGraph } from '#server/files/transfer/seed-graph.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
+import { keyOfPicture, pictureAddress } from '#server/modules/pictures/stored-pictures.ts';
 
 const schema = `
   type Neighbour @entity(key: "email") {
@@ -384,4 +385,27 @@ test('entities without a key that lead to each other are found again', async () 
   };
   expect(await seed(file)).toMatchObject({ created: 2 });
   expect(await seed(file)).toMatchObject({ created: 0 });
+});
+
+test('an entity of the graph is named by its id, and left out if its time differs', async () => {
+  await seed({ Ride: [{ to: 'Home' }] });
+  type Latest = { rides: { nodes: [{ id: string; createdAt: string; back: unknown }] } };
+  const latest = async () =>
+    (await graph.query<Latest>('{ rides(first: 1) { nodes { id createdAt back { to } } } }')).rides.nodes[0];
+  const { id: $existing, createdAt } = await latest();
+  for (const created of [1, 0])
+    expect(await seed({ Ride: [{ to: 'Away', back: { $existing, createdAt } }] })).toMatchObject({ created });
+  expect((await latest()).back).toEqual({ to: 'Home' });
+  await seed({ Ride: [{ to: 'Far', back: { $existing, createdAt: '2020-01-01T00:00:00.000Z' } }] });
+  expect((await latest()).back).toBeNull();
+  await expect(seed({ Ride: [{ to: 'Far', back: { $existing } }] })).rejects.toThrow('with createdAt beside it');
+});
+
+test('pictures are sent if they fit their addresses', async () => {
+  const gif = 'R0lGODlhAQABAAAAACwAAAAAAQABAAACAkQBADs=';
+  const [address, url] = [pictureAddress(keyOfPicture(Buffer.from(gif, 'base64'))), `data:image/gif;base64,${gif}`];
+  await seed({ $files: { [address]: url } });
+  expect((await fetch(new URL(`/${address}`, graph.url ?? ''))).status).toBe(200);
+  for (const $files of [{ [address]: 'nothing' }, { [pictureAddress('A'.repeat(43))]: url }])
+    await expect(seed({ $files })).rejects.toThrow('has no data URL that fits');
 });

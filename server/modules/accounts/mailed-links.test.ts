@@ -108,7 +108,7 @@ test('a person who is brought back has their password, but neither their session
   const [forReset, forEmail] = [await mailed(forgot('ada')), await mailed(setEmail('new@example.org'), ada)];
   const rows = JSON.stringify({ entities: [service.state.graph.entity(decodeGlobalId(ada.id).id)], associations: [] });
   const undelete = () =>
-    data('mutation ($rows: String!) { undeleteEntities(rows: $rows) { index } }', operator, { rows });
+    data('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', operator, { rows });
   await data(`mutation { deleteUser(input: { id: "${ada.id}" }) { __typename } }`, ada);
   await undelete();
   expect(await codeOf('{ myEmail }', ada)).toBe('UNAUTHENTICATED');

@@ -22,7 +22,8 @@ const ownEdges = new OwnEdges({
 ownEdges.actAs(actingPerson.get()?.id ?? null);
 actingPerson.subscribe(() => ownEdges.actAs(actingPerson.get()?.id ?? null));
 
-const WITH_REQUESTS = [...OWN_EDGE_TYPES, ...REQUEST_TYPES];
+/** A cluster with requests may lack mutes, if its app has declared the same name. */
+const WITH_REQUESTS = [...OWN_EDGE_TYPES, ...REQUEST_TYPES].filter((type) => type !== 'mutes');
 
 /** Applies changes of the acting person's edges that were made elsewhere. */
 export function useOwnEdgeReports(): void {

@@ -4,8 +4,8 @@ import { inBatches } from '../in-batches.ts';
 /** The associations of the acting person that buttons show and change. */
 export const OWN_EDGE_TYPES = ['friend', 'likes'] as const;
 /** Only where friendships are asked for (`useAsksForFriends`). */
-export const REQUEST_TYPES = ['asks', 'askedby', 'blocks'] as const;
-const ALL_TYPES = [...OWN_EDGE_TYPES, ...REQUEST_TYPES, 'mutes'] as const;
+export const REQUEST_TYPES = ['asks', 'askedby', 'blocks', 'mutes'] as const;
+const ALL_TYPES = [...OWN_EDGE_TYPES, ...REQUEST_TYPES];
 export type OwnEdgeType = (typeof ALL_TYPES)[number];
 
 export interface OwnEdge {
