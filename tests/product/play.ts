@@ -15,6 +15,7 @@ import { fileSteps } from './steps/files.ts';
 import { functionSteps, visitorSteps } from './steps/functions.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { operationSteps } from './steps/operations.ts';
+import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
 import { checkLive, readSteps } from './steps/reads.ts';
@@ -23,7 +24,7 @@ import { subscriptionSteps } from './steps/subscriptions.ts';
 import { shrink } from './shrink.ts';
 
 /** A run ends with these, in this order. There, the weight of each is its probability. */
-const closingSteps = { ...visitorSteps, ...providerSteps, ...clientSessionSteps, ...deletedDataSteps };
+const closingSteps = { ...visitorSteps, ...providerSteps, ...clientSessionSteps, ...deletedDataSteps, ...pageSteps };
 const closingNames = Object.keys(closingSteps);
 /** Higher seeds also draw closing steps among the others. The fixed ones do not, so a new closing step leaves them their kinds. */
 const fixedSeedMax = 999;
