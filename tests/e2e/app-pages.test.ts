@@ -151,6 +151,10 @@ describeWithService('the pages of an app', findChromium(), (chromium: ChromiumSe
     await page.locator('.graphiql-execute-button').click();
     expect((await sent).headers()['authorization']).toMatch(/^Bearer as:bob;by=./);
     await page.locator('.graphiql-response').getByText('Saw').waitFor();
+
+    await page.goto(new URL('/settings', page.url()).href);
+    await page.getByText('To change your account, view the page as operator again.').waitFor();
+    expect(await page.getByText(/^(Sign out|Delete your)/).count()).toBe(0);
     expect(troubles).toEqual([]);
   });
 });

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import { graph } from '../connection/page-client.ts';
 import { useHasAccounts } from '../connection/session.ts';
+import { viewedPerson } from '../connection/viewed-person.ts';
 import { askWhoActs, useActingPerson } from '../social/actions/acting-person.ts';
 import { OwnFiles } from '../social/actions/own-files.tsx';
 import { Friendship, MuteButton } from '../social/people/friendship.tsx';
@@ -17,7 +18,9 @@ export function SettingsPage(): ReactNode {
   const me = useActingPerson();
   const user = usePerson(me);
   const [isOfAccounts, isSocial] = [useHasAccounts(), useIsSocial()];
-  const isSignedIn = graph.session !== null;
+  // An operator who views the page as somebody else could not tell whose account a form changes.
+  const isOfOther = isOfAccounts && viewedPerson !== null;
+  const isSignedIn = graph.session !== null && !isOfOther;
   return (
     <div key={me?.id} className="page settings">
       <h1>Settings</h1>
@@ -26,12 +29,13 @@ export function SettingsPage(): ReactNode {
           {isOfAccounts ? 'Sign in' : 'Choose a profile'} to change your settings
         </button>
       )}
+      {isOfOther && <p className="faint">To change your account, view the page as operator again.</p>}
       {isSocial && me && section('Profile', <EditProfile id={me.id} />)}
       {isSignedIn && section('Account', <OwnAccount />)}
       {user && <Avoided type="blocks" title="Blocked people" means="Neither of you sees the other’s statuses." />}
       {user && <Avoided type="mutes" title="Muted people" means="They are left out of Home and your notifications." />}
       {user && <OwnFiles id={user.id} handle={user.handle} />}
-      {(user || isSignedIn) && (
+      {(user || isSignedIn) && !isOfOther && (
         <details name="account">
           <summary>Delete your {isSignedIn ? 'account' : 'profile'}</summary>
           <DeletionForm user={isSocial && me ? me.id : null} />
