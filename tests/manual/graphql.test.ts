@@ -225,6 +225,8 @@ describePage('docs/accounts.md', (page) => {
       await end();
       expect(await list('me { askedFriends', ada)).toContain('[]');
     }
+    await update('muted: {', bob, ada);
+    expect(await machine.data('{ me { muted { totalCount } } }', {}, bob)).toHaveProperty('me.muted.totalCount', 1);
     await update('blocked: {', bob, ada);
     expect(await machine.ask(ask, {}, ada)).toMatchObject({ errors: [{ extensions: { code: 'FORBIDDEN' } }] });
 
