@@ -61,6 +61,28 @@ describeWithService('the client beside types of an app', findChromium(), (chromi
     expect(await askForData(url, '{ product(code: "example") { code } }')).toEqual({ product: { code: 'example' } });
   });
 
+  it('lets a newcomer sign up as a person of the app that `init` writes', { timeout: boundMs }, async () => {
+    const schema = join(import.meta.dirname, '../../docs/starter-app/instaface.graphql');
+    const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0', INSTAFACE_ACCOUNTS: '1' };
+    const served = await serveClient(chromium, { nodes: 1, env });
+    onTestFinished(() => served.close());
+    const { page } = await openPage(served.browser);
+    const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
+    await page.goto(`${served.cluster.urls[0]}/`);
+    await page.getByText('Viewing as visitor').waitFor();
+    await click('Sign in');
+    await click('Create an account');
+    await page.getByLabel('Handle').fill('ada ');
+    await page.getByLabel('Password').fill('correct horse battery');
+    expect(await axeViolations(page)).toEqual([]);
+    await click('Create the account');
+    await page.getByText('Viewing as ada').waitFor();
+    await click('addNote');
+    await page.getByRole('dialog').getByRole('textbox').fill('My first note');
+    await click('Run');
+    await page.getByRole('link', { name: 'My first note' }).waitFor();
+  });
+
   it('shows no replies if the app declares `replies` as something else', { timeout: boundMs }, async () => {
     const folder = mkdtempSync(join(tmpdir(), 'own-replies-'));
     const schema = join(folder, 'forum.graphql');

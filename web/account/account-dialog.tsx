@@ -1,21 +1,16 @@
 import { useNavigate } from '@tanstack/react-router';
 import { useEffect, useState, type ReactNode } from 'react';
-import { sessionFields } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { canUsePasskeys, signInWithPasskey } from '../connection/passkeys.ts';
 import { providerHost } from '../connection/session.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Modal } from '../parts/modal.tsx';
 import { useObservable } from '../parts/observable.ts';
-import { useUnsaved } from '../parts/unsaved.tsx';
-import { ProfileFields } from '../social/actions/acting-person-dialog.tsx';
-import { useIsSocial } from '../social/use-declared.ts';
-import { AccountForm, closeAccountDialog, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
+import { AccountForm, closeAccountDialog, PRESENT_PASSWORD } from './account-form.tsx';
 import { arrival } from './arrival.ts';
 import { ConfirmForm, ForgottenForm, NameField, ResetForm } from './link-forms.tsx';
-import { BackFromProvider, goToProvider, TicketForm } from './open-id.tsx';
-
-const SIGN_UP = `mutation ($input: CreateUserInput!, $password: String!) { signUp(input: $input, password: $password) { ${sessionFields} } }`;
+import { BackFromProvider, goToProvider } from './open-id.tsx';
+import { SignUpForm } from './sign-up-form.tsx';
 
 const FORMS = { 'Sign in': SignInForm, 'Create an account': SignUpForm, 'Reset your password': ForgottenForm };
 type Title = keyof typeof FORMS;
@@ -26,8 +21,6 @@ export function AccountDialog(): ReactNode {
   // The page is loaded again when this changes.
   const [isSignedIn] = useState(graph.session !== null);
   const { purpose, code = '' } = useObservable(arrival) ?? {};
-  // What a person of another type consists of, only the app knows.
-  const canSignUp = useIsSocial() !== false;
   if (purpose === 'reset-password') return dialog('Choose a new password', <ResetForm code={code} />);
   if (purpose === 'open-id') return dialog('Sign in', <BackFromProvider code={code} />);
   if (purpose === 'sign-up')
@@ -35,7 +28,7 @@ export function AccountDialog(): ReactNode {
       'You are new here',
       <>
         <p className="faint">If you have an account already, sign in with its password and connect it.</p>
-        {canSignUp && <TicketForm code={code} />}
+        <SignUpForm ticket={code} />
       </>,
     );
   if (isSignedIn && purpose === 'confirm-email') return dialog('Confirm your address', <ConfirmForm code={code} />);
@@ -57,7 +50,7 @@ export function AccountDialog(): ReactNode {
       {title === 'Sign in'
         ? offer('You cannot sign in?', 'Reset your password')
         : offer('You have a password?', 'Sign in')}
-      {title === 'Sign in' && canSignUp && offer('You are new here?', 'Create an account')}
+      {title === 'Sign in' && offer('You are new here?', 'Create an account')}
     </>,
   );
 }
@@ -91,22 +84,6 @@ function SignInForm(): ReactNode {
     <AccountForm does="Sign in" act={() => graph.signIn(name.trim(), password)} others={others}>
       <NameField value={name} onWrite={setName} />
       <Field label="Password" {...PRESENT_PASSWORD} value={password} onWrite={setPassword} />
-    </AccountForm>
-  );
-}
-
-function SignUpForm(): ReactNode {
-  const unsaved = useUnsaved('new profile', { name: '', handle: '' });
-  const [password, setPassword] = useState('');
-  const input = { name: unsaved.fields.name.trim(), handle: unsaved.fields.handle.trim() };
-  const signUp = async (): Promise<void> => {
-    await graph.signInWith(SIGN_UP, { input, password });
-    unsaved.forget();
-  };
-  return (
-    <AccountForm does="Create the account" act={signUp}>
-      <ProfileFields profile={unsaved.fields} onChange={unsaved.write} />
-      <Field label="Password" {...NEW_PASSWORD} value={password} onWrite={setPassword} />
     </AccountForm>
   );
 }

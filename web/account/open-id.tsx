@@ -5,14 +5,12 @@ import { graph, pageRoot } from '../connection/page-client.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Problem } from '../parts/states.tsx';
 import { store, stored } from '../parts/stored.ts';
-import { ProfileFields } from '../social/actions/acting-person-dialog.tsx';
-import { AccountForm, closeAccountDialog, deleteAccount, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
+import { AccountForm, deleteAccount, done, KnownName, PRESENT_PASSWORD } from './account-form.tsx';
 import { ATTEMPT_KEY, setArrival, type Arrival } from './arrival.ts';
 
 const REQUEST = `mutation ($returnTo: String!, $password: String) { request: openIdRequest(returnTo: $returnTo, password: $password) }`;
 const SIGN_IN = `mutation ($attempt: String!, $answer: String!) { signInWithOpenId(attempt: $attempt, answer: $answer) { ${sessionFields} } }`;
 const ADD = `mutation ($attempt: String!, $answer: String!) { addOpenId(attempt: $attempt, answer: $answer) }`;
-const SIGN_UP = `mutation ($input: CreateUserInput!, $ticket: String!) { signUpWithOpenId(input: $input, ticket: $ticket) { ${sessionFields} } }`;
 
 const DELETION_KEY = 'instaface.deletion';
 
@@ -50,19 +48,6 @@ async function redeem(answer: string): Promise<void> {
     if (typeof ticket !== 'string') throw error;
     setArrival({ purpose: 'sign-up', code: ticket });
   }
-}
-
-export function TicketForm({ code: ticket }: Pick<Arrival, 'code'>): ReactNode {
-  const [profile, setProfile] = useState({ name: '', handle: '' });
-  const signUp = async (): Promise<void> => {
-    await graph.signInWith(SIGN_UP, { input: { name: profile.name.trim(), handle: profile.handle.trim() }, ticket });
-    closeAccountDialog();
-  };
-  return (
-    <AccountForm does="Create the account" act={signUp}>
-      <ProfileFields profile={profile} onChange={(changed) => setProfile({ ...profile, ...changed })} />
-    </AccountForm>
-  );
 }
 
 export function ProviderForm(): ReactNode {

@@ -35,11 +35,11 @@ export const pageSteps = {
       const deletions = all.flatMap((entity) => {
         const { after, faults } = write(run.graph, 'operator', [deletionOf(entity)]);
         const along = all.filter(({ tag }) => tag !== entity.tag && !after.entities.has(tag));
-        return faults.length === 0 && along.length > 0 ? [{ entity, along }] : [];
+        return faults.length === 0 && along.length > 0 ? [{ tag: entity.tag, along }] : [];
       });
-      const { entity, along = [] } = draws.among(deletions) ?? {};
-      if (entity === undefined) throw new NotApplicable();
-      const query = `{ it: declared { deletion(ids: ["${idOf(entity.tag)}"]) { unordered: deleted { type count } restricting { type } } } }`;
+      const { tag, along = [] } = draws.among(deletions) ?? {};
+      if (tag === undefined) throw new NotApplicable();
+      const query = `{ it: declared { deletion(ids: ["${idOf(tag)}"]) { unordered: deleted { type count } restricting { type } } } }`;
       const unordered = [...Map.groupBy(along, ({ type }) => type)].map(([type, { length }]) => ({
         type,
         count: length,

@@ -11,7 +11,7 @@ import { Modal } from '../../parts/modal.tsx';
 import { useObservable } from '../../parts/observable.ts';
 import { showFailure } from '../../parts/toasts.ts';
 import { actAs, actingPerson } from '../../social/actions/acting-person.ts';
-import { useIsSocial } from '../../social/use-declared.ts';
+import { useHasOwnTypes, useIsSocial } from '../../social/use-declared.ts';
 import { EntityPicker } from '../entity-picker.tsx';
 import { labelOfType, readReference, type EntityType } from '../entity-types.ts';
 import { useEntityTypes } from '../use-entity-types.ts';
@@ -22,7 +22,8 @@ import '../../styles/rights.css';
 export function RightsChip(): ReactNode {
   const role = useObservable(ownRole);
   const isOfAccounts = useHasAccounts();
-  const isAboutData = useLocation({ select: ({ pathname }) => /^\/(data|playground)/.test(pathname) });
+  const { pathname, search } = useLocation();
+  const isAboutData = (useHasOwnTypes() && pathname === '/' && !search.feed) || /^\/(data|playground)/.test(pathname);
   const { subject } = useApp();
   if (viewedPerson !== null || (role === 'operate' && subject !== null)) return <Choice />;
   if (role === null || !isAboutData) return null;
