@@ -68,9 +68,10 @@ function problemOf(error: unknown): string {
     if (code === 'UNAUTHENTICATED' && graph.session !== null && error.message.includes('password'))
       return 'The password is wrong.';
   }
-  const message = error.message.replace(/^(input|properties)\./, 'the ');
-  return `${message.charAt(0).toUpperCase()}${message.slice(1).replace(/\.$/, '')}.`;
+  return `${capitalized(error.message.replace(/^(input|properties)\./, 'the ').replace(/\.$/, ''))}.`;
 }
+
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 export function closeAccountDialog(): void {
   personPrompt.set(null);

@@ -3,8 +3,8 @@ import { useEffect, useState, type ReactNode } from 'react';
 import { sessionFields } from '#server/client/client.ts';
 import { graph } from '../connection/page-client.ts';
 import { Field } from '../parts/form-parts.tsx';
-import { useIsSocial } from '../social/use-declared.ts';
-import { AccountForm, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
+import { useApp } from '../data/app/use-app.ts';
+import { AccountForm, capitalized, done, KnownName, NEW_PASSWORD, PRESENT_PASSWORD } from './account-form.tsx';
 import type { Arrival } from './arrival.ts';
 
 const REQUEST_RESET = `mutation ($name: String!) { requestPasswordReset(name: $name) }`;
@@ -13,7 +13,7 @@ const REQUEST_CONFIRMATION = `mutation ($email: String!, $password: String!) { r
 const CONFIRM = `mutation ($code: String!) { confirmEmail(code: $code) }`;
 
 export function NameField(props: { readonly value: string; readonly onWrite: (name: string) => void }): ReactNode {
-  const label = useIsSocial() === false ? 'Name' : 'Handle';
+  const label = capitalized(useApp().subject?.property ?? 'handle');
   return <Field label={label} autoFocus autoComplete="username" className="figure" {...props} />;
 }
 

@@ -7,9 +7,7 @@ import { useEntityTypes } from '../data/use-entity-types.ts';
 import { Field } from '../parts/form-parts.tsx';
 import { Skeleton } from '../parts/states.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
-import { AccountForm, closeAccountDialog, NEW_PASSWORD } from './account-form.tsx';
-
-const capitalized = (name: string): string => name.charAt(0).toUpperCase() + name.slice(1);
+import { AccountForm, capitalized, closeAccountDialog, NEW_PASSWORD } from './account-form.tsx';
 
 /** Asks for what a person of this app must have. With the `ticket` of a provider, the account has no password. */
 export function SignUpForm({ ticket }: { readonly ticket?: string }): ReactNode {
