@@ -1,5 +1,5 @@
 /**
- * What the archive costs mutations. Two clusters get the load alternately, because the speed of a shared machine changes from minute to minute.
+ * What the archive costs mutations. Two clusters get the load at the same time, because the speed of a shared machine changes within seconds.
  * All three nodes of one of them archive, to the disk of their logs.
  */
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -19,19 +19,13 @@ const inFlight = 64;
 export async function run(): Promise<readonly BenchRow[]> {
   const archive = mkdtempSync(join(tmpdir(), 'instaface-archive-'));
   const posts = new KeepAlivePost();
-  const sides: { readonly cluster: TestCluster; perSecond: number }[] = [];
+  const clusters: TestCluster[] = [];
   try {
-    for (const folder of ['', archive])
-      sides.push({ cluster: await startCluster({ env: { INSTAFACE_ARCHIVE: folder } }), perSecond: 0 });
+    for (const folder of ['', archive]) clusters.push(await startCluster({ env: { INSTAFACE_ARCHIVE: folder } }));
     const costs: number[] = [];
     // In the first round the nodes still compile their code.
-    for (let round = -1; round < roundsOf(6); round += 1) {
-      for (const side of round % 2 === 0 ? sides : sides.toReversed()) {
-        const urls = (await side.cluster.followers()).map(({ url }) => url);
-        const target = { urls, author: await createAuthor(urls[0] ?? ''), pids: new Map() };
-        side.perSecond = (await postStatuses(target, { posts, inFlight, measureMs: secondsOf(4) * 1_000 })).perSecond;
-      }
-      const [plain = 0, archiving = 0] = sides.map(({ perSecond }) => perSecond);
+    for (let round = -1; round < roundsOf(7); round += 1) {
+      const [plain = 0, archiving = 0] = await Promise.all(clusters.map((cluster) => rateOf(cluster, posts)));
       if (round >= 0) costs.push(100 * (1 - archiving / plain));
     }
     const bytes = (await listSegments(archive)).reduce((sum, segment) => sum + statSync(pathOf(segment)).size, 0);
@@ -48,7 +42,13 @@ export async function run(): Promise<readonly BenchRow[]> {
     ];
   } finally {
     posts.close();
-    for (const { cluster } of sides) await cluster.stop();
+    for (const cluster of clusters) await cluster.stop();
     rmSync(archive, { recursive: true, force: true });
   }
+}
+
+async function rateOf(cluster: TestCluster, posts: KeepAlivePost): Promise<number> {
+  const urls = (await cluster.followers()).map(({ url }) => url);
+  const target = { urls, author: await createAuthor(urls[0] ?? ''), pids: new Map() };
+  return (await postStatuses(target, { posts, inFlight, measureMs: secondsOf(6) * 1_000 })).perSecond;
 }
