@@ -148,7 +148,8 @@ describePage('docs/functions.md', (page) => {
     await machine.run(`cp -rL ${join(root, 'node_modules', 'jose')} node_modules`);
     machine.write('instaface.graphql', 'type Loan @entity { days: Int }');
     const job = page.take('callWebhook', { 'https://hooks.example': 'http://127.0.0.1:8025' });
-    const trigger = 'export const Loan = (loan, _, graph) => graph.later(callWebhook, { loan });';
+    const trigger =
+      'export const Loan = (loan, _, graph) => { console.log("lent"); graph.later(callWebhook, { loan }); };';
     machine.write('instaface.functions.ts', `${job}${trigger}`);
     const service = `http.createServer((request, response) => request.on('data', (body) => response.end(console.log(String(body)))))`;
     const hook = machine.start(`node -e "${service}.listen(8025, () => console.error('open'))"`);
@@ -158,5 +159,8 @@ describePage('docs/functions.md', (page) => {
     const loan = await machine.create('Loan', { days: 1 });
     await hook.prints(/^ey.*\n/);
     expect((await jwtVerify(hook.stdout.trim(), new TextEncoder().encode(secret))).payload).toEqual({ loan });
+    expect(await machine.data(page.take('functionLog'))).toMatchObject({
+      declared: { functionLog: expect.arrayContaining([expect.objectContaining({ function: 'Loan', text: 'lent' })]) },
+    });
   });
 });
