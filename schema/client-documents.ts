@@ -4,7 +4,14 @@
  */
 export const nodesQuery = '{ cluster { id nodes { id publicUrl version } } }';
 
-/** What a mutation that signs in must select. */
+/**
+ * What a mutation that signs in must select.
+ *
+ * @example
+ * const signUp = `mutation ($input: CreateUserInput!, $password: String!) {
+ *   signUp(input: $input, password: $password) { ${sessionFields} }
+ * }`;
+ */
 export const sessionFields = 'token expiresAt renewal name person { id }';
 
 export const renewSessionMutation = `mutation ($renewal: String!) { renewSession(renewal: $renewal) { ${sessionFields} } }`;

@@ -21,7 +21,7 @@ export function runProgram(program, programArguments, { env, hasChannel }) {
   // Programs of ours notice over this channel that this process is gone.
   const channel = hasChannel ? ['ipc'] : [];
   const child = spawn('node', ['--disable-warning=ExperimentalWarning', program, ...programArguments], {
-    env,
+    env: programArguments[0] === 'node' ? environmentOfNode(env) : env,
     stdio: ['inherit', 'inherit', 'inherit', ...channel],
   });
   // Ctrl-C reaches the child through the terminal as well; our programs take both for one signal (server/node/process/stop-signals.ts).
@@ -40,6 +40,14 @@ export function runProgram(program, programArguments, { env, hasChannel }) {
     for (const each of passedOn) process.removeAllListeners(each);
     process.kill(process.pid, signal);
   });
+}
+
+/**
+ * `instaface node` gets the young generation and the malloc arenas that `up` and the image give a node. The defaults follow the machine, not the
+ * memory of the node, and a process cannot change them after its start. The user's own values win.
+ */
+function environmentOfNode(env) {
+  return { MALLOC_ARENA_MAX: '2', ...env, NODE_OPTIONS: `--max-semi-space-size=16 ${env.NODE_OPTIONS ?? ''}` };
 }
 
 /** npm passes on SIGINT and SIGTERM. Of a SIGHUP, or of its being killed, this process only learns by looking. */

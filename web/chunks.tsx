@@ -6,13 +6,10 @@ import { Skeleton } from './parts/states.tsx';
 interface ChunkOptions {
   /** The page is complete without this component. If it cannot be loaded, the placeholder stays, and no error is thrown. */
   readonly isOptional?: boolean;
-  /** False: the chunk is too large for `loadChunksSoon`. */
-  readonly isSoon?: boolean;
 }
 
 const optional: ChunkOptions = { isOptional: true };
 
-const soonLoads: (() => Promise<unknown>)[] = [];
 /** The pauses before a chunk is requested again. Browsers abort their requests when the network changes, for example to another Wi-Fi. */
 const retryMs = [300, 2_000];
 
@@ -24,10 +21,9 @@ const retryMs = [300, 2_000];
 export function inChunk<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
   meanwhile: ReactNode | ((props: Props) => ReactNode) = <Skeleton rows={8} kind="line" />,
-  { isOptional = false, isSoon = true }: ChunkOptions = {},
+  { isOptional = false }: ChunkOptions = {},
 ): FunctionComponent<Props> {
   const loaded = new Observable<ComponentType<Props> | null>(null);
-  if (isSoon) soonLoads.push(load);
   return function InChunk(props: Props): ReactNode {
     const Loaded = useObservable(loaded);
     const [failure, setFailure] = useState<Error | null>(null);
@@ -60,13 +56,17 @@ async function loadWithRetries<Loaded>(load: () => Promise<Loaded>): Promise<Loa
   return load();
 }
 
-/**
- * Loads the chunks shortly after page load. Later they may be missing: the node that served the page may have failed, or serve a newer
- * client.
- */
-export function loadChunksSoon(afterMs: number): void {
+const loadLater = () => import('./later.ts');
+type Later = Awaited<ReturnType<typeof loadLater>>;
+
+function later<Name extends keyof Later>(name: Name): () => Promise<Later[Name]> {
+  return async () => (await loadLater())[name];
+}
+
+/** Loads the rest of the client before it is needed. By then the node that served the page may have failed, or serve a newer client. */
+export function loadAhead(afterMs: number): void {
   // A failed load is reported where its component is displayed.
-  setTimeout(() => void Promise.allSettled(soonLoads.map(loadWithRetries)), afterMs);
+  setTimeout(() => void loadWithRetries(loadLater).catch(() => undefined), afterMs);
 }
 
 /** Placeholder for a whole page. */
@@ -76,102 +76,59 @@ export const loadingPage = (
   </div>
 );
 
-// Everything that a first page can do without, in separate chunks.
+export const ClusterPage = inChunk(later('ClusterPage'), loadingPage);
+export const ClusterPanel = inChunk(later('ClusterPanel'));
+export const CutOffNotice = inChunk(later('CutOffNotice'), null, optional);
 
-const loadCluster = () => import('./cluster/cluster-pages.tsx');
-export const ClusterPage = inChunk(async () => (await loadCluster()).ClusterPage, loadingPage);
-export const ClusterPanel = inChunk(async () => (await loadCluster()).ClusterPanel);
-export const CutOffNotice = inChunk(async () => (await loadCluster()).CutOffNotice, null, optional);
+export const AccountDialog = inChunk(later('AccountDialog'), null);
+export const ActingPersonDialog = inChunk(later('ActingPersonDialog'), null);
+export const ChoiceElsewhere = inChunk(later('ChoiceElsewhere'), null, optional);
+export const Cost = inChunk(later('Cost'), <footer className="cost" />, optional);
+export const Help = inChunk(later('Help'), null);
+export const OwnTaskDialog = inChunk(later('OwnTaskDialog'), null);
+export const Palette = inChunk(later('Palette'), null);
+export const RightsChip = inChunk(later('RightsChip'), null, optional);
+export const SignIn = inChunk(later('SignIn'), null);
+export const ToastLine = inChunk(later('ToastLine'), null, optional);
+export const TokenDialog = inChunk(later('TokenDialog'), null);
 
-/** Loads the cluster during the first render, for a page that shows it from the start. */
-export function loadClusterNow(): void {
-  // A failed load is reported where the cluster would be displayed.
-  setTimeout(() => void loadCluster().catch(() => undefined), 0);
-}
-
-const loadDialogs = () => import('./shell/dialogs.ts');
-export const AccountDialog = inChunk(async () => (await loadDialogs()).AccountDialog, null);
-export const ActingPersonDialog = inChunk(async () => (await loadDialogs()).ActingPersonDialog, null);
-export const ChoiceElsewhere = inChunk(async () => (await loadDialogs()).ChoiceElsewhere, null, optional);
-export const Cost = inChunk(async () => (await loadDialogs()).Cost, <footer className="cost" />, optional);
-export const Help = inChunk(async () => (await loadDialogs()).Help, null);
-export const OwnTaskDialog = inChunk(async () => (await loadDialogs()).OwnTaskDialog, null);
-export const Palette = inChunk(async () => (await loadDialogs()).Palette, null);
-export const RightsChip = inChunk(async () => (await loadDialogs()).RightsChip, null, optional);
-export const SignIn = inChunk(async () => (await loadDialogs()).SignIn, null);
-export const ToastLine = inChunk(async () => (await loadDialogs()).ToastLine, null, optional);
-export const TokenDialog = inChunk(async () => (await loadDialogs()).TokenDialog, null);
-
-export const BotPage = inChunk(async () => (await import('./bot/bot-page.tsx')).BotPage, loadingPage);
-const loadData = () => import('./data/data-pages.ts');
-export const AppPage = inChunk(async () => (await loadData()).AppPage, loadingPage);
-export const EntitiesPage = inChunk(async () => (await loadData()).EntitiesPage, loadingPage);
-export const EntityPage = inChunk(async () => (await loadData()).EntityPage, loadingPage);
-export const PersonList = inChunk(async () => (await loadData()).PersonList);
-export const PersonListLinks = inChunk(async () => (await loadData()).PersonListLinks, null, optional);
-export const SettingsPage = inChunk(
-  async () => (await import('./account/settings-page.tsx')).SettingsPage,
-  loadingPage,
-);
-export const StatusPage = inChunk(async () => (await import('./social/status-page.tsx')).StatusPage, loadingPage);
-export const PathPage = inChunk(async () => (await import('./social/path-page.tsx')).PathPage, loadingPage);
-export const FoundPage = inChunk(async () => (await import('./social/found-page.tsx')).FoundPage, loadingPage);
+export const BotPage = inChunk(later('BotPage'), loadingPage);
+export const AppPage = inChunk(later('AppPage'), loadingPage);
+export const EntitiesPage = inChunk(later('EntitiesPage'), loadingPage);
+export const EntityPage = inChunk(later('EntityPage'), loadingPage);
+export const PersonList = inChunk(later('PersonList'));
+export const PersonListLinks = inChunk(later('PersonListLinks'), null, optional);
+export const SettingsPage = inChunk(later('SettingsPage'), loadingPage);
+export const StatusPage = inChunk(later('StatusPage'), loadingPage);
+export const PathPage = inChunk(later('PathPage'), loadingPage);
+export const FoundPage = inChunk(later('FoundPage'), loadingPage);
 /** Also leads from a handle to its person. */
-export const NobodyHere = inChunk(
-  async () => (await import('./social/people/nobody-here.tsx')).NobodyHere,
-  <Skeleton rows={1} kind="head" />,
-);
-const loadFriends = () => import('./social/people/friends.tsx');
-export const Friends = inChunk(async () => (await loadFriends()).Friends);
-export const MutualFriends = inChunk(async () => (await loadFriends()).MutualFriends, null, optional);
+export const NobodyHere = inChunk(later('NobodyHere'), <Skeleton rows={1} kind="head" />);
+export const Friends = inChunk(later('Friends'));
+export const MutualFriends = inChunk(later('MutualFriends'), null, optional);
 /** The editor has two megabytes, so it is loaded only when the playground is opened. */
 export const PlaygroundPage = inChunk(
   async () => (await import('./playground/playground-page.tsx')).PlaygroundPage,
   loadingPage,
-  { isSoon: false },
 );
 
-export const Properties = inChunk(async () => (await import('./social/actions/properties.tsx')).Properties);
+export const Properties = inChunk(later('Properties'));
 /** Properties of the reader's profile or status, with buttons to change them. While it loads, they are shown without the buttons. */
-export const OwnProperties = inChunk(
-  async () => (await import('./social/actions/own-properties.tsx')).OwnProperties,
-  ({ entity }) => <Properties entity={entity} />,
-  optional,
-);
+export const OwnProperties = inChunk(later('OwnProperties'), ({ entity }) => <Properties entity={entity} />, optional);
 /** Where the reader writes a status. Its space is kept free until it has loaded. */
-export const Composer = inChunk(
-  async () => (await import('./social/actions/composer.tsx')).Composer,
-  <div className="composer composer-loading" />,
-  optional,
-);
-const loadPictures = () => import('./social/pictures/shown-pictures.tsx');
-export const PersonPicture = inChunk(
-  async () => (await loadPictures()).PersonPicture,
-  ({ of }) => <Avatar of={of} size="large" />,
-  optional,
-);
+export const Composer = inChunk(later('Composer'), <div className="composer composer-loading" />, optional);
+export const PersonPicture = inChunk(later('PersonPicture'), ({ of }) => <Avatar of={of} size="large" />, optional);
 /** Their space is kept free until they have loaded, too. */
 export const StatusPictures = inChunk(
-  async () => (await loadPictures()).StatusPictures,
+  later('StatusPictures'),
   ({ of }) => (Array.isArray(of.properties['pictures']) ? <div className="pictures" /> : null),
   optional,
 );
-export const StatusTools = inChunk(
-  async () => (await import('./social/lists/status-tools.tsx')).StatusTools,
-  null,
-  optional,
-);
-export const RepliedTo = inChunk(async () => (await import('./social/replies.tsx')).RepliedTo, null, optional);
-export const PersonProperties = inChunk(
-  async () => (await import('./social/people/person-properties.tsx')).PersonProperties,
-);
-export const Friendship = inChunk(async () => (await import('./social/people/friendship.tsx')).Friendship, null);
+export const StatusTools = inChunk(later('StatusTools'), null, optional);
+export const RepliedTo = inChunk(later('RepliedTo'), null, optional);
+export const PersonProperties = inChunk(later('PersonProperties'));
+export const Friendship = inChunk(later('Friendship'), null);
 /** The space of its button is kept free until it has loaded. */
-export const Notifications = inChunk(
-  async () => (await import('./social/notifications.tsx')).Notifications,
-  <span className="icon-button" />,
-  optional,
-);
-const loadEgo = () => import('./social/ego-graph/ego-graph.tsx');
-export const EgoGraph = inChunk(async () => (await loadEgo()).EgoGraph);
-export const EgoPreview = inChunk(async () => (await loadEgo()).EgoPreview, <span className="ego-preview" />, optional);
+export const Notifications = inChunk(later('Notifications'), <span className="icon-button" />, optional);
+export const EgoGraph = inChunk(later('EgoGraph'));
+export const EgoPreview = inChunk(later('EgoPreview'), <span className="ego-preview" />, optional);

@@ -6,7 +6,7 @@ import { takeArrival } from './account/arrival.ts';
 import { connection, followSession, urqlClient, pagePath } from './connection/page-client.ts';
 import { actAs, followOtherTabs } from './social/actions/acting-person.ts';
 import { DeclaredDocument } from './generated/graphql.ts';
-import { loadClusterNow, loadChunksSoon } from './chunks.tsx';
+import { loadAhead } from './chunks.tsx';
 import { keepFocus } from './parts/focus.ts';
 import { router } from './shell/router.tsx';
 import './parts/theme.ts';
@@ -29,8 +29,8 @@ keepFocus();
 connection.retryNow();
 // Pages about people wait for it.
 void urqlClient.query(DeclaredDocument, {}).toPromise();
-if (location.pathname === `${pagePath}/cluster` || matchMedia('(min-width: 1200px)').matches) loadClusterNow();
-loadChunksSoon(2_000);
+const showsCluster = location.pathname === `${pagePath}/cluster` || matchMedia('(min-width: 1200px)').matches;
+loadAhead(showsCluster ? 0 : 2_000);
 
 const root = document.getElementById('root');
 if (root === null) throw new Error('index.html has no element with the id root');

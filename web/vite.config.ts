@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, constants, gzip } from 'node:zlib';
@@ -28,6 +28,28 @@ function compressedToo(): Plugin {
   };
 }
 
+const codiconNotice = `
+## Font: codicon
+
+The icon font of monaco-editor, unchanged, from https://github.com/microsoft/vscode-codicons.
+Copyright (c) Microsoft Corporation. License: CC BY 4.0, https://creativecommons.org/licenses/by/4.0/
+`;
+
+/** Adds the fonts to `licenses.md`, in which Vite lists only packages whose code is bundled. */
+function fontLicenses(): Plugin {
+  return {
+    name: 'font-licenses',
+    apply: 'build',
+    writeBundle({ dir = '' }) {
+      const packages = join(import.meta.dirname, '..', 'node_modules', '@fontsource-variable');
+      const licenses = ['inter', 'jetbrains-mono'].map(
+        (font) => `\n## Font: ${font}\n\n${readFileSync(join(packages, font, 'LICENSE'), 'utf8')}`,
+      );
+      appendFileSync(join(dir, 'licenses.md'), [...licenses, codiconNotice].join(''));
+    },
+  };
+}
+
 // Every node serves the result at `/`, and a proxy may add a path in front. So the files name each other by relative addresses. Fonts stay
 // separate files: inlined they would delay the first paint, and a content security policy of `font-src 'self'`, which is stricter than that
 // of the nodes, would refuse them. The build always uses production mode: with the NODE_ENV of a test runner, users would get React's
@@ -36,7 +58,7 @@ export default defineConfig(({ command }) => {
   if (command === 'build') process.env['NODE_ENV'] = 'production';
   return {
     base: './',
-    plugins: [react(), compressedToo()],
+    plugins: [react(), compressedToo(), fontLicenses()],
     build: {
       outDir: 'dist',
       emptyOutDir: true,

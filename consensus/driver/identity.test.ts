@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { LogIndex, NodeId, Term } from '../core/types.ts';
 import { DurableCalls } from '../storage/testing/durable-calls.ts';
 import { IdentityError, openIdentity, writeIdentity, type Identity, type IdentityOptions } from './identity.ts';
@@ -12,8 +13,7 @@ const founded: Identity = { nodeId: n1, state: { kind: 'founded', clusterId: 'cl
 const prepared: Identity = { ...founded, state: { kind: 'prepared', clusterId: 'cluster-a' } };
 
 function newFolder(): IdentityOptions {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-identity-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   return { folder, nodeId: n1, members, clusterId: null, logFolder: join(folder, 'log') };
 }
 
@@ -137,8 +137,10 @@ describe('the identity of a data folder', () => {
   });
 });
 
-it('writing an identity syncs the content, then renames the file, then syncs the folder', () => {
-  const calls = new DurableCalls();
-  writeIdentity(calls.folder, founded);
-  expect(calls.take()).toEqual(['sync identity.json.new', 'rename identity.json.new to identity.json', 'sync .']);
+describeOn('Unix', 'syncing the folder of an identity', () => {
+  it('writing an identity syncs the content, then renames the file, then syncs the folder', () => {
+    const calls = new DurableCalls();
+    writeIdentity(calls.folder, founded);
+    expect(calls.take()).toEqual(['sync identity.json.new', 'rename identity.json.new to identity.json', 'sync .']);
+  });
 });

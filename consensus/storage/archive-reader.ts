@@ -32,8 +32,7 @@ export async function* readArchive(
   segments: readonly ArchivedSegment[],
   from: number,
 ): AsyncGenerator<Entry | ArchiveError> {
-  const lastBefore = new Map(segments.filter(({ firstIndex }) => firstIndex < from).map((each) => [each.node, each]));
-  const unread = segments.filter((each) => each.firstIndex >= from || lastBefore.get(each.node) === each);
+  const unread = segmentsFrom(segments, from);
   let open: SegmentContent[] = [];
   for (let index = from; ;) {
     const [next] = unread;
@@ -63,6 +62,21 @@ export async function* readArchive(
     if (next === undefined) return;
     index = next.firstIndex;
   }
+}
+
+/**
+ * The segments that may have entries from an index on. A segment ends where the one that its node began next continues.
+ * But a node may also begin again with earlier entries, so the order of the first entries does not show where one ends.
+ */
+function segmentsFrom(segments: readonly ArchivedSegment[], from: number): ArchivedSegment[] {
+  const last = new Map<string, ArchivedSegment>();
+  const passed = new Set<ArchivedSegment>();
+  for (const segment of segments.toSorted((a, b) => a.begunMs - b.begunMs)) {
+    const before = last.get(segment.node);
+    if (before !== undefined && before.firstIndex < segment.firstIndex && segment.firstIndex < from) passed.add(before);
+    last.set(segment.node, segment);
+  }
+  return segments.filter((segment) => !passed.has(segment));
 }
 
 function agreedEntry([first, ...others]: readonly SegmentContent[], index: number): Entry | undefined {

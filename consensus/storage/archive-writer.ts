@@ -1,6 +1,6 @@
 import { constants } from 'node:fs';
 import { mkdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Entry } from '../core/types.ts';
 import { encodeEntries, listSegments, pathOf, type ArchivedSegment } from './archive-format.ts';
@@ -14,12 +14,18 @@ interface ArchiveOptions extends Pick<ArchivedSegment, 'folder' | 'cluster' | 'n
   readonly onGap: (gap: { readonly from: number; readonly to: number }) => void;
 }
 
+interface OpenSegment {
+  readonly segment: ArchivedSegment;
+  readonly bytes: number;
+}
+
 /** In the folder of a cluster: its `keptMs`, for the nodes of other clusters. Without it they leave its segments. */
 const keptFile = 'kept-ms';
 const flushEveryMs = 1_000;
 const expireEveryMs = 60_000;
 const stalledAfterMs = 10_000;
-const closeMsMax = 2_000;
+/** How long the start and the end of a node wait for the folder. */
+const waitMsMax = 2_000;
 const segmentMsMax = 3_600_000;
 const segmentBytesMax = 16 * 1024 * 1024;
 /** Encoding blocks the event loop, so a long queue is written in parts. */
@@ -36,21 +42,40 @@ export class ArchiveWriter {
   readonly #queue: Entry[] = [];
   #queueBytes = 0;
   /** The last entry that is durable in the archive; 0: none. */
-  #archivedIndex: number;
-  #current: { readonly segment: ArchivedSegment; readonly bytes: number } | null = null;
+  #archivedIndex = 0;
+  /** The segment that has this entry. It shows whether a folder is the same archive, whatever its path. */
+  #written: { readonly file: string; readonly bytes: number; readonly begunMs: number } | null = null;
+  /** False until the folder has been compared with the progress file. Entries that it may lack wait in the queue. */
+  #isChecked = true;
+  /** The folder has lost what was archived, and nothing has been written since. */
+  #isLost = false;
+  #gapMs: number | null = null;
+  #current: OpenSegment | null = null;
   #flushing: Promise<void> | null = null;
   #answeredMs = 0;
   #expiredMs = -Infinity;
   #failure: string | null = null;
 
   static async open(options: ArchiveOptions): Promise<ArchiveWriter> {
-    const [target, index] = (await readFile(options.progressFile, 'utf8').catch(() => '')).split('\n');
-    return new ArchiveWriter(options, target === join(options.folder, options.cluster) ? Number(index) || 0 : 0);
+    const writer = new ArchiveWriter(options);
+    const lines = (await readFile(options.progressFile, 'utf8').catch(() => '')).trim().split('\n');
+    // For stored data of 0.3.0: its file has only the first two lines.
+    const [target = '', index, file = keptFile, bytes = 0, begunMs = Infinity] = lines;
+    if (basename(target) !== options.cluster) return writer;
+    writer.#archivedIndex = Number(index) || 0;
+    writer.#written = { file, bytes: Number(bytes), begunMs: Number(begunMs) };
+    writer.#isChecked = false;
+    await Promise.race([writer.flush(), pause(waitMsMax, undefined, { ref: false })]);
+    return writer;
   }
 
-  private constructor(options: ArchiveOptions, archivedIndex: number) {
+  private constructor(options: ArchiveOptions) {
     this.#options = options;
-    this.#archivedIndex = archivedIndex;
+  }
+
+  /** For metrics. `gapMs`: when this process last found that entries are missing. */
+  get stats() {
+    return { writable: this.failure === null, archivedIndex: this.#archivedIndex, gapMs: this.#gapMs };
   }
 
   /** What is wrong with the folder, without its path; null: nothing. */
@@ -62,7 +87,8 @@ export class ArchiveWriter {
   /** After a start, the node commits all of its log again. So what a crash kept from the archive arrives then. */
   onCommitted(entries: readonly Entry[]): void {
     for (const entry of entries) {
-      if (entry.index <= this.#archivedIndex || this.#queueBytes >= queueBytesMax) continue;
+      if (!this.#isChecked && this.#queueBytes >= queueBytesMax) this.#dropArchived();
+      if ((this.#isChecked && entry.index <= this.#archivedIndex) || this.#queueBytes >= queueBytesMax) continue;
       this.#queue.push(entry);
       this.#queueBytes += entryBytes + entry.data.length;
     }
@@ -74,7 +100,7 @@ export class ArchiveWriter {
 
   async close(): Promise<void> {
     clearInterval(this.#timer);
-    await Promise.race([this.flush().then(() => this.flush()), pause(closeMsMax, undefined, { ref: false })]);
+    await Promise.race([this.flush().then(() => this.flush()), pause(waitMsMax, undefined, { ref: false })]);
   }
 
   async #flush(): Promise<void> {
@@ -83,7 +109,9 @@ export class ArchiveWriter {
     const note = (error: NodeJS.ErrnoException): void => void (failure = error.code ?? error.name);
     // Expiry comes first, because it may make space. If it fails, entries are written all the same.
     await this.#expire().catch(note);
-    await this.#writeQueue().catch(note);
+    await this.#checkFolder()
+      .then(() => this.#writeQueue())
+      .catch(note);
     this.#failure = failure;
   }
 
@@ -99,6 +127,31 @@ export class ArchiveWriter {
     this.#expiredMs = Date.now();
   }
 
+  /** Begins again if the last segment is gone or shorter, as on a new disk or in an older copy of the folder. */
+  async #checkFolder(): Promise<void> {
+    const { cluster, folder, keptMs } = this.#options;
+    const written = this.#written;
+    if (written === null || (this.#isChecked && this.#queue.length === 0)) return;
+    await stat(folder);
+    const found = await stat(join(folder, cluster, written.file)).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOENT') return null;
+      throw error;
+    });
+    const isExpired = written.begunMs < Date.now() - segmentMsMax - keptMs;
+    if (!isExpired && (found === null || found.size < written.bytes)) {
+      this.#archivedIndex = 0;
+      this.#written = this.#current = null;
+      this.#isLost = true;
+    }
+    if (!this.#isChecked) this.#dropArchived();
+  }
+
+  #dropArchived(): void {
+    this.#isChecked = true;
+    this.#queueBytes = 0;
+    this.onCommitted(this.#queue.splice(0));
+  }
+
   /** Leaves entries that arrive meanwhile to the next flush. A busy node would otherwise sync without a pause. */
   async #writeQueue(): Promise<void> {
     const { cluster, folder, onGap, progressFile } = this.#options;
@@ -110,19 +163,30 @@ export class ArchiveWriter {
         count += 1;
         bytes += entryBytes + data.length;
       }
-      await this.#append(first.index, this.#queue.slice(0, count));
-      if (this.#archivedIndex > 0 && first.index > this.#archivedIndex + 1)
+      const current = await this.#append(first.index, this.#queue.slice(0, count));
+      const written = {
+        file: basename(pathOf(current.segment)),
+        bytes: current.bytes,
+        begunMs: current.segment.begunMs,
+      };
+      if ((this.#archivedIndex > 0 || this.#isLost) && first.index > this.#archivedIndex + 1) {
+        this.#gapMs = Date.now();
         onGap({ from: this.#archivedIndex + 1, to: first.index - 1 });
+      }
+      this.#current = current;
+      this.#written = written;
+      this.#isLost = false;
       this.#queue.splice(0, count);
       this.#queueBytes -= bytes;
       this.#archivedIndex = first.index + count - 1;
       this.#answeredMs = performance.now();
-      await writeFile(`${progressFile}.new`, `${join(folder, cluster)}\n${this.#archivedIndex}\n`);
+      const lines = [join(folder, cluster), this.#archivedIndex, written.file, written.bytes, written.begunMs];
+      await writeFile(`${progressFile}.new`, `${lines.join('\n')}\n`);
       await rename(`${progressFile}.new`, progressFile);
     }
   }
 
-  async #append(firstIndex: number, entries: readonly Entry[]): Promise<void> {
+  async #append(firstIndex: number, entries: readonly Entry[]): Promise<OpenSegment> {
     const current = this.#current;
     // A failed write may leave a part of a record, so the next attempt begins a new segment.
     this.#current = null;
@@ -132,10 +196,10 @@ export class ArchiveWriter {
       return this.#begin(firstIndex, entries);
     const content = encodeEntries(entries, segment.cluster, bytes);
     await writeFile(pathOf(segment), content, { flag: constants.O_WRONLY | constants.O_APPEND, flush: true });
-    this.#current = { segment, bytes: bytes + content.length };
+    return { segment, bytes: bytes + content.length };
   }
 
-  async #begin(firstIndex: number, entries: readonly Entry[]): Promise<void> {
+  async #begin(firstIndex: number, entries: readonly Entry[]): Promise<OpenSegment> {
     const { cluster, folder, keptMs, node } = this.#options;
     // The folder itself is never created: it may be on a volume that is not mounted.
     await stat(folder);
@@ -150,6 +214,6 @@ export class ArchiveWriter {
       await rm(pathOf(segment), { force: true });
       throw error;
     }
-    this.#current = { segment, bytes: content.length };
+    return { segment, bytes: content.length };
   }
 }

@@ -1,13 +1,13 @@
 // Goal: the archive returns exactly the entries that were committed, or says what is wrong. Method: real files, and a clock that the test sets.
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Entry, LogIndex, Term } from '../core/types.ts';
 import { listSegments, pathOf } from './archive-format.ts';
 import { readArchive, segmentsOf } from './archive-reader.ts';
 import { ArchiveWriter } from './archive-writer.ts';
+import { testFolder } from './testing/test-folder.ts';
 
 const hourMs = 3_600_000;
 
@@ -19,10 +19,9 @@ async function commit(writer: ArchiveWriter, from: number, to: number, data = Bu
 
 function newArchive() {
   vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] });
-  const root = mkdtempSync(join(tmpdir(), 'instaface-archive-'));
+  const root = testFolder();
   onTestFinished(() => {
     vi.useRealTimers();
-    rmSync(root, { recursive: true });
   });
   const [folder, cluster, onGap] = [join(root, 'archive'), randomUUID(), vi.fn<() => void>()];
   mkdirSync(folder);
@@ -30,8 +29,8 @@ function newArchive() {
     folder,
     cluster,
     onGap,
-    open: (node: string, of: string = cluster, keptMs = 2 * hourMs) =>
-      ArchiveWriter.open({ folder, cluster: of, node, keptMs, progressFile: join(root, node), onGap }),
+    open: (node: string, of: string = cluster, keptMs = 2 * hourMs, at = folder) =>
+      ArchiveWriter.open({ folder: at, cluster: of, node, keptMs, progressFile: join(root, node), onGap }),
     paths: async () => (await listSegments(folder)).map(pathOf),
     read: async (from = 1) => {
       const found = [];
@@ -98,7 +97,7 @@ test('while the folder is missing, 64 MiB of entries wait for it', async () => {
   expect(onGap.mock.calls).toEqual([[{ from: 65, to: 70 }]]);
   expect(await read(63)).toEqual([63, 64, 'ARCHIVE_GAP', 71]);
   expect(await paths()).toHaveLength(5);
-}, 60_000);
+});
 
 test('entries stay for the stated time and up to an hour more, and a restart does not bring them back', async () => {
   const { open, read } = newArchive();
@@ -125,4 +124,51 @@ test('another cluster removes old segments too, after the time that their own cl
   vi.setSystemTime(Date.now() + hourMs);
   await (await open('n1', randomUUID(), 100 * hourMs)).flush();
   expect(await paths()).toEqual([]);
+});
+
+test.each(['empty', 'an older copy', 'empty, and mounted late'])(
+  'a new disk that is %s gets the log again',
+  async (kind) => {
+    const { open, read, folder, onGap, paths } = newArchive();
+    await commit(await open('n1'), 1, 3);
+    const [path = ''] = await paths();
+    if (kind === 'an older copy') writeFileSync(path, readFileSync(path).subarray(0, -1));
+    else rmSync(kind === 'empty' ? path : folder, { recursive: true });
+    vi.setSystemTime(Date.now() + 1);
+    const writer = await open('n1');
+    await commit(writer, 1, 4);
+    mkdirSync(folder, { recursive: true });
+    await writer.flush();
+    expect(await read()).toEqual([1, 2, 3, 4]);
+    expect(onGap).not.toHaveBeenCalled();
+  },
+);
+
+test('a folder that is emptied while the node runs is reported as a gap', async () => {
+  const { open, folder, cluster, onGap } = newArchive();
+  const writer = await open('n1');
+  await commit(writer, 1, 3);
+  rmSync(join(folder, cluster), { recursive: true });
+  await commit(writer, 4, 4);
+  expect(onGap.mock.calls).toEqual([[{ from: 1, to: 3 }]]);
+  expect(writer.stats).toEqual({ writable: true, archivedIndex: 4, gapMs: Date.now() });
+});
+
+test('a folder that was moved is continued', async () => {
+  const { open, folder, cluster } = newArchive();
+  await commit(await open('n1'), 1, 3);
+  renameSync(folder, `${folder}-large`);
+  await commit(await open('n1', cluster, hourMs, `${folder}-large`), 1, 4);
+  expect(await listSegments(`${folder}-large`)).toMatchObject([{ firstIndex: 1 }, { firstIndex: 4 }]);
+});
+
+test('entries are found after a node has archived its log twice', async () => {
+  const { open, read, folder } = newArchive();
+  for (const last of [2, 4, 7]) {
+    if (last === 7) rmSync(join(folder, '..', 'n1'));
+    vi.setSystemTime(Date.now() + 1);
+    await commit(await open('n1'), 1, last);
+  }
+  expect(await read(4)).toEqual([4, 5, 6, 7]);
+  expect(await read(6)).toEqual([6, 7]);
 });

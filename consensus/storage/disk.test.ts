@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { expect, it, vi } from 'vitest';
 import { NodeDisk } from './disk.ts';
 import { DurableCalls } from './testing/durable-calls.ts';
+import { describeOn } from './testing/requirements.ts';
 
 const content = Buffer.from('content');
 /** The real function: the tests replace `fs.write`. */
@@ -25,14 +26,16 @@ async function watched(): Promise<{ calls: DurableCalls; disk: NodeDisk }> {
   return { calls, disk: new NodeDisk(join(calls.folder, 'log')) };
 }
 
-it('a file is synced before it is renamed, and its folder afterwards', async () => {
-  const { calls, disk } = await watched();
-  const appears = ['sync log/1.new', 'rename log/1.new to log/1', 'sync log'];
-  // The folder is new too.
-  disk.installNow('1', content);
-  expect(calls.take()).toEqual(['sync .', ...appears]);
-  await promisify(disk.install.bind(disk))('2', content);
-  expect(calls.take()).toEqual(appears.map((call) => call.replaceAll('1', '2')));
+describeOn('Unix', 'syncing the folders of the log', () => {
+  it('a file is synced before it is renamed, and its folder afterwards', async () => {
+    const { calls, disk } = await watched();
+    const appears = ['sync log/1.new', 'rename log/1.new to log/1', 'sync log'];
+    // The folder is new too.
+    disk.installNow('1', content);
+    expect(calls.take()).toEqual(['sync .', ...appears]);
+    await promisify(disk.install.bind(disk))('2', content);
+    expect(calls.take()).toEqual(appears.map((call) => call.replaceAll('1', '2')));
+  });
 });
 
 it('appended data is in the file and synced once', async () => {
@@ -114,18 +117,22 @@ it('a file is closed when the next one is written to, and the last one when the 
   expect(close).toHaveBeenCalledTimes(3);
 });
 
-it('the parent of each new folder is synced', async () => {
-  const calls = new DurableCalls();
-  new NodeDisk(join(calls.folder, 'a', 'b')).installNow('1', content);
-  expect(calls.take().slice(0, 2).toSorted()).toEqual(['sync .', 'sync a']);
+describeOn('Unix', 'syncing the folders of the log', () => {
+  it('the parent of each new folder is synced', async () => {
+    const calls = new DurableCalls();
+    new NodeDisk(join(calls.folder, 'a', 'b')).installNow('1', content);
+    expect(calls.take().slice(0, 2).toSorted()).toEqual(['sync .', 'sync a']);
+  });
 });
 
-it('the folder is synced after a file was removed, or set aside', async () => {
-  const { calls, disk } = await watched();
-  mkdirSync(join(calls.folder, 'log'));
-  for (const name of ['1', '2']) writeFileSync(join(calls.folder, 'log', name), content);
-  await promisify(disk.remove.bind(disk))('1');
-  expect(calls.take()).toEqual(['remove log/1', 'sync log']);
-  disk.setAsideNow('2');
-  expect(calls.take()).toEqual(['rename log/2 to log/2.damaged', 'sync log']);
+describeOn('Unix', 'syncing the folders of the log', () => {
+  it('the folder is synced after a file was removed, or set aside', async () => {
+    const { calls, disk } = await watched();
+    mkdirSync(join(calls.folder, 'log'));
+    for (const name of ['1', '2']) writeFileSync(join(calls.folder, 'log', name), content);
+    await promisify(disk.remove.bind(disk))('1');
+    expect(calls.take()).toEqual(['remove log/1', 'sync log']);
+    disk.setAsideNow('2');
+    expect(calls.take()).toEqual(['rename log/2 to log/2.damaged', 'sync log']);
+  });
 });

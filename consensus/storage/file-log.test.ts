@@ -2,24 +2,18 @@
  * One suite for every kind of disk: the promises of the log as long as nothing fails. Failures are tested in
  * `torn-log.test.ts`.
  */
-import fs from 'node:fs';
-import os from 'node:os';
 import path from 'node:path';
 import * as fc from 'fast-check';
-import { afterEach, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { LogIndex, NodeId, Persist, Term } from '../core/types.ts';
 import { NodeDisk, type Disk } from './disk.ts';
 import { openFileLog } from './file-log.ts';
 import type { LogStorage, RecoveredLog } from './log-storage.ts';
 import { SimulatedDisk } from './testing/simulated-disk.ts';
 import { emptyLog, naiveApply, type NaiveState } from './testing/naive-log.ts';
+import { testFolder } from './testing/test-folder.ts';
 import { drawn, entries, mark, write, writeSketch } from './testing/writes.ts';
 import { DropUnsyncedDisk } from './testing/unsafe-disk.ts';
-
-const folders: string[] = [];
-afterEach(() => {
-  for (const folder of folders.splice(0)) fs.rmSync(folder, { recursive: true });
-});
 
 /** Returns a new disk object for the same folder at each call, as after a restart of the process. */
 type Machine = () => Disk;
@@ -163,8 +157,7 @@ function simulated(): Machine {
 }
 
 function onFolder(make: (folder: string) => Disk): Machine {
-  const made = fs.mkdtempSync(path.join(os.tmpdir(), 'instaface-log-'));
-  folders.push(made);
+  const made = testFolder();
   return () => make(path.join(made, 'n1', 'log'));
 }
 

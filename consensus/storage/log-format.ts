@@ -198,7 +198,7 @@ function recordOf(kind: LogRecord['kind'] | undefined, fields: Fields): LogRecor
       return { kind, from: index };
     case 'reset':
     case 'compact':
-      return { kind, mark: { index, term, configuration: JSON.parse(textOf(fields.data)) as Configuration } };
+      return { kind, mark: { index, term, configuration: JSON.parse(utf8Text(fields.data)) as Configuration } };
     case 'repaired':
     case 'synced':
       return { kind };
@@ -208,10 +208,10 @@ function recordOf(kind: LogRecord['kind'] | undefined, fields: Fields): LogRecor
 }
 
 function nodeOf(data: Uint8Array): NodeId | null {
-  return data.length === 0 ? null : (textOf(data) as NodeId);
+  return data.length === 0 ? null : (utf8Text(data) as NodeId);
 }
 
-function textOf(data: Uint8Array): string {
+function utf8Text(data: Uint8Array): string {
   return Buffer.from(data.buffer, data.byteOffset, data.byteLength).toString('utf8');
 }
 

@@ -5,15 +5,11 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { setImmediate as nextTick } from 'node:timers/promises';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { openFileLog } from './file-log.ts';
 import { NodeDisk } from './disk.ts';
+import { testFolder } from './testing/test-folder.ts';
 import { withDiskFaults } from './testing/unsafe-disk.ts';
-
-const folders: string[] = [];
-afterEach(() => {
-  for (const folder of folders.splice(0)) fs.rmSync(folder, { recursive: true });
-});
 
 const acknowledgedMin = 500;
 
@@ -34,8 +30,7 @@ describe('a process that is killed while it appends', () => {
 });
 
 test('a disk whose syncs are blocked by a file continues when the file is removed', async () => {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'slow-sync-'));
-  folders.push(folder);
+  const folder = testFolder();
   const file = path.join(folder, 'disk');
   fs.writeFileSync(file, 'hang');
   const disk = withDiskFaults(new NodeDisk(path.join(folder, 'log')), `slow-sync=${file}`);
@@ -65,8 +60,7 @@ async function killedWhileAppending(options: {
   readonly faults: string;
   readonly segmentBytes: number;
 }): Promise<{ readonly acknowledged: number; readonly recovered: readonly number[]; readonly damages: number }> {
-  const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'instaface-killed-'));
-  folders.push(folder);
+  const folder = testFolder();
   const log = path.join(folder, 'log');
   const program = path.join(import.meta.dirname, 'testing/appender.ts');
   const child = spawn(process.execPath, [program, log, String(options.segmentBytes), options.faults], {

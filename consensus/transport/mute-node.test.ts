@@ -57,7 +57,8 @@ describe('a peer that does not read', () => {
     const sendBufferBytesMax = 1_000_000;
     const links = await openTestLinks(n1, {
       peers: new Map([[n2, await muteNode(n2)]]),
-      limits: { sendBufferBytesMax },
+      // Missing answers to pings would end the connection on a slow machine.
+      limits: { sendBufferBytesMax, pingIntervalMs: 60_000 },
     });
     await untilOpen(links, n2);
     const before = arrayBufferBytes();

@@ -105,7 +105,7 @@ describe('requests', () => {
     expect(await failureOf(a.request(n3, 'forward', 1, { timeoutMs: 60_000 }))).toMatchObject({ kind: 'unsent' });
     const large = a.request(n2, 'forward', new Uint8Array(20_000), { timeoutMs: 60_000 });
     expect(await failureOf(large)).toMatchObject({ kind: 'unsent' });
-    const first = failureOf(a.request(n2, 'forward', 1, { timeoutMs: 100 }));
+    const first = failureOf(a.request(n2, 'forward', 1, { timeoutMs: 60_000 }));
     const second = await failureOf(a.request(n2, 'forward', 2, { timeoutMs: 60_000 }));
     expect(second).toMatchObject({ kind: 'unsent' });
     expect((await first).code).toBe('NO_HANDLER');

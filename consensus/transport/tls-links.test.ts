@@ -1,15 +1,12 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { LinkTls } from './sockets.ts';
 import { authorityIn, hasOpenssl, textsOf } from './testing/test-certificates.ts';
 import { isOpen, n1, n2, n3, openPair, openTestLinks, stranger, until, untilOpen } from './testing/test-links.ts';
 
 /** Issues certificates of an authority that is created for one test. */
 function authority(): (name: string, days?: number) => LinkTls {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-tls-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   const issue = authorityIn(folder);
   return (name, days) => textsOf(issue(name, days));
 }

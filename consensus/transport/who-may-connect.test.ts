@@ -1,5 +1,6 @@
 import { createServer, type Socket } from 'node:net';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
 import { frameHeaderBytes, frameOf } from './frame.ts';
 import { isOpen, n1, n2, n3, openTestLinks, stranger, until, untilOpen, type Stranger } from './testing/test-links.ts';
 
@@ -92,17 +93,16 @@ describe('who may connect', () => {
   });
 
   // Other systems have only one loopback address by default.
-  it.skipIf(process.platform !== 'linux')(
-    'many connections from one host do not displace a slow one from another host',
-    async () => {
+  describeOn('Linux', 'with a second host at 127.0.0.2', () => {
+    it('many connections from one host do not displace a slow one from another host', async () => {
       const b = await openTestLinks(n2, { limits: { handshakesMax: 4 } });
       const slow = await stranger(b.address());
       const crowd: Stranger[] = [];
       for (let count = 0; count < 12; count++) crowd.push(await stranger(b.address(), '127.0.0.2'));
       await until(() => crowd.filter((one) => one.closed()).length >= 9, 'the surplus connections were closed');
       expect(slow.closed()).toBe(false);
-    },
-  );
+    });
+  });
 
   it('no other machine if there is neither a secret nor TLS', async () => {
     const open = { secret: '', listen: { host: '0.0.0.0', port: 0 } };

@@ -21,6 +21,11 @@ export type Scalars = {
    * `new URL(user.picture, endpoint)` is the address for a page. An entity can only refer to pictures that are there.
    */
   Picture: { input: string; output: string; }
+  /**
+   * A picture that was sent to `/pictures?private`. Those who may read the property get an address that expires after 30 to 60 minutes. Only its sender and
+   * operators can put it into a property.
+   */
+  PrivatePicture: { input: string; output: string; }
   /** A whole number that only increases, written as a decimal string. */
   Sequence: { input: number; output: number; }
 };
@@ -61,6 +66,8 @@ export type AssociationChange = {
 
 /** A page of an association list whose entities may be of any type. */
 export type AssociationConnection = {
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<AssociationEdge>;
   /** The entities of this page, in the order of the edges. */
@@ -69,6 +76,13 @@ export type AssociationConnection = {
   readonly pageInfo: PageInfo;
   /** The exact number of associations in the whole list. It is stored, so it costs no more for long lists. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
+};
+
+
+/** A page of an association list whose entities may be of any type. */
+export type AssociationConnectionCountBeforeArgs = {
+  cursor?: InputMaybe<Scalars['String']['input']>;
+  max?: Scalars['Int']['input'];
 };
 
 /** An association with its position in the list. */
@@ -119,7 +133,7 @@ export type AssociationPayload = {
 
 /** Operations that are carried out together. */
 export type BatchInput = {
-  /** For imports: accepts new entities without the associations that their types require. Later batches must add them. If the schema has a `@subject`, it counts only for operators. */
+  /** For imports: accepts new entities without the associations that their types require. Later batches must add them. Undeclared properties may have long texts. If the schema has a `@subject`, it counts only for operators. */
   readonly allowIncomplete?: InputMaybe<Scalars['Boolean']['input']>;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   readonly idempotencyKey?: InputMaybe<Scalars['String']['input']>;
@@ -947,6 +961,8 @@ export type EntityChange = {
 
 /** A page of all entities of one type. */
 export type EntityConnection = {
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<EntityEdge>;
   /** The entities of this page, in the order of the edges. */
@@ -955,6 +971,13 @@ export type EntityConnection = {
   readonly pageInfo: PageInfo;
   /** The number of all entities in the list. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
+};
+
+
+/** A page of all entities of one type. */
+export type EntityConnectionCountBeforeArgs = {
+  cursor?: InputMaybe<Scalars['String']['input']>;
+  max?: Scalars['Int']['input'];
 };
 
 /** An entity with its position in the list. */
@@ -989,6 +1012,8 @@ export type EntityRights = {
 
 /** A page of the Entity entities at the ends of some paths. */
 export type EntityThroughConnection = {
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<EntityThroughEdge>;
   /** Whether entries may be missing, because a list on the way is longer than the `width` of the field. */
@@ -999,6 +1024,13 @@ export type EntityThroughConnection = {
   readonly pageInfo: PageInfo;
   /** The number of entries that meet `where`, `since` and `until`. Null if there are more than 1,000, or if too many would have to be checked. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
+};
+
+
+/** A page of the Entity entities at the ends of some paths. */
+export type EntityThroughConnectionCountBeforeArgs = {
+  cursor?: InputMaybe<Scalars['String']['input']>;
+  max?: Scalars['Int']['input'];
 };
 
 /** A Entity at the end of a path. */
@@ -1041,6 +1073,8 @@ export type EventPosition = {
 
 /** A page of statuses from several lists. */
 export type FeedConnection = {
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<StatusEdge>;
   /** Whether statuses may be missing, because the user has more than 10,000 friends. */
@@ -1049,6 +1083,13 @@ export type FeedConnection = {
   readonly nodes: ReadonlyArray<Maybe<Status>>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
+};
+
+
+/** A page of statuses from several lists. */
+export type FeedConnectionCountBeforeArgs = {
+  cursor?: InputMaybe<Scalars['String']['input']>;
+  max?: Scalars['Int']['input'];
 };
 
 /** Conditions on a number. All of them must hold. */
@@ -1113,6 +1154,8 @@ export type IdFilter = {
   readonly eq?: InputMaybe<Scalars['ID']['input']>;
   /** It is one of these ids, at most 100. */
   readonly in?: InputMaybe<ReadonlyArray<Scalars['ID']['input']>>;
+  /** Whether it is the id of the entity that the client acts as. For a client without one, no id is. */
+  readonly isMe?: InputMaybe<Scalars['Boolean']['input']>;
 };
 
 /** Conditions on a whole number. All of them must hold. */
@@ -1746,13 +1789,34 @@ export type Node = {
 export type PageInfo = {
   /** The cursor of the last edge, for `after`. Null if the page is empty. */
   readonly endCursor: Maybe<Scalars['String']['output']>;
-  /** Whether there is a next page. */
+  /** Whether there is a next page. With `last`, true if there is a `before`. */
   readonly hasNextPage: Scalars['Boolean']['output'];
-  /** Whether there is a previous page. True if `after` or `until` skipped something, as far as this is known without counting. */
+  /** Whether there is a previous page. With `first`, true if `after` or `until` skipped something, as far as this is known without counting. */
   readonly hasPreviousPage: Scalars['Boolean']['output'];
-  /** The cursor of the first edge. Null if the page is empty. */
+  /** The cursor of the first edge, for `before`. Null if the page is empty. */
   readonly startCursor: Maybe<Scalars['String']['output']>;
 };
+
+/** A picture in one size. */
+export type PictureDetails = {
+  /** In pixels, when it is upright. Null: it was not measured when it was sent. */
+  readonly height: Maybe<Scalars['Int']['output']>;
+  /** Its address, relative to that of `/graphql`. */
+  readonly url: Scalars['String']['output'];
+  /** In pixels, when it is upright. Null: it was not measured when it was sent. */
+  readonly width: Maybe<Scalars['Int']['output']>;
+};
+
+/** A smaller size of a picture: an upright WebP file without metadata. Pictures are never enlarged. */
+export type PictureSize =
+  /** The longer side has 2,048 pixels. */
+  | 'LARGE'
+  /** The longer side has 1,080 pixels. */
+  | 'MEDIUM'
+  /** The longer side has 480 pixels. */
+  | 'SMALL'
+  /** The longer side has 160 pixels. */
+  | 'TINY';
 
 /** A new status. */
 export type PostStatusInput = {
@@ -1835,6 +1899,8 @@ export type Query = {
   readonly statusesAggregate: Maybe<StatusAggregate>;
   /** Stored data whose types this node's schema does not declare. */
   readonly undeclared: Undeclared;
+  /** For operators, through the command `undelete`: the associations that must be back before an entity, as that command reads them. */
+  readonly undeleteNeeds: Maybe<Scalars['JSON']['output']>;
   /** The user with this id or this handle. Give exactly one of them. Null if there is none. */
   readonly user: Maybe<User>;
   /** All users, newest first. Read from the database. */
@@ -1855,8 +1921,10 @@ export type QueryAssociationArgs = {
 /** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
 export type QueryAssociationsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
   from: Scalars['ID']['input'];
+  last?: InputMaybe<Scalars['Int']['input']>;
   since?: InputMaybe<Scalars['DateTime']['input']>;
   to?: InputMaybe<ReadonlyArray<Scalars['ID']['input']>>;
   type: Scalars['String']['input'];
@@ -1867,7 +1935,9 @@ export type QueryAssociationsArgs = {
 /** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
 export type QueryEntitiesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   type: Scalars['String']['input'];
 };
 
@@ -1957,7 +2027,9 @@ export type QueryStatusArgs = {
 /** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
 export type QueryStatusesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   orderBy?: InputMaybe<StatusOrder>;
   thenBy?: InputMaybe<ReadonlyArray<StatusOrder>>;
   where?: InputMaybe<StatusFilter>;
@@ -1986,7 +2058,9 @@ export type QueryUserArgs = {
 /** Every node answers all queries. If a field fails, it is null and `errors` has the reason with its path. The other fields are answered. */
 export type QueryUsersArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   orderBy?: InputMaybe<UserOrder>;
   thenBy?: InputMaybe<ReadonlyArray<UserOrder>>;
   where?: InputMaybe<UserFilter>;
@@ -2088,6 +2162,8 @@ export type Status = Entity & Node & {
   readonly pictureTexts: Maybe<ReadonlyArray<Scalars['String']['output']>>;
   /** Pictures that belong to the text. */
   readonly pictures: Maybe<ReadonlyArray<Scalars['Picture']['output']>>;
+  /** The address, width and height of `pictures`. */
+  readonly picturesDetails: Maybe<ReadonlyArray<PictureDetails>>;
   /** All key-value properties, including those that have a field of their own. */
   readonly properties: Scalars['JSONObject']['output'];
   /** The statuses that reply to this one, the latest first. */
@@ -2104,7 +2180,9 @@ export type Status = Entity & Node & {
 /** A text that a user posted. */
 export type StatusLikedByArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   orderBy?: InputMaybe<UserOrder>;
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<UserOrder>>;
@@ -2114,9 +2192,17 @@ export type StatusLikedByArgs = {
 
 
 /** A text that a user posted. */
+export type StatusPicturesDetailsArgs = {
+  size?: InputMaybe<PictureSize>;
+};
+
+
+/** A text that a user posted. */
 export type StatusRepliesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   orderBy?: InputMaybe<StatusOrder>;
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<StatusOrder>>;
@@ -2162,6 +2248,8 @@ export type StatusChanges = {
 
 /** A page of a list of Status. */
 export type StatusConnection = {
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<StatusEdge>;
   /** The nodes of the edges, in the same order. */
@@ -2170,6 +2258,13 @@ export type StatusConnection = {
   readonly pageInfo: PageInfo;
   /** The exact length of the whole list. It is stored, so it costs no more for long lists. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
+};
+
+
+/** A page of a list of Status. */
+export type StatusConnectionCountBeforeArgs = {
+  cursor?: InputMaybe<Scalars['String']['input']>;
+  max?: Scalars['Int']['input'];
 };
 
 /** A Status with its position in the list. */
@@ -2334,10 +2429,19 @@ export type SubscriptionStatusPostedArgs = {
 
 /** A page of the statuses that a user posted or liked. */
 export type TimelineConnection = {
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<TimelineEdge>;
   /** The position of this page in the list. */
   readonly pageInfo: PageInfo;
+};
+
+
+/** A page of the statuses that a user posted or liked. */
+export type TimelineConnectionCountBeforeArgs = {
+  cursor?: InputMaybe<Scalars['String']['input']>;
+  max?: Scalars['Int']['input'];
 };
 
 /** An item of a timeline with its position. */
@@ -2375,6 +2479,8 @@ export type Undeclared = {
   readonly entities: UndeclaredEntityConnection;
   /** The names of the entity types. */
   readonly entityTypes: ReadonlyArray<Scalars['String']['output']>;
+  /** What the cluster has recorded as protected by rules, declared or not. `instaface check` compares a new schema with it. */
+  readonly guards: ReadonlyArray<UndeclaredGuard>;
 };
 
 
@@ -2464,6 +2570,18 @@ export type UndeclaredEntityEdge = {
   readonly cursor: Scalars['String']['output'];
   /** The entity. */
   readonly node: Maybe<UndeclaredEntity>;
+};
+
+/** A right that a rule restricts, by stored names. If the declaration leaves the schema, only operators keep the right. */
+export type UndeclaredGuard = {
+  /** `entity`, `property` or `association`. */
+  readonly kind: Scalars['String']['output'];
+  /** The name of a property. For an association, the type of the end that states the rule. Otherwise empty. */
+  readonly name: Scalars['String']['output'];
+  /** `read` or `write`. */
+  readonly right: Scalars['String']['output'];
+  /** The entity type or the association type. */
+  readonly type: Scalars['String']['output'];
 };
 
 /** The result of `purgeType`. */
@@ -2606,6 +2724,8 @@ export type User = Entity & Node & {
   readonly notices: Maybe<EntityThroughConnection>;
   /** What this user looks like. */
   readonly picture: Maybe<Scalars['Picture']['output']>;
+  /** The address, width and height of `picture`. */
+  readonly pictureDetails: Maybe<PictureDetails>;
   /** All key-value properties, including those that have a field of their own. */
   readonly properties: Scalars['JSONObject']['output'];
   /** The statuses of this user, newest first. */
@@ -2622,14 +2742,18 @@ export type User = Entity & Node & {
 /** A person. */
 export type UserFeedArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
 };
 
 
 /** A person. */
 export type UserFriendsArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   orderBy?: InputMaybe<UserOrder>;
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<UserOrder>>;
@@ -2647,7 +2771,9 @@ export type UserFriendshipArgs = {
 /** A person. */
 export type UserLikesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   orderBy?: InputMaybe<StatusOrder>;
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<StatusOrder>>;
@@ -2667,7 +2793,9 @@ export type UserMutualFriendsArgs = {
 /** A person. */
 export type UserNoticesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   orderBy?: InputMaybe<EntityThroughOrder>;
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<EntityThroughOrder>>;
@@ -2676,9 +2804,17 @@ export type UserNoticesArgs = {
 
 
 /** A person. */
+export type UserPictureDetailsArgs = {
+  size?: InputMaybe<PictureSize>;
+};
+
+
+/** A person. */
 export type UserStatusesArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
   orderBy?: InputMaybe<StatusOrder>;
   since?: InputMaybe<Scalars['DateTime']['input']>;
   thenBy?: InputMaybe<ReadonlyArray<StatusOrder>>;
@@ -2690,7 +2826,9 @@ export type UserStatusesArgs = {
 /** A person. */
 export type UserTimelineArgs = {
   after?: InputMaybe<Scalars['String']['input']>;
+  before?: InputMaybe<Scalars['String']['input']>;
   first?: InputMaybe<Scalars['Int']['input']>;
+  last?: InputMaybe<Scalars['Int']['input']>;
 };
 
 /** Numbers about entities of the type User. */
@@ -2731,6 +2869,8 @@ export type UserChanges = {
 
 /** A page of a list of User. */
 export type UserConnection = {
+  /** The number of entries before a cursor, such as the unread ones. Null if too many would have to be checked. Not for searches. */
+  readonly countBefore: Maybe<Scalars['Int']['output']>;
   /** The edges of this page. */
   readonly edges: ReadonlyArray<UserEdge>;
   /** The nodes of the edges, in the same order. */
@@ -2739,6 +2879,13 @@ export type UserConnection = {
   readonly pageInfo: PageInfo;
   /** The exact length of the whole list. It is stored, so it costs no more for long lists. */
   readonly totalCount: Maybe<Scalars['Int']['output']>;
+};
+
+
+/** A page of a list of User. */
+export type UserConnectionCountBeforeArgs = {
+  cursor?: InputMaybe<Scalars['String']['input']>;
+  max?: Scalars['Int']['input'];
 };
 
 /** A User with its position in the list. */

@@ -10,7 +10,7 @@ export interface Part {
   readonly output: string;
   /** The folders that the build reads. It also depends on the lockfile. */
   readonly sources: readonly string[];
-  readonly build: () => Promise<void>;
+  readonly build: (output: string) => Promise<void>;
 }
 
 const waitMsMax = 120_000;
@@ -26,7 +26,7 @@ export async function buildIfStale(part: Part): Promise<void> {
   try {
     if (isFresh()) return;
     process.stderr.write(`Building the ${part.name}, since its sources changed.\n`);
-    await part.build();
+    await part.build(part.output);
     writeFileSync(hashFile, hash);
   } finally {
     locked.close();

@@ -1,12 +1,13 @@
-import { join, basename } from 'node:path';
+import { join, basename, resolve } from 'node:path';
 import { execFileSync } from 'node:child_process';
-import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { build, type Plugin } from 'vite';
 import { programFolder } from '#server/config/program-folder.ts';
+import { nativeDecoder } from './native-decoder.ts';
 
 const alone = { configFile: false, root: programFolder, publicDir: false, logLevel: 'warn' } as const;
 
-const threadsOfModules = globSync('server/modules/*/*-thread.ts', { cwd: programFolder });
+const threadsOfModules = globSync('server/modules/*/*-{thread,process}.ts', { cwd: programFolder });
 
 /** Without the packages, the source maps are a sixth as large, and a node can read one while it serves. */
 const onlyOwnSourceMaps: Plugin = {
@@ -17,22 +18,35 @@ const onlyOwnSourceMaps: Plugin = {
   },
 };
 
+/** What the program's folder holds besides the program: the other parts, and the record of `buildIfStale`. */
+const besideProgram = new Set(['client', 'types', '.built-from']);
+
+/** Removes what only an earlier build has written, which `npm pack` would take along. */
+const withoutEarlierFiles: Plugin = {
+  name: 'without-earlier-files',
+  writeBundle({ dir = '' }, bundle) {
+    const written = new Set(Object.keys(bundle).map((file) => file.split('/')[0]));
+    for (const name of readdirSync(dir))
+      if (!written.has(name) && !besideProgram.has(name)) rmSync(join(dir, name), { recursive: true });
+  },
+};
+
 /** Compiles the program with its packages into a few files that load fast. Minified, they load no faster, and stack traces lose names. */
-export async function buildProgram(): Promise<void> {
+export async function buildProgram(outDir: string): Promise<void> {
   await build({
     ...alone,
-    plugins: [onlyOwnSourceMaps],
+    plugins: [nativeDecoder, onlyOwnSourceMaps, withoutEarlierFiles],
     ssr: {
       noExternal: true,
       // Optional, and compiled for the machine: the packages that use them look for them at run time.
-      external: ['msgpackr-extract', 'bufferutil', 'utf-8-validate'],
+      external: ['sharp', 'bufferutil', 'utf-8-validate'],
       resolve: { conditions: ['node'], mainFields: ['main'] },
     },
     build: {
       ssr: true,
       target: 'node22',
-      outDir: 'dist',
-      // Running processes may still load files of the last build.
+      outDir,
+      // Running processes may load files during the build.
       emptyOutDir: false,
       sourcemap: true,
       license: { fileName: 'licenses.md' },
@@ -60,13 +74,14 @@ export async function buildProgram(): Promise<void> {
 }
 
 /** Compiles the client that apps import from the package, for browsers and Node. The bundler of the app minifies it. */
-export async function buildPackageClient(): Promise<void> {
+export async function buildPackageClient(outDir: string): Promise<void> {
   await build({
     ...alone,
     build: {
       lib: { entry: { client: 'server/client/client.ts', react: 'server/client/react.ts' }, formats: ['es'] },
       target: 'es2022',
-      outDir: 'dist/client',
+      outDir,
+      emptyOutDir: true,
       minify: false,
       rolldownOptions: { external: ['react'], output: { chunkFileNames: 'shared.js' } },
     },
@@ -83,28 +98,28 @@ const publicFiles = [
   'schema/client-documents.ts',
   'server/embedded/library.ts',
   'server/embedded/start.ts',
-  ...['client', 'connection', 'graph-client', 'live-list', 'operations', 'react', 'session'].map(
+  ...['client', 'connection', 'graph-client', 'live-list', 'live-pages', 'operations', 'react', 'session'].map(
     (name) => `server/client/${name}.ts`,
   ),
 ];
 const options = '--declaration --emitDeclarationOnly --target es2024 --module nodenext --types node'.split(' ');
 
 /** Writes the type declarations of the package's exports, all into one folder. */
-export async function buildTypes(): Promise<void> {
+export async function buildTypes(outDir: string): Promise<void> {
   const tsc = join(programFolder, 'node_modules', 'typescript', 'bin', 'tsc');
-  const written = join('.cache', 'public-types');
-  const output = join(programFolder, 'dist', 'types');
-  rmSync(join(programFolder, written), { recursive: true, force: true });
+  const output = resolve(programFolder, outDir);
+  const written = join(output, 'by-folder');
+  rmSync(output, { recursive: true, force: true });
   // `tsc -b` checks the types. Here imports are ignored, or the declarations of the whole server would be written too.
   const alone = ['--noResolve', '--noCheck', '--rootDir', '.', '--outDir', written];
   execFileSync(process.execPath, [tsc, '--ignoreConfig', ...options, ...alone, ...publicFiles], {
     cwd: programFolder,
     stdio: 'inherit',
   });
-  mkdirSync(output, { recursive: true });
   for (const file of publicFiles) {
     const name = basename(file, '.ts');
-    const text = readFileSync(join(programFolder, written, file.replace(/\.ts$/, '.d.ts')), 'utf8');
+    const text = readFileSync(join(written, file.replace(/\.ts$/, '.d.ts')), 'utf8');
     writeFileSync(join(output, `${name}.d.ts`), text.replaceAll(/ from '[^']*?([\w-]+)\.ts'/g, " from './$1.js'"));
   }
+  rmSync(written, { recursive: true });
 }

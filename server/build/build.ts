@@ -1,25 +1,25 @@
 // Builds the parts that are named, or all, if their sources changed: `node server/build/build.ts [program] [types] [client]`.
-import { buildIfStale } from './build-if-stale.ts';
+import { buildIfStale, type Part } from './build-if-stale.ts';
 
 // Vite takes longer to load than it takes to see that nothing changed.
-const parts = [
+const parts: readonly Part[] = [
   {
     name: 'program',
     output: 'dist',
     sources: ['bot', 'consensus', 'schema', 'server'],
-    build: async () => (await import('./build-parts.ts')).buildProgram(),
+    build: async (output) => (await import('./build-parts.ts')).buildProgram(output),
   },
   {
     name: 'package client',
     output: 'dist/client',
     sources: ['schema', 'server/client'],
-    build: async () => (await import('./build-parts.ts')).buildPackageClient(),
+    build: async (output) => (await import('./build-parts.ts')).buildPackageClient(output),
   },
   {
     name: 'types',
     output: 'dist/types',
-    sources: ['server/embedded', 'server/client'],
-    build: async () => (await import('./build-parts.ts')).buildTypes(),
+    sources: ['schema', 'server/embedded', 'server/client'],
+    build: async (output) => (await import('./build-parts.ts')).buildTypes(output),
   },
   {
     name: 'client',

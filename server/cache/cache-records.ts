@@ -1,12 +1,15 @@
 import type { CacheKey, CacheValue, ListPrefix } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
+import { isOneOf } from '#server/graph/declarations.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { textBytes } from '#server/graph/heap-bytes.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
-import { EdgeLists, PackedEntities, ValuePool } from './packed-values.ts';
+import { EdgeLists } from './edge-lists.ts';
+import { PackedEntities } from './packed-entities.ts';
 import { codeOf, kindOf, marks, recordBytes, recordKinds, RecordTable, typeNumberOf } from './record-table.ts';
 import { S3Fifo } from './s3-fifo.ts';
+import { ValuePool } from './value-pool.ts';
 
 /** A position in a pool, and its pointer. */
 const positionBytes = 8;
@@ -14,6 +17,8 @@ const positionBytes = 8;
 const presentBytes = 24;
 /** The position of an absent entity or an empty list, which have no value in a pool. */
 const nowhere = -1;
+/** The cost of checking a record with the wanted code, and the most work between two yields. Skipping any other record costs 1. */
+const scanWork = { withCode: 32, ofStretch: 512 };
 
 interface CacheRecordsOptions {
   readonly bytesMax: number;
@@ -94,6 +99,36 @@ export class CacheRecords {
   entityAt(record: number): Entity | null {
     const position = this.#second(record);
     return position === nowhere ? null : this.#entities.get(position);
+  }
+
+  /** The ids of the entities with one of these types. See `#scan`. */
+  idsOfType(types: string): Iterable<EntityId | null> {
+    return this.#scan(recordKinds.entity, (record) => {
+      // A record that was forgotten has no position.
+      const position = this.#second(record);
+      return position !== nowhere && isOneOf(types, this.#entities.typeAt(position)) ? this.#first(record) : null;
+    });
+  }
+
+  /** The `to` of each edge of this list that has its own record. That includes edges that are cached as absent. See `#scan`. */
+  endsOfEdges(from: EntityId, type: AssociationType): Iterable<EntityId | null> {
+    const code = this.#codeOf(recordKinds.association, type);
+    return this.#scan(code, (record) => {
+      const to = this.#second(record);
+      return this.#first(record) === from && this.table.find(code, from, to) === record ? to : null;
+    });
+  }
+
+  /** Yields the ids that `idAt` finds in the records with this code. It also yields null now and then, so that the caller can pause. Records may change during a pause. */
+  *#scan(code: number, idAt: (record: number) => number | null): Generator<EntityId | null> {
+    for (let record = 0, work = 0; record < this.table.end; record++) {
+      const hasCode = this.table.codeOf(record) === code;
+      const id = hasCode ? idAt(record) : null;
+      work += hasCode ? scanWork.withCode : 1;
+      if (id === null && work < scanWork.ofStretch) continue;
+      work = 0;
+      yield id as EntityId | null;
+    }
   }
 
   uniqueAt(record: number): EntityId | null {

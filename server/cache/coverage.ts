@@ -1,5 +1,6 @@
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
+import { isPreloaded } from '#server/graph/query/table-page.ts';
 import type { CacheRecords } from './cache-records.ts';
 import { marks } from './record-table.ts';
 
@@ -76,6 +77,11 @@ export class Coverage {
 
   coversEntity(id: EntityId): boolean {
     return id >= this.#firstId && !this.#notPreloaded.has(id);
+  }
+
+  /** Whether all entities of the type have a record. */
+  coversType(type: string): boolean {
+    return this.isWhole && isPreloaded(type);
   }
 
   coversCounts(from: EntityId): boolean {

@@ -1,14 +1,18 @@
 import { absentValue, isAbsent, type CacheKey, type CacheValue, type ListPrefix } from '#server/graph/cache-key.ts';
 import { changedKey, type Effect, type ScannedEffect, type ScannedPayload } from '#server/graph/payload/log-payload.ts';
+import type { OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import { createdIn } from '#server/graph/identifiers.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
+import { indexShare } from '#server/graph/limits.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { CacheRecords } from './cache-records.ts';
 import { Coverage } from './coverage.ts';
+import { CachedIndexes } from './indexes/cached-indexes.ts';
+import { IndexChanges } from './indexes/index-changes.ts';
 import { marks } from './record-table.ts';
 import { PastValues, rollForward, valueInTail, valueOf } from './values-in-tail.ts';
 import { Tail } from './tail.ts';
@@ -38,6 +42,7 @@ const noEdges: ListPrefix = { edges: [], complete: true };
 export class GraphCache implements GraphView {
   readonly tail: Tail;
   readonly coverage: Coverage;
+  readonly indexes: CachedIndexes;
   readonly bytesMax: number;
   readonly #records: CacheRecords;
   readonly #past: PastValues;
@@ -55,6 +60,7 @@ export class GraphCache implements GraphView {
     this.#past = new PastValues(this.tail);
     this.#appliedIndex = horizon;
     this.bytesMax = bytesMax;
+    this.indexes = new CachedIndexes(bytesMax * indexShare);
     this.#records = new CacheRecords({
       bytesMax,
       onForgotten: (record) => {
@@ -121,18 +127,24 @@ export class GraphCache implements GraphView {
   /**
    * Applies the next committed entry: updates the cached values that it changes, then sets P to its index. Unless the cache tracks the log, most
    * new values are cached only when they are first read. Until then they are only in the tail. Returns what a scan of the entry's bytes finds.
+   * `touch` gets the dependencies of the ranges of indexes that the entry changes.
    */
-  apply(entry: LoggedEntry): ScannedPayload | null {
+  apply(entry: LoggedEntry, touch: OnDependency = () => undefined): ScannedPayload | null {
     const { index } = entry;
     assert(index === this.#appliedIndex + 1, `entry ${index} applied after ${this.#appliedIndex}`);
     const scanned = this.tail.append(entry);
+    const changes = this.indexes.size === 0 ? null : new IndexChanges(this.indexes);
     if (scanned?.kind === 'mutations') {
-      for (const { effects } of scanned.records)
-        this.#past.beforeEntry(index, effects, (key) => this.#valueAtApplied(key));
+      const before = (key: CacheKey): CacheValue | undefined => this.#valueAtApplied(key);
+      if (changes !== null)
+        for (const { effects } of scanned.records) for (const { head } of effects) changes.note(head, before);
+      for (const { effects } of scanned.records) this.#past.beforeEntry(index, effects, before);
       for (const { effects } of scanned.records) for (const effect of effects) this.#roll(effect, index);
     }
     this.#appliedIndex = index;
     this.#reachAsOfIndexes();
+    changes?.apply((key) => this.#valueAtApplied(key) ?? valueInTail(key, this.tail), touch);
+    this.indexes.touchDropped(touch);
     for (const list of this.#grown) if (this.#records.recordOf(list) < 0) this.#recall(list);
     this.#grown = [];
     this.#records.eviction.makeSpace();
@@ -144,6 +156,7 @@ export class GraphCache implements GraphView {
     const { index } = entry;
     assert(index === this.#appliedIndex + 1, `entry ${index} noted after ${this.#appliedIndex}`);
     assert(this.includes(index), `entry ${index} is only noted, and may change a cached value`);
+    this.indexes.clear();
     const scanned = this.tail.append(entry);
     this.#appliedIndex = index;
     this.#reachAsOfIndexes();
@@ -217,7 +230,18 @@ export class GraphCache implements GraphView {
     this.#asOfIndexes.clear();
     this.tail.clear(horizon);
     this.#past.clear();
+    this.indexes.clear();
     this.#appliedIndex = horizon;
+  }
+
+  /** See `CacheRecords.idsOfType`. */
+  idsOfType(types: string): Iterable<EntityId | null> {
+    return this.#records.idsOfType(types);
+  }
+
+  /** See `CacheRecords.endsOfEdges`. */
+  endsOfEdges(from: EntityId, type: AssociationType): Iterable<EntityId | null> {
+    return this.#records.endsOfEdges(from, type);
   }
 
   /** Everything that is cached, for checks in tests. */

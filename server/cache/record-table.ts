@@ -75,6 +75,11 @@ export class RecordTable {
     return this.#found;
   }
 
+  /** All records have lower numbers. */
+  get end(): number {
+    return this.#used;
+  }
+
   codeOf(record: number): number {
     return (this.#states[record] ?? 0) >>> marksBits;
   }

@@ -54,6 +54,15 @@ test('a scan of things that are read once does not wash out what is used', () =>
   expect(popular.every((number) => cache.has(number))).toBe(true);
 });
 
+test('neither does a scan that reads each thing several times at once, as the runs of one query do', () => {
+  const cache = new Numbers(60_000);
+  const popular = Array.from({ length: 1_000 }, (_, number) => number);
+  for (let round = 0; round < 4; round++) for (const number of popular) cache.read(number);
+  for (let number = 1_000; number < 200_000; number++)
+    for (let time = 0; time < (cache.fifo.hasBeenFull ? 4 : 1); time++) cache.read(number);
+  expect(popular.filter((number) => !cache.has(number))).toEqual([]);
+});
+
 test('what comes back soon after it was evicted is kept longer than newcomers', () => {
   const cache = new Numbers(20);
   for (let number = 0; number < 25; number++) cache.read(number);

@@ -5,6 +5,8 @@ import { marks, recordNumbers, usesMask, type RecordTable } from './record-table
 const smallShare = 0.1;
 /** A record that was used this often in the small queue moves on to the main queue. */
 const usesToStay = 2;
+/** Uses of the newest records do not count. The operation that has loaded a value reads it several times, which shows no popularity. */
+const justAdded = 1_024;
 /** Some numbers are left for dead records, which are still queued. */
 const recordsMax = recordNumbers * 0.9;
 
@@ -78,6 +80,7 @@ export class S3Fifo {
     } else {
       this.#smallBytes += bytes;
       this.#small.push(record);
+      if (this.#hasBeenFull && this.#small.size > 4 * justAdded) this.#clearUses(this.#small.beforeLast(justAdded));
     }
   }
 
@@ -131,6 +134,10 @@ export class S3Fifo {
     this.#mainBytes = 0;
     this.#hasBeenFull = false;
     this.#toSweep = 0;
+  }
+
+  #clearUses(record: number): void {
+    this.#table.setMarks(record, this.#table.marksOf(record) & ~usesMask);
   }
 
   /** Frees dead records. Without this, they would fill a cache that has space for all live ones. */
@@ -211,6 +218,11 @@ class RecordQueue {
     this.#head = this.#head + 1 === this.#ring.length ? 0 : this.#head + 1;
     this.size -= 1;
     return record;
+  }
+
+  /** The record after which so many others were pushed. */
+  beforeLast(others: number): number {
+    return this.#ring[(this.#head + this.size - 1 - others) % this.#ring.length] ?? 0;
   }
 
   *[Symbol.iterator](): Generator<number> {

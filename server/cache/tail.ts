@@ -7,6 +7,7 @@ import type {
   RecordedMutation,
   ScannedPayload,
 } from '#server/graph/payload/log-payload.ts';
+import { dependentOfKey } from '#server/graph/deletion/large-deletion.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import { createdIn } from '#server/graph/identifiers.ts';
@@ -29,6 +30,8 @@ const entryBytes = 320;
 const effectsPerLookMax = 16_384;
 /** The most effects that one look-up passes in search of a single value. With more of them, the database answers faster. */
 const effectsPassedMax = 1_024;
+/** Through how many dependent entities a deletion is traced back to its beginning. */
+const deletionLevelsMax = 1_000;
 
 /** The bounds for `trim`. It removes the oldest entries until the tail is within them, but never one after `keepAfter`. */
 interface TailBounds {
@@ -55,6 +58,8 @@ export class Tail {
   readonly #recent = new RecentEntries();
   /** Of the entry that an effect was read from last: the next one is often in the same entry. */
   #head: { readonly data: Uint8Array; readonly head: PayloadHead } | null = null;
+  /** Subscribers ask about the same entry for each of its effects. */
+  #lastStep: { readonly step: LogIndex; readonly begunAt: LogIndex | null } | null = null;
   /** Null: unknown since the oldest entry was removed, or there is none. */
   #oldestTime: TimeMs | null = null;
   /** From the last expiry: mutations recorded before this time are forgotten. */
@@ -201,8 +206,42 @@ export class Tail {
     return created;
   }
 
+  /** The first entry of the large deletion of which this entry is a step. Null: it is none, or the first one is not held. */
+  deletionBegunAt(step: LogIndex): LogIndex | null {
+    if (this.#lastStep?.step !== step) this.#lastStep = { step, begunAt: this.#findBeginning(step) };
+    return this.#lastStep.begunAt;
+  }
+
+  /** The deletion of a dependent entity began in a step of another one. That of a client has the same key in all of its entries. */
+  #findBeginning(step: LogIndex): LogIndex | null {
+    for (let index: LogIndex | null = step, level = 0; index !== null && level < deletionLevelsMax; level++) {
+      const data = index > this.#horizon ? this.#data[this.#positionOf(index)] : null;
+      const scanned = data ? scanPayload(data, index) : null;
+      const [record, other] = scanned?.kind === 'mutations' ? scanned.records : [];
+      if (record === undefined || other !== undefined) return null;
+      const dependent = dependentOfKey(record.key);
+      if (dependent === null) return this.#firstPending(record.key, index);
+      index = this.#markedAt(dependent);
+    }
+    return null;
+  }
+
+  /** The first entry with an unfinished mutation under this key, if that is before another entry. */
+  #firstPending(key: string, before: LogIndex): LogIndex | null {
+    const found: { readonly index: LogIndex; readonly offset: number }[] = [];
+    this.#touched.visit(touchOfMutation(key), this.#horizon, (index, offset) => {
+      if (index < before) found.push({ index, offset });
+      return false;
+    });
+    const first = found.findLast((at) => {
+      const { record } = decodeRecord(this.#dataOf(at.index), at);
+      return record.key === key && record.outcome.kind === 'pending';
+    });
+    return first?.index ?? null;
+  }
+
   /** The entry that marked an entity for a deletion in several commits; null if none that is held has. */
-  markedAt(id: EntityId): LogIndex | null {
+  #markedAt(id: EntityId): LogIndex | null {
     let marked: LogIndex | null = null;
     this.#touched.visit(touchOfKey({ kind: 'entity', id }), this.#horizon, (index, offset) => {
       const effect = this.effectAt(index, offset);

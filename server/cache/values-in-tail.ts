@@ -53,7 +53,7 @@ export function valueOf(effect: Effect): CacheValue {
   }
 }
 
-/** For how many entries after a request the replaced values are kept. A node that asks the database for nothing does without them. */
+/** For how many entries after a request all replaced values are kept. A node that asks the database for nothing keeps only entities. */
 const entriesKeptFor = 65_536;
 /** A value takes a few hundred bytes, so this is enough for ten thousands of them. The oldest are dropped first. */
 const pastBytesMax = 8 * 1024 * 1024;
@@ -92,11 +92,10 @@ export class PastValues {
 
   /** Call this before the cache applies the effects of an entry. `current`: finds a value without the tail, which has the entry already. */
   beforeEntry(index: LogIndex, effects: readonly ScannedEffect[], current: Current): void {
-    if (index > this.#keptUpTo) {
-      if (this.#replaced.size > 0) this.clear();
-      return;
-    }
     for (const { head } of effects) {
+      // Rules need the former properties of entities, also for a subscriber who comes from another node later.
+      const replacesEntity = head.kind === 'entity-removed' || (head.kind === 'entity-put' && !head.created);
+      if (index > this.#keptUpTo && !replacesEntity) continue;
       const key = changedKey(head);
       const name = nameOf(key, index);
       const value = this.#replaced.has(name) ? undefined : current(key);

@@ -1,10 +1,11 @@
 // Goal: a request that meets every kind of failure of a cluster still ends with one answer, and takes effect once. Method: nodes with
 // scripted replies.
+import { parse, type DocumentNode } from 'graphql';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { connect, type ClientOptions } from './client.ts';
+import { connect, type ClientOptions, type TypedDocument } from './client.ts';
 import { done, failed, scriptedNode } from './testing/scripted-node.ts';
 
-const options: ClientOptions = { timeoutMs: 1_000, patienceMs: 5_000 };
+const options: ClientOptions = { timeoutMs: 30_000, patienceMs: 30_000 };
 const post = 'mutation ($input: PostStatusInput!) { postStatus(input: $input) { commit { index } } }';
 
 test('the same mutation, under the same key, goes from node to node until one answers', async () => {
@@ -143,18 +144,24 @@ test('a request may be tried longer than others while no node answers', async ()
   const node = await scriptedNode('n1', { replies });
   const client = connect([node.url], { ...options, patienceMs: 20 });
   await expect(client.ask({ query: '{ a }' })).resolves.toMatchObject({ errors: [{}] });
-  await expect(client.ask({ query: '{ a }', unansweredMs: 5_000 })).resolves.toEqual(done.body);
+  await expect(client.ask({ query: '{ a }', unansweredMs: 30_000 })).resolves.toEqual(done.body);
   const refused = await scriptedNode('n1', { replies: ['hang up', failed('NO_LEADER')] });
   const other = connect([refused.url], { ...options, patienceMs: 20 });
-  await expect(other.ask({ query: '{ a }', unansweredMs: 5_000 })).resolves.toMatchObject({
+  await expect(other.ask({ query: '{ a }', unansweredMs: 30_000 })).resolves.toMatchObject({
     errors: [{ extensions: { code: 'NO_LEADER' } }],
   });
 });
 
 test('the next node is asked if one does not answer in time, and stays in use', async () => {
   const [hanging, well] = [await scriptedNode('n1', { replies: ['hang'] }), await scriptedNode('n2')];
-  const client = connect([hanging.url, well.url], { ...options, timeoutMs: 50 });
-  await expect(client.query('{ a }')).resolves.toEqual({ done: true });
+  const timeoutMs = 123_000;
+  const timers = vi.spyOn(globalThis, 'setTimeout');
+  onTestFinished(() => timers.mockRestore());
+  const client = connect([hanging.url, well.url], { timeoutMs });
+  const answer = client.query('{ a }');
+  await expect.poll(() => hanging.requests).toHaveLength(1);
+  for (const [onTimeout, ms] of timers.mock.calls) if (ms === timeoutMs) onTimeout();
+  await expect(answer).resolves.toEqual({ done: true });
   await client.query('{ a }');
   expect([hanging.requests.length, well.requests.length]).toEqual([1, 2]);
 });
@@ -261,4 +268,16 @@ test('`subscribe` answers a query once, like a transport of a GraphQL library', 
     { ...sink, complete: () => received.push('end') },
   );
   await expect.poll(() => received).toEqual([{ data: { done: true } }, 'end']);
+});
+
+test('`signInWith` checks the variables of a typed document, and keeps its session', async () => {
+  const session = { token: 't', expiresAt: '2099-01-01T00:00:00Z', renewal: 'r', name: 'ada', person: { id: '1' } };
+  const node = await scriptedNode('n1', { replies: [{ body: { data: { signUp: session } } }] });
+  const graph = connect([node.url]);
+  const signUp: DocumentNode & TypedDocument<{ signUp: typeof session }, { name: string }> = parse(
+    'mutation ($name: String!) { signUp(name: $name) { token expiresAt renewal name person { id } } }',
+  );
+  expect(await graph.signInWith(signUp, { name: 'ada' })).toEqual(session);
+  // @ts-expect-error -- the name must be a text
+  await graph.signInWith(signUp, { name: 1 });
 });

@@ -14,6 +14,7 @@ import {
   isPassing,
   type Operations,
   type TypedDocument,
+  type VariablesAnd,
 } from './operations.ts';
 import { SessionKeeper, type Session, type SessionStore } from './session.ts';
 
@@ -24,6 +25,8 @@ export type { Connection, ConnectionState, Endpoint, Sink } from './connection.t
 
 /** The text of a document, or a document of one of these tools, also as a syntax tree. */
 export type AnyDocument = string | { readonly kind: string } | TypedDocument<unknown, never>;
+
+type UntypedDocument = string | { readonly kind: string; readonly __apiType?: never };
 
 export interface Operation {
   readonly query?: AnyDocument | undefined;
@@ -44,9 +47,10 @@ type Token = string | null | undefined;
 export interface ClientOptions {
   /**
    * The access token, or a function that returns it. The function is called for each request and each connection. `isRefused`: a node has
-   * refused the last token, so get another one. Default: INSTAFACE_TOKEN, in Node.
+   * refused the last token, so get another one. Null: none. Default: INSTAFACE_TOKEN, in Node, unless the client has a
+   * `storage`, or somebody has tried to sign in or out with it.
    */
-  readonly token?: string | ((isRefused: boolean) => Token | Promise<Token>) | undefined;
+  readonly token?: Token | ((isRefused: boolean) => Token | Promise<Token>);
   /** For operators: the subject of the person with whose rights the client reads and writes. */
   readonly as?: string | undefined;
   /** Where the session is kept, such as `localStorage`. Default: in memory. */
@@ -74,6 +78,7 @@ const pauseMs = { min: 20, max: 1_000 } as const;
 const askAgainMs = 10_000;
 /** A picture may take so many times as long as another request: on a slow network, its bytes take most of the time. */
 const pictureTimeouts = 6;
+const bytesPerTimeout = 500_000;
 /** Events that `live` keeps for a program that is slower than they come. */
 const waitingMax = 10_000;
 const tooSlow = 'the program takes events more slowly than they come';
@@ -81,11 +86,21 @@ const tooSlow = 'the program takes events more slowly than they come';
 /**
  * A client of the whole cluster. With one address it learns those of the other nodes from the cluster; with a list it uses only these. It
  * sends nothing before the first operation. Default: the origin of the page.
+ *
+ * @example
+ * const graph = connect('http://127.0.0.1:4000');
+ * for await (const { users } of graph.live('{ users { totalCount } }')) console.log(users);
  */
 export function connect(address: string | readonly string[] = location.origin, options: ClientOptions = {}): Client {
   return new Client(address, options);
 }
 
+/**
+ * What `connect` returns.
+ *
+ * @example
+ * const countUsers = (graph: Client) => graph.query('{ users { totalCount } }');
+ */
 export class Client implements Operations {
   /** The node in use, and the WebSocket for everything that has several answers. */
   readonly connection: Connection;
@@ -135,6 +150,11 @@ export class Client implements Operations {
   }
 
   /** The same with another mutation for visitors, such as `signUp` or `resetPassword`. It must select `sessionFields`. */
+  signInWith<Data, Variables>(
+    document: TypedDocument<Data, Variables>,
+    ...rest: VariablesAnd<Variables, never>
+  ): Promise<Session>;
+  signInWith(document: UntypedDocument, variables?: object): Promise<Session>;
   signInWith(query: AnyDocument, variables?: object): Promise<Session> {
     return this.#sessions.begin(() => this.#send({ query, variables }, { token: null }));
   }
@@ -143,9 +163,17 @@ export class Client implements Operations {
   async changePassword(password: string, next: string): Promise<Session> {
     // A fresh one, since no renewal can run beside the change.
     const token = await this.#sessions.token(true);
-    return this.#sessions.begin(() =>
-      this.#send({ query: changePasswordMutation, variables: { password, next } }, { token }),
-    );
+    const name = this.session?.name;
+    return this.#sessions.begin(async () => {
+      const changed = await this.#send({ query: changePasswordMutation, variables: { password, next } }, { token });
+      if (changed.errors?.[0]?.extensions.code !== 'OUTCOME_UNKNOWN') return changed;
+      // If the change has taken effect, it has ended the session that a retry needs.
+      const signedIn = await this.#send(
+        { query: signInMutation, variables: { name, password: next } },
+        { token: null },
+      );
+      return signedIn.errors ? changed : signedIn;
+    });
   }
 
   /** Forgets the session on this device. The client goes on as a visitor. */
@@ -158,14 +186,27 @@ export class Client implements Operations {
 
   readonly mutate: Answer = this.query;
 
-  /** Sends a picture of at most 300 kB. Resolves to the address by which entities refer to it. */
-  async sendPicture(file: Blob, signal?: AbortSignal): Promise<string> {
-    const sent: { readonly picture: string } = dataOf(await this.#ask(file, { isAnyState: true, signal }));
+  /** Sends a picture of at most 25 MiB. Resolves to the address by which entities refer to it. `private`: it is for a `PrivatePicture`. */
+  async sendPicture(
+    file: Blob,
+    options: AbortSignal | { readonly private?: boolean; readonly signal?: AbortSignal } = {},
+  ): Promise<string> {
+    const { signal, private: isPrivate } = 'aborted' in options ? { signal: options } : options;
+    const path = isPrivate ? 'pictures?private' : 'pictures';
+    const sent: { readonly picture: string } = dataOf(await this.#ask(file, { isAnyState: true, signal, path }));
     return sent.picture;
   }
 
   readonly live: Follow = (document: AnyDocument, variables?: object, signal?: AbortSignal) =>
     this.#follow({ query: document, variables }, signal);
+
+  /**
+   * Resolves once all live queries show the mutations that this client has completed, or are known not to change by them. False: that has not
+   * happened in time. Never rejects.
+   */
+  untilShown(withinMs = 5_000): Promise<boolean> {
+    return this.connection.untilShown(withinMs);
+  }
 
   /** Like `live`, with whole results and a listener. Returns a function that ends it. */
   watch(operation: Operation, sink: Sink<GraphResult>): () => void {
@@ -249,6 +290,23 @@ export class Client implements Operations {
   }
 
   async #ask(body: string | Blob, options: RequestOptions): Promise<GraphResult> {
+    const unanswered: Unanswered = {};
+    const result = await this.#retry(body, options, unanswered);
+    const [error] = result.errors ?? [];
+    // A refused token says nothing about an earlier attempt, which may itself have ended the session.
+    const isTokenRefused =
+      error?.extensions.code === 'UNAUTHENTICATED' && (!error.path || this.#hasLostSession(options));
+    if (!options.isMutation || unanswered.key === undefined || !isTokenRefused) return result;
+    const message = `it is unknown whether this took effect: its answer was lost, and the retry was refused (${error.message})`;
+    const extensions = { code: 'OUTCOME_UNKNOWN', ...(unanswered.key !== null && { idempotencyKey: unanswered.key }) };
+    return { errors: [{ message, extensions }] };
+  }
+
+  #hasLostSession({ token }: RequestOptions): boolean {
+    return token === undefined && this.#sessions.changes > 0 && this.session === null;
+  }
+
+  async #retry(body: string | Blob, options: RequestOptions, unanswered: Unanswered): Promise<GraphResult> {
     const { hasKey = false, hasOwnKeys = false, signal } = options;
     const { patienceMs = 30_000, takesPartial = false, onRetry } = this.#options;
     const { unansweredMs = patienceMs } = options;
@@ -279,6 +337,7 @@ export class Client implements Operations {
       if (!error && (kind === 'waiting' || (kind === 'idle' && attempt > 1))) connection.move(endpoint);
       if (!error || (takesPartial && hasFields(result))) return result;
       const { code, logTimeMs, retryAfterSeconds } = error.extensions;
+      if (!hasFailed && (code === 'NO_ANSWER' || code === 'OUTCOME_UNKNOWN')) unanswered.key = key;
       if (attempt === 1 && key !== null && typeof logTimeMs === 'number') {
         this.#aheadMs = logTimeMs - Date.now();
         // The refused key may be one of the input, and other fields may have taken effect under that of the header.
@@ -323,6 +382,7 @@ export class Client implements Operations {
       key,
       token = null,
       signal,
+      path = 'graphql',
       keepalive = false,
       isAnyState = false,
       isMutation = false,
@@ -340,7 +400,7 @@ export class Client implements Operations {
     };
     const stopped = new AbortController();
     const stop = (): void => stopped.abort();
-    const timer = setTimeout(stop, isPicture ? pictureTimeouts * timeoutMs : timeoutMs);
+    const timer = setTimeout(stop, isPicture ? (pictureTimeouts + body.size / bytesPerTimeout) * timeoutMs : timeoutMs);
     const reasons = [this.connection.left, signal];
     for (const reason of reasons) reason?.addEventListener('abort', stop);
     let onAnswered = (): void => {};
@@ -348,7 +408,7 @@ export class Client implements Operations {
     if (isMutation) this.#mutations.add(answered);
     try {
       throwIfAborted(signal);
-      const response = await fetch(`${origin}/${isPicture ? 'pictures' : 'graphql'}`, {
+      const response = await fetch(`${origin}/${path}`, {
         method: 'POST',
         headers,
         body,
@@ -382,9 +442,12 @@ export class Client implements Operations {
   }
 
   /** After a session the client is a visitor. The token of its options may have more rights than the person had. */
-  get #tokenSource(): ClientOptions['token'] | null {
+  get #tokenSource(): ClientOptions['token'] {
     if (this.#sessions.changes > 0) return this.session && ((isRefused) => this.#sessions.token(isRefused));
-    const { token = typeof process === 'undefined' ? null : process.env['INSTAFACE_TOKEN'] } = this.#options;
+    // The variable is meant for commands. A person who is not signed in must not get its rights.
+    const isOfPerson = this.#sessions.isUsed && this.#options.as === undefined;
+    const { token = isOfPerson || typeof process === 'undefined' ? null : process.env['INSTAFACE_TOKEN'] } =
+      this.#options;
     return token;
   }
 
@@ -425,6 +488,8 @@ export class Client implements Operations {
 }
 
 interface RequestOptions {
+  /** Default: `graphql`. */
+  readonly path?: string;
   /** Sent instead of the client's token; null: none. */
   readonly token?: string | null;
   /** Sends a new idempotency key, the same for all attempts. */
@@ -437,6 +502,12 @@ interface RequestOptions {
   readonly isMutation?: boolean;
   /** The node may answer with whatever state it has. */
   readonly isAnyState?: boolean;
+}
+
+/** An attempt that may have taken effect. */
+interface Unanswered {
+  /** Its idempotency key; null: the client has added none. Absent: there was no such attempt. */
+  key?: string | null;
 }
 
 interface ClusterNodes {
@@ -501,6 +572,12 @@ function requestOf({ query = '', variables, operationName, extensions }: Operati
 
 const texts = new WeakMap<object, string>();
 
+/**
+ * The GraphQL source of a document in any form.
+ *
+ * @example
+ * const bodyOf = (document: AnyDocument) => JSON.stringify({ query: textOf(document) });
+ */
 export function textOf(document: AnyDocument): string {
   // Code generators also write documents as objects of a class that extends String.
   const tree: object | string = document.valueOf();

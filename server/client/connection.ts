@@ -1,3 +1,4 @@
+import { kindOf } from './operation-kind.ts';
 import { type GraphResult, type GraphResultError, isPassing } from './operations.ts';
 
 /** What a node says about itself in `extensions.instaface`, and in each acknowledgement and pong of a WebSocket. */
@@ -10,6 +11,8 @@ export interface NodeReport {
   readonly leaderHeardMs?: number | null;
   /** The commit that an event belongs to. */
   readonly commit?: string;
+  /** In a pong: the answers that the live queries have got include all commits up to this one. */
+  readonly shown?: string;
 }
 
 /** Takes results, as in graphql-ws. Errors of GraphQL come as a list. */
@@ -49,6 +52,8 @@ interface Stream {
   arrived: number;
   /** How many events of that commit the present connection has sent. */
   sent: number;
+  /** For a query: its last answer includes this commit. Null: no node has answered it since it last began or ended. */
+  shown: number | null;
   /** Attempts in a row that ended with a passing error. */
   failures: number;
   hasFailed: boolean;
@@ -72,9 +77,11 @@ export interface ConnectionOptions {
 }
 
 const pingEveryMs = 4_000;
-const answerWithinMs = 3_000;
+/** The wait doubles whenever it was in vain. Otherwise a client on a slow link would never connect. */
+const answerWithinMs = { min: 3_000, max: 12_000 } as const;
 /** An election takes a second or two. A node that has heard from no leader for longer has lost the cluster. */
 const silentMsMax = 5_000;
+const shownPauseMs = { min: 10, max: 200 } as const;
 const idleMsMax = 1_000;
 const pauseMs = { min: 250, max: 5_000 } as const;
 /** The close code of graphql-transport-ws for a refused token. */
@@ -107,6 +114,8 @@ export class Connection {
   #left = new AbortController();
   #failures = 0;
   #refusals = 0;
+  #answerWithinMs: number = answerWithinMs.min;
+  /** 0: no pong is due. */
   #pingedAtMs = 0;
   #receivedAtMs = 0;
   #lastId = 0;
@@ -216,7 +225,7 @@ export class Connection {
   /** Starts a subscription, or a query with several answers. It goes on until the returned function is called, or the cluster ends it. */
   subscribe(request: StreamRequest, sink: Sink<GraphResult>): () => void {
     const id = String(++this.#lastId);
-    const fresh = { commit: null, arrived: 0, sent: 0, failures: 0, hasFailed: false, retry: undefined };
+    const fresh = { commit: null, arrived: 0, sent: 0, shown: null, failures: 0, hasFailed: false, retry: undefined };
     const { kind } = this.#state;
     const stream: Stream = { request, sink, ...fresh, waitsForToken: kind === 'live' || kind === 'connecting' };
     this.#streams.set(id, stream);
@@ -244,6 +253,20 @@ export class Connection {
     stream.waitsForToken = false;
     if (token !== undefined) this.onToken(token);
     if (this.#state.kind === 'live') this.#begin(id);
+  }
+
+  /** See `Client.untilShown`. */
+  async untilShown(withinMs: number): Promise<boolean> {
+    const [commit, endMs] = [this.#seen, performance.now() + withinMs];
+    const isBehind = ({ shown, request }: Stream): boolean =>
+      (shown ?? -1) < Math.min(commit, this.#seen) && kindOf(request) !== 'subscription';
+    for (let round = 1; ; round++) {
+      // The pause also lets a list open the pages that an answer calls for.
+      await new Promise((resolve) => setTimeout(resolve, pauseAfter(round, shownPauseMs)));
+      if (![...this.#streams.values()].some(isBehind)) return true;
+      if (performance.now() > endMs) return false;
+      if (this.#state.kind === 'live' && this.#pingedAtMs === 0) this.#ping();
+    }
   }
 
   close(): void {
@@ -300,7 +323,7 @@ export class Connection {
 
   #onReport(type: 'connection_ack' | 'pong', payload: unknown): void {
     const report = (payload as { readonly instaface?: NodeReport } | null)?.instaface ?? {};
-    const { cluster, node = this.#state.endpoint.nodeId, index, leaderHeardMs = 0 } = report;
+    const { cluster, node = this.#state.endpoint.nodeId, index, shown = 0, leaderHeardMs = 0 } = report;
     const isSilent = leaderHeardMs === null || leaderHeardMs > silentMsMax;
     // If all nodes are silent, the last one is as good as any.
     if (isSilent && this.#options.leavesSilent && this.#failures < this.#endpoints.length - 1) return this.#lose();
@@ -312,6 +335,10 @@ export class Connection {
     this.#timer = setTimeout(() => this.#ping(), type === 'pong' ? pingEveryMs : 0);
     const endpoint = { nodeId: node, origin: this.origin };
     const roundTripMs = type === 'pong' ? performance.now() - this.#pingedAtMs : null;
+    this.#pingedAtMs = 0;
+    for (const stream of this.#streams.values()) stream.shown &&= Math.max(stream.shown, Number(shown));
+    // Connecting takes four round trips: TCP, TLS, the upgrade and the acknowledgement.
+    if (roundTripMs !== null && 4 * roundTripMs < answerWithinMs.min) this.#answerWithinMs = answerWithinMs.min;
     this.#endpoints = this.#endpoints.map((each) => (each.origin === endpoint.origin ? endpoint : each));
     this.#set({ kind: 'live', endpoint, roundTripMs });
     if (type === 'pong') return;
@@ -320,6 +347,7 @@ export class Connection {
   }
 
   #deliver(stream: Stream, result: GraphResult): void {
+    stream.shown = null;
     // The stream ends with this result.
     stream.hasFailed = result.data === undefined && this.#mayGoOn(stream, result.errors ?? []);
     if (stream.hasFailed) return;
@@ -333,6 +361,7 @@ export class Connection {
       stream.arrived = stream.sent;
     }
     this.see(index);
+    stream.shown = Number(index ?? this.#seen);
     stream.sink.next(result);
   }
 
@@ -349,7 +378,7 @@ export class Connection {
     const stream = this.#streams.get(id);
     if (stream === undefined || stream.waitsForToken) return;
     clearTimeout(stream.retry);
-    Object.assign(stream, { sent: 0, hasFailed: false });
+    Object.assign(stream, { sent: 0, shown: null, hasFailed: false });
     // From here on a subscription misses nothing. `fromCommit` is inclusive.
     stream.commit ??= String(this.#seen + 1);
     const { isLive, extensions, variables, ...operation } = stream.request;
@@ -362,6 +391,7 @@ export class Connection {
 
   #retry(id: string, stream: Stream): void {
     stream.failures++;
+    stream.shown = null;
     stream.retry = setTimeout(
       () => this.#state.kind === 'live' && this.#begin(id),
       pauseAfter(stream.failures, pauseMs),
@@ -378,10 +408,11 @@ export class Connection {
   #expectAnswer(): void {
     clearTimeout(this.#timer);
     const sinceMs = performance.now();
-    this.#timer = setTimeout(
-      () => (this.#receivedAtMs > sinceMs ? this.#expectAnswer() : this.#lose()),
-      answerWithinMs,
-    );
+    this.#timer = setTimeout(() => {
+      if (this.#receivedAtMs > sinceMs) return this.#expectAnswer();
+      this.#answerWithinMs = Math.min(2 * this.#answerWithinMs, answerWithinMs.max);
+      this.#lose();
+    }, this.#answerWithinMs);
   }
 
   #send(message: Message): void {
@@ -459,7 +490,7 @@ const loopback = /^(localhost|127\.0\.0\.1|\[::1\])$/;
 
 /** The address of a node for a client that uses `known`. Null: it cannot be used, because a token must not leave TLS. */
 function usableFrom(known: string, address: string): string | null {
-  const [from, to] = [partsOf(known), partsOf(address)];
+  const [from, to] = [httpAddressParts(known), httpAddressParts(address)];
   if (from === null || to === null || (from.scheme === 'https' && to.scheme === 'http')) return null;
   // A page that was opened as `localhost` stays there.
   const host = loopback.test(from.host) && loopback.test(to.host) ? from.host : to.host;
@@ -467,7 +498,9 @@ function usableFrom(known: string, address: string): string | null {
 }
 
 /** Null: it is no HTTP address. The `URL` of React Native does not give the parts of an address. */
-function partsOf(address: string): { readonly scheme: string; readonly host: string; readonly rest: string } | null {
+function httpAddressParts(
+  address: string,
+): { readonly scheme: string; readonly host: string; readonly rest: string } | null {
   const [, scheme, host, rest = ''] =
     /^(https?):\/\/(\[[\da-f:.]+\]|[^\s/:?#@]+)((?::\d+)?(?:\/\S*)?)$/i.exec(address) ?? [];
   if (scheme === undefined || host === undefined) return null;

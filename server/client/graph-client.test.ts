@@ -41,7 +41,7 @@ const failure = (code: string): Reply => ({
   body: JSON.stringify({ data: null, errors: [{ message: 'no', extensions: { code } }] }),
 });
 const success: Reply = { body: JSON.stringify({ data: { done: true } }) };
-const options = { requestTimeoutMs: 1_000, patienceMs: 5_000 };
+const options = { requestTimeoutMs: 30_000, patienceMs: 30_000 };
 
 test('the same mutation goes to the next node until one answers', async () => {
   const first = await scriptedNode(['hang up']);

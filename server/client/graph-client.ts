@@ -13,7 +13,12 @@ export interface GraphQlAnswer {
   readonly extensions: Readonly<Record<string, unknown>>;
 }
 
-/** The cluster answered with an error that a retry would not change. */
+/**
+ * The cluster answered with an error that a retry would not change.
+ *
+ * @example
+ * if (error instanceof RequestRefused) console.log(error.code);
+ */
 export class RequestRefused extends Error {
   override readonly name = 'RequestRefused';
   readonly code: string;
@@ -27,6 +32,9 @@ export class RequestRefused extends Error {
 /**
  * No node gave a final answer in time. The mutation may still take effect, once at most, because its key stays the
  * same.
+ *
+ * @example
+ * if (error instanceof NoAnswer) console.log('Send it again with the same idempotency key.');
  */
 export class NoAnswer extends Error {
   override readonly name = 'NoAnswer';
@@ -50,6 +58,10 @@ const waitMsMin = 2_000;
 /**
  * The client of the package before `instaface/client`, for programs that use it: a layer on `connect`. It sends every request as it is, so a
  * mutation must have an idempotency key.
+ *
+ * @example
+ * const client = new GraphClient({ urls: ['http://127.0.0.1:4000'], requestTimeoutMs: 5_000, patienceMs: 30_000 });
+ * const { data } = await client.request('{ users { totalCount } }');
  */
 export class GraphClient {
   readonly #options: GraphClientOptions;

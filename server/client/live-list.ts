@@ -1,22 +1,14 @@
-import type { AnyDocument, Client } from './client.ts';
-import { GraphError, type GraphResult, type GraphResultError } from './operations.ts';
-
-/** What a query must select of each edge. The id of the node tells an entry that has moved from a new one. */
-export interface ListEdge {
-  readonly cursor: string;
-  readonly node?: { readonly id?: string; readonly [field: string]: unknown } | null;
-}
-
-export interface ListPage<Edge> {
-  readonly edges: readonly Edge[];
-  readonly pageInfo: { readonly hasNextPage: boolean; readonly endCursor?: string | null };
-}
+import type { AnyDocument, Client, Sink } from './client.ts';
+import { distinctBy, LivePages, type ListEdge, type ListPage, type Stretch } from './live-pages.ts';
+import type { GraphResult, GraphResultError } from './operations.ts';
 
 export interface LiveListOptions<Data, Edge> {
   /** Finds the connection in an answer. If it is null, the list is empty. */
   readonly list: (data: Data) => ListPage<Edge> | null | undefined;
   /** Whether the list can have a node several times. */
   readonly repeats?: boolean;
+  /** The cursor of the entry around which the list opens, or `end`. Default: its start. The query must also take `$last` and `$before`. */
+  readonly from?: string | null | undefined;
 }
 
 export interface LiveList<Data, Edge> {
@@ -25,64 +17,69 @@ export interface LiveList<Data, Edge> {
   readonly data?: Data | undefined;
   readonly error?: GraphResultError | undefined;
   readonly hasMore: boolean;
+  readonly hasPrevious: boolean;
   readonly isLoading: boolean;
   /** Shows `first` more entries, and tries again what has failed. */
   readonly loadMore: () => void;
+  /** The same towards the start of the list. */
+  readonly loadPrevious: () => void;
 }
 
-/** A live query for the `first` entries after a cursor, with its latest answer. */
-interface Page<Data> extends GraphResult<Data> {
-  readonly after: string | null;
-  readonly first: number;
-  readonly stop: () => void;
-}
-
-/** The largest `first` that nodes accept. */
-const firstMax = 1_000;
-/** A list uses at most so many pages, and a few more to find its end. A connection may have 100 operations by default. */
-const pagesMax = 40;
-const emptyPagesMax = 10;
 const readsMax = 4;
-const noPage: ListPage<never> = { edges: [], pageInfo: { hasNextPage: false } };
+/** If more entries arrive at once beyond an end that was reached, they wait to be loaded. */
+const followedMax = 1_000;
 
-/**
- * A list whose pages are live queries. After each answer it is put together again from its start: each page goes on from the last cursor of
- * the one before. Pages may overlap, so a change needs a new page only where it opens a gap.
- */
+/** A list whose pages are live queries. After each answer it is put together again, outwards from the place at which it was opened. */
 export class LiveListStore<Data, Edge extends ListEdge> {
-  readonly #graph: Client;
-  readonly #query: AnyDocument | null;
-  readonly #variables: object;
-  readonly #options: LiveListOptions<Data, Edge>;
-  readonly #first: number;
-  readonly #pages = new Set<Page<Data>>();
-  readonly #used = new Set<Page<Data>>();
+  readonly #isIdle: boolean;
+  readonly #from: string | null;
+  readonly #keyOf: (edge: Edge) => string;
+  /** Backwards and forwards. */
+  readonly #sides: readonly [LivePages<Data, Edge>, LivePages<Data, Edge>];
   #shown: LiveList<Data, Edge>;
-  #wanted: number;
   /** Null while no component shows the list. */
   #reader: { readonly listener: () => void; isReading: boolean; isOutdated: boolean } | null = null;
 
   constructor(graph: Client, query: AnyDocument | null, variables: object, options: LiveListOptions<Data, Edge>) {
-    [this.#graph, this.#query, this.#variables, this.#options] = [graph, query, variables, options];
-    this.#wanted = this.#first = firstOf(variables) ?? 20;
-    this.#shown = { edges: [], hasMore: false, isLoading: query !== null, loadMore: () => this.#loadMore() };
+    const { list, repeats = false, from = null } = options;
+    this.#isIdle = query === null;
+    this.#from = from;
+    this.#keyOf = ({ cursor, node }) => (repeats ? cursor : (node?.id ?? cursor));
+    const watch = (page: object, sink: Sink<GraphResult>): (() => void) =>
+      this.#reader && query !== null ? graph.watch({ query, variables: { ...variables, ...page } }, sink) : () => {};
+    const common = { first: firstOf(variables) ?? 20, keyOf: this.#keyOf, onChange: () => void this.#update() };
+    const backwards = new LivePages<Data, Edge>({
+      ...common,
+      watch: (last, before, sink) => watch({ first: null, last, before }, sink),
+      list: (data) => reversed(list(data)),
+      needs: 'use `$last` and `$before`, and select `hasPreviousPage` and `startCursor`',
+    });
+    const forwards = new LivePages<Data, Edge>({
+      ...common,
+      watch: (first, after, sink) => watch({ first, after }, sink),
+      list,
+      needs: 'use `$after` and select `endCursor`',
+    });
+    this.#sides = [backwards, forwards];
+    const loads = { loadMore: () => this.#load(forwards), loadPrevious: () => this.#load(backwards) };
+    this.#shown = { edges: [], hasMore: false, hasPrevious: false, isLoading: !this.#isIdle, ...loads };
   }
 
   readonly get = (): LiveList<Data, Edge> => this.#shown;
 
   readonly subscribe = (listener: () => void): (() => void) => {
-    if (this.#query !== null) this.#reader = { listener, isReading: false, isOutdated: false };
+    if (!this.#isIdle) this.#reader = { listener, isReading: false, isOutdated: false };
     void this.#update();
     return () => {
       this.#reader = null;
-      this.#close(() => true);
+      for (const side of this.#sides) side.close();
     };
   };
 
-  #loadMore(): void {
-    if (this.#shown.isLoading || !(this.#shown.hasMore || this.#shown.error)) return;
-    this.#wanted = this.#shown.edges.length + this.#first;
-    this.#close(({ errors }) => errors !== undefined);
+  #load(growing: LivePages<Data, Edge>): void {
+    if (this.#shown.isLoading || !(growing.shown.hasMore || this.#shown.error)) return;
+    growing.grow();
+    for (const side of this.#sides) side.close(({ errors }) => errors !== undefined);
     this.#show({ isLoading: true });
     void this.#update();
   }
@@ -99,122 +96,51 @@ export class LiveListStore<Data, Edge extends ListEdge> {
     reader.isOutdated = true;
     while (reader.isOutdated && !reader.isReading) {
       Object.assign(reader, { isOutdated: false, isReading: true });
-      const list = await this.#readWithoutLoss();
+      const { before, after, edges } = await this.#readWithoutLoss();
       if (reader !== this.#reader) return;
       reader.isReading = false;
-      this.#close((page) => !this.#used.has(page));
-      this.#show({ ...list, isLoading: false });
+      this.#keep(this.#sides[0], before);
+      this.#keep(this.#sides[1], after);
+      const { data = before.data, error = before.error, hasMore } = after;
+      this.#show({ edges, data, error, hasMore, hasPrevious: before.hasMore, isLoading: false });
     }
+  }
+
+  #keep(side: LivePages<Data, Edge>, stretch: Stretch<Data, Edge>): void {
+    side.shown = stretch;
+    side.closeUnused();
+    // A chat that has reached its newest message shows those that follow.
+    if (this.#from !== null && !stretch.hasMore && !stretch.error) side.grow(followedMax);
   }
 
   /** Pages answer one by one. An entry that is missing may have moved to a page whose answer is still to come, so all are read again. */
-  async #readWithoutLoss(): Promise<Partial<LiveList<Data, Edge>>> {
-    const keyOf = ({ cursor, node }: Edge): string => (this.#options.repeats === true ? cursor : (node?.id ?? cursor));
-    let expected = this.#shown.edges.map(keyOf);
+  async #readWithoutLoss() {
+    const [from, [backwards, forwards]] = [this.#from, this.#sides];
+    let expected = this.#shown.edges.map(this.#keyOf);
     for (let reads = 1; ; reads++) {
-      const { edges = this.#shown.edges, ...rest } = await this.#read();
-      const byKey = new Map(edges.map((edge) => [keyOf(edge), edge]));
-      const found = expected.filter((key) => byKey.has(key));
-      if (found.length === expected.length || this.#pages.size <= 1 || reads === readsMax)
-        return { ...rest, edges: [...byKey.values()] };
+      const before = from === null ? backwards.shown : await backwards.read(from === 'end' ? null : from);
+      // No page begins at its cursor. So the entry of `from` is read as the one after its neighbour.
+      const neighbour = before.edges[0]?.cursor ?? null;
+      const hasStart = from !== 'end' && (neighbour !== null || !before.error);
+      const after = hasStart ? await forwards.read(neighbour) : forwards.shown;
+      const edges = distinctBy([...before.edges].reverse().concat(after.edges), this.#keyOf);
+      const keys = new Set(edges.map(this.#keyOf));
+      const found = expected.filter((key) => keys.has(key));
+      if (found.length === expected.length || backwards.size + forwards.size <= 1 || reads === readsMax)
+        return { before, after, edges };
       expected = found;
-      this.#close(() => true);
+      for (const side of this.#sides) side.close();
     }
   }
+}
 
-  /** Reads as many entries as are wanted, and at least up to the last one shown. If it fails before that one, it returns only the error. */
-  async #read(): Promise<Partial<LiveList<Data, Edge>>> {
-    const edges: Edge[] = [];
-    let [after, hasMore, length]: [string | null, boolean, number] = [null, true, -1];
-    let error: GraphResultError | undefined;
-    this.#used.clear();
-    try {
-      for (let pages = 0; hasMore && (length < 0 || edges.length < this.#wanted); pages++) {
-        if (pages === pagesMax) throw refusal('LIMIT_EXCEEDED', `a live list has at most ${pagesMax} pages`);
-        // Pages grow with their distance from the start, so a long list needs few, and those that change most often are small.
-        const page = await this.#pageAfter(after, Math.max(this.#first, Math.min(edges.length, firstMax)));
-        edges.push(...page.edges);
-        [after, hasMore] = [page.pageInfo.endCursor ?? null, page.pageInfo.hasNextPage];
-        length = await this.#shownLengthIn(edges);
-      }
-    } catch (thrown) {
-      [error] = (thrown instanceof GraphError ? thrown : refusal('BAD_INPUT', String(thrown))).errors;
-      if (length < 0) return { error };
-    }
-    const shown = length < 0 ? edges : edges.slice(0, Math.max(length, this.#wanted));
-    const head = [...this.#used].find((page) => page.after === null);
-    error ??= [...this.#used].find(({ errors }) => errors)?.errors?.[0];
-    return { edges: shown, hasMore: hasMore || shown.length < edges.length, data: head?.data ?? undefined, error };
-  }
-
-  /** How many of these edges reach as far as the list that is shown; -1: they may not reach so far. */
-  async #shownLengthIn(edges: readonly Edge[]): Promise<number> {
-    let after = this.#shown.edges.at(-1)?.cursor ?? null;
-    const index = indexOf(edges, after);
-    if (after === null || index >= 0) return index + 1;
-    if ([...this.#pages].some((page) => indexOf(this.#listOf(page).edges, after) >= 0)) return -1;
-    // The last entry may be gone, and cursors cannot be compared. So the entry after it marks the end.
-    for (let pages = 0; pages < emptyPagesMax; pages++) {
-      const { edges: behind, pageInfo }: ListPage<Edge> = await this.#pageAfter(after, this.#first);
-      if (behind.length > 0 || !pageInfo.hasNextPage) return indexOf(edges, behind[0]?.cursor);
-      after = pageInfo.endCursor ?? null;
-    }
-    return -1;
-  }
-
-  /** The entries after a cursor, from the open page that has most of them, or from a new one. Pages far smaller than `first` are replaced. */
-  async #pageAfter(after: string | null, first: number): Promise<ListPage<Edge>> {
-    const restOf = (page: Page<Data>): readonly Edge[] => {
-      const { edges } = this.#listOf(page);
-      return edges.slice(indexOf(edges, after) + 1);
-    };
-    const goesOn = (page: Page<Data>): boolean => {
-      const { edges, pageInfo } = this.#listOf(page);
-      return page.after === after || (indexOf(edges, after) >= 0 && pageInfo.endCursor !== after);
-    };
-    const open = [...this.#pages].filter((page) => 2 * page.first >= first && goesOn(page));
-    const page = open.sort((a, b) => restOf(b).length - restOf(a).length)[0] ?? (await this.#open(after, first));
-    this.#used.add(page);
-    const list = this.#listOf(page);
-    if (list === noPage && page.errors) throw new GraphError(page.errors);
-    if (list.pageInfo.hasNextPage && (list.pageInfo.endCursor ?? after) === after)
-      throw refusal('BAD_INPUT', 'the list does not go on: the query must use `$after` and select `endCursor`');
-    return { edges: restOf(page), pageInfo: list.pageInfo };
-  }
-
-  #listOf({ data }: Page<Data>): ListPage<Edge> {
-    return (data ? this.#options.list(data) : null) ?? noPage;
-  }
-
-  /** Resolves with the first answer. It never does if the list is no longer shown, which ends the round. */
-  #open(after: string | null, first: number): Promise<Page<Data>> {
-    return new Promise((resolve) => {
-      if (this.#reader === null) return;
-      const next = ({ data, errors }: GraphResult): void => {
-        const isFirst = !('data' in page);
-        resolve(Object.assign(page, { data, errors }));
-        if (!isFirst) void this.#update();
-      };
-      const error = (errors: unknown): void => next({ errors: errors as readonly GraphResultError[] });
-      const operation = { query: this.#query ?? '', variables: { ...this.#variables, first, after } };
-      const page: Page<Data> = { after, first, stop: this.#graph.watch(operation, { next, error, complete() {} }) };
-      this.#pages.add(page);
-    });
-  }
-
-  #close(isOver: (page: Page<Data>) => boolean): void {
-    for (const page of this.#pages) if (isOver(page) && this.#pages.delete(page)) page.stop();
-  }
+/** A page as one of the reversed list. If the query does not say whether it goes on, it seems to go on without a cursor, which is an error. */
+function reversed<Edge>(page: ListPage<Edge> | null | undefined): ListPage<Edge> | null {
+  if (!page) return null;
+  const { hasPreviousPage = true, startCursor = null } = page.pageInfo;
+  return { edges: [...page.edges].reverse(), pageInfo: { hasNextPage: hasPreviousPage, endCursor: startCursor } };
 }
 
 export function firstOf(variables: object): number | undefined {
   return 'first' in variables && typeof variables.first === 'number' ? variables.first : undefined;
-}
-
-function indexOf(edges: readonly ListEdge[], cursor: string | null | undefined): number {
-  return edges.findIndex((edge) => edge.cursor === cursor);
-}
-
-function refusal(code: string, message: string): GraphError {
-  return new GraphError([{ message, extensions: { code } }]);
 }

@@ -1,9 +1,13 @@
 import { Kind, parse, valueFromASTUntyped } from '@0no-co/graphql.web';
-import type { StreamRequest } from './connection.ts';
 import type { AnyVariables } from './operations.ts';
 
+interface SentDocument {
+  readonly query: string;
+  readonly operationName?: string | null | undefined;
+}
+
 /** `live`: a query that has several answers. */
-export function kindOf(request: StreamRequest): 'query' | 'mutation' | 'live' | 'subscription' {
+export function kindOf(request: SentDocument): 'query' | 'mutation' | 'live' | 'subscription' {
   // Most queries need not be parsed.
   if (!/\b(mutation|subscription)\b|@(live|defer)\b/.test(request.query)) return 'query';
   const operation = operationOf(request);
@@ -16,7 +20,7 @@ export function kindOf(request: StreamRequest): 'query' | 'mutation' | 'live' | 
 }
 
 /** How many fields of a mutation have an idempotency key of their own. `body`: the request as it is sent. */
-export function ownKeysOf(request: StreamRequest, body: string): 'none' | 'some' | 'all' {
+export function ownKeysOf(request: SentDocument, body: string): 'none' | 'some' | 'all' {
   if (!body.includes('idempotencyKey')) return 'none';
   const { variables } = JSON.parse(body) as { readonly variables?: Record<string, unknown> | null };
   const selections = operationOf(request)?.selectionSet.selections ?? [];
@@ -37,7 +41,7 @@ export function ownKeysOf(request: StreamRequest, body: string): 'none' | 'some'
 }
 
 /** Undefined: the document is not valid. */
-function operationOf({ query, operationName }: StreamRequest) {
+function operationOf({ query, operationName }: SentDocument) {
   try {
     const operations = parse(query, { noLocation: true }).definitions.filter(
       (each) => each.kind === Kind.OPERATION_DEFINITION,

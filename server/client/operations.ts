@@ -57,7 +57,12 @@ export interface GraphResultError {
   readonly extensions: { readonly code: string; readonly [name: string]: unknown };
 }
 
-/** The cluster has refused the operation, or no node has given a final answer in time. */
+/**
+ * The cluster has refused the operation, or no node has given a final answer in time.
+ *
+ * @example
+ * const isTaken = (error: unknown) => error instanceof GraphError && error.code === 'CONFLICT';
+ */
 export class GraphError extends Error {
   override readonly name = 'GraphError';
   /** One of `docs/errors.md`; `NO_ANSWER` if no node has answered. */
@@ -66,6 +71,8 @@ export class GraphError extends Error {
   readonly field: string | undefined;
   /** A code for the cause, such as the one with which a function of the app has refused. */
   readonly reason: string | undefined;
+  /** The position of the operation of a `batch` that has failed, if the error names one. */
+  readonly operation: number | undefined;
   /** False: no node has given a final answer in time. A mutation may still take effect, once at most. */
   readonly isFinal: boolean;
   readonly errors: readonly GraphResultError[];
@@ -74,7 +81,8 @@ export class GraphError extends Error {
     const [first = failure('the answer is empty')] = errors;
     super(first.message);
     this.code = first.extensions.code;
-    const { field, reason } = first.extensions;
+    const { field, reason, operation } = first.extensions;
+    this.operation = typeof operation === 'number' ? operation : undefined;
     this.field = typeof field === 'string' ? field : undefined;
     this.reason = typeof reason === 'string' ? reason : undefined;
     this.isFinal = !isPassing(first);
@@ -82,17 +90,33 @@ export class GraphError extends Error {
   }
 }
 
-/** The client's own error for a request that got no answer. */
+/**
+ * The client's own error for a request that got no answer.
+ *
+ * @example
+ * throw new GraphError([failure('the device is offline')]);
+ */
 export function failure(message: string): GraphResultError {
   return { message, extensions: { code: 'NO_ANSWER' } };
 }
 
-/** Errors that the same request may no longer meet a little later, or at another node. */
+/**
+ * Errors that the same request may no longer meet a little later, or at another node.
+ *
+ * @example
+ * const { errors = [] } = await graph.ask({ query: '{ users { totalCount } }' });
+ * if (errors.some(isPassing)) console.log('Try again in a moment.');
+ */
 export function isPassing({ extensions }: GraphResultError): boolean {
   return /^(NO_|OUTCOME_UNKNOWN|BUSY|OVERLOADED|RATE_LIMITED|DEADLINE_|DATABASE_)/.test(extensions.code);
 }
 
-/** The caller's document says which type the data has; nothing here can know it. */
+/**
+ * The data of a result, with the type that the caller gives it. Throws GraphError if the result has errors.
+ *
+ * @example
+ * const data: { users: { totalCount: number } } = dataOf(await graph.ask({ query: '{ users { totalCount } }' }));
+ */
 export function dataOf({ data, errors }: GraphResult): never {
   if (errors) throw new GraphError(errors);
   return data as never;

@@ -1,9 +1,11 @@
 import { useEffect, useMemo, useSyncExternalStore } from 'react';
 import { type AnyDocument, type Client, type Operation, textOf } from './client.ts';
-import { firstOf, type ListEdge, type LiveList, type LiveListOptions, LiveListStore } from './live-list.ts';
+import { firstOf, type LiveList, type LiveListOptions, LiveListStore } from './live-list.ts';
+import type { ListEdge } from './live-pages.ts';
 import type { AnyVariables, GraphResult, GraphResultError, TypedDocument, VariablesAnd } from './operations.ts';
 
-export type { ListEdge, ListPage, LiveList, LiveListOptions } from './live-list.ts';
+export type { ListEdge, ListPage } from './live-pages.ts';
+export type { LiveList, LiveListOptions } from './live-list.ts';
 
 /** `data` stays while a newer answer is on its way, and if one fails. Both are missing until the first answer. */
 export interface Live<Data> {
@@ -30,6 +32,9 @@ const running = new WeakMap<Client, Map<string, Shared>>();
 /**
  * The answer to a query, now and after each change. Components that ask the same share one live query. Without a document, nothing is asked.
  * If only the variable `first` grows, the shorter answer stays until the longer one arrives.
+ *
+ * @example
+ * const { data, error } = useLive<{ users: { totalCount: number } }>(graph, '{ users { totalCount } }');
  */
 export function useLive<Data, Variables>(
   graph: Client,
@@ -42,12 +47,12 @@ export function useLive<Data = AnyVariables>(
   variables?: AnyVariables,
 ): Live<Data>;
 export function useLive(graph: Client, document: AnyDocument | null, variables?: object): Live<unknown> {
-  const key = keyOf(document, variables);
+  const key = requestKey(document, variables);
   // oxlint-disable-next-line react/exhaustive-deps -- the key stands for the document and the variables
   const store = useMemo(() => storeOf(graph, key, document, variables), [graph, key]);
   const live = useSyncExternalStore(store.subscribe, store.get, () => nothing);
   const first = firstOf(variables ?? {}) ?? 0;
-  const listKey = keyOf(document, { ...variables, first: undefined });
+  const listKey = requestKey(document, { ...variables, first: undefined });
   // oxlint-disable-next-line react/exhaustive-deps -- another client or another list has no earlier answer
   const earlier = useMemo((): { first: number; data?: unknown } => ({ first: Infinity }), [graph, listKey]);
   useEffect(() => void (live.data !== undefined && Object.assign(earlier, { first, data: live.data })));
@@ -56,7 +61,14 @@ export function useLive(graph: Client, document: AnyDocument | null, variables?:
 
 /**
  * A list that grows by `first` entries with each `loadMore`, and stays live as a whole. The query passes `$first` and `$after` to a connection.
- * Without a document, nothing is asked.
+ * With the option `from`, it also grows towards its start. Without a document, nothing is asked.
+ *
+ * @example
+ * const Statuses = `query ($first: Int, $after: String) {
+ *   statuses(first: $first, after: $after) { edges { cursor node { id text } } pageInfo { hasNextPage endCursor } }
+ * }`;
+ * const list = (data: { statuses: ListPage<ListEdge> }) => data.statuses;
+ * const { edges, hasMore, loadMore } = useLiveList(graph, Statuses, { first: 20 }, { list });
  */
 export function useLiveList<Data, Edge extends ListEdge, Variables = AnyVariables>(
   graph: Client,
@@ -64,13 +76,13 @@ export function useLiveList<Data, Edge extends ListEdge, Variables = AnyVariable
   variables: NoInfer<Omit<Variables, 'after'>>,
   options: LiveListOptions<Data, Edge>,
 ): LiveList<Data, Edge> {
-  const key = keyOf(document, variables);
+  const key = requestKey(document, variables);
   // oxlint-disable-next-line react/exhaustive-deps -- the key stands for the document and the variables, and the options belong to these
-  const store = useMemo(() => new LiveListStore(graph, document, variables, options), [graph, key]);
+  const store = useMemo(() => new LiveListStore(graph, document, variables, options), [graph, key, options.from]);
   return useSyncExternalStore(store.subscribe, store.get, store.get);
 }
 
-function keyOf(document: AnyDocument | null, variables: object | undefined): string {
+function requestKey(document: AnyDocument | null, variables: object | undefined): string {
   return document === null ? '' : JSON.stringify([textOf(document), variables]);
 }
 

@@ -2,9 +2,9 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { SessionKeeper } from './session.ts';
 import { failure, type GraphResult } from './operations.ts';
 
-const answer = (token: string): GraphResult => ({
+const answer = (token: string, name = 'ada'): GraphResult => ({
   data: {
-    it: { token, renewal: 'r', name: 'ada', person: null, expiresAt: new Date(Date.now() + 600_000).toISOString() },
+    it: { token, renewal: 'r', name, person: null, expiresAt: new Date(Date.now() + 600_000).toISOString() },
   },
 });
 
@@ -42,4 +42,20 @@ test.each(['{', '7', '{"token":"x"}'])('a full storage that holds %s does no har
   expect(await keeper.token(false)).toBeNull();
   await keeper.begin(async () => answer('first'));
   expect(await keeper.token(false)).toBe('first');
+});
+
+test('a change of the session holds up the clients of its person, and no others', async () => {
+  const storage = { getItem: () => null, setItem: () => undefined, removeItem: () => undefined };
+  const keeperOf = async (name: string) => {
+    const keeper = new SessionKeeper(storage, async () => answer('renewed', name));
+    await keeper.begin(async () => answer('first', name));
+    return keeper;
+  };
+  const [ben, tabOfBen] = [await keeperOf('ben'), await keeperOf('ben')];
+  const slow = Promise.withResolvers<GraphResult>();
+  const waiting = [ben.begin(() => slow.promise), tabOfBen.token(true)];
+  expect(await (await keeperOf('ada')).token(true)).toBe('renewed');
+  expect(tabOfBen.current?.token).toBe('first');
+  slow.resolve(answer('next', 'ben'));
+  await Promise.all(waiting);
 });

@@ -27,6 +27,8 @@ export class SessionKeeper {
   current: Session | null = null;
   /** How often the person has changed. 0: there has never been a session. */
   changes = 0;
+  /** Whether the client is that of a person: it has a storage, or somebody has tried to sign in or out. */
+  isUsed: boolean;
   readonly listeners = new Set<() => void>();
   readonly #storage: SessionStore | undefined;
   readonly #askRenewal: (renewal: string) => Promise<GraphResult>;
@@ -39,6 +41,7 @@ export class SessionKeeper {
 
   constructor(storage: SessionStore | undefined, askRenewal: (renewal: string) => Promise<GraphResult>) {
     this.#storage = storage;
+    this.isUsed = storage !== undefined;
     this.#askRenewal = askRenewal;
     this.#load();
     if (storage && typeof addEventListener === 'function') addEventListener('storage', () => this.#load());
@@ -60,6 +63,7 @@ export class SessionKeeper {
 
   /** Keeps the session that `ask` returns, unless `end` is called in the meantime. */
   begin(ask: () => Promise<GraphResult>): Promise<Session> {
+    this.isUsed = true;
     const signOuts = this.#signOuts;
     return this.#exclusively(async () => {
       const session = sessionIn(await ask());
@@ -69,6 +73,7 @@ export class SessionKeeper {
   }
 
   end(): void {
+    this.isUsed = true;
     this.#signOuts++;
     this.#keep(null);
   }
@@ -85,7 +90,11 @@ export class SessionKeeper {
   /** A new password ends the session before its answer has the next one. No tab must sign the person out in between. Pages without HTTPS have no locks. */
   #exclusively<Result>(act: () => Promise<Result>): Promise<Result> {
     const hasLocks = this.#storage && typeof navigator === 'object' && 'locks' in navigator;
-    const done = this.#queue.then(() => (hasLocks ? navigator.locks.request(storageKey, act) : act()));
+    const done = this.#queue.then(() => {
+      // On a server, the clients of all people share the locks.
+      const person = personOf(this.#load());
+      return hasLocks && person !== undefined ? navigator.locks.request(`${storageKey} ${person}`, act) : act();
+    });
     this.#queue = done.catch(() => undefined);
     return done;
   }
@@ -119,11 +128,14 @@ export class SessionKeeper {
   }
 
   #set(session: Session | null): void {
-    const [before, now] = [this.current, session].map((each) => each?.person?.id ?? each?.name);
-    if (before !== now) this.changes++;
+    if (personOf(this.current) !== personOf(session)) this.changes++;
     this.current = session;
     for (const listener of this.listeners) listener();
   }
+}
+
+function personOf(session: Session | null): string | undefined {
+  return session?.person?.id ?? session?.name;
 }
 
 function sessionIn(result: GraphResult): Session {

@@ -66,7 +66,10 @@ export class InstafaceNode implements NodeService {
   readonly transferLeadership: NodeService['transferLeadership'] = (to) => this.#parts.operator.transferLeadership(to);
   readonly changeMembers: NodeService['changeMembers'] = (change) => this.#parts.operator.changeMembers(change);
   readonly storedTypes: NodeService['storedTypes'] = () => this.#parts.readView.storedTypes();
+  readonly storedSchema: NodeService['storedSchema'] = () => this.#parts.readView.storedSchema();
+  readonly askForStoredSchema: NodeService['askForStoredSchema'] = () => this.#parts.readView.askForStoredSchema();
   readonly isPaired: NodeService['isPaired'] = (type) => this.#parts.readView.isPaired(type);
+  readonly wasList: NodeService['wasList'] = (type) => this.#parts.readView.wasList(type);
   readonly isComputed: NodeService['isComputed'] = (computation) => this.#parts.readView.isComputed(computation);
   readonly repeatAsLeader = (task: LeaderTask): void => this.#parts.background.repeat(task);
   /** This node's report about itself. */
@@ -336,6 +339,8 @@ export class InstafaceNode implements NodeService {
   /** Wakes the parts of the member that read the log themselves. */
   #wake(): void {
     this.#parts.materializer.wake();
+    // Writes must not be refused because the database rests.
+    if (this.#parts.retention.fullness >= 1 / 8) this.#parts.materializer.hurry();
     this.#parts.notices.onApplied();
   }
 
@@ -343,7 +348,6 @@ export class InstafaceNode implements NodeService {
     this.#parts.retention.onRestart(mark);
     this.#parts.keys.onRestart();
     this.#parts.deletions.onRestart();
-    this.#parts.notices.onRestart();
     this.#parts.ownEvents.onRestart(mark);
   }
 

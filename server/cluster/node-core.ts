@@ -30,13 +30,14 @@ export interface RaftMember extends RaftNode {
 
 /** What a module adds to a member of the cluster. */
 export interface ClusterModule {
-  leaderTasks?(leader: LeaderTools): readonly LeaderTask[];
-  /** For mixed nodes of 0.2.1: their leader refuses the operations of the module while the report of a member lacks one of these flags. */
-  readonly reportFlags?: readonly string[];
+  leaderTasks?(leader: LeaderTools, node: Pick<InstafaceNodeOptions, 'config' | 'log'>): readonly LeaderTask[];
 }
 
 export interface InstafaceNodeOptions {
-  readonly config: Pick<Config, 'publicUrl' | 'peerAddress' | 'timings' | 'limits' | 'tokenRoles' | 'jsonWebTokens'> & {
+  readonly config: Pick<
+    Config,
+    'publicUrl' | 'peerAddress' | 'timings' | 'limits' | 'tokenRoles' | 'jsonWebTokens' | 'archive' | 'pictures'
+  > & {
     readonly schema?: Pick<Config['schema'], 'functions'>;
   };
   readonly clusterId: string;

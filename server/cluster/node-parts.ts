@@ -123,7 +123,8 @@ function buildWriting(
   const schemaChanges = new SchemaChanges({ ...common, isDeclaredByAll });
   background.add(schemaChanges, deletions, expiry);
   const leader = leaderTools(core, readView, storeReads);
-  for (const task of modules.flatMap((module) => module.leaderTasks?.(leader) ?? [])) background.repeat(task);
+  for (const task of modules.flatMap((module) => module.leaderTasks?.(leader, { config, log: core.log }) ?? []))
+    background.repeat(task);
   const queue: LeaderQueue = new LeaderQueue({
     ...common,
     deduplicator,
@@ -164,14 +165,14 @@ function buildDatabase(
   { monitor, raft }: NodeHooks,
   { core, queue, readView, retention, storeReads }: Memory & Reading & { readonly queue: LeaderQueue },
 ) {
-  const { retainedEntries } = config.limits;
   const trimTail = (keepAfter: LogIndex): void => readView.trimTail(keepAfter);
-  const notices = new MaterializedNotices({ ...core, raft, retention, retainedEntries, reads: storeReads, trimTail });
+  const notices = new MaterializedNotices({ ...core, raft, retention, reads: storeReads, trimTail });
   const materializer: Materializer = new Materializer({
     ...core,
     raft,
     store,
     cluster: clusterId,
+    reads: () => storeReads.reads,
     onMaterialized: (index) => {
       databaseHandOver.onMaterialized(index);
       notices.onMaterialized(index);
@@ -211,7 +212,7 @@ function buildDatabase(
 }
 
 function buildView(
-  { addresses, appDigests, clusterId, config, incarnation, modules = [], usage, version }: InstafaceNodeOptions,
+  { addresses, appDigests, clusterId, config, incarnation, usage, version }: InstafaceNodeOptions,
   { problems, raft }: NodeHooks,
   { commits, core, database, readView }: Memory & Reading & ReturnType<typeof buildDatabase>,
 ) {
@@ -244,7 +245,6 @@ function buildView(
   const monitor: Monitor = new Monitor({
     ...core,
     report: () => report.build(),
-    flags: modules.flatMap(({ reportFlags = [] }) => reportFlags),
     address: { id: self, peer: writeAddress(config.peerAddress), publicUrl },
     onAddress: (address) => addresses.onReceived(address),
     events: () => relay.head(),

@@ -1,5 +1,6 @@
 /** The interface between the gateway and a node. These are only types, without details of how the cluster works. */
-import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { StoredSchema } from '#server/graph/stored-schema.ts';
+import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { AssociationDeclaration, Computation } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { Command } from '#server/graph/evaluation/command.ts';
@@ -13,7 +14,7 @@ import type {
   Term,
   TimeMs,
 } from '#server/graph/identifiers.ts';
-import type { Dependency } from '#server/graph/dependencies.ts';
+import type { Dependency, OnDependencies } from '#server/graph/dependencies.ts';
 import type { FunctionLine } from '#server/observability/function-log.ts';
 
 export type Consistency = 'LOCAL' | 'SESSION' | 'LINEARIZABLE';
@@ -76,7 +77,12 @@ export interface ReadSession {
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
   count(from: EntityId, type: AssociationType): number | undefined;
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
-  query(query: StoreQuery): StoreResult | undefined;
+  /** `note` gets what the result depends on. That is less if an index in memory has answered. */
+  query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined;
+  /** The same for a caller that can do without the result. Undefined is no miss: no index in memory has it now. */
+  queryIfIndexed(query: StoreQuery, note?: OnDependencies): StoreResult | undefined;
+  /** Why the database answers a query. Null: memory does, perhaps after values were loaded for it. It is final after the query's `fetch`. */
+  reasonFor(query: StoreQuery): string | null;
   /** One fill. Rejects with a GraphError (NO_LEADER, DATABASE_UNAVAILABLE, DATABASE_BEHIND, DEADLINE_EXCEEDED, OVERLOADED). */
   fetch(keys: readonly CacheKey[], queries: readonly StoreQuery[]): Promise<void>;
   /**
@@ -97,8 +103,10 @@ export interface ReadSession {
   isTouched(dependencies: ArrayLike<number>, after: LogIndex): boolean;
   /** The effects that entries after this index have had on the value of a key, in order. Undefined: the node no longer holds these entries. */
   effectsAfter(key: CacheKey, after: LogIndex): readonly Effect[] | undefined;
-  /** The entry that marked an entity for a deletion in several commits; null: none that the node holds. */
-  markedAt(id: EntityId): LogIndex | null;
+  /** What a value was at an earlier index, if entries since then have changed it. Undefined: that is no longer known. */
+  pastValue(key: CacheKey, index: LogIndex): CacheValue | undefined;
+  /** The first commit of the large deletion of which this commit is a step. Null: it is none, or the node no longer holds the first one. */
+  deletionBegunAt(commit: LogIndex): LogIndex | null;
   cost(): ReadCost;
   close(): void;
 }
@@ -109,6 +117,10 @@ export interface TouchOptions {
   /** Entries up to this index do not count. */
   readonly after: LogIndex;
   readonly signal: AbortSignal;
+  /** Makes further waits with this signal cheap. The signal must belong to one caller and abort in the end, and the dependencies must be distinct. */
+  readonly isRepeated?: boolean;
+  /** Called at once when an entry ends the wait. If it wakes many callers, their promises resolve later. */
+  readonly onTouched?: () => void;
 }
 
 export interface ChangesOptions {
@@ -167,9 +179,8 @@ export interface NodeReport {
   readonly problems: readonly string[];
   /** The digest of what its schema declares. */
   readonly schemaDigest: string;
-  /** Whether it has a file with the functions of an app. For mixed nodes of 0.2.1: they leave it out. */
-  readonly hasFunctions?: boolean;
-  /** For mixed nodes of 0.2.1: they leave it out. */
+  /** Whether it has a file with the functions of an app. */
+  readonly hasFunctions: boolean;
   readonly appDigests?: AppDigests | undefined;
   readonly log: readonly LogEntryReport[];
   /** The links from this node, one direction each. matchIndex and nextIndex are null unless it leads. */
@@ -183,9 +194,8 @@ export interface NodeReport {
   /** Null unless the node leads; so is `commits`. */
   readonly database: DatabaseReport | null;
   readonly commits: CommitReport | null;
-  /** For mixed nodes of 0.2.1: they leave these two out. */
-  readonly usage?: UsageReport | null;
-  readonly takeover?: TakeoverReport | null;
+  readonly usage: UsageReport | null;
+  readonly takeover: TakeoverReport | null;
 }
 
 export interface UsageReport {
@@ -328,8 +338,14 @@ export interface NodeService {
    */
   changeMembers(change: MembershipChange): Promise<void>;
   storedTypes(): StoredTypes;
+  /** The cluster's record of its schemas, as of the applied index. Null: it is not known yet. */
+  storedSchema(): StoredSchema | null;
+  /** Resolves when the record is known, or cannot be read now. */
+  askForStoredSchema(): Promise<void>;
   /** Whether every association of this type has its inverse. Those from before a change of the schema may lack it. */
   isPaired(type: AssociationType): boolean;
+  /** Whether a single association has been a list. Only its newest edge counts, but the other ends of the older ones still list them. */
+  wasList(type: AssociationType): boolean;
   /** Whether the leader has computed the property for all entities that were there before it. */
   isComputed(computation: Computation): boolean;
   health(): NodeHealth;

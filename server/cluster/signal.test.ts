@@ -1,6 +1,7 @@
 import { getEventListeners } from 'node:events';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Signal, topicsPerTickMax, wakesPerTickMax } from './signal.ts';
+import { Signal, topicsMax, topicsPerTickMax, wakesPerTickMax } from './signal.ts';
 import { ManualClock } from './testing/manual-clock.ts';
 
 class Bench {
@@ -133,4 +134,45 @@ test.each([
   onTestFinished(() => add.mockRestore());
   for (let nth = 0; nth < 1_000; nth++) signal.wake(topics === null ? null : 'a');
   expect(add).toHaveBeenCalledTimes(1_000);
+});
+
+test('a repeated wait is woken by its present topics alone, whatever it has waited for before', async () => {
+  const all = ['a', 'b', 'c', 'd'];
+  const round = fc.record({
+    earlier: fc.subarray(all),
+    topics: fc.shuffledSubarray(all, { minLength: 1 }),
+    news: fc.shuffledSubarray(all, { minLength: all.length }),
+  });
+  await fc.assert(
+    fc.asyncProperty(fc.array(round), async (rounds) => {
+      const signal = new Signal<string, string>(new ManualClock());
+      const ended = new AbortController();
+      for (const { earlier, topics, news } of rounds) {
+        for (const topic of earlier) signal.wake(topic, 'too early');
+        const woken = signal.wait({ topics, signal: ended.signal, isRepeated: true });
+        for (const topic of news) if (signal.size > 0) signal.wake(topic, topic);
+        expect(signal.size).toBe(0);
+        expect(await woken).toBe(news.find((topic) => topics.includes(topic)));
+      }
+    }),
+  );
+});
+
+test('the topics of a repeated wait count once against the bound, until its AbortSignal aborts', () => {
+  const signal = new Signal<number>(new ManualClock());
+  const ended = new AbortController();
+  const noted = (): readonly number[] => {
+    const topics: number[] = [];
+    signal.wakeAll((topic) => topics.push(topic) < 0);
+    return topics.toSorted((one, other) => one - other);
+  };
+  void signal.wait({ topics: Array.from({ length: topicsMax - 2 }, () => 0) });
+  for (const other of [2, 3]) {
+    void signal.wait({ topics: [1, other], signal: ended.signal, isRepeated: true });
+    signal.wake(1);
+    expect(noted()).toEqual([0, other]);
+  }
+  ended.abort();
+  void signal.wait({ topics: [4, 5] });
+  expect(noted()).toEqual([0, 4, 5]);
 });

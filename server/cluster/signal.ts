@@ -15,6 +15,22 @@ interface Wait<Topic> {
   readonly topics?: Iterable<Topic> | null;
   readonly withinMs?: number;
   readonly signal?: AbortSignal | undefined;
+  /**
+   * The caller waits again and again, for nearly the same topics. They stay noted until its AbortSignal aborts, so a wait pays only for those that
+   * differ. No other repeated wait may have the same AbortSignal, and no topic may be listed twice.
+   */
+  readonly isRepeated?: boolean;
+  /** Called as soon as there is news. The caller may go on several macrotasks later. */
+  readonly onNews?: (() => void) | undefined;
+}
+
+/** A caller, as it is noted under its topics. */
+interface Caller<Topic, News> {
+  topics: readonly (Topic | null)[];
+  /** The topics under which it is no longer noted, because they had news. Null: it waits only once. */
+  readonly spent: Set<Topic | null> | null;
+  /** Null: it is between two waits. */
+  waiter: Waiter<News> | null;
 }
 
 interface Waiter<News> {
@@ -23,6 +39,7 @@ interface Waiter<News> {
   /** How many topics it waits for. */
   readonly topics: number;
   news: News | undefined;
+  readonly onNews: (() => void) | undefined;
   /** Null once it was called, so that its memory can be freed: V8 may keep removed members of a Set for long (see `BriefMap`). */
   wake: (() => void) | null;
 }
@@ -35,7 +52,8 @@ export class Signal<Topic = never, News = undefined> {
   readonly #clock: Pick<Clock, 'monotonicMs' | 'soon'>;
   readonly #timer: DeadlineTimer;
   /** The callers by topic. Those that wait for anything are under null. */
-  readonly #waiting = new BriefMap<Topic | null, Set<Waiter<News>>>();
+  readonly #waiting = new BriefMap<Topic | null, Set<Caller<Topic, News>>>();
+  readonly #repeating = new WeakMap<AbortSignal, Caller<Topic, News>>();
   /** Callers that were woken and have not gone on yet. */
   readonly #due = new Set<Waiter<News>>();
   #isPlanned = false;
@@ -55,27 +73,27 @@ export class Signal<Topic = never, News = undefined> {
   }
 
   /** Resolves to the first news from now on, or to undefined when the time is over or the AbortSignal aborts. */
-  wait({ topics = null, withinMs = Infinity, signal }: Wait<Topic> = {}): Promise<News | undefined> {
+  wait({ topics = null, withinMs = Infinity, signal, isRepeated = false, onNews }: Wait<Topic> = {}): Promise<
+    News | undefined
+  > {
     if (signal?.aborted === true) return Promise.resolve(undefined);
     const given = topics === null ? [null] : [...topics];
+    const caller = isRepeated && signal ? this.#repeatingUntil(signal) : { topics: [], spent: null, waiter: null };
+    const ofOthers = this.#topics - caller.topics.length;
     // One topic takes no more memory than waiting for anything.
-    const wanted = given.length > 1 && this.#topics + given.length > topicsMax ? [null] : given;
+    const wanted = given.length > 1 && ofOthers + given.length > topicsMax ? [null] : given;
     return new Promise((resolve) => {
       const wake = (): void => {
         waiter.wake = null;
-        this.#remove(waiter, wanted);
+        this.#end(caller, waiter);
         signal?.removeEventListener('abort', wake);
         resolve(waiter.news);
       };
       const deadline = this.#clock.monotonicMs() + withinMs;
-      const waiter: Waiter<News> = { deadline, topics: wanted.length, news: undefined, wake };
-      for (const topic of wanted) {
-        const others = this.#waiting.get(topic);
-        if (others === undefined) this.#waiting.set(topic, new Set([waiter]));
-        else others.add(waiter);
-      }
+      const waiter: Waiter<News> = { deadline, topics: wanted.length, news: undefined, onNews, wake };
+      caller.waiter = waiter;
+      this.#note(caller, wanted);
       this.#size += 1;
-      this.#topics += wanted.length;
       signal?.addEventListener('abort', wake, { once: true });
       if (withinMs < Infinity) this.#timer.watch(waiter.deadline);
     });
@@ -86,9 +104,11 @@ export class Signal<Topic = never, News = undefined> {
     // One entry may be about a topic thousands of times. From the second time on, that costs a look-up.
     const waiting = this.#waiting.delete(topic);
     if (waiting === undefined) return;
-    for (const waiter of waiting) {
-      if (this.#due.has(waiter)) continue;
+    for (const { waiter, spent } of waiting) {
+      spent?.add(topic);
+      if (waiter === null || this.#due.has(waiter)) continue;
       waiter.news = news;
+      waiter.onNews?.();
       this.#due.add(waiter);
     }
     if (!this.#isPlanned) this.#wakeSome();
@@ -115,22 +135,48 @@ export class Signal<Topic = never, News = undefined> {
     });
   }
 
-  #remove(waiter: Waiter<News>, topics: readonly (Topic | null)[]): void {
+  #repeatingUntil(signal: AbortSignal): Caller<Topic, News> {
+    const known = this.#repeating.get(signal);
+    if (known !== undefined) return known;
+    const caller: Caller<Topic, News> = { topics: [], spent: new Set(), waiter: null };
+    this.#repeating.set(signal, caller);
+    signal.addEventListener('abort', () => this.#note(caller, []), { once: true });
+    return caller;
+  }
+
+  #end(caller: Caller<Topic, News>, waiter: Waiter<News>): void {
+    caller.waiter = null;
     this.#due.delete(waiter);
     this.#size -= 1;
-    this.#topics -= topics.length;
     if (this.#size === 0) this.#timer.stop();
-    for (const topic of topics) {
+    if (caller.spent === null) this.#note(caller, []);
+  }
+
+  /** Replaces the topics of a caller. Those that keep their position cost almost nothing. */
+  #note(caller: Caller<Topic, News>, topics: readonly (Topic | null)[]): void {
+    const { topics: before, spent } = caller;
+    before.forEach((topic, position) => {
+      if (topic === topics[position]) return;
       const waiting = this.#waiting.get(topic);
-      if (waiting?.delete(waiter) === true && waiting.size === 0) this.#waiting.delete(topic);
-    }
+      if (waiting?.delete(caller) === true && waiting.size === 0) this.#waiting.delete(topic);
+    });
+    topics.forEach((topic, position) => {
+      if (topic === before[position] && spent?.has(topic) !== true) return;
+      const others = this.#waiting.get(topic);
+      if (others === undefined) this.#waiting.set(topic, new Set([caller]));
+      else others.add(caller);
+    });
+    spent?.clear();
+    caller.topics = topics;
+    this.#topics += topics.length - before.length;
   }
 
   /** Ends the waits whose time is over, and returns the earliest of the other deadlines. */
   #expire(nowMs: number): number {
     let next = Infinity;
     for (const [, waiting] of this.#waiting)
-      for (const waiter of waiting) {
+      for (const { waiter } of waiting) {
+        if (waiter === null) continue;
         if (waiter.deadline <= nowMs) waiter.wake?.();
         else next = Math.min(next, waiter.deadline);
       }

@@ -2,13 +2,14 @@ import { pipeline } from 'node:stream/promises';
 import { connect } from '#server/client/client.ts';
 import { readArchiveSettings } from '#server/config/archive-settings.ts';
 import { holdFile } from '#server/config/hold-file.ts';
+import { defaultPictureStore } from '#server/config/picture-settings.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { defaultDatabase, readDatabaseUrl, withoutPassword } from '#server/config/service-url.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { readTextFile } from '#server/files/text/read-text-file.ts';
 import { asFile } from '#server/files/transfer/import-source.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import { sendBackedUpFiles } from '#server/modules/all-modules.ts';
+import { copyPictures, fromBackup, sendBackedUpPictures } from '#server/modules/pictures/backed-up-pictures.ts';
 import { sendRows } from '#server/modules/undelete/send-rows.ts';
 import { findCommits, type CommitFilter } from '#server/node/archive/find-commits.ts';
 import { withReplayed, type LogPoint } from '#server/node/archive/replay.ts';
@@ -17,10 +18,13 @@ import { refused } from '#server/node/recover.ts';
 import { openBackupRows } from '#server/store/backup-rows.ts';
 import { markOfBackup } from '#server/store/backup-store.ts';
 import type { ClusterFlags } from './cluster-access.ts';
+import { databaseUrlFor } from './database-commands.ts';
+import { pictureStoreAt, pictureStoreFor, reportMissingPictures } from './picture-store.ts';
 
 interface BackupFlags extends ClusterFlags {
   readonly file: string;
   readonly archive?: string;
+  readonly pictureStore?: string;
 }
 
 interface RestoreFlags extends BackupFlags {
@@ -28,6 +32,7 @@ interface RestoreFlags extends BackupFlags {
   readonly database?: string;
   readonly members?: readonly string[];
   readonly ignoreSessions: boolean;
+  readonly pictures?: boolean;
 }
 
 export async function restoreUntilCommand(flags: RestoreFlags): Promise<string> {
@@ -36,7 +41,16 @@ export async function restoreUntilCommand(flags: RestoreFlags): Promise<string> 
   const given = database ? readSettings({ flags: { database }, env: process.env }, readDatabaseUrl) : null;
   const databaseUrl = given ?? defaultDatabase(dataFolder);
   const options = { archive: archiveOf(flags), until, dataFolder, databaseUrl, members, ignoresSessions };
-  const plan = await withFile(flags.file, (file) => restoreUntil({ ...options, file }));
+  const plan = await withFile(flags.file, (file) => {
+    // A named store is that of the original. Two clusters in one store would remove each other's pictures.
+    const restorePictures = async (graph: string): Promise<void> => {
+      if (flags.pictures === false) return;
+      const source = fromBackup(file, pictureStoreFor(flags, databaseUrl));
+      const own = pictureStoreAt(defaultPictureStore(databaseUrl, dataFolder));
+      reportMissingPictures(await copyPictures(graph, source, own.put.bind(own)));
+    };
+    return restoreUntil({ ...options, file, restorePictures });
+  });
   if (flags.json) return JSON.stringify({ ...plan, folders: Object.fromEntries(plan.folders) });
   return `${dataFolder} holds a new cluster of ${members.join(', ')}, with the graph up to commit ${plan.materializedIndex}.
 Start it with the database ${withoutPassword(databaseUrl)}. It does no jobs until you remove the file ${holdFile} from the folder of each node.`;
@@ -45,18 +59,28 @@ Start it with the database ${withoutPassword(databaseUrl)}. It does no jobs unti
 export async function commitsCommand(
   flags: Partial<CommitFilter> & { readonly json?: true; readonly deletedIds?: true },
 ): Promise<void> {
+  const unfinished = new Set<number>();
   async function* lines(archive: string): AsyncGenerator<string> {
     for await (const found of findCommits({ ...flags, archive })) {
-      if (found instanceof Error) complain(`${found.code}: ${found.message}`);
-      else if (flags.json) yield `${JSON.stringify(found)}\n`;
+      if (found instanceof Error) {
+        complain(`${found.code}: ${found.message}`);
+        continue;
+      }
+      const { beginsDeletion, endsDeletionsOf = [] } = found;
+      if (beginsDeletion) unfinished.add(found.commit);
+      for (const commit of endsDeletionsOf) unfinished.delete(commit);
+      if (flags.json) yield `${JSON.stringify(found)}\n`;
       else if (flags.deletedIds) yield* found.deleted.map(({ id, type }) => `${id} ${type}\n`);
       else {
         const changes = Object.entries(found.changes).map(([what, count]) => `${what} (${count})`);
-        yield `${found.commit}  ${found.time}  ${changes.join(', ')}\n`;
+        const ends = endsDeletionsOf.map((commit) => `ended the deletion that began in ${commit}`);
+        yield `${found.commit}  ${found.time}  ${[...changes, ...ends].join(', ')}\n`;
       }
     }
   }
   await pipeline(lines(archiveOf(flags)), process.stdout, { end: false });
+  for (const commit of unfinished)
+    process.stderr.write(`The deletion that began in ${commit} has not ended in these commits.\n`);
 }
 
 export async function undeleteCommand(
@@ -78,13 +102,14 @@ export async function undeleteCommand(
     leftOut += 1;
     complain(`Left out: ${line}`);
   };
+  const source = fromBackup(file, pictureStoreFor(flags, databaseUrlFor(flags)));
   const send = (path: string): Promise<number> => {
     const backup = openBackupRows(path);
     return sendRows(ids, {
       client,
       backup,
       onLeftOut,
-      sendFiles: (of) => sendBackedUpFiles(client, backup, of),
+      sendPictures: (of) => sendBackedUpPictures({ client, backup, source }, of),
     }).finally(backup.close);
   };
   const entities = await (until === undefined

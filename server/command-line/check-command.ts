@@ -18,6 +18,8 @@ import { writtenSchemaHeader } from './written-schema.ts';
 import { databaseOf } from './start/cluster-plan.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { DeclaredType } from '#server/files/seed/declared-entities.ts';
+import type { Guard } from '#server/graph/former-rules.ts';
+import { GraphError } from '#server/client/client.ts';
 import { rightsAdvice } from '#server/client/command-token.ts';
 import { ExportReader, storedTypeOf, unknownRights } from '#server/files/transfer/export-reader.ts';
 
@@ -40,11 +42,11 @@ export async function checkCommand(
     const { errors } = read;
     const count = errors.length === 1 ? '1 error' : `${errors.length} errors`;
     const text = json
-      ? JSON.stringify({ usable: false, errors, findings: [] })
+      ? JSON.stringify({ usable: false, errors, warnings: [], findings: [] })
       : [...errors, `${count}: a node would not start with this schema.`].join('\n');
     return { text, usable: false };
   }
-  const { declarations, renames, typeDefs } = read;
+  const { declarations, renames, typeDefs, warnings } = read;
   const findings =
     urls !== null
       ? await compareSchema(declarations, await graphAt(urls))
@@ -58,7 +60,7 @@ export async function checkCommand(
       return `${location}: ${subject}: ${message}\n  → ${advice}`;
     });
   const usable = errors.length === 0;
-  if (json) return { text: JSON.stringify({ usable, errors, findings }), usable };
+  if (json) return { text: JSON.stringify({ usable, errors, warnings, findings }), usable };
   const refusal = 'The schema contradicts what is stored: do not start nodes with it.';
   if (!usable) return { text: [...errors, refusal].join('\n'), usable };
   const name = schema.path === null ? 'The built-in schema' : relative(schema.workingFolder, schema.path);
@@ -76,6 +78,7 @@ export async function checkCommand(
         ({ name }) =>
           `${locationOf(name)}: ${name.value} has no effect: without @entity, it has no queries and mutations`,
       ),
+      ...warnings,
       ...findings.map(describeFinding),
       leftOutOf(schema) ?? [],
       describeRules(declarations),
@@ -137,6 +140,7 @@ async function graphAt(urls: readonly string[]): Promise<StoredGraph> {
   return {
     types,
     associationTypes,
+    guards: await guardsAt(reader),
     defaultOf: (owner, property) => defaultAt(reader, owner, property),
     entities: (type, after) => reader.entities(type, after),
     associations: async (positions) => {
@@ -145,6 +149,17 @@ async function graphAt(urls: readonly string[]): Promise<StoredGraph> {
       return used.length === 0 ? positions.map((of) => ({ of, items: [], next: null })) : reader.associations(used);
     },
   };
+}
+
+async function guardsAt({ client }: ExportReader): Promise<readonly Guard[]> {
+  try {
+    const document = 'query Guards { undeclared { guards { kind type name right } } }';
+    return (await client.query<{ undeclared: { guards: readonly Guard[] } }>(document)).undeclared.guards;
+  } catch (error) {
+    // For mixed nodes of 0.3.0: they lack the field.
+    if (error instanceof GraphError && error.code === 'BAD_INPUT') return [];
+    throw error;
+  }
 }
 
 /** Hidden values would count as missing, and hidden entities would not be compared. */

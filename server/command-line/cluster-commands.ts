@@ -15,7 +15,8 @@ const membersTimeoutMs = 45_000;
 export async function status({ urls, json }: ClusterTarget): Promise<string> {
   const data = await ask(urls, statusQuery, {});
   const cluster = data['cluster'] as ClusterStatus;
-  return json ? JSON.stringify(cluster) : statusTable(cluster, new Date());
+  // Only the table needs the links. They may still name a node that was removed.
+  return json ? JSON.stringify({ ...cluster, links: undefined }) : statusTable(cluster, new Date());
 }
 
 export function setPlugged(target: ClusterTarget, node: string, plugged: boolean): Promise<string> {

@@ -15,13 +15,17 @@ import { cannotWrite, isStandardOutput, openExportTarget } from '#server/files/t
 import { ExportReader } from '#server/files/transfer/export-reader.ts';
 import { untilMaterialized } from '#server/files/transfer/wait-for-cluster.ts';
 import { asFile } from '#server/files/transfer/import-source.ts';
+import { backUpPictures, copyPictures, fromBackup } from '#server/modules/pictures/backed-up-pictures.ts';
+import { pictureStoreFor, reportMissingPictures, type PictureStoreFlags } from './picture-store.ts';
 
-interface DatabaseCommand {
+interface DatabaseCommand extends PictureStoreFlags {
   /** See `databaseUrlFor`. */
   readonly data: string;
   readonly database?: string | undefined;
   /** Where nodes of the cluster may answer. */
   readonly urls: readonly string[];
+  /** False: large pictures are left out. */
+  readonly pictures?: boolean;
 }
 
 interface BackupCommand extends DatabaseCommand {
@@ -67,6 +71,7 @@ export async function backupCommand({ file, urls, overwrite, ...of }: BackupComm
       writeFileSync(part, '', { mode: 0o600 });
       // The backup holds every commit up to `index`, and none after it.
       const { cluster, index } = await backUp(databaseUrl, part);
+      if (of.pictures !== false) reportMissingPictures(await backUpPictures(part, pictureStoreFor(of, databaseUrl)));
       const { size: bytes } = statSync(part);
       await target.finish(part);
       return { file, bytes, cluster, index, attention };
@@ -121,6 +126,11 @@ export async function restoreCommand(of: RestoreCommand): Promise<RestorePlan | 
       databaseUrl,
       dataFolder: of.data,
       ignoresSessions: ignoreSessions,
+      restorePictures: async () => {
+        if (of.pictures === false) return;
+        const store = pictureStoreFor(of, databaseUrl);
+        reportMissingPictures(await copyPictures(path, fromBackup(path, store), store.put.bind(store)));
+      },
       confirm: async (plan) => {
         const { replaced } = plan;
         if (replaced === null) return true;
@@ -231,7 +241,7 @@ function describeNext({ newCluster, startIndex, folders }: RecoverPlan): string 
 const healthMsMax = 3_000;
 
 /** The given database, else that of the cluster of `up` in the data folder, else DATABASE_URL, else the usual file in that folder. */
-function databaseUrlFor({ data, database }: Pick<DatabaseCommand, 'data' | 'database'>): string {
+export function databaseUrlFor({ data, database }: Pick<DatabaseCommand, 'data' | 'database'>): string {
   const flags = { database: database ?? databaseOf(data) ?? '' };
   return readSettings({ flags, env: process.env }, readDatabaseUrl) ?? defaultDatabase(data);
 }

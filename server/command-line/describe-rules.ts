@@ -22,7 +22,7 @@ interface Row {
 export function describeRules(declarations: Declarations): readonly string[] {
   const { entities, rules } = declarations;
   if (rules === undefined) return [];
-  const { subject, types, properties, associations, lists } = rules;
+  const { subject, types, properties, associations, lists, actions = [] } = rules;
   const nameOf = (type: string, name: string): string => {
     const property = entities.get(type)?.properties.get(name);
     return property ? propertyName(property) : name;
@@ -45,6 +45,7 @@ export function describeRules(declarations: Declarations): readonly string[] {
   const ofLists = [...lists].flatMap(([type, byName]) =>
     [...byName].map(([name, read]): Row => ({ name: `${entityTypeName(declarations, type)}.${name}`, rules: [read] })),
   );
+  const ofActions = [...actions].map(([name, rule]): Row => ({ name, rules: [rule] }));
   const clauses = [...ofLists, ...ofTypes, ...ofProperties, ...ofAssociations].flatMap((row) =>
     row.rules.flatMap(clausesOf),
   );
@@ -58,6 +59,7 @@ export function describeRules(declarations: Declarations): readonly string[] {
     ...table(['property', ...propertyRights], ofProperties, 'who may change it'),
     ...table(['association', ...associationRights], ofAssociations, 'who may change it'),
     ...table(['list', 'read'], ofLists, ''),
+    ...table(['action', 'allowed to'], ofActions, ''),
     ...(clauses.some(goesOnAfterList)
       ? ['', `Where a path goes on after a list, it follows the newest ${followedMax} entries.`]
       : []),
@@ -85,8 +87,8 @@ function table(head: readonly string[], rows: readonly Row[], writers: string): 
 
 function linesOf({ grants, denials }: Rule, byDefault: string): readonly string[] {
   const grouped = (clauses: readonly Clause[]): readonly string[] => {
-    const { plain = [], others = [] } = Object.groupBy(clauses, ({ where }) =>
-      where.length === 0 ? 'plain' : 'others',
+    const { plain = [], others = [] } = Object.groupBy(clauses, ({ where, caller }) =>
+      where.length === 0 && caller === undefined ? 'plain' : 'others',
     );
     return [plain.map(({ text }) => text).join(', '), ...others.map(({ text }) => text)].filter(Boolean);
   };

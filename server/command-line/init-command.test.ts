@@ -1,36 +1,42 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join, matchesGlob } from 'node:path';
+import { expect, test } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { initCommand } from './init-command.ts';
 
 function folderWith(files: Readonly<Record<string, string>>) {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-init-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   return { folder, read: (name: string) => readFileSync(join(folder, name), 'utf8') };
 }
 
-test('each app gets secrets of its own, and keeps them at a second run', () => {
-  const apps = [folderWith({}), folderWith({})];
-  const secrets = () => apps.flatMap(({ read }) => [read('secrets/cluster-secret'), read('secrets/database-password')]);
-  for (const { folder } of apps) initCommand(folder);
-  const first = secrets();
-  expect(new Set(first).size).toBe(4);
-  for (const { folder } of apps) {
-    expect(statSync(join(folder, 'secrets')).mode & 0o777).toBe(0o700);
-    expect(initCommand(folder)).not.toMatch(/^(wrote|added)/m);
-  }
-  expect(secrets()).toEqual(first);
+describeOn('Unix', 'the secrets of an app and their permissions', () => {
+  test('each app gets secrets of its own, and keeps them at a second run', () => {
+    const apps = [folderWith({}), folderWith({})];
+    const secrets = () =>
+      apps.flatMap(({ read }) => [read('secrets/cluster-secret'), read('secrets/database-password')]);
+    for (const { folder } of apps) initCommand(folder);
+    const first = secrets();
+    expect(new Set(first).size).toBe(4);
+    for (const { folder } of apps) {
+      expect(statSync(join(folder, 'secrets')).mode & 0o777).toBe(0o700);
+      expect(initCommand(folder)).not.toMatch(/^(wrote|added)/m);
+    }
+    expect(secrets()).toEqual(first);
+  });
 });
 
 test('an existing app keeps its files and scripts, gets no sample, and is told what its image needs', () => {
   const manifest = { scripts: { start: 'vite' }, dependencies: { instaface: 'file:../instaface-0.3.0.tgz' } };
   const files = { 'instaface.graphql': 'type Tool @entity', Dockerfile: 'FROM mine', '.dockerignore': '.git' };
   const { folder, read } = folderWith({ ...files, 'package.json': JSON.stringify(manifest) });
-  expect(initCommand(folder)).toMatch(/needs the packed file[^]*`secrets` to \.dockerignore/);
+  expect(initCommand(folder)).toMatch(
+    /needs the packed file[^]*`secrets` to \.dockerignore[^]*archives out.*\.dockerignore/,
+  );
   for (const [name, text] of Object.entries(files)) expect(read(name)).toBe(text);
-  expect(JSON.parse(read('package.json'))).toEqual({ ...manifest, scripts: { start: 'vite', test: 'node --test' } });
+  expect(JSON.parse(read('package.json'))).toEqual({ ...manifest, scripts: { start: 'vite', test: 'instaface test' } });
   expect(readdirSync(folder).filter((name) => name.endsWith('.mts'))).toEqual([]);
 });
 
@@ -38,4 +44,20 @@ test.each(['{', '[]', 'null'])('nothing is written beside the package.json %s', 
   const { folder } = folderWith({ 'package.json': text });
   expect(() => initCommand(folder)).toThrow('not a JSON object');
   expect(readdirSync(folder)).toEqual(['package.json']);
+});
+
+test('git and the image leave out backups and archives, in any folder', () => {
+  const { folder, read } = folderWith({});
+  expect(initCommand(folder)).not.toContain('archives');
+  const data = ['monday.db', 'backups/monday.db.gz', 'copy/graph.db-wal', 'archive/3f2a/000000000000001-1-n1.commits'];
+  const files = [...data, 'instaface.graphql', 'archive/page.db.ts'];
+  const git = (...words: string[]) => execFileSync('git', words, { cwd: folder, encoding: 'utf8', stdio: 'pipe' });
+  git('init');
+  expect(
+    git('check-ignore', ...files)
+      .trim()
+      .split('\n'),
+  ).toEqual(data);
+  const patterns = read('.dockerignore').split('\n');
+  expect(files.filter((file) => patterns.some((pattern) => matchesGlob(file, pattern)))).toEqual(data);
 });

@@ -27,7 +27,8 @@ export function initCommand(folder: string): string {
     '',
     ...(hasApp ? ['This folder has an app. Check its switches in the Dockerfile and in the script `start`.'] : []),
     ...warningsOf(folder, manifest),
-    'Next: `npm test`, `npm start`, or `docker compose up --build`. See node_modules/instaface/docs/deploying.md.',
+    'Next: `npm test`, `npm start`, or `docker compose up --build`.',
+    'See node_modules/instaface/docs/tutorial.md to add a page, and deploying.md beside it.',
   ].join('\n');
 }
 
@@ -92,6 +93,14 @@ function warningsOf(folder: string, { dependencies }: Members): readonly string[
     );
   if (!/^(\*\*)?\/?secrets\/?\s*$/m.test(readFileSync(join(folder, '.dockerignore'), 'utf8')))
     warnings.push('add the line `secrets` to .dockerignore, or the image will contain them');
+  for (const name of ['.gitignore', '.dockerignore']) {
+    const present = readFileSync(join(folder, name), 'utf8').split(/\s+/);
+    const missing = template(name)
+      .split('\n')
+      .filter((line) => line.startsWith('*') && !present.includes(line));
+    if (missing.length > 0)
+      warnings.push(`to keep backups and archives out, add these lines to ${name}: \`${missing.join('`, `')}\``);
+  }
   if (process.platform !== 'win32' && (lstatSync(join(folder, 'secrets')).mode & 0o077) !== 0)
     warnings.push('other users of this machine can read the secrets: run `chmod 700 secrets`');
   return warnings.map((text) => `Attention: ${text}.`);

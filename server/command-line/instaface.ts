@@ -2,7 +2,7 @@ import { enableCompileCache } from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { GraphError } from '#server/client/client.ts';
-import { switchFlags, type SwitchName, switchFlagsIn } from '#server/config/module-settings.ts';
+import { switchFlags, type SwitchName } from '#server/config/module-settings.ts';
 import { instantOf } from '#server/graph/date-time.ts';
 import type { LogPoint } from '#server/node/archive/replay.ts';
 import { withSourceLines } from '#server/observability/source-lines.ts';
@@ -45,6 +45,16 @@ program
   .action(async () => {
     const { initCommand } = await import('./init-command.ts');
     print(initCommand(workingFolderOf(process.env)));
+  });
+
+program
+  .command('test')
+  .description('run the tests of an app with the Node that Instaface uses')
+  .argument('[arguments...]', 'options and files for `node --test`')
+  .allowUnknownOption()
+  .action(async (words: readonly string[]) => {
+    const { testCommand } = await import('./test-command.ts');
+    process.exitCode = await testCommand(workingFolderOf(process.env), words);
   });
 
 withSchemaOptions(program.command('up'))
@@ -96,11 +106,7 @@ withNodeOptions(
   // Threads do not inherit the compile cache but read this variable. Without it, the two threads that a new leader starts would each load
   // the code that strips types: 28 MB that are never freed.
   process.env['NODE_COMPILE_CACHE'] = compiledFolder;
-  const [{ runNode }, { collectLessOften }] = await Promise.all([
-    import('#server/node/main.ts'),
-    import('#server/node/process/v8-tuning.ts'),
-  ]);
-  collectLessOften();
+  const { runNode } = await import('#server/node/main.ts');
   await runNode(flags);
 });
 
@@ -172,6 +178,16 @@ withCluster(program.command('account'))
       setAccount(name: $name, password: $password, operates: $operates) }`;
     const done = `the account of ${name} is changed; all of its sessions have ended`;
     print(await operate({ urls, json }, document, changes, done));
+  });
+
+withCluster(program.command('migrate'))
+  .argument('<name>', 'a name in the export `migrations` of the functions')
+  .description('run a data migration over all entities of its type, and show its progress')
+  .option('--page <length>', 'entities that the function gets at a time', wholeNumber(1, 100), 100)
+  .option('--again', 'start it again if it is complete', false)
+  .action(async (name: string, options) => {
+    const { migrateCommand } = await import('./migrate-command.ts');
+    print(await migrateCommand(name, options));
   });
 
 withCluster(program.command('purge'))
@@ -340,7 +356,7 @@ function addSchemaCommands(): void {
     .action(async ({ data, url, json, ...given }) => {
       const { checkCommand } = await import('./check-command.ts');
       if (url !== undefined) await operateAt(data ?? clusterFolder(usualFolder), url);
-      const flags: SchemaFlags = { schema: given.schema, ...switchFlagsIn(given) };
+      const flags: SchemaFlags = { schema: given.schema, accounts: given.accounts, social: given.social };
       const { text, usable } = await checkCommand({ flags, data: data ?? null, urls: url ?? null, json });
       print(text);
       if (!usable) process.exitCode = 1;
@@ -364,6 +380,8 @@ function addBackupCommands(): void {
     .argument('<file>', 'the file to write; - for standard output')
     .description('back up the database of a cluster into one file, while everything runs')
     .option('--overwrite', 'replace an existing file once the new backup is whole', false)
+    .addOption(pictureStoreOption())
+    .option('--no-pictures', 'leave out the files of large pictures')
     .action(async (file: string, options) => {
       const { backupCommand } = await import('./database-commands.ts');
       const { isStandardOutput } = await import('#server/files/transfer/export-target.ts');
@@ -381,6 +399,8 @@ function addBackupCommands(): void {
   withArchive(withDatabase(program.command('restore')), 'replay the archive up to there, into a new cluster')
     .argument('<file>', 'a file that `backup` wrote; - for standard input')
     .description('replace the database of a stopped cluster, or an empty one, by a backup')
+    .addOption(pictureStoreOption())
+    .option('--no-pictures', 'leave out the files of large pictures')
     .option('--members <list>', 'with --until: the voters of the new cluster (default: n1,n2,n3)', idList)
     .option('--yes', 'do not ask for confirmation', false)
     .addOption(ignoreSessionsOption())
@@ -412,6 +432,10 @@ function withDatabase(command: Command): Command {
   );
 }
 
+function pictureStoreOption(): Option {
+  return new Option('--picture-store <folder|url>', 'the store of large pictures (default: INSTAFACE_PICTURE_STORE)');
+}
+
 function withArchive(command: Command, until: string): Command {
   return command
     .option('--until <time|commit>', until, logPoint)
@@ -431,6 +455,7 @@ function addArchiveCommands(): void {
   withArchive(withCluster(program.command('undelete')), 'take them as they were then (default: as in the backup)')
     .argument('<file>', 'a file that `backup` wrote')
     .description('bring deleted entities back into a running cluster, with their ids and associations')
+    .addOption(pictureStoreOption())
     .requiredOption('--ids <file>', 'a file with an id at the start of each line; - for standard input')
     .action(async (file: string, options) => {
       exitAtSignals();

@@ -1,7 +1,8 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { clusterFolder } from './option-values.ts';
 
 // The tests run in the checkout, as a script of npm does.
@@ -22,13 +23,12 @@ test('in every folder of the checkout it is the same one', () => {
 
 test('a cluster that is already in the checkout is found again, unless there is one where the command was typed', () => {
   const folder = join('.cache', `data-option-${process.pid}`);
-  const app = mkdtempSync(join(tmpdir(), 'instaface-app-'));
+  const app = testFolder();
   const makeCluster = (path: string): void => {
     mkdirSync(path, { recursive: true });
     onTestFinished(() => rmSync(path, { recursive: true, force: true }));
     writeFileSync(join(path, 'secret'), '');
   };
-  onTestFinished(() => rmSync(app, { recursive: true, force: true }));
   vi.stubEnv('INIT_CWD', app);
   makeCluster(resolve(folder));
   expect(clusterFolder(folder)).toBe(resolve(folder));

@@ -10,6 +10,7 @@ const node = {
   voter: true,
   term: 7,
   commitIndex: '120000',
+  lastIndex: '120000',
   appliedIndex: '120000',
   plugged: true,
   repairing: false,
@@ -33,6 +34,7 @@ const cluster: ClusterStatus = {
     { ...node, id: 'n4', role: 'LEARNER', voter: false },
     { ...node, id: 'n5', plugged: false },
   ],
+  links: [],
   database: { kind: 'mysql', available: true, materializedIndex: '119990', behind: 10 },
   commits: { mutationsPerSecond: 12.34, p50Ms: 4.12, p99Ms: 10.5 },
 };
@@ -71,4 +73,24 @@ test('a cluster that cannot be written to, and a database that is away, say so',
   expect(leaderless).toContain('no leader in term 7, NO QUORUM: mutations are refused; ');
   // Without a leader no node checks the database.
   expect(leaderless).toContain('mysql: written up to entry 119,990, 10 to come');
+});
+
+test('a node is behind by what it has not acknowledged or applied, and not by the age of a report', () => {
+  const at = (id: string, index: string) => ({
+    ...node,
+    id,
+    lastIndex: index,
+    commitIndex: index,
+    appliedIndex: index,
+  });
+  const nodes = [
+    at('n1', '9000'),
+    at('n2', '8000'),
+    at('n3', '7000'),
+    at('n4', '2000'),
+    { ...at('n5', '7000'), appliedIndex: '6500' },
+  ];
+  const links = ['n1', 'n3', 'n4', 'n5'].map((to) => ({ from: 'n2', to, matchIndex: to === 'n4' ? '3000' : '8000' }));
+  const applied = shown({ nodes, links, commitIndex: '9000' }).match(/(?<=follows +)[\d,]+( behind)?/g);
+  expect(applied).toEqual(['8,000', '8,000', '8,000', '5,000 behind', '500 behind']);
 });

@@ -1,5 +1,6 @@
 import type { CacheStats, Cluster, ClusterNode, Database } from '#schema/generated/server.ts';
 import { styleText } from 'node:util';
+import { asOfLeader, type ClusterIndexes } from '#server/client/as-of-leader.ts';
 import { textTable } from './text-table.ts';
 
 type PlainFields =
@@ -16,6 +17,7 @@ type PlainFields =
 /** As JSON has it: with indexes and times as texts. */
 interface NodeStatus extends Pick<ClusterNode, PlainFields> {
   readonly role: string;
+  readonly lastIndex: string;
   readonly commitIndex: string;
   readonly appliedIndex: string;
   readonly lastHeardAt: string | null;
@@ -23,23 +25,23 @@ interface NodeStatus extends Pick<ClusterNode, PlainFields> {
   readonly cache: Pick<CacheStats, 'hitRate' | 'entries'>;
 }
 
-export interface ClusterStatus extends Pick<Cluster, 'id' | 'term' | 'hasQuorum' | 'commits'> {
-  readonly leader: { readonly id: string } | null;
-  readonly commitIndex: string;
-  readonly nodes: readonly NodeStatus[];
+export interface ClusterStatus
+  extends Pick<Cluster, 'id' | 'term' | 'hasQuorum' | 'commits'>, ClusterIndexes<NodeStatus> {
   readonly database: Omit<Database, 'materializedIndex'> & { readonly materializedIndex: string };
 }
 
 export const statusQuery = `{ cluster { id term leader { id } hasQuorum commitIndex
-  nodes { id publicUrl role voter term commitIndex appliedIndex plugged repairing reachable lastHeardAt uptimeSeconds version
+  nodes { id publicUrl role voter term lastIndex commitIndex appliedIndex plugged repairing reachable lastHeardAt uptimeSeconds version
     problems cache { hitRate entries } }
+  links { from to matchIndex }
   database { kind available materializedIndex behind } commits { mutationsPerSecond p50Ms p99Ms } } }`;
 
 const titles = ['node', 'does', 'applied', 'cached', 'hits', 'up', 'version', 'address', ''];
 const rightAligned: ReadonlySet<string> = new Set(['applied', 'cached', 'hits', 'up']);
 
 /** Formats the status for people: problems stand out. `styleText` omits colours if the output is not a terminal. */
-export function statusTable(cluster: ClusterStatus, now: Date): string {
+export function statusTable(reported: ClusterStatus, now: Date): string {
+  const cluster = { ...reported, ...asOfLeader(reported) };
   const rows = cluster.nodes.map((node) => [...cellsOf(node, cluster), troubleOf(node, now)]);
   const [head = '', ...lines] = textTable([titles, ...rows], (column) => rightAligned.has(titles[column] ?? ''));
   return [
@@ -100,7 +102,7 @@ const roles: ReadonlyMap<string, string> = new Map([
   ['CANDIDATE', 'asks for votes'],
   ['PRE_CANDIDATE', 'asks for votes'],
 ]);
-/** Reports of other nodes are slightly old, so a smaller distance does not count as being behind. */
+/** Under load some entries are always on their way, so a smaller distance does not count as being behind. */
 const behindMin = 256;
 
 /** Empty if the node has no problem. */

@@ -45,6 +45,7 @@ export function addTransferCommands(program: Command): void {
     .option('--edge <type>', 'the declared type of the associations (default: friend)')
     .option('--dry-run', 'read the file, say what would be imported, and import nothing', false)
     .option('--skip-errors', 'leave out lines that cannot be imported, and write them to a file', false)
+    .option('--allow-exposure', 'write entities before the associations by which rules hide them', false)
     .action(importCommand);
   withCluster(program.command('seed'), { isAboutFolder: true })
     .argument('<file>', 'the entities as JSON, by type; - for the standard input')

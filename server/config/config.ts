@@ -24,6 +24,19 @@ export interface OwnSchema extends ModuleSwitches {
   readonly workingFolder: string;
 }
 
+/** Where the files of large pictures are. `prefix` is empty or ends with a slash. `endpoint` null: that of AWS. */
+export type PictureStoreAddress =
+  | { readonly kind: 'folder'; readonly path: string }
+  | {
+      readonly kind: 's3';
+      readonly bucket: string;
+      readonly prefix: string;
+      readonly region: string;
+      readonly endpoint: string | null;
+      /** Never logged. */
+      readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
+    };
+
 /** The whole configuration of a node, read once from flags, environment and Redis, then frozen. Units are in the names. */
 export interface Config {
   readonly nodeId: string;
@@ -69,6 +82,8 @@ export interface Config {
   readonly peerListen: PeerAddress;
   /** The URL that clients are given, such as `http://127.0.0.1:4000`. */
   readonly publicUrl: string;
+  /** Where people open the web client, such as the address of a load balancer. Undefined: at `publicUrl`. */
+  readonly siteUrl?: string | undefined;
   /** Where the other nodes reach this one; differs from `peerListen` behind a wildcard or a container's network. */
   readonly peerAddress: PeerAddress;
   /** The initial members, sorted. With Redis the list is written once, and does not change when members are added or removed. */
@@ -81,6 +96,8 @@ export interface Config {
   readonly doesJobs: boolean;
   /** Where this node keeps its committed entries, and for how long. Absent: nowhere. */
   readonly archive?: { readonly folder: string; readonly keptHours: number };
+  /** `scratch`: this node's folder for files on their way. Absent: the nodes share no store, and refuse large pictures. */
+  readonly pictures?: { readonly store: PictureStoreAddress; readonly scratch: string };
   /** `sqlite:/path/to/file` or `mysql://user:password@host:port/schema`. Never logged with its password. */
   readonly databaseUrl: string;
   readonly redisUrl: string | null;

@@ -40,35 +40,10 @@ export function readSwitches(source: {
   };
 }
 
-/** The switches among the flags of a command. */
-export function switchFlagsIn({ accounts, social }: Readonly<Record<SwitchName, string>>) {
-  return { accounts, social };
-}
-
 /** The variables that give another process the same switches. */
 export function variablesOfSwitches({ accounts, social }: Partial<ModuleSwitches>): Readonly<Record<string, string>> {
   return { ...(social === false && { INSTAFACE_SOCIAL: '0' }), ...(accounts && { INSTAFACE_ACCOUNTS: '1' }) };
 }
-
-export function describeSwitches({ social }: ModuleSwitches): object {
-  return { social };
-}
-
-export function hasBuiltInUsers({ social }: ModuleSwitches): boolean {
-  return social;
-}
-
-export function peopleSignIn({ accounts }: ModuleSwitches): boolean {
-  return accounts === true;
-}
-
-export function peopleSignInWith(variables: Readonly<Record<string, string>>): boolean {
-  return variables[switchVariables.accounts] === '1';
-}
-
-export const signInSetting = '--accounts (INSTAFACE_ACCOUNTS=1)';
-export const noPeopleMessage =
-  '--accounts with --no-social needs a type for people: mark the property that names them with @subject.';
 
 /** Why the secret of the cluster cannot sign the tokens of people. Null: it can. `secret` null: none was given. */
 export function signingSecretProblem(

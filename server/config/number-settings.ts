@@ -31,6 +31,13 @@ export const timingSettings = {
     about: 'wait for a commit at the node that took the mutation, and 20 ms for each further operation of a batch',
   },
   readDeadlineMs: { fallback: 5_000, min: 100, max: 60_000, about: 'wait for all data of a query' },
+  callDeadlineMs: {
+    fallback: 8_000,
+    min: 100,
+    max: 60_000,
+    about: 'time of an async function that answers its caller',
+  },
+  slowOperationMs: { fallback: 250, min: 0, max: 60_000, about: 'operations that take so long are logged; 0: none' },
   keepAliveMs: {
     fallback: 620_000,
     min: 1_000,
@@ -51,7 +58,7 @@ export const limitSettings = {
     fallback: 0,
     min: 0,
     max: 65_536 * gibibyte,
-    about: 'memory by which the defaults of caches and threads are chosen; 0: that of the machine or container',
+    about: 'memory that a node plans with, for caches, threads and garbage; 0: that of the machine or container',
   },
   cacheBytesMax: {
     fallback: 128 * mebibyte,
@@ -64,6 +71,12 @@ export const limitSettings = {
     min: 0,
     max: 100,
     about: 'share of the time in which a starting node loads the graph into its cache; 0: only misses fill it',
+  },
+  memoryIndexes: {
+    fallback: 1,
+    min: 0,
+    max: 1,
+    about: '1: sorted lists, counts and searches come from indexes in memory; 0: the database answers them',
   },
   behindEntriesMax: {
     fallback: 32_768,
@@ -86,6 +99,12 @@ export const limitSettings = {
     min: 1,
     max: 1_000_000,
     about: 'commands that wait at the leader; further ones get OVERLOADED',
+  },
+  callsMax: {
+    fallback: 128,
+    min: 4,
+    max: 4_096,
+    about: 'async functions that answer callers at once; a quarter for one client, half for visitors',
   },
   recentKeysMax: {
     fallback: 1_048_576,

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { leftOutOf, ownSchemaOf } from './own-schema.ts';
 
 let app: string;
@@ -9,13 +9,12 @@ let current: string;
 const checkout = process.cwd();
 
 beforeEach(() => {
-  app = realpathSync(mkdtempSync(join(tmpdir(), 'app-')));
+  app = testFolder();
   current = app;
   vi.spyOn(process, 'cwd').mockImplementation(() => current);
 });
 afterEach(() => {
   vi.restoreAllMocks();
-  rmSync(app, { recursive: true });
 });
 
 const read = (flags: Readonly<Record<string, string>> = {}, env = {}) => ownSchemaOf({ flags, env });

@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ConfigError } from './config.ts';
 import { textSettings, unknownVariables, type ConfigInput } from './config-source.ts';
 import { numberSettings, variableOf } from './number-settings.ts';
@@ -136,8 +136,7 @@ describe('a configuration', () => {
   });
 
   it('reads the secret from a file, and is without it when it is shown', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-config-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const folder = testFolder();
     writeFileSync(join(folder, 'secret'), `${secret}\n`);
     const config = read(
       { database: 'mysql://root:hush@db:3306/graph', redis: 'redis://:hush@redis:6379' },
@@ -173,8 +172,7 @@ describe('a configuration', () => {
   });
 
   it('puts the passwords that files hold into the URLs, whatever characters they have', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-config-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const folder = testFolder();
     const password = 'p@ss/w:rd %41?#';
     writeFileSync(join(folder, 'password'), `${password}\n`);
     const file = join(folder, 'password');
@@ -311,8 +309,7 @@ describe('a configuration that cannot be used', () => {
   });
 
   it('finds out at the start that certificate and key cannot be used', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-config-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const folder = testFolder();
     const file = join(folder, 'tls.pem');
     writeFileSync(file, 'no certificate');
     const env = { INSTAFACE_TLS_CERT_FILE: file, INSTAFACE_TLS_KEY_FILE: file, INSTAFACE_TLS_CA_FILE: file };
@@ -332,8 +329,7 @@ describe('a configuration that cannot be used', () => {
   });
 
   it('wants a password in one place, and in a file that holds one', () => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-config-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const folder = testFolder();
     writeFileSync(join(folder, 'empty'), '\n');
     const file = { DATABASE_PASSWORD_FILE: join(folder, 'empty') };
     const twice = problemsOf({ database: 'mysql://graph:hush@db/graph' }, file);

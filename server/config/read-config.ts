@@ -21,7 +21,7 @@ import { limitSettings, numberSettings, readNumber, timingSettings, type Setting
 import { readJsonWebTokens } from './credentials/read-json-web-tokens.ts';
 import { readOpenId } from './credentials/read-open-id.ts';
 import { readClusterSecret } from './credentials/secret-files.ts';
-import { signInSetting, peopleSignIn, signingSecretProblem, describeSwitches } from './module-settings.ts';
+import { signingSecretProblem } from './module-settings.ts';
 import { checkDates, readPeerTls } from './credentials/peer-certificates.ts';
 import { readDatabaseUrl, readRedisUrl, withoutPassword, defaultDatabase } from './service-url.ts';
 import { cacheBytesFor, gatewayThreadsFor } from './memory.ts';
@@ -29,6 +29,7 @@ import { readOwnSchema } from './own-schema.ts';
 import { readTokens } from './credentials/token-file.ts';
 import { readTraces } from './traces.ts';
 import { readTrustedDocuments } from './read-trusted-documents.ts';
+import { defaultPictureStore, describePictureStore, readPictureStore } from './picture-settings.ts';
 
 /**
  * Reads, checks and freezes the configuration of a node. Throws a ConfigError (BAD_CONFIG) that lists every problem, each with its flag or
@@ -53,14 +54,14 @@ export function readConfig(input: ConfigInput): Config {
       source.read(
         'trustedProxies',
         '10.0.0.0/8,192.168.1.1,fd00::/8,…: addresses and networks',
-        listOf(only(isNetwork)),
+        commaListReader(only(isNetwork)),
       ) ?? [],
     // Each origin must be listed by itself: patterns and wildcards are refused.
     allowedOrigins:
       source.read(
         'allowedOrigins',
         'https://example.org,http://127.0.0.1:5173,…: origins, without a path',
-        listOf((text) => (text.includes('*') ? null : readPageOrigin(text))),
+        commaListReader((text) => (text.includes('*') ? null : readPageOrigin(text))),
       ) ?? [],
     ...readTokens(source),
     jsonWebTokens: readJsonWebTokens(source),
@@ -69,6 +70,7 @@ export function readConfig(input: ConfigInput): Config {
     peerListen: Object.freeze(peerListen),
     peerAddress: Object.freeze(peers.get(nodeId) ?? peerListen),
     publicUrl: publicUrls.get(nodeId) ?? '',
+    siteUrl: source.read('siteUrl', 'an http or https address without a path', readOrigin) ?? undefined,
     members: Object.freeze(readMembers(source, peers)),
     peers,
     publicUrls,
@@ -89,10 +91,17 @@ export function readConfig(input: ConfigInput): Config {
     traces: readTraces(source),
     ignored: source.ignored,
   };
+  const pictures = readPictures(source, config);
   checkDates(source, config.peerTls);
   checkTogether(source, config);
   if (source.problems.length > 0) throw new ConfigError('BAD_CONFIG', source.problems);
-  return Object.freeze(config);
+  return Object.freeze({ ...config, ...pictures });
+}
+
+function readPictures(source: ConfigSource, { databaseUrl, dataFolder, peers }: Config): Pick<Config, 'pictures'> {
+  const sharesDisk = databaseUrl.startsWith('sqlite:') || peers.values().every(({ host }) => isLoopback(host));
+  const store = readPictureStore(source) ?? (sharesDisk ? defaultPictureStore(databaseUrl, dirname(dataFolder)) : null);
+  return store === null ? {} : { pictures: { store, scratch: join(dataFolder, 'uploads') } };
 }
 
 /** For `ConfigSource.read`: takes the texts that are allowed as they are. */
@@ -101,7 +110,7 @@ function only(isAllowed: (text: string) => boolean): (text: string) => string | 
 }
 
 /** For `ConfigSource.read`: takes a list with commas, if it takes every item. */
-function listOf<Item>(read: (text: string) => Item | null): (text: string) => readonly Item[] | null {
+function commaListReader<Item>(read: (text: string) => Item | null): (text: string) => readonly Item[] | null {
   return (text) => {
     const items = text.split(',').map((item) => read(item.trim()));
     return items.every((item) => item !== null) ? Object.freeze(items) : null;
@@ -173,7 +182,7 @@ function readByMember<Address>(
 /** The initial members: the list in Redis, which was written once; otherwise the given list; otherwise all nodes with a known address. */
 function readMembers(source: ConfigSource, peers: ReadonlyMap<string, PeerAddress>): readonly string[] {
   if (source.shared?.members) return source.shared.members.toSorted();
-  const idsIn = listOf(only(isNodeId));
+  const idsIn = commaListReader(only(isNodeId));
   const given = source.read('members', 'n1,n2,n3: node ids, each once', (text) => {
     const ids = idsIn(text);
     return new Set(ids).size === ids?.length ? ids : null;
@@ -225,8 +234,8 @@ function checkTogether(source: ConfigSource, config: Config): void {
   checkDocuments(source, config);
   checkWhoMayAsk(source, config);
   checkSecret(source, config);
-  if (config.openId && !peopleSignIn(config.schema))
-    source.problems.push(`INSTAFACE_OIDC_ISSUER needs ${signInSetting}`);
+  if (config.openId && !config.schema.accounts)
+    source.problems.push('INSTAFACE_OIDC_ISSUER needs --accounts (INSTAFACE_ACCOUNTS=1)');
 }
 
 function checkTimings(source: ConfigSource, { timings }: Config): void {
@@ -274,20 +283,19 @@ function checkWhoMayAsk(source: ConfigSource, config: Config): void {
   if (isLoopback(config.listen.host) || config.trustedNetwork || needsToken(source, config)) return;
   source.problems.push(
     `--host (INSTAFACE_HOST) is ${config.listen.host}; allowed: loopback, since clients need no credentials here, or any address ` +
-      `with ${signInSetting}, --token-file FILE (INSTAFACE_TOKEN_FILE) or INSTAFACE_JWT_…, or with --trusted-network 1 (INSTAFACE_TRUSTED_NETWORK=1) where only those reach it who may read and change everything`,
+      `with --accounts (INSTAFACE_ACCOUNTS=1), --token-file FILE (INSTAFACE_TOKEN_FILE) or INSTAFACE_JWT_…, or with --trusted-network 1 (INSTAFACE_TRUSTED_NETWORK=1) where only those reach it who may read and change everything`,
   );
 }
 
 function needsToken(source: ConfigSource, { schema, tokenRoles, jsonWebTokens }: Config): boolean {
-  return peopleSignIn(schema) || tokenRoles !== null || jsonWebTokens !== null || source.text('tokenFile') !== null;
+  return schema.accounts === true || tokenRoles !== null || jsonWebTokens !== null || source.text('tokenFile') !== null;
 }
 
 function checkSecret(source: ConfigSource, config: Config): void {
   const isGiven =
     source.variable('INSTAFACE_CLUSTER_SECRET') !== null || source.variable('INSTAFACE_CLUSTER_SECRET_FILE') !== null;
   const isPublic = isServedBeyondLoopback(config);
-  const problem =
-    peopleSignIn(config.schema) && signingSecretProblem(isGiven ? config.clusterSecret : null, { isPublic });
+  const problem = config.schema.accounts && signingSecretProblem(isGiven ? config.clusterSecret : null, { isPublic });
   if (problem) source.problems.push(problem);
   const outside = [config.peerListen, ...config.peers.values()].find(({ host }) => !isLoopback(host));
   if (isGiven || config.peerTls !== null || outside === undefined) return;
@@ -298,9 +306,9 @@ function checkSecret(source: ConfigSource, config: Config): void {
 }
 
 /** A node that listens on loopback may be behind a proxy. */
-function isServedBeyondLoopback({ listen, publicUrl, trustedProxies }: Config): boolean {
-  const publicHost = URL.parse(publicUrl)?.hostname.replace(/^\[(.*)\]$/, '$1') ?? listen.host;
-  return !isLoopback(listen.host) || !isLoopback(publicHost) || trustedProxies.length > 0;
+function isServedBeyondLoopback({ listen, publicUrl, siteUrl = publicUrl, trustedProxies }: Config): boolean {
+  const hosts = [publicUrl, siteUrl].flatMap((url) => URL.parse(url)?.hostname.replace(/^\[(.*)\]$/, '$1') ?? []);
+  return ![listen.host, ...hosts].every(isLoopback) || trustedProxies.length > 0;
 }
 
 /**
@@ -319,13 +327,15 @@ export function describeConfig(config: Config): Readonly<Record<string, unknown>
     peerListen: writeAddress(config.peerListen),
     peerAddress: writeAddress(config.peerAddress),
     publicUrl: config.publicUrl,
+    siteUrl: config.siteUrl ?? config.publicUrl,
     members: config.members,
     peers: Object.fromEntries([...config.peers].map(([id, address]) => [id, writeAddress(address)])),
     publicUrls: Object.fromEntries(config.publicUrls),
     schema: config.schema.path ?? 'built-in',
-    ...describeSwitches(config.schema),
+    social: config.schema.social,
     doesJobs: config.doesJobs,
     archive: config.archive ?? null,
+    pictureStore: config.pictures ? describePictureStore(config.pictures.store) : 'none',
     databaseUrl: withoutPassword(databaseUrl),
     redisUrl: redisUrl === null ? null : withoutPassword(redisUrl),
     clusterName: config.clusterName,

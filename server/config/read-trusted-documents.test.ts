@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { describeConfig, readConfig } from './read-config.ts';
 
 function read(text: string, flags: Readonly<Record<string, string>> = {}): ReturnType<typeof readConfig> {
-  const folder = mkdtempSync(join(tmpdir(), 'documents-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, 'documents.json'), text);
   writeFileSync(join(folder, 'tokens'), 'read a-token-of-some-length');
   const named = Object.fromEntries(Object.entries(flags).map(([flag, value]) => [flag, value.replace('~', folder)]));

@@ -4,6 +4,7 @@ import { memberTypes } from './expand-interfaces.ts';
 import { builtInName } from './later-files.ts';
 import { directiveOf, namedType, itemOf, directiveValue, isEntityType } from './type-nodes.ts';
 import {
+  isLongProperty,
   propertyKinds,
   joinTypes,
   spaceCharactersMax,
@@ -20,7 +21,6 @@ import type {
 import { checkName } from '#server/graph/json.ts';
 import { checkEntityProperties } from '#server/graph/evaluation/validate-properties.ts';
 import { stringCharactersMax } from '#server/graph/limits.ts';
-import { isLongProperty } from '#server/graph/long-texts.ts';
 import { joinClaims, refuseSameIndexes, rulesOf, type AssociationClaim } from './association-claims.ts';
 import { withConstraint } from './property-constraint.ts';
 import type { SchemaErrors } from './schema-errors.ts';
@@ -76,6 +76,12 @@ export class DeclarationReader {
   #checkNames(object: ObjectTypeDefinitionNode): void {
     for (const field of object.fields ?? []) {
       const name = field.name.value;
+      // graphql-js reads the inherited member if a variable lacks such a field.
+      if (name in Object.prototype)
+        this.#errors.warn(
+          field,
+          `every JavaScript object has ${name}, so inputs in variables cannot leave it out: choose another name`,
+        );
       const own = this.#entityFields.get(name);
       if (own === undefined || own === field) continue;
       this.builtIn.add(field.name);
@@ -114,7 +120,7 @@ export class DeclarationReader {
       this.#checkDefault(field, declaration);
       const property = properties.get(field.name.value);
       if (field.name.value === key) this.#refuseLong(field, property, 'it is the key');
-      for (const name of ['unique', 'index', 'search'])
+      for (const name of ['unique', 'index'])
         if (directiveOf(field, name) !== undefined) this.#refuseLong(field, property, `it has @${name}`);
     }
     return declaration;
@@ -292,9 +298,20 @@ function withSearch(
   if (directive === undefined) return property;
   const isPost = directive.arguments?.some(({ value }) => value.kind === Kind.BOOLEAN && value.value) === true;
   if (property?.kind === 'String' && property.values === undefined)
-    return { ...property, isSearched: true, ...(isPost ? { isPost } : {}) };
+    return { ...property, isSearched: true, ...(isPost ? { isPost } : {}), ...weightIn(directive, errors) };
   const reason =
     property === null ? 'it is not a property of an entity' : 'it is not of the type String or a list of it';
   errors.add(field, `${field.name.value} cannot be searched, since ${reason}`);
   return property;
+}
+
+const searchWeightMax = 100;
+
+function weightIn(search: ConstDirectiveNode, errors: SchemaErrors): Pick<PropertyDeclaration, 'searchWeight'> {
+  const stated = directiveValue(search, 'weight');
+  if (stated === undefined || stated.kind === Kind.NULL) return {};
+  const searchWeight = stated.kind === Kind.INT ? Number(stated.value) : 0;
+  if (searchWeight < 1 || searchWeight > searchWeightMax)
+    errors.add(stated, `the weight of @search must be a whole number from 1 to ${searchWeightMax}`);
+  return { searchWeight };
 }

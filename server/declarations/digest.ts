@@ -56,17 +56,23 @@ function boundsIn({ maxItems, ...bounds }: PropertyConstraint): readonly unknown
   return [...constraintBounds.map((bound) => bounds[bound] ?? null), ...(maxItems === undefined ? [] : [maxItems])];
 }
 
+/** Whether an association is single is in the digest already. */
+function withoutNewest(key: string, value: unknown): unknown {
+  return key === 'newest' ? undefined : value;
+}
+
 /** The rules in a form that is equal on all nodes with the same rules, even if their schemas use other names or another order. */
-function canonicalRules({ subject, types, properties, associations }: AccessRules): unknown {
-  const textOf = ({ isFromTarget, steps, where }: Clause): string =>
+function canonicalRules({ subject, types, properties, associations, actions }: AccessRules): unknown {
+  const clauseText = ({ isFromTarget, steps, where, caller }: Clause): string =>
     [
       isFromTarget,
       ...(steps?.map(({ type }) => type) ?? ['*']),
-      ...where.map((each) => JSON.stringify(each)).toSorted(),
+      ...where.map((each) => JSON.stringify(each, withoutNewest)).toSorted(),
+      ...(caller === undefined ? [] : [caller.key]),
     ].join(' ');
   const textsOf = ({ grants, denials }: Rule): unknown => {
-    const granted = grants && grants.map(textOf).toSorted();
-    return denials.length === 0 ? granted : { granted, denied: denials.map(textOf).toSorted() };
+    const granted = grants && grants.map(clauseText).toSorted();
+    return denials.length === 0 ? granted : { granted, denied: denials.map(clauseText).toSorted() };
   };
   const ifStated = (rule: Rule): readonly unknown[] => (isOpen(rule) ? [] : [textsOf(rule)]);
   const sorted = (entries: readonly (readonly [string, ...unknown[]])[]): readonly unknown[] =>
@@ -92,5 +98,6 @@ function canonicalRules({ subject, types, properties, associations }: AccessRule
       ]),
     ),
     ...(ofProperties.length === 0 ? [] : [sorted(ofProperties)]),
+    ...(actions === undefined ? [] : [sorted([...actions].map(([name, rule]) => [name, textsOf(rule)]))]),
   ];
 }

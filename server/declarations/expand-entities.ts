@@ -22,6 +22,7 @@ import { aggregateOfList } from './typed/aggregates.ts';
 import { listTypesOf, plainListTypes, propertiesOfSingle, type ListTypes } from './typed/association-properties.ts';
 import { listFilters } from './typed/filters.ts';
 import { KnownDefinitions } from './typed/known-definitions.ts';
+import { countBeforeField, pagingArguments } from './typed/paging-texts.ts';
 import { expandThroughLists } from './typed/through-lists.ts';
 
 /** The lists that clients can read, by connection type, each with a location for the errors in the types that are generated for it. */
@@ -167,10 +168,7 @@ function joined(definition: DefinitionLists, extension: DefinitionLists): Defini
 /** The arguments of every association list. */
 const connectionArguments: readonly InputValueDefinitionNode[] =
   objectType(`type Arguments { list(
-    "The size of the page: 20 by default, at most 1,000."
-    first: Int
-    "The cursor after which the page starts."
-    after: String
+    ${pagingArguments}
     "Only associations with this time or a later one."
     since: DateTime
     "Only associations with an earlier time."
@@ -183,6 +181,7 @@ function connectionType({ target, connection, edge }: ListTypes): ObjectTypeDefi
     type ${connection} {
       "The exact length of the whole list. It is stored, so it costs no more for long lists."
       totalCount: Int
+      ${countBeforeField}
       "The edges of this page."
       edges: [${edge}!]!
       "The nodes of the edges, in the same order."

@@ -5,13 +5,14 @@
  */
 import { Kind, print } from 'graphql';
 import type {
+  ConstDirectiveNode,
   DefinitionNode,
   FieldDefinitionNode,
   InterfaceTypeDefinitionNode,
   ObjectTypeDefinitionNode,
   NamedTypeNode,
 } from 'graphql';
-import { directiveOf, isEntityType } from './type-nodes.ts';
+import { directiveOf, directiveText, isEntityType, rightsIn } from './type-nodes.ts';
 import { builtIn, ownInterfaces } from './typed/own-interfaces.ts';
 
 /** The object types that each interface and union stands for. */
@@ -31,21 +32,57 @@ export function memberTypes(definitions: readonly DefinitionNode[]): ReadonlyMap
   return members;
 }
 
-/** Adds to each type the fields of its interfaces that it lacks. In an entity type, they also replace those that it only repeats. */
+/** Adds to each type the fields of its interfaces that it lacks. A field that an entity type repeats gets their directives. */
 export function inheritFields(definitions: readonly DefinitionNode[]): readonly DefinitionNode[] {
   const interfaces = ownInterfaces(definitions);
   if (interfaces.size === 0) return definitions;
   return definitions.map((definition) => {
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) return definition;
     const inherited = (definition.interfaces ?? []).flatMap(({ name }) => interfaces.get(name.value)?.fields ?? []);
-    const byName = new Map(inherited.toReversed().map((field) => [field.name.value, field]));
+    const byName = Map.groupBy(inherited, ({ name }) => name.value);
     const own = (definition.fields ?? []).map((field) => {
-      const other = byName.get(field.name.value);
+      const [first, ...others] = byName.get(field.name.value) ?? [];
       byName.delete(field.name.value);
-      return other !== undefined && isEntityType(definition) && isRepeated(field, other) ? other : field;
+      if (first === undefined || !isEntityType(definition)) return field;
+      return isRepeated(field, first)
+        ? withInherited(definition, first, others)
+        : withInherited(definition, field, [first, ...others]);
     });
-    return { ...definition, fields: [...own, ...[...byName.values()].toReversed()] };
+    // A field of several interfaces stands where the last one has it.
+    const lacking = inherited.flatMap((field) => {
+      const same = byName.get(field.name.value) ?? [];
+      return same.at(-1) === field ? withInherited(definition, same[0] ?? field, same.slice(1)) : [];
+    });
+    return { ...definition, fields: [...own, ...lacking] };
   });
+}
+
+/** The field with the directives that it has in these interfaces. Where two state the same thing, the earlier one counts. */
+function withInherited(
+  object: ObjectTypeDefinitionNode,
+  field: FieldDefinitionNode,
+  ofInterfaces: readonly FieldDefinitionNode[],
+): FieldDefinitionNode {
+  const atType = object.directives?.filter((each) => directiveText(each, 'field') === field.name.value) ?? [];
+  const directives = [...(field.directives ?? [])];
+  for (const { directives: inherited = [] } of ofInterfaces)
+    directives.push(...inherited.flatMap((each) => remainderOf(each, [...directives, ...atType]) ?? []));
+  return { ...field, directives };
+}
+
+/** The part of an inherited directive that the stated ones do not replace. Denials add up, and grants are replaced right by right. */
+function remainderOf(inherited: ConstDirectiveNode, stated: readonly ConstDirectiveNode[]): ConstDirectiveNode | null {
+  const name = inherited.name.value;
+  const same = stated.filter((each) => each.name.value === name);
+  if (same.length === 0) return inherited;
+  if (name === 'deny') return same.some((each) => print(each) === print(inherited)) ? null : inherited;
+  if (name !== 'access') return null;
+  const replaced = new Set(same.flatMap(rightsIn));
+  const rest = {
+    ...inherited,
+    arguments: (inherited.arguments ?? []).filter((each) => !replaced.has(each.name.value)),
+  };
+  return rightsIn(rest).length === 0 ? null : rest;
 }
 
 /** Whether a type repeats a field of an interface, as GraphQL usually requires, and adds neither arguments nor directives to it. */

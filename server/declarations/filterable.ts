@@ -29,10 +29,7 @@ export function filterableIn(context: FilterContext, { type, association }: Filt
   const properties = listProperties(declarations.entities.get(type), list);
   const shown = schema.getType(entityTypeName(declarations, type));
   const fields = isObjectType(shown) || isInterfaceType(shown) ? shown.getFields() : {};
-  const ofAssociation = shownProperties(list?.properties?.properties ?? new Map());
-  // Only lists with such an index have a filter of their own.
-  const hasOwnFilter = [...ofAssociation.values()].some(({ isIndexed }) => isIndexed === true);
-  const isTaken = (name: string): boolean => Object.hasOwn(fields, name) || (hasOwnFilter && ofAssociation.has(name));
+  const isTaken = (name: string): boolean => Object.hasOwn(fields, name) || isInOwnFilter(list, name);
   const meaningOf = (name: string): Meaning => {
     const operator = operators.find((each) => operatorName(each, isTaken) === name);
     if (operator !== undefined) return { kind: operator };
@@ -49,4 +46,11 @@ export function filterableIn(context: FilterContext, { type, association }: Filt
     };
   };
   return { properties, meaningOf, isComputed };
+}
+
+/** Only lists with an index on a property of their associations have a filter of their own. */
+function isInOwnFilter(list: AssociationDeclaration | null, name: string): boolean {
+  if (!list?.properties) return false;
+  const properties = shownProperties(list.properties.properties);
+  return properties.has(name) && properties.values().some(({ isIndexed }) => isIndexed === true);
 }

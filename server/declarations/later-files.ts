@@ -29,10 +29,42 @@ export function besideOthers(
   const stored = new Set(others.filter(isEntityType).map((type) => directiveText(directiveOf(type, 'was'), 'name')));
   const takenInStore = all.filter(isEntityType).flatMap(({ name }) => (stored.has(name.value) ? name.value : []));
   const renamed = new Set([...own.filter((name) => taken.has(name)), ...takenInStore]);
+  const definitions = withPrefix(later, renamed);
+  const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
+  return declaredIn(extensions).isDisjointFrom(declaredIn(others)) ? definitions : [];
+}
+
+/**
+ * Built-in types whose names an app may well want. Neither generated definitions nor the documents of the page and
+ * the commands name them, so they can take the prefix too.
+ */
+const commonNames: ReadonlySet<string> = new Set([
+  'Association',
+  'ChangeKind',
+  'Cluster',
+  'Consistency',
+  'Database',
+  'LogEntry',
+  'LogEntryKind',
+  'Role',
+  'TimelineItem',
+  'TimelineKind',
+]);
+
+/** The definitions of any built-in file, with a prefix for the common names that the app uses. */
+export function leavingCommonNames(
+  builtIn: readonly DefinitionNode[],
+  ofApp: readonly DefinitionNode[],
+): readonly DefinitionNode[] {
+  const taken = new Set(ofApp.filter(isTypeDefinitionNode).map(({ name }) => name.value));
+  return withPrefix(builtIn, commonNames.intersection(taken));
+}
+
+function withPrefix(definitions: readonly DefinitionNode[], renamed: ReadonlySet<string>): readonly DefinitionNode[] {
   const named = <Named extends { readonly name: NameNode }>(node: Named): Named =>
     renamed.has(node.name.value) ? { ...node, name: { ...node.name, value: `${prefix}${node.name.value}` } } : node;
   const references = { [Kind.NAMED_TYPE]: (node: NamedTypeNode) => named(node) };
-  const definitions = later.map((definition) =>
+  return definitions.map((definition) =>
     renamed.size === 0
       ? definition
       : visit(
@@ -40,8 +72,6 @@ export function besideOthers(
           references,
         ),
   );
-  const extensions = definitions.filter(({ kind }) => kind === Kind.OBJECT_TYPE_EXTENSION);
-  return declaredIn(extensions).isDisjointFrom(declaredIn(others)) ? definitions : [];
 }
 
 /** Takes the resolvers of later fields, and leaves out those whose field the app declares itself. Generated fields are in no file. */
@@ -80,7 +110,7 @@ export function withPossiblePaths(definition: DefinitionNode, all: readonly Defi
 }
 
 /** Directives that were added later. */
-const laterDirectives: ReadonlySet<string> = new Set(['deny', 'through', 'visitors']);
+const laterDirectives: ReadonlySet<string> = new Set(['async', 'deny', 'through', 'visitors']);
 
 /** If an app defines a directive with such a name, its own gets another one. The directives of an app have no effect, so nothing else changes. */
 export function withOwnDirectives<File extends { readonly definitions: readonly DefinitionNode[] }>(

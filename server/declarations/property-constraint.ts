@@ -1,6 +1,6 @@
-/** Reads `@constraint`, which limits the values of a property. */
-import { Kind, type ConstDirectiveNode, type FieldDefinitionNode } from 'graphql';
-import { directiveOf } from './type-nodes.ts';
+/** Reads `@constraint`, which limits the values of a property or of a field of an input. */
+import { Kind, type ConstDirectiveNode, type FieldDefinitionNode, type InputValueDefinitionNode } from 'graphql';
+import { directiveOf, itemOf, namedType } from './type-nodes.ts';
 import { constraintBounds, type PropertyConstraint, type PropertyDeclaration } from '#server/graph/declarations.ts';
 import { longTextBytesMax, stringCharactersMax } from '#server/graph/limits.ts';
 import type { SchemaErrors } from './schema-errors.ts';
@@ -19,8 +19,17 @@ export function withConstraint(
   return property && { ...property, constraint };
 }
 
+/** Why the constraint does not fit the field of an input. Null: it fits. */
+export function inputConstraintProblem(
+  { name, type }: InputValueDefinitionNode,
+  directive: ConstDirectiveNode,
+): string | null {
+  const field = { name: name.value, kind: namedType(type).name.value, list: itemOf(type) !== null };
+  return problemOf(field, directive, numbersIn(directive));
+}
+
 /** Arguments that are not numbers are reported together with those of other directives. */
-function numbersIn({ arguments: given = [] }: ConstDirectiveNode): PropertyConstraint {
+export function numbersIn({ arguments: given = [] }: ConstDirectiveNode): PropertyConstraint {
   return Object.fromEntries(
     given.flatMap(({ name, value }) =>
       value.kind === Kind.INT || value.kind === Kind.FLOAT ? [[name.value, Number(value.value)]] : [],
@@ -30,7 +39,7 @@ function numbersIn({ arguments: given = [] }: ConstDirectiveNode): PropertyConst
 
 /** Returns an error message, or null. */
 function problemOf(
-  property: PropertyDeclaration,
+  property: Pick<PropertyDeclaration, 'name' | 'kind' | 'list' | 'values'>,
   { arguments: given = [] }: ConstDirectiveNode,
   constraint: PropertyConstraint,
 ): string | null {

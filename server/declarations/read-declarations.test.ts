@@ -1,15 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { executableSchema } from '#server/gateway/execution/executable-schema.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { readDeclarations, type SchemaDeclarations } from './read-declarations.ts';
-
-const folders: string[] = [];
-afterAll(() => {
-  for (const folder of folders) rmSync(folder, { recursive: true });
-});
 
 const base = `interface Node { id: ID! } interface Entity implements Node { id: ID! properties: JSONObject! }
 scalar DateTime scalar JSON scalar JSONObject type PageInfo { more: Boolean } type Query { a: Int }
@@ -18,8 +13,7 @@ directive @association(type: String!, inverse: String) on FIELD_DEFINITION
 directive @default(value: JSON!) on FIELD_DEFINITION`;
 
 function read(types: string, first = base): SchemaDeclarations {
-  const folder = mkdtempSync(join(tmpdir(), 'declarations-'));
-  folders.push(folder);
+  const folder = testFolder();
   writeFileSync(join(folder, 'base.graphql'), first);
   writeFileSync(join(folder, 'types.graphql'), types);
   return readDeclarations({ folder });
@@ -205,8 +199,7 @@ describe('declarations', () => {
   });
 
   test('are refused with the errors of all files, each in the order of its lines', () => {
-    const own = mkdtempSync(join(tmpdir(), 'own-'));
-    folders.push(own);
+    const own = testFolder();
     writeFileSync(join(own, 'a.graphql'), 'type Harbour @entity {\n  url: }\n\ntype Quay @entity {\n  of: Sting\n}');
     writeFileSync(join(own, 'b.graphql'), 'extend type Harbour { width: Int }\nextend type Query { harbours: Int }');
     const options = { path: own, workingFolder: join(own, '..') };
@@ -216,7 +209,7 @@ describe('declarations', () => {
   });
 
   test.each([
-    ['enum Role { ADMIN }', /^schema:2: Role is the name of a built-in type: choose another one$/],
+    ['enum Commit { SOON }', /^schema:2: Commit is the name of a built-in type: choose another one$/],
     ['type Node @entity { name: String }', /^schema:2: Node is the name of a built-in type: choose another one$/],
     [
       'type User @entity { email: String }',

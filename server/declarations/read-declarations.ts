@@ -4,6 +4,7 @@ import type { GraphQLError, DocumentNode } from 'graphql';
 import type { GraphModule } from '#server/graph/evaluation/graph-module.ts';
 import { DeclarationReader } from './declaration-reader.ts';
 import { digestOf } from './digest.ts';
+import { warnOfIdleDirectives } from './idle-directives.ts';
 import { sdlErrors, checkTypes } from './graphql-checks.ts';
 import { scalarsOf, type SchemaModule } from './schema-module.ts';
 import { parseSchema, type SchemaOptions } from './read-schema.ts';
@@ -22,23 +23,31 @@ export interface SchemaDeclarations {
   readonly renames: readonly Rename[];
   /** The definitions that the app has written, as SDL in one format and without comments. */
   readonly ownDefinitions: readonly string[];
+  /** Directives that have no effect, or more than it seems, each with file and line. */
+  readonly warnings: readonly string[];
 }
 
 export interface ReadOptions extends SchemaOptions {
   readonly modules?: readonly (SchemaModule & GraphModule)[];
-  /** Finds further errors, such as fields without a resolver. They are reported together with all others. */
-  readonly check?: (typeDefs: DocumentNode) => readonly GraphQLError[];
+  /** Compares the schema with the resolvers. Its errors are reported with all others. `calls`: the mutations that functions answer. */
+  readonly check?: (typeDefs: DocumentNode) => {
+    readonly errors: readonly GraphQLError[];
+    readonly calls: readonly string[];
+  };
 }
 
 /** Reads the built-in schema with the types of the app. Throws SchemaError, which lists all errors. */
 export function readDeclarations(options: ReadOptions = {}): SchemaDeclarations {
-  const { document, errors, broken, ownDefinitions } = parseSchema(options);
+  const { document, errors, broken, ownDefinitions, sources } = parseSchema(options);
   const scalars = [...scalarsOf(options.modules ?? []).keys()];
-  const further = [...sdlErrors(document, broken, scalars), ...(options.check?.(document) ?? [])];
+  const { errors: unanswered = [], calls = [] } = options.check?.(document) ?? {};
+  const further = [...sdlErrors(document, broken, scalars), ...unanswered];
   const declared = declarationsOf(document, [...errors, ...further], options.modules);
   const typeDefs = withNullableProperties(document, declared.declarations);
   if (options.path || options.text) checkTypes(typeDefs);
-  return { typeDefs, ownDefinitions, ...declared };
+  const idle = new SchemaErrors();
+  warnOfIdleDirectives(document, { sources, calls, errors: idle });
+  return { typeDefs, ownDefinitions, ...declared, warnings: [...declared.warnings, ...idle.warnings] };
 }
 
 /** Throws SchemaError, which also lists `reported`: those that GraphQL itself has found in the document. */
@@ -62,5 +71,9 @@ export function declarationsOf(
   const through = readThrough(typeDefs, { entities, associations, ...(rules && { rules }) }, errors);
   errors.end();
   const declarations = { entities, associations, through, ...(rules && { rules }), modules };
-  return { declarations: { ...declarations, digest: digestOf(declarations) }, renames: names.renames };
+  return {
+    declarations: { ...declarations, digest: digestOf(declarations) },
+    renames: names.renames,
+    warnings: errors.warnings,
+  };
 }

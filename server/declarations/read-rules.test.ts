@@ -112,6 +112,15 @@ test.each([
     `${person}\ntype Note @entity @access(field: "by", read: []) { text: String }`,
     '2: @access: Note has no property or association by',
   ],
+  ...[
+    ['extend type Person @deny(write: ["self"], caller: { rank: { eq: 1 } })', 'caller of @deny is invalid'],
+    ['extend type Person @access(read: ["everybody"], caller: null)', 'it must be an object'],
+    ['extend type Person @access(read: ["everybody"], caller: {})', 'it states no condition'],
+    ['extend type Person @access(read: ["everybody"], where: { id: { isMe: true } })', 'isMe is for queries'],
+    ['extend type Mutation @access(caller: { hasConfirmedEmail: true })', 'would let nobody sign up'],
+    ['extend type Query @deny(caller: { hasConfirmedEmail: false })', '@deny of Query has no meaning'],
+    ['extend scalar Picture @deny(write: ["everybody"])', 'takes caller and nothing else'],
+  ].map(([sdl = '', fault = '']) => [sdl, `${person}\n${sdl}`, fault]),
 ])('refuses %s', (_name, sdl, fault) => {
   expect(faultsIn(sdl).join('\n')).toContain(fault);
 });
@@ -163,6 +172,8 @@ test('nodes agree on a schema only if they have the same rules', () => {
     '@access(read: ["everybody"], where: { likedBy: { none: {} } })',
     '@access(field: "likedBy", read: [])',
     '@access(field: "text", write: [])',
+    '@deny(update: ["author"], caller: { hasConfirmedEmail: false })',
+    '@deny(update: ["author"]) extend type Mutation @deny(caller: { hasConfirmedEmail: false })',
   ];
   expect(new Set(others.map(digestOf)).size).toBe(others.length);
 });
@@ -172,4 +183,15 @@ test('an app that has defined @deny for itself keeps a valid schema, and gets no
     'directive @deny(reason: String) on OBJECT\ntype Note @entity @deny(reason: "old") { text: String }',
   );
   expect(declarations.rules).toBeUndefined();
+});
+
+test('warns of a condition on the caller that people can make true themselves', () => {
+  const warningsWith = (rule: string): string => {
+    const text = `${person}
+      extend type Person { isBanned: Boolean @index ${rule} }
+      extend type Mutation @deny(caller: { isBanned: { eq: true } })`;
+    return JSON.stringify(readDeclarations({ text }).warnings);
+  };
+  expect(warningsWith('')).toContain('people can set their own isBanned');
+  expect(warningsWith('@access(write: [])')).toBe('[]');
 });

@@ -1,20 +1,23 @@
 /** Reads the access rules from the directives `@subject`, `@access` and `@deny`. */
 import { Kind, print } from 'graphql';
 import type { ConstDirectiveNode, DocumentNode, FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, directiveText, directiveValue } from './type-nodes.ts';
-import { isOneOf, typesIn, keySpaces } from '#server/graph/declarations.ts';
+import { accessOf, directiveOf, directiveText, directiveValue, rightsIn } from './type-nodes.ts';
+import { isOneOf, joinTypes, typesIn, keySpaces } from '#server/graph/declarations.ts';
 import type { AssociationDeclaration, Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import {
   associationRights,
   entityRights,
   goesOnAfterList,
+  isForAll,
   isOpen,
+  mapValues,
   noRule,
   propertyRights,
 } from '#server/graph/rules/access-rules.ts';
 import type { AccessRules, AccessStep, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { entityTypeName, shownProperties, typeNamed } from '#server/graph/schema-names.ts';
+import { CallerReader, statementsOfActions, typesOfActions } from './read-callers.ts';
 import { RuleWhere } from './rule-where.ts';
 import type { SchemaErrors } from './schema-errors.ts';
 
@@ -57,11 +60,16 @@ export function readRules(typeDefs: DocumentNode, options: RulesOptions): Access
     ),
   );
   const subject = subjectIn(objects, options.declared, options.errors);
-  const statements = [...objects.values()].flatMap(statementsOf);
-  if (subject === null && statements.length === 0) return undefined;
-  const reader = new RuleReader({ ...options, objects, subject, where: new RuleWhere(typeDefs, options.declared) });
+  const statements = [...objects].flatMap(([name, object]) => (typesOfActions.has(name) ? [] : statementsOf(object)));
+  const ofActions = statementsOfActions(typeDefs);
+  if (subject === null && statements.length + ofActions.length === 0) return undefined;
+  const known = { ...options, objects, subject, where: new RuleWhere(typeDefs, options.declared) };
+  const callers = new CallerReader(known);
+  const reader = new RuleReader({ ...known, callers });
   for (const statement of statements) reader.add(statement);
-  return reader.rules();
+  const rules = { ...reader.rules(), ...(ofActions.length > 0 && { actions: callers.rulesOfActions(ofActions) }) };
+  callers.warnOfUnprotected(rules);
+  return rules;
 }
 
 function subjectIn(objects: Objects, { entities }: Declared, errors: SchemaErrors): SubjectProperty | null {
@@ -97,23 +105,18 @@ function statementsOf(object: ObjectTypeDefinitionNode): readonly Statement[] {
   return [...own, ...ofFields];
 }
 
-function accessOf(node: ObjectTypeDefinitionNode | FieldDefinitionNode): readonly ConstDirectiveNode[] {
-  return (node.directives ?? []).filter(({ name }) => name.value === 'access' || name.value === 'deny');
-}
-
 /** The grants and denials of one type, property or association, by the arguments that state them. */
 class Stated {
   readonly grants = new Map<string, readonly Clause[]>();
   readonly denials = new Map<string, readonly Clause[]>();
-  /** The arguments of `@access` that were stated without conditions. */
+  /** The arguments of `@access` that were stated without conditions, each with the type for which it was. */
   readonly unconditional = new Set<string>();
 
   /** `general`: the argument whose grants apply if the right has none of its own. Its denials always apply. */
   rule(right: string, general = ''): Rule {
     const grants = this.grants.get(right) ?? this.grants.get(general) ?? null;
-    const isForAll = right === 'read' && grants?.some(({ steps, where }) => steps === null && where.length === 0);
     return {
-      grants: isForAll ? null : grants,
+      grants: right === 'read' && grants?.some(isForAll) ? null : grants,
       denials: [right, general].flatMap((each) => this.denials.get(each) ?? []),
     };
   }
@@ -123,12 +126,15 @@ class Stated {
 interface Ends {
   readonly type: string;
   readonly other: string | null;
+  /** For an association that starts at several types: those that state the directive, unless all do. */
+  readonly only?: readonly string[];
 }
 
 interface ReaderOptions extends RulesOptions {
   readonly objects: Objects;
   readonly subject: SubjectProperty | null;
   readonly where: RuleWhere;
+  readonly callers: CallerReader;
 }
 
 class RuleReader {
@@ -137,7 +143,6 @@ class RuleReader {
   readonly #properties = new Map<string, Map<string, Stated>>();
   readonly #associations = new Map<string, { readonly field: string; readonly stated: Stated }>();
   readonly #lists = new Map<string, Map<string, Stated>>();
-  readonly #read = new Set<ConstDirectiveNode>();
 
   constructor(options: ReaderOptions) {
     this.#options = options;
@@ -196,46 +201,87 @@ class RuleReader {
   #addAssociation(statement: Statement, { type, inverse, fromType, toType }: AssociationDeclaration): void {
     const { directive, object } = statement;
     const field = `${object.name.value}.${statement.field}`;
-    // Several entity types may have the same field from an interface. Its directive is read only once.
-    if (this.#read.has(directive)) return;
-    this.#read.add(directive);
+    const byType = typesIn(fromType).map((each) => ({ type: each, directives: this.#directivesAt(each, type) }));
+    const same = byType.filter(({ directives }) => directives.some((each) => contentOf(each) === contentOf(directive)));
+    // Several entity types may state the same, usually through an interface. It is read at the first of them.
+    if (entityTypeName(this.#options.declared, same[0]?.type ?? '') !== object.name.value) return;
     if (inverse !== null && inverse !== type && this.#associations.has(inverse))
       return this.#options.errors.add(
         directive,
         `${field} already has an @access at its other end: state all its rules there`,
       );
     const { stated } = present(this.#associations, type, { field, stated: new Stated() });
-    this.#addClauses(stated, statement, { type: fromType, other: toType });
+    const only = same.map((each) => each.type);
+    const others = byType.filter((each) => !only.includes(each.type));
+    this.#addClauses(stated, statement, { type: fromType, other: toType, ...(others.length > 0 && { only }) });
+    for (const other of others) this.#warnOfShared(statement, other);
+  }
+
+  /** The directives that an entity type states about an association type. */
+  #directivesAt(type: string, association: string): readonly ConstDirectiveNode[] {
+    const { declared, objects } = this.#options;
+    const object = objects.get(entityTypeName(declared, type));
+    return (object === undefined ? [] : statementsOf(object))
+      .filter(({ field }) => field !== null && this.#associationAt(type, field)?.type === association)
+      .map(({ directive }) => directive);
+  }
+
+  /** Rules belong to the association type. So a directive that gives another entity type no right still takes some away there. */
+  #warnOfShared(
+    { directive, object, field }: Statement,
+    other: { readonly type: string; readonly directives: readonly ConstDirectiveNode[] },
+  ): void {
+    const { declared, errors } = this.#options;
+    const name = directive.name.value;
+    const granted = new Set(other.directives.filter((each) => each.name.value === 'access').flatMap(rightsIn));
+    const shared = `${entityTypeName(declared, other.type)} has the same association type as ${object.name.value}.${field}`;
+    for (const right of rightsIn(directive))
+      if (name === 'deny' || right === 'read')
+        errors.warn(
+          directive,
+          `${shared}, so this @${name}(${right}:) restricts it too: state it for both, or use two types`,
+        );
+      else if (!granted.has(right))
+        errors.warn(directive, `${shared}, and no @access(${right}:) of its own: only operators may ${right} it there`);
   }
 
   #addClauses(stated: Stated, statement: Statement, ends: Ends): void {
     const { directive, object, field } = statement;
-    const { errors, builtIn } = this.#options;
+    const { errors, builtIn, callers } = this.#options;
     const isDenial = directive.name.value === 'deny';
     const condition = this.#conditionOf(statement, ends);
+    const ofCaller = callers.of(directive);
     const isBuiltIn = builtIn.has(directive.loc?.source.name ?? '');
     for (const right of rightsIn(directive)) {
       const value = directiveValue(directive, right);
       if (value === undefined || value.kind === Kind.NULL) continue;
-      const isUnconditional = !isDenial && condition.text === '';
-      if (isUnconditional && stated.unconditional.has(right))
+      const only = isDenial || right === 'read' ? undefined : ends.only;
+      const keys = (only ?? typesIn(ends.type)).map((type) => `${right} ${type}`);
+      const isUnconditional = !isDenial && condition.text + ofCaller.text === '';
+      if (isUnconditional && keys.some((key) => stated.unconditional.has(key)))
         errors.add(
           directive,
           `${[object.name.value, field ?? []].flat().join('.')} already has such an @access: state all paths in one list`,
         );
-      if (isUnconditional) stated.unconditional.add(right);
+      if (isUnconditional) for (const key of keys) stated.unconditional.add(key);
+      const scope = only === undefined ? condition : this.#onlyAt(only);
       // GraphQL accepts a single value for a list.
       const clauses = (value.kind === Kind.LIST ? value.values : [value]).flatMap((item): readonly Clause[] => {
         const text = item.kind === Kind.STRING ? item.value : '';
-        const path = this.#pathOf(text, ends, isDenial);
+        const path = this.#pathOf(text, only ? { ...ends, type: joinTypes(only) } : ends, isDenial);
         if (typeof path === 'object')
-          return [{ ...path, text: text + condition.text, where: condition.where, isBuiltIn }];
+          return [{ ...path, ...ofCaller, text: text + scope.text + ofCaller.text, where: scope.where, isBuiltIn }];
         errors.add(item, `${right}: ${JSON.stringify(text)} ${path}`);
         return [];
       });
       const all = isDenial ? stated.denials : stated.grants;
       all.set(right, [...(all.get(right) ?? []), ...clauses]);
     }
+  }
+
+  #onlyAt(types: readonly string[]): Pick<Clause, 'text' | 'where'> {
+    const text = ` at a ${entityTypeName(this.#options.declared, joinTypes(types))}`;
+    return { text, where: [{ kind: 'any', of: types.map((type) => [{ kind: 'type', type }]) }] };
   }
 
   #conditionOf({ directive, object }: Statement, { type }: Ends): Pick<Clause, 'text' | 'where'> {
@@ -300,21 +346,17 @@ class RuleReader {
   }
 }
 
-function rightsIn({ arguments: stated = [] }: ConstDirectiveNode): readonly string[] {
-  return stated.map(({ name }) => name.value).filter((name) => name !== 'field' && name !== 'where');
+/** What a directive says, wherever it stands. */
+function contentOf({ name, arguments: stated = [] }: ConstDirectiveNode): string {
+  return [name.value, ...stated.flatMap((each) => (each.name.value === 'field' ? [] : print(each))).toSorted()].join(
+    ' ',
+  );
 }
 
 /** The value of the key. If there is none, `empty` becomes it. */
 function present<Value>(map: Map<string, Value>, key: string, empty: NoInfer<Value>): Value {
   if (!map.has(key)) map.set(key, empty);
   return map.get(key) ?? empty;
-}
-
-function mapValues<Value, Result>(
-  map: ReadonlyMap<string, Value>,
-  change: (value: Value) => Result,
-): ReadonlyMap<string, Result> {
-  return new Map([...map].map(([key, value]) => [key, change(value)]));
 }
 
 /** The schema as clients see it: properties and single associations with a rule for reading can be null for them, even if every entity has a value. */

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { afterAll, describe, expect, test } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
 import {
   buildASTSchema,
   isEnumType,
@@ -12,13 +11,9 @@ import {
   validateSchema,
 } from 'graphql';
 import type { GraphQLNamedType, GraphQLSchema } from 'graphql';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
 import { readSchema } from './testing/expanded-schema.ts';
-
-const folders: string[] = [];
-afterAll(() => {
-  for (const folder of folders) rmSync(folder, { recursive: true });
-});
 
 describe('the schema of this folder', () => {
   const schema = buildASTSchema(readSchema({ modules: modulesOf() }));
@@ -51,6 +46,8 @@ describe('the schema of this folder', () => {
     ).toEqual([
       'first: Int',
       'after: String',
+      'last: Int',
+      'before: String',
       'since: DateTime',
       'until: DateTime',
       'where: UserFilter',
@@ -148,8 +145,7 @@ describe('expansion', () => {
 });
 
 function schemaOf(files: Readonly<Record<string, string | Buffer>>): GraphQLSchema {
-  const folder = mkdtempSync(join(tmpdir(), 'schema-'));
-  folders.push(folder);
+  const folder = testFolder();
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   return buildASTSchema(readSchema({ folder }));
 }

@@ -10,7 +10,7 @@ import type {
 } from 'graphql';
 import { programFolder } from '#server/config/program-folder.ts';
 import { expandEntities } from './expand-entities.ts';
-import { besideOthers, withOwnDirectives, withPossiblePaths } from './later-files.ts';
+import { besideOthers, leavingCommonNames, withOwnDirectives, withPossiblePaths } from './later-files.ts';
 import { parseFile, readAndParse, type ParsedFile } from './parse-file.ts';
 import { schemaFilesIn } from '#server/config/schema-files.ts';
 import type { SchemaModule } from './schema-module.ts';
@@ -24,7 +24,7 @@ const laterEngineFiles: ReadonlySet<string> = new Set([
   'undeclared.graphql',
 ]);
 /** Added for apps with functions. */
-const jobsFile = join('functions', 'jobs.graphql');
+const functionsFolder = 'functions';
 
 export interface SchemaOptions {
   /** The folder with the files of the engine. Default: that of the program. */
@@ -67,7 +67,8 @@ export function parseSchema(options: SchemaOptions = {}) {
   );
   const extended = modules.reduce((typeDefs, module) => module.extendSchema?.(typeDefs) ?? typeDefs, document);
   const ownDefinitions = own.flatMap(({ definitions }) => definitions.map((definition) => print(definition)));
-  return { document: extended, errors, broken, ownDefinitions };
+  const sources = new Set(own.flatMap(({ definitions }) => definitions.map(({ loc }) => loc?.source)));
+  return { document: extended, errors, broken, ownDefinitions, sources };
 }
 
 /** `own`: the files of the app. */
@@ -75,7 +76,11 @@ function builtInFiles(
   { folder = engineFolder, functions = false, modules = [] }: SchemaOptions,
   own: readonly ParsedFile[],
 ) {
-  const read = (file: string): ParsedFile => readAndParse(basename(file), file);
+  const ofApp = own.flatMap(({ definitions }) => definitions);
+  const read = (path: string): ParsedFile => {
+    const file = readAndParse(basename(path), path);
+    return { ...file, definitions: leavingCommonNames(file.definitions, ofApp) };
+  };
   // An app that marks a subject has rules of its own.
   const hasSubject = own.some((file) => usesDirective(file, 'subject'));
   const ofModules = (kind: 'files' | 'laterFiles'): readonly ParsedFile[] =>
@@ -87,7 +92,7 @@ function builtInFiles(
     laterEngineFiles.has(basename(file)) ? 'later' : 'first',
   );
   const first = [...(ofEngine.first ?? []).map(read), ...ofModules('files')];
-  const jobs = functions ? [join(folder, jobsFile)] : [];
+  const jobs = functions ? filesIn(join(folder, functionsFolder)) : [];
   const later = [...[...(ofEngine.later ?? []), ...jobs].map(read), ...ofModules('laterFiles')];
   const types = new Set([...first, ...later].flatMap(({ definitions }) => definitions.filter(isNamed).map(nameOf)));
   // A file may extend the types of another module, which may be turned off.

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { socialGraph } from '#server/modules/social/module.ts';
 import { readDeclarations } from './read-declarations.ts';
 
-const read = (text: string) => readDeclarations({ text, modules: [socialGraph({ peopleSignIn: false })] });
+const read = (text: string) => readDeclarations({ text, modules: [socialGraph({ hasAccounts: false })] });
 const withField = (field: string): string => `type Pet @entity {
   ${field}
   owner: User @association(type: "ownedby")

@@ -15,6 +15,17 @@ export class SchemaError extends Error {
 /** Collects errors, so that the author of the schema sees all of them at once. */
 export class SchemaErrors {
   readonly #found: { readonly location: string; readonly message: string }[] = [];
+  readonly #warnings = new Set<string>();
+
+  /** Each begins with file and line, by which they are ordered. */
+  get warnings(): readonly string[] {
+    return [...this.#warnings].toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  }
+
+  /** Reports something that is probably a mistake, and with which nodes start. */
+  warn(at: ASTNode, message: string): void {
+    this.#warnings.add(`${locationOf(at)}: ${message}`);
+  }
 
   add(at: ASTNode | string, message: string): void {
     this.#found.push({ location: typeof at === 'string' ? at : locationOf(at), message });

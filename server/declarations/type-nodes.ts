@@ -37,6 +37,16 @@ export function directiveText(directive: ConstDirectiveNode | undefined, argumen
   return value?.kind === Kind.STRING ? value.value : null;
 }
 
+/** The rights that an `@access` or a `@deny` states. */
+export function rightsIn({ arguments: stated = [] }: ConstDirectiveNode): readonly string[] {
+  return stated.map(({ name }) => name.value).filter((name) => !['field', 'where', 'caller'].includes(name));
+}
+
+/** The directives `@access` and `@deny` of a type or a field. */
+export function accessOf({ directives = [] }: Parameters<typeof directiveOf>[0]): readonly ConstDirectiveNode[] {
+  return directives.filter(({ name }) => name.value === 'access' || name.value === 'deny');
+}
+
 /** The type without its `!`. */
 export function nullableType(type: TypeNode): NamedTypeNode | ListTypeNode {
   return type.kind === Kind.NON_NULL_TYPE ? type.type : type;

@@ -12,12 +12,13 @@ import type { RequestErrorResult } from '#server/gateway/execution/operation-exe
 import type { OperationRequest } from '#server/gateway/execution/operation-plan.ts';
 import { ResultStream, type Results } from '#server/gateway/execution/result-stream.ts';
 import { RequestIds } from '#server/gateway/http/request-ids.ts';
-import { addPicture } from '#server/modules/pictures/picture-files.ts';
-import type { Graph, GraphResult, OperationOptions } from './start.ts';
+import type { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
+import type { Graph, GraphResult, OperationOptions, PictureOptions } from './start.ts';
 
 interface EmbeddedGraphOptions {
   readonly node: StartedNode;
   readonly log: Log;
+  readonly uploads: PictureUploads;
   /** Aborted when the node cannot continue, with the error as its reason. */
   readonly failure: AbortSignal;
   /** Called once, when everything is closed. */
@@ -81,11 +82,11 @@ export class EmbeddedGraph implements Graph {
     };
   }
 
-  sendPicture(file: Blob): Promise<string> {
+  sendPicture(file: Blob, { private: isPrivate = false, subject }: PictureOptions = {}): Promise<string> {
     return this.#run(async () => {
-      const bytes = Buffer.from(await file.arrayBuffer());
-      const origin = { requestId: this.#requestIds.next(), traceparent: null };
-      return addPicture(this.#options.node.service, bytes, origin).catch((error: unknown) => {
+      const { client, actor } = this.#clientOf(subject);
+      const upload = { isPrivate, client, actor, requestId: this.#requestIds.next(), traceparent: null };
+      return this.#options.uploads.add(file.stream().values(), upload).catch((error: unknown) => {
         if (!(error instanceof GraphError)) throw error;
         const { code, details, message } = error;
         return dataOf({ errors: [{ message, extensions: { ...details, code } }] });
@@ -141,7 +142,7 @@ export class EmbeddedGraph implements Graph {
   }: LocalOperation): OperationRequest | RequestErrorResult {
     try {
       const sent = {
-        query: textOf(document),
+        query: documentText(document),
         operationName: options.operationName,
         variables: asJson(variables ?? {}),
       };
@@ -161,7 +162,7 @@ export class EmbeddedGraph implements Graph {
 
   #clientOf(subject: string | null | undefined): Pick<OperationRequest, 'client' | 'owner' | 'role' | 'actor'> {
     const client = 'this program';
-    if (subject === undefined) return { client, owner: null, role: 'operate' };
+    if (subject === undefined) return { client, owner: client, role: 'operate' };
     const actor = this.#engine.actorOf({ role: 'write', subject });
     if (actor !== undefined) return { client, owner: ownerOf(subject), role: 'write', actor };
     throw badInput('the option subject needs a schema with rules: mark a property with @subject');
@@ -239,7 +240,7 @@ function copiesOf(source: Results | Iterator<ExecutionResult, unknown>): AsyncIt
 const printed = oncePer((document: DocumentNode) => print(document));
 
 /** Code generators write documents as syntax trees or as objects that hold a text. Throws GraphQLError. */
-function textOf(document: unknown): string {
+function documentText(document: unknown): string {
   if (isText(document)) return String(document);
   if (!isDocument(document)) throw badInput('the document must be a text or a parsed document');
   return printed(document);

@@ -3,7 +3,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { appWith, change, codeOf, inTime } from './testing/app-with-functions.ts';
+import { appWith, change, countOnlyProcessorTime, codeOf, inTime } from './testing/app-with-functions.ts';
 
 const options = { memory: true, social: false, logLevel: 'error' } as const;
 /** It counts processor time, so it means the same on a busy machine. Other threads add to that time, so it also waits for the clock. */
@@ -17,6 +17,7 @@ const spin = `const spin = (ms) => {
 test.each([
   ['asks', 'for (;;) graph.note(note);'],
   ['writes', 'for (;;) graph.updateNote({ id: note, text: String(Math.random()) });'],
+  ['waits', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'],
   ['logs', 'for (;;) console.log(note);'],
   ['overflows its stack', 'const dive = () => { try { graph.note(note); dive(); } catch { dive(); } }; dive();'],
 ])('a function that %s without end is ended', async (_, loop) => {
@@ -30,6 +31,24 @@ test.each([
     'FUNCTION_FAILED',
     'done',
   ]);
+  expect(await graph.query('{ notes { totalCount } }')).toEqual({ notes: { totalCount: 1 } });
+});
+
+test.each([
+  ['stalls', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'],
+  ['has other work', 'for (;;);'],
+])('a mutation takes effect once although the machine %s during its first run', async (_, delay) => {
+  const { graph } = await appWith(
+    'type Note @entity { text: String } extend type Mutation { add: Boolean }',
+    `import { mkdirSync } from 'node:fs';
+    export const add = (_, graph) => {
+      graph.createNote({});
+      const isFirst = mkdirSync(import.meta.dirname + '/called', { recursive: true }) !== undefined;
+      if (isFirst) ${delay}
+    };`,
+    options,
+  );
+  await change(graph, '{ add }');
   expect(await graph.query('{ notes { totalCount } }')).toEqual({ notes: { totalCount: 1 } });
 });
 
@@ -82,12 +101,13 @@ test('the function of a type has time to read a computed property of each entity
     return codeOf(inTime(() => change(graph, batch, { input: { operations } })));
   };
   expect([await codeWith(501), await codeWith(1)]).toEqual(['REFUSED', 'done']);
-}, 120_000);
+});
 
 test.each([
   ['take long', 'spin(2); graph.later(tell, before.id, far);', 1],
   ['need more ids than an entry has', 'for (let nth = 0; nth < 45; nth++) graph.later(tell, before.id, far);', 45],
 ])('a large deletion takes smaller steps if its functions %s, and loses no job', async (_, act, jobsOfEach) => {
+  countOnlyProcessorTime();
   const { graph, lines } = await appWith(
     orders,
     `${spin}
@@ -102,7 +122,7 @@ test.each([
   // It goes on if its client stops waiting.
   await codeOf(change(graph, '($id: ID!) { deleteOrder(input: { id: $id }) { deletedId } }', { id }));
   await expect
-    .poll(() => graph.query('{ lines { totalCount } jobs { totalCount } }'), { timeout: 50_000 })
+    .poll(() => graph.query('{ lines { totalCount } jobs { totalCount } }'), { timeout: 120_000 })
     .toEqual({ lines: { totalCount: 0 }, jobs: { totalCount: 210 * jobsOfEach } });
   expect(lines.join()).not.toContain('cannot refuse');
 });

@@ -61,6 +61,15 @@ test('a wrong value is refused with its name, and changes nothing', async () => 
       code,
       message: expect.stringContaining(message) as unknown,
     });
+  await expect(run('graph.createTool({ name: " axe", parts: [graph.createPart({})] })')).rejects.toMatchObject({
+    field: 'name',
+    reason: 'KEY_CHARACTERS',
+    message: expect.stringMatching(/^name may only/) as unknown,
+  });
+  await expect(run(' '.repeat(9_000))).rejects.toMatchObject({
+    field: 'code',
+    message: expect.stringMatching(/^code /) as unknown,
+  });
   expect(await graph.query('{ tools { nodes { price due } } parts { totalCount } jobs { totalCount } }')).toEqual({
     tools: { nodes: [{ price: 5, due: null }] },
     parts: { totalCount: 0 },
@@ -171,13 +180,15 @@ test('a client gets each kind of result, as far as it may read it', async () => 
     ['note', 'hidden', null],
     ['sureNote', 'own', note],
     ['notes', '[hidden, own]', [note]],
-    ['text', '"a"', null],
+    ['text', '"a"', 'a'],
+    ['text', '7', null],
+    ['text', '"a".repeat(20_000)', null],
+    ['sureText', '"a"', 'a'],
   ] as const;
   for (const [name, code, answer] of answers) expect(await call(name, code), `${name}: ${code}`).toEqual(answer);
   const failures = [
     ['sureNote', 'hidden', 'NOT_FOUND'],
     ['sure', '(graph.deleteTool(saw), saw)', 'NOT_FOUND'],
-    ['sureText', '"a"', 'SCHEMA_DIFFERS'],
   ] as const;
   for (const [name, text, code] of failures)
     await expect(call(name, text)).rejects.toMatchObject({
@@ -185,7 +196,7 @@ test('a client gets each kind of result, as far as it may read it', async () => 
       message: expect.stringContaining('has taken effect') as unknown,
     });
   expect(await commits()).toBe(answers.length + failures.length);
-  expect(lines.filter((line) => line.includes('gives no result'))).toHaveLength(2);
+  expect(lines.join()).toContain('the client gets null: the result text is no String');
 });
 
 test('a result that does not fit the schema fails the mutation before its commit', async () => {
@@ -193,6 +204,9 @@ test('a result that does not fit the schema fails the mutation before its commit
   const forged = 'btoa(atob(own.id).replace("Note", "Tool")).replaceAll("=", "")';
   for (const [name, code] of [
     ['sure', 'null'],
+    ['sureText', 'null'],
+    ['sureText', '7'],
+    ['sureText', '"a".repeat(20_000)'],
     ['one', 'own'],
     ['one', forged],
     ['one', '{ name: "saw" }'],

@@ -2,7 +2,7 @@
 // process.
 import { expect, test, vi } from 'vitest';
 import { start, type Graph } from './start.ts';
-import { appWith, change, codeOf, newFolder } from './testing/app-with-functions.ts';
+import { appWith, change, countOnlyProcessorTime, codeOf, newFolder } from './testing/app-with-functions.ts';
 
 const tools = `
 extend type User @subject
@@ -80,6 +80,7 @@ export const Tool = (tool) => {
 });
 
 test('the function of a type sees each change, with the state before it', async () => {
+  countOnlyProcessorTime();
   const { graph, lines } = await appWith(
     tools,
     `${borrow}
@@ -109,6 +110,7 @@ export const Loan = (now, before) => console.log('loan:', names(before), '->', n
 });
 
 test('the function of a type also sees what a large deletion takes with it', async () => {
+  countOnlyProcessorTime();
   const { graph, lines } = await appWith(
     tools,
     `
@@ -267,6 +269,7 @@ test.each([
 });
 
 test('of all who create or change a tool at once, the first creates it, and its function sees the others change it', async () => {
+  countOnlyProcessorTime();
   const { graph } = await appWith(
     tools,
     `${borrow}

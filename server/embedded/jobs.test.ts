@@ -1,7 +1,7 @@
 // Goal: without a failure a job runs once, and with failures its mutations take effect once. Method: small apps in this process.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Graph } from './start.ts';
-import { appWith, change } from './testing/app-with-functions.ts';
+import { appWith, change, countOnlyProcessorTime } from './testing/app-with-functions.ts';
 
 const options = { memory: true, social: false, logLevel: 'info' } as const;
 const patiently = { timeout: 40_000 };
@@ -39,6 +39,7 @@ async function passDays(graph: Graph, days: number): Promise<void> {
 }
 
 test('without a failure each job runs once, and one that has failed waits for its pause', async () => {
+  countOnlyProcessorTime();
   const { graph, lines } = await appWith(
     'type Letter @entity { number: Int! }',
     `export const Letter = (letter, _, graph) => graph.later(send, letter.number);
@@ -133,6 +134,7 @@ test.each([
 });
 
 test('a job may be deleted while it runs', async () => {
+  countOnlyProcessorTime();
   const { graph, lines } = await appWith(
     seats,
     `${order}

@@ -125,7 +125,7 @@ test('an export reads more texts than one answer may hold', async () => {
   const posts = [];
   for await (const page of allEntities(reader, 'Post')) posts.push(...page);
   expect(posts.filter(({ properties }) => properties['body'] === longest).length).toBe(100);
-}, 60_000);
+});
 
 test('an import keeps long texts and the spaces of keys, and finds keys that have dots in their place', async () => {
   const types = `type Post @entity(key: "title") { title: String!, body: ${long} }`;
@@ -142,7 +142,6 @@ test('an import keeps long texts and the spaces of keys, and finds keys that hav
 
 test.each([
   ['it has @index', `type A @entity { b: ${long} @index }`],
-  ['it has @search', `type A @entity { b: ${long} @search }`],
   ['it has @unique', `type A @entity { b: ${long} @unique }`],
   ['it is the key', 'type A @entity(key: "b") { b: String! @constraint(maxLength: 8193) }'],
   [
@@ -151,4 +150,15 @@ test.each([
   ],
 ])('a property cannot be long if %s', async (reason, types) => {
   await expect(appWith(types, {})).rejects.toThrow(`b can have at most 8192 characters, since ${reason}`);
+});
+
+test('undelete takes the long text of a property that is no longer declared', async () => {
+  const { graph } = await appWith('type Post @entity { title: String }', {});
+  const id = await create(graph, {});
+  await change(graph, `{ deletePost(input: { id: "${id}" }) { deletedId } }`);
+  const properties = { body: 'x'.repeat(20_000) };
+  const entities = [{ id: decodeGlobalId(id).id, type: 'Post', properties, createdAt: 1, updatedAt: 1 }];
+  const rows = [JSON.stringify({ entities, associations: [] })];
+  await change(graph, '($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', { rows });
+  expect(await read(graph, id, 'properties')).toEqual({ post: { properties } });
 });

@@ -1,9 +1,14 @@
+import { randomUUID } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { isPort } from '#server/config/address.ts';
 import { ConfigError, type Config } from '#server/config/config.ts';
 import type { ConfigInput } from '#server/config/config-source.ts';
 import { describeConfig, readConfig } from '#server/config/read-config.ts';
 import { ownVersion } from '#server/config/program-folder.ts';
+import { storageOf } from '#server/modules/pictures/picture-storage.ts';
+import { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
 import { lockNodeFolder } from '#server/node/folder-lock.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import { startNode } from '#server/node/start-node.ts';
@@ -53,7 +58,17 @@ export async function startGraph(options: StartOptions): Promise<Graph> {
     lock?.release();
     throw signal.aborted ? signal.reason : withRemedy(error, dirname(dataFolder));
   });
-  const graph = new EmbeddedGraph({ node, log, failure: signal, onStopped: () => lock?.release() });
+  const uploads = new PictureUploads({
+    service: node.service,
+    declarations: schema.declarations,
+    ...storageOf(config, log),
+  });
+  const onStopped = (): void => {
+    lock?.release();
+    const store = config.pictures?.store;
+    if (memory && store?.kind === 'folder') rmSync(store.path, { recursive: true, force: true, maxRetries: 3 });
+  };
+  const graph = new EmbeddedGraph({ node, log, uploads, failure: signal, onStopped });
   if (!signal.aborted) return graph;
   // The node failed just before its start was complete.
   await graph.stop();
@@ -99,7 +114,14 @@ function configOf(input: ConfigInput, { memory, text }: { memory: boolean; text:
     limits: { ...config.limits, gatewayThreads: 0 },
     schema: text === null ? config.schema : { ...config.schema, path: null },
     databaseUrl: memory ? memoryDatabaseUrl : config.databaseUrl,
+    ...(memory && temporaryPictures()),
   };
+}
+
+/** The first large picture creates the folder. */
+function temporaryPictures(): Pick<Config, 'pictures'> {
+  const path = join(tmpdir(), `instaface-pictures-${randomUUID()}`);
+  return { pictures: { store: { kind: 'folder', path }, scratch: join(path, 'uploads') } };
 }
 
 /** Errors of the disk after which the log is of no use any more. The database still holds the graph. */

@@ -1,12 +1,13 @@
-import fs, { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import fs, { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { parse, visit } from 'graphql';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { connect } from '#server/client/client.ts';
 import { start, type Graph, type GraphResult, type Operations, type StartOptions } from './start.ts';
+import { startPatiently } from './testing/start-patiently.ts';
 
 const schema = 'type Photo @entity(key: "url") { url: String! width: Int }';
 const create =
@@ -14,15 +15,9 @@ const create =
 const urls = '{ entities(type: "Photo", first: 100) { nodes { ... on Photo { url } } } }';
 
 async function started(options: StartOptions): Promise<Graph> {
-  const graph = await start(options);
+  const graph = await startPatiently(options);
   onTestFinished(() => graph.stop());
   return graph;
-}
-
-function emptyFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-embedded-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
 }
 
 async function addPhoto(graph: Graph, url: string): Promise<void> {
@@ -36,7 +31,7 @@ async function urlsIn(graph: Graph): Promise<readonly string[]> {
 }
 
 test('graphs in memory run side by side, each with its own data, and leave nothing', async () => {
-  const folder = emptyFolder();
+  const folder = testFolder();
   const before = process.cwd();
   process.chdir(folder);
   onTestFinished(() => process.chdir(before));
@@ -65,7 +60,7 @@ test('a graph in memory takes pictures, and refuses other files, as a cluster do
 });
 
 test('a graph in a folder goes on after a new start, and only one can use the folder', async () => {
-  const data = join(emptyFolder(), 'graph');
+  const data = join(testFolder(), 'graph');
   const first = await started({ data, schema });
   await addPhoto(first, 'kept');
   await expect(start({ data, schema })).rejects.toMatchObject({ code: 'FOLDER_IN_USE' });
@@ -78,7 +73,7 @@ test('a graph in a folder goes on after a new start, and only one can use the fo
 
 test.each([
   ['in memory', () => ({ memory: true }) as const],
-  ['in a folder', () => ({ data: emptyFolder() })],
+  ['in a folder', () => ({ data: testFolder() })],
 ])('a graph %s that is used and stopped logs no problem', async (_where, place) => {
   const lines: string[] = [];
   const graph = await started({ ...place(), schema, log: (line) => lines.push(line) });
@@ -89,7 +84,7 @@ test.each([
 });
 
 test('a property that becomes unique finds its entities as soon as the graph has started again', async () => {
-  const data = emptyFolder();
+  const data = testFolder();
   const types = 'type Photo @entity(key: "url") { url: String! code: String }';
   const before = await started({ data, schema: types });
   const input = { url: 'a', code: 'x' };
@@ -102,7 +97,7 @@ test('a property that becomes unique finds its entities as soon as the graph has
 });
 
 test('the database of a stopped graph has all that was acknowledged, for a backup or a recovery', async () => {
-  const data = join(emptyFolder(), 'graph');
+  const data = join(testFolder(), 'graph');
   const graph = await started({ data, schema });
   for (let count = 0; count < 10; count += 1) await addPhoto(graph, `u${count}`);
   await graph.stop();
@@ -114,7 +109,7 @@ test('the database of a stopped graph has all that was acknowledged, for a backu
 test.each([{ memory: true }, { data: 'folder' }])(
   'with %o every list includes what was acknowledged before',
   async (place) => {
-    const graph = await started({ schema, ...('data' in place ? { data: emptyFolder() } : place) });
+    const graph = await started({ schema, ...('data' in place ? { data: testFolder() } : place) });
     for (let count = 1; count <= 30; count += 1) {
       await addPhoto(graph, `u${count}`);
       expect(await urlsIn(graph)).toHaveLength(count);
@@ -297,7 +292,7 @@ test('the manual names every option', async () => {
 });
 
 test('errors in the schema are named with their lines, and the folder stays free', async () => {
-  const data = emptyFolder();
+  const data = testFolder();
   const broken = 'type Photo @entity {\n  url: Sting\n}';
   await expect(start({ data, schema: broken })).rejects.toMatchObject({
     code: 'SCHEMA_CONTRADICTION',
@@ -310,13 +305,13 @@ test('errors in the schema are named with their lines, and the folder stays free
 
 test('a port that is taken refuses the start, which leaves the folder free', async () => {
   const { url } = await started({ memory: true, port: 0 });
-  const data = emptyFolder();
+  const data = testFolder();
   await expect(start({ data, port: Number(new URL(url).port) })).rejects.toMatchObject({ code: 'EADDRINUSE' });
   await started({ data });
 });
 
 test('a log that has lost something is refused, with the way to go on', async () => {
-  const data = emptyFolder();
+  const data = testFolder();
   const graph = await started({ data, schema });
   for (const url of ['a', 'b', 'c']) await addPhoto(graph, url);
   await graph.stop();
@@ -335,7 +330,7 @@ test('a log that has lost something is refused, with the way to go on', async ()
 });
 
 test('a disk that fails stops the graph, and the program learns why', async () => {
-  const data = emptyFolder();
+  const data = testFolder();
   const graph = await started({ data, schema });
   await addPhoto(graph, 'kept');
   const failure = Object.assign(new Error('EIO: i/o error, write'), { code: 'EIO' });

@@ -16,7 +16,7 @@ export interface StartOptions {
   readonly social?: boolean | undefined;
   /** The folder that holds the graph. It is created if it is missing. Default: `.instaface` in the current folder. */
   readonly data?: string | undefined;
-  /** Keeps the graph only in memory, for tests: nothing is written to disk, and `stop` ends the graph for good. Default: false. */
+  /** Keeps the graph only in memory, for tests: only large pictures are written to a temporary folder, and `stop` ends the graph for good. Default: false. */
   readonly memory?: boolean | undefined;
   /**
    * The port on which other programs reach the graph, with the playground and the web client; 0: any free one. It listens on 127.0.0.1.
@@ -46,6 +46,11 @@ export interface OperationOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+export interface PictureOptions extends Pick<OperationOptions, 'subject'> {
+  /** The picture is for a property of the type `PrivatePicture`. Default: false. */
+  readonly private?: boolean | undefined;
+}
+
 /** A running graph. `query`, `mutate` and `live` have the rights of an operator. */
 export interface Graph extends Operations {
   /** The address for other programs, such as `http://127.0.0.1:4000`; GraphQL is at `/graphql`. Throws `NO_PORT` without the option `port`. */
@@ -55,8 +60,8 @@ export interface Graph extends Operations {
    * client whose token does not name a subject.
    */
   as(subject: string | null): Operations;
-  /** Keeps a picture of at most 300 kB. Resolves to the address by which entities refer to it. Rejects with `GraphError`. */
-  sendPicture(file: Blob): Promise<string>;
+  /** Keeps a picture of at most 25 MiB. Resolves to the address by which entities refer to it. Rejects with `GraphError`. */
+  sendPicture(file: Blob, options?: PictureOptions): Promise<string>;
   /**
    * Runs a query or a mutation without HTTP, with the rights of an operator. Errors of the operation are in the result. Rejects only if the
    * graph has stopped (`STOPPED`).
@@ -100,6 +105,11 @@ export interface Graph extends Operations {
  *
  * Rejects with an error that has a `code`, such as `BAD_CONFIG` (an option), `SCHEMA_CONTRADICTION` (every error in the schema, with its
  * line), `FOLDER_IN_USE`, `EADDRINUSE` (the port) and `NODE_TOO_OLD` (before 22.18).
+ *
+ * @example
+ * const graph = await start({ schema: 'type Tool @entity { name: String! }', memory: true });
+ * await graph.mutate('mutation { createTool(input: { name: "Saw" }) { tool { id } } }');
+ * await graph.stop();
  */
 export async function start(options: StartOptions = {}): Promise<Graph> {
   refuseOldNode();

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, afterAll, expect, test } from 'vitest';
 import { programFolder } from '#server/config/program-folder.ts';
-import { start, type Graph } from './start.ts';
+import type { Graph } from './start.ts';
+import { startPatiently } from './testing/start-patiently.ts';
 
 const manual = readFileSync(join(programFolder, 'docs', 'rules.md'), 'utf8');
 const [schema = ''] = /(?<=```graphql\n)extend type User.*?(?=```)/s.exec(manual) ?? [];
@@ -11,7 +12,7 @@ let graph: Graph;
 let ids: Record<string, string>;
 
 beforeAll(async () => {
-  graph = await start({ schema, memory: true });
+  graph = await startPatiently({ schema, memory: true });
   ids = {};
   for (const name of ['ada', 'bob', 'cyd'])
     ids[name] = await made(name, `createUser(input: { handle: "${name}", name: "${name}" }) { made: user { id } }`);
@@ -76,7 +77,7 @@ test('a live query shows a property only while the person may read it', async ()
       mail: String! @access(read: ["self", "friends"])
       friends: [Person!]! @association(type: "knows", inverse: "knows")
     }`;
-  await using people = await start({ schema: types, social: false, memory: true });
+  await using people = await startPatiently({ schema: types, social: false, memory: true });
   const [ada, bob] = [people.as('ada'), people.as('bob')];
   const join = (login: string): string =>
     `mutation { createPerson(input: { login: "${login}", mail: "${login}@example.com" }) { person { id } } }`;
@@ -122,7 +123,7 @@ test('nobody acts for a token without a subject, and no rules bind without a sch
   expect(await codeOf(null, 'mutation { createUser(input: { handle: "x", name: "x" }) { user { id } } }')).toBe(
     'FORBIDDEN',
   );
-  await using other = await start({ memory: true });
+  await using other = await startPatiently({ memory: true });
   const { errors } = await other.execute('{ users { totalCount } }', {}, { subject: 'ada' });
   expect(errors?.[0]?.extensions.code).toBe('BAD_INPUT');
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { connect } from '#server/client/client.ts';
-import { appWith, inTime } from './testing/app-with-functions.ts';
+import { appWith } from './testing/app-with-functions.ts';
 
 const schema = `
   type Wish @entity @access(read: [], write: []) { text: String! @unique @constraint(maxLength: 5) @was(name: "words") }
@@ -17,7 +17,7 @@ const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_CLUSTER_SECRET: 'a secret of th
 test('visitors call what is opened to them, and refusals name their reason and field', async () => {
   const { graph } = await appWith(schema, functions, { memory: true, port: 0, env });
   const visitor = connect([graph.url ?? '']);
-  const ask = (fields: string) => inTime(() => visitor.mutate(`mutation { ${fields} }`));
+  const ask = (fields: string) => visitor.mutate(`mutation { ${fields} }`);
   expect(await ask('wish(text: "kite") { text }')).toEqual({ wish: null });
   expect(await graph.query('{ wishes { totalCount } }')).toEqual({ wishes: { totalCount: 1 } });
   const soldOut = { code: 'REFUSED', message: 'me: null', reason: 'SOLD_OUT', field: 'text' };
@@ -34,11 +34,19 @@ test('visitors call what is opened to them, and refusals name their reason and f
     { field: 'text' },
   );
   // An app keeps a mutation whose name accounts use too.
-  await expect(inTime(() => graph.mutate('mutation { resetPassword }'))).rejects.toThrow('of the app');
+  await expect(graph.mutate('mutation { resetPassword }')).rejects.toThrow('of the app');
 });
 
 test('@visitors is refused at other fields, unless the app defines its own', async () => {
   const types = 'type Wish @entity { text: String @visitors }';
   await expect(appWith(types, {})).rejects.toThrow('@visitors must be at a mutation');
   await appWith(`directive @visitors on FIELD_DEFINITION ${types}`, {});
+});
+
+test('visitors, people and the program do not take idempotency keys from each other', async () => {
+  const { graph } = await appWith(schema, functions, { memory: true, port: 0, env });
+  const clients = [connect([graph.url ?? '']), graph, graph.as('ada')];
+  for (const [nth, client] of [...clients.entries(), ...clients.entries()])
+    await client.mutate(`mutation { wish(text: "no ${nth}", idempotencyKey: "first") { id } }`);
+  expect(await graph.query('{ wishes { totalCount } }')).toEqual({ wishes: { totalCount: 3 } });
 });

@@ -3,6 +3,7 @@ import { isTextReference } from '#server/graph/long-texts.ts';
 import { idIn, lengthOf } from './given-values.ts';
 import type { Answers, ListName, GraphRequest, SentEntity } from './messages.ts';
 import type { FieldOutline, Outline } from './outline.ts';
+import { withTimes } from './times.ts';
 
 export type Ask = <Asked extends GraphRequest>(request: Asked) => Answers[Asked['kind']];
 
@@ -14,49 +15,51 @@ export class ValueUnknown extends Error {
 /** An entity, as a function sees it. Its other fields are those of the schema. */
 interface Shown {
   readonly id: string;
-  readonly type: string;
+}
+
+/** What the entities of one type have in common. */
+interface Shape {
+  readonly prototype: object;
+  /** The getters that each object has itself, so that a spread copies their values. */
+  readonly own: PropertyDescriptorMap;
 }
 
 export class EntityObjects {
   readonly #outline: Outline;
   readonly #ask: Ask;
-  readonly #prototypes: ReadonlyMap<string, object>;
+  readonly #shapes: ReadonlyMap<string, Shape>;
   readonly #entities = new WeakMap<object, SentEntity>();
 
   constructor(outline: Outline, ask: Ask) {
     this.#outline = outline;
     this.#ask = ask;
-    this.#prototypes = new Map(
-      Object.entries(outline.types).map(([type, fields]) => [type, this.#prototypeOf(fields)]),
-    );
+    this.#shapes = new Map(Object.entries(outline.types).map(([type, fields]) => [type, this.#shapeOf(type, fields)]));
   }
 
   shown(entity: SentEntity): Shown {
     const { id, type, createdAt, updatedAt } = entity;
-    const object = { id, type, createdAt: new Date(createdAt), updatedAt: new Date(updatedAt) };
+    const object = { id, createdAt: new Date(createdAt), updatedAt: new Date(updatedAt) };
     this.#entities.set(object, entity);
-    Reflect.setPrototypeOf(object, this.#prototypes.get(type) ?? null);
-    return object;
+    const { prototype = null, own = { type: { enumerable: true, value: type } } } = this.#shapes.get(type) ?? {};
+    Reflect.setPrototypeOf(object, prototype);
+    return Object.defineProperties(object, own);
   }
 
   shownOrNull(entity: SentEntity | null): Shown | null {
     return entity === null ? null : this.shown(entity);
   }
 
-  /** Times are sent as numbers or texts, and shown as dates. `type`: that of the value, if it holds times. */
   withTimes(value: unknown, type: string | undefined): unknown {
-    if (type === undefined || value === null || value === undefined) return value;
-    if (Array.isArray(value)) return value.map((each) => this.withTimes(each, type));
-    if (type === 'DateTime') return typeof value === 'string' || typeof value === 'number' ? new Date(value) : value;
-    const fields = this.#outline.times.get(type);
-    return Object.fromEntries(
-      Object.entries(value).map(([name, each]) => [name, this.withTimes(each, fields?.get(name))]),
-    );
+    return withTimes(value, type, this.#outline.times);
   }
 
-  #prototypeOf(fields: readonly FieldOutline[]): object {
+  #shapeOf(type: string, fields: readonly FieldOutline[]): Shape {
+    const own: PropertyDescriptorMap = {};
+    // A field of the app with this name wins.
+    if (!fields.some(({ name }) => name === 'type')) own['type'] = { enumerable: true, value: type };
     // JSON.stringify writes the id of an entity. So inputs may hold entities.
     const prototype = {
+      __typename: type,
       toJSON(this: Shown): string {
         return this.id;
       },
@@ -69,13 +72,14 @@ export class EntityObjects {
       const get = function (this: object): unknown {
         return read(this);
       };
-      Object.defineProperty(prototype, field.name, { enumerable: true, get });
+      if (field.isCopied) own[field.name] = { enumerable: true, get };
+      else Object.defineProperty(prototype, field.name, { enumerable: true, get });
       // Otherwise a check that still has the former name would read undefined, and let everything pass.
       const { formerName } = field;
       if (formerName !== null && !fields.some(({ name }) => name === formerName))
         Object.defineProperty(prototype, formerName, { get });
     }
-    return prototype;
+    return { prototype, own };
   }
 
   #valueOf({ id, type, properties, isBefore = false }: SentEntity, field: FieldOutline): unknown {

@@ -1,5 +1,6 @@
 /** Reads the input of a call such as `graph.createTool(…)`. It does for functions what GraphQL does for clients. */
 import { GraphQLError, Kind, type InputValueDefinitionNode, type TypeNode } from 'graphql';
+import { entityTypes } from '#server/declarations/typed/entity-operations.ts';
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { scalars } from '#server/gateway/execution/scalars.ts';
 import { GraphError } from '#server/graph/errors.ts';
@@ -7,7 +8,7 @@ import { describe } from './given-values.ts';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** The members of an entity beside its id that `{ ...tool }` copies. They are no mistake of the author. */
+/** The members of every entity beside its id that `{ ...tool }` copies. They are no mistake of the author. */
 const copiedMembers: ReadonlySet<string> = new Set(['type', 'createdAt', 'updatedAt']);
 
 /**
@@ -48,7 +49,7 @@ export class FunctionInputs {
     const members = Object.entries(value).flatMap(([name, member]) => {
       const field = fields.find((each) => each.name.value === name);
       if (field !== undefined) return [[name, this.#value(member, field.type, `${path}.${name}`)] as const];
-      if (hasId && copiedMembers.has(name)) return [];
+      if (hasId && (copiedMembers.has(name) || this.#isCopiedProperty(value, name))) return [];
       const names = fields.map((each) => each.name.value).join(', ');
       throw new GraphError(
         'BAD_INPUT',
@@ -56,6 +57,14 @@ export class FunctionInputs {
       );
     });
     return Object.fromEntries(members);
+  }
+
+  /** A copy of an entity may stand where only its id is needed, as in `{ ...user, role }` for a membership. */
+  #isCopiedProperty(value: Values, name: string): boolean {
+    const declaring = entityTypes(this.#known).filter(({ fields }) => fields?.some((each) => each.name.value === name));
+    // The copy names its type, unless that has a field `type`.
+    const isOfCopy = (type: string): boolean => value['type'] === type || this.#known.field(type, 'type') !== undefined;
+    return 'createdAt' in value && declaring.some((type) => isOfCopy(type.name.value));
   }
 }
 

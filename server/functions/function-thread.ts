@@ -5,10 +5,10 @@
 import { format, inspect, types } from 'node:util';
 import { parentPort, workerData } from 'node:worker_threads';
 import { refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
-import { keyBytesMax, operationsMax } from '#server/graph/limits.ts';
+import { keyBytesMax, operationsMax, propertiesBytesMax } from '#server/graph/limits.ts';
 import { EntityObjects, forAll, ValueUnknown, type Ask } from './entity-objects.ts';
 import { loadFile } from './functions-file.ts';
-import { describe, GraphRefusal, idIn, jsonOf, timeOf } from './given-values.ts';
+import { describe, GraphRefusal, idIn, jsonOf, resultAsJson, timeOf } from './given-values.ts';
 import { Mailbox, type MailboxEnd } from './mailbox.ts';
 import type { AskedJob, FromFunction, FunctionCall, Moment, SentChange, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
@@ -52,7 +52,10 @@ let run = { nowMs: 0, jobs: [] as AskedJob[], jobCharacters: 0, lines: 0 };
 
 /** What triggers may do: read, and ask for jobs. */
 const look: Record<string, unknown> = { later };
-for (const [name, type] of Object.entries(outline.reads)) look[name] = (by: unknown) => entityBy(name, type, by);
+for (const [name, type] of Object.entries(outline.reads))
+  // The function that reads a type Later also queues jobs.
+  look[name] = (...given: Parameters<typeof later>) =>
+    name === 'later' && typeof given[0] === 'function' ? later(...given) : entityBy(name, type, given[0]);
 
 /** What the functions of mutations may do. */
 const graph: typeof look = {};
@@ -92,11 +95,11 @@ function answerTo(call: FunctionCall): FromFunction {
   try {
     if (call.kind === 'trigger') {
       forAll(call.changes, (change) => runTrigger(change, call));
-      return { kind: 'done', ids: [], jobs: run.jobs };
+      return { kind: 'done', result: [], jobs: run.jobs };
     }
     const input = objects.withTimes(call.input, `Mutation.${call.name}`);
     const result = callFunction(call.name, [input, graph], call);
-    return { kind: 'done', ids: idsOfResult(call.name, result), jobs: run.jobs };
+    return { kind: 'done', result: sentResult(call.name, result), jobs: run.jobs };
   } catch (error) {
     return thrown(error);
   }
@@ -128,9 +131,16 @@ function callFunction(name: string, given: readonly unknown[], { me, nowMs }: Mo
   return result;
 }
 
-/** The leader checks that they are the ids of entities of the right type. */
-function idsOfResult(name: string, result: unknown): readonly string[] {
+/** The leader checks that it has the right type. */
+function sentResult(name: string, result: unknown): readonly string[] | string {
   const wanted = outline.results.get(name);
+  if (wanted?.kind === 'value')
+    try {
+      return resultAsJson(result, propertiesBytesMax);
+    } catch (error) {
+      if (wanted.isRequired) throw error;
+      say(`the client gets null: ${String(error)}`);
+    }
   if (wanted?.kind !== 'entities') return [];
   const items: readonly unknown[] = Array.isArray(result) ? result : [result];
   if (items.length > resultsMax) throw new RangeError(`${name} has returned more than ${resultsMax} entities`);
@@ -178,7 +188,7 @@ process.exit = () => {
   throw new TypeError('a function must not call process.exit');
 };
 // The node waits for this message with its event loop.
-parentPort?.postMessage(loaded, []);
+parentPort?.postMessage({ loadedFile: loaded }, []);
 for (;;) {
   const message = leader.receive(Infinity);
   if (message?.kind === 'call' || message?.kind === 'trigger') leader.send(answerTo(message));

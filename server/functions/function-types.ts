@@ -10,13 +10,16 @@ import {
 import { memberTypes } from '#server/declarations/expand-interfaces.ts';
 import { byPresentName, builtInName } from '#server/declarations/later-files.ts';
 import { scalarsOf } from '#server/declarations/schema-module.ts';
-import { allOperations, personOperations } from '#server/declarations/typed/entity-operations.ts';
+import { allOperations, isAbsentOr, nameFor, personOperations } from '#server/declarations/typed/entity-operations.ts';
 import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import { declaredFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { directiveOf, directiveText, namedType } from '#server/declarations/type-nodes.ts';
 import type { GatewayModule } from '#server/gateway/gateway-module.ts';
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
+import { isAsync, resultOf } from '#server/gateway/resolvers/function-calls.ts';
+import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
+import { isCopied, readName } from './outline.ts';
 
 const scalars: Readonly<Record<string, string>> = {
   ID: 'string',
@@ -30,6 +33,13 @@ const scalars: Readonly<Record<string, string>> = {
   JSONObject: 'Record<string, any>',
 };
 
+/** The names that the file or TypeScript needs. A type of the app with such a name gets the suffix `Entity`. */
+const takenNames: ReadonlySet<string> = new Set(
+  `Client Functions Graph List Look Reference Date Promise Readonly Record
+  any bigint boolean never number object string symbol undefined unknown void null true false
+  case class const default delete enum export function import interface new package return switch`.split(/\s+/),
+);
+
 export function functionTypes(typeDefs: DocumentNode, modules: readonly GatewayModule[]): string {
   return new FunctionTypes(typeDefs, modules).text();
 }
@@ -37,17 +47,22 @@ export function functionTypes(typeDefs: DocumentNode, modules: readonly GatewayM
 class FunctionTypes {
   readonly #known: KnownDefinitions;
   readonly #operations: readonly EntityOperations[];
-  readonly #mutations: readonly FieldDefinitionNode[];
+  readonly #resolvers: ResolverMap;
+  /** The fields that functions answer. */
+  readonly #calls: readonly FieldDefinitionNode[];
+  /** A type of the app keeps its name. */
+  readonly #callerClient: string;
+  readonly #typedClient: string;
   /** The entity types of each union and interface. */
   readonly #members: ReadonlyMap<string, readonly string[]>;
   /** The values of each enum as a type. */
   readonly #enums: ReadonlyMap<string, string>;
   readonly #references: ReadonlyMap<string, unknown>;
-  /** The inputs that the text needs, by their names. */
+  /** The inputs and results that the text needs, by their names. */
   readonly #inputs = new Map<string, string>();
 
   constructor(typeDefs: DocumentNode, modules: readonly GatewayModule[]) {
-    const { Mutation: answered = {} } = resolversOf(typeDefs, modules);
+    const resolvers = resolversOf(typeDefs, modules);
     this.#references = scalarsOf(modules);
     const [job] = Object.keys(byPresentName(typeDefs, { Job: null }));
     this.#known = new KnownDefinitions(typeDefs.definitions);
@@ -59,17 +74,24 @@ class FunctionTypes {
         return [[each.name.value, (each.values ?? []).map(({ name }) => `'${name.value}'`).join(' | ')]];
       }),
     );
-    const declared = this.#known.object('Mutation')?.fields ?? [];
-    this.#mutations = declared.filter(({ name }) => answered[name.value]?.callsFunction);
+    this.#resolvers = resolvers;
+    this.#calls = ['Query', 'Mutation'].flatMap((type) =>
+      (this.#known.object(type)?.fields ?? []).filter(({ name }) => resolvers[type]?.[name.value]?.callsFunction),
+    );
+    this.#callerClient = this.#known.has('CallerClient') ? 'CallerClient$' : 'CallerClient';
+    this.#typedClient = this.#known.has('TypedClient') ? 'TypedClient$' : 'TypedClient';
   }
 
   text(): string {
     const entities = this.#operations.map(({ type }) => this.#entity(type)).join('\n');
     const reads = this.#operations.map((each) => this.#reads(each)).join('');
     const writes = this.#operations.map((each) => this.#writes(each)).join('');
-    const calls = this.#mutations.map((field) => this.#call(field)).join('');
+    const calls = this.#calls.map((field) => this.#call(field)).join('');
     const triggers = this.#operations
-      .map(({ type }) => `  ${type}: (now: ${type} | null, before: ${type} | null, graph: Look) => void;\n`)
+      .map(
+        ({ type }) =>
+          `  ${type}: (now: ${this.#name(type)} | null, before: ${this.#name(type)} | null, graph: Look) => void;\n`,
+      )
       .join('');
     return `// Written by Instaface from the schema. Do not change it.
 /* eslint-disable */
@@ -81,21 +103,14 @@ export interface Look {
   /** The entity of the client's token. */
   readonly me: ${this.#subject()};
   /** Calls an async function of the file after the commit, or at a later time. */
-  later<Input>(job: (input: Input, client: Client) => Promise<void>, input: Input, options?: { readonly at?: Date }): void;
+  later<Input>(job: (input: Input, client: ${this.#typedClient}) => Promise<void>, input: Input, options?: { readonly at?: Date }): void;
 ${reads}}
 
 /** The graph for functions of mutations. All changes are made in one commit, or none. */
 export interface Graph extends Look {
 ${writes}}
 
-/** The graph for async functions. */
-export interface Client {
-  /** The same in each attempt, so that other services can recognise a repetition. */
-  readonly key: string;
-  /** Executes a query or a mutation with the rights of an operator. Rejects with the first error. A mutation takes effect once, also if the function is repeated. */
-  execute<Data = any>(document: string, variables?: Readonly<Record<string, unknown>>): Promise<Data>;
-}
-
+${clientTypes(this.#typedClient, this.#callerClient)}
 /** The functions of the file: \`export const name: Functions['name'] = …\` */
 export interface Functions {
 ${calls}  // Called at each change of such an entity: \`now\` is null if it is deleted, \`before\` if it is new. Throw an Error to refuse the change.
@@ -119,16 +134,35 @@ ${[...this.#inputs.values()].join('\n')}`;
   #entity(type: string): string {
     const entity = this.#known.object(type);
     const fields = entity === undefined ? [] : declaredFields(entity, this.#known);
-    const own = fields.map(
-      (field) => `${described(field.node)}  readonly ${field.node.name.value}: ${this.#shown(field)};\n`,
-    );
-    return `${described(entity, '')}export interface ${type} {
+    const own = fields
+      .filter(isCopied)
+      .map((field) => `${described(field.node)}  readonly ${field.node.name.value}: ${this.#shown(field)};\n`);
+    const getters = fields
+      .filter((field) => !isCopied(field))
+      .map((field) => {
+        const { value: name } = field.node.name;
+        return `${described(field.node)}  get ${name === 'constructor' ? `['${name}']` : name}(): ${this.#shown(field)};\n`;
+      });
+    const typeName = this.#known.field(type, 'type') === undefined ? `  readonly type: '${type}';\n` : '';
+    // TypeScript knows that a spread leaves out the getters of a class.
+    return `declare class ${type}$Getters {
+${this.#hasFieldType ? `  get __typename(): '${type}';\n` : ''}${getters.join('')}}
+${described(entity, '')}export interface ${this.#name(type)} extends ${type}$Getters {
   readonly id: string;
-  readonly type: '${type}';
-  readonly createdAt: Date;
+${typeName}  readonly createdAt: Date;
   readonly updatedAt: Date;
 ${own.join('')}}
 `;
+  }
+
+  /** Whether a field of the app is called `type`, so that only `__typename` tells all entities apart. */
+  get #hasFieldType(): boolean {
+    return this.#operations.some(({ type }) => this.#known.field(type, 'type') !== undefined);
+  }
+
+  /** The name of an entity type or an input in the file. */
+  #name(type: string): string {
+    return takenNames.has(type) ? nameFor(type, '', isAbsentOr(this.#known)) : type;
   }
 
   #shown(field: InputField): string {
@@ -145,8 +179,9 @@ ${own.join('')}}
 
   /** An association may lead to an interface or a union. */
   #ends(name: string): string {
-    if (this.#operations.some(({ type }) => type === name)) return name;
-    return this.#members.get(name)?.join(' | ') ?? 'never';
+    if (this.#operations.some(({ type }) => type === name)) return this.#name(name);
+    const members = this.#operations.filter(({ type }) => this.#members.get(name)?.includes(type));
+    return members.map(({ type }) => this.#name(type)).join(' | ') || 'never';
   }
 
   #object(name: string): string {
@@ -161,40 +196,74 @@ ${own.join('')}}
       field.name.value === key || directiveOf(field, 'unique') !== undefined;
     const unique = (entity?.fields ?? []).filter(isUnique);
     const keys = unique.map(({ name }) => `{ readonly ${name.value}: string }`).join(' | ');
+    // Without quotes, `new` would declare a constructor.
+    const read = one === 'new' ? "'new'" : readName(one);
     return `  /** Refuses the mutation with NOT_FOUND if there is none. */
-  ${one}(id: Reference): ${type};
-${keys === '' ? '' : `  ${one}(key: ${keys}): ${type} | null;\n`}`;
+  ${read}(id: Reference): ${this.#name(type)};
+${keys === '' ? '' : `  ${read}(key: ${keys}): ${this.#name(type)} | null;\n`}`;
   }
 
   #writes({ create, update, delete: remove, createInput, updateInput, type }: EntityOperations): string {
-    return `  ${create}(input: ${this.#input(createInput)}): ${type};
-  ${update}(input: ${this.#input(updateInput)}): ${type};
+    return `  ${create}(input: ${this.#input(createInput)}): ${this.#name(type)};
+  ${update}(input: ${this.#input(updateInput)}): ${this.#name(type)};
   ${remove}(input: { readonly id: Reference }): null;
 `;
   }
 
-  #call({ name, arguments: given = [], description, type }: FieldDefinitionNode): string {
-    const result = namedType(type).name.value;
-    const isEntity = this.#ends(result) !== 'never';
-    const returned = isEntity ? this.#result(type) : 'void';
-    return `${described(description && { description })}  ${name.value}: (input: {\n${this.#fields(given, false)}  }, graph: Graph) => ${returned};\n`;
+  #call(field: FieldDefinitionNode): string {
+    const { name, arguments: given = [], type } = field;
+    const start = `${described(field)}  ${name.value}: (input: {\n${this.#fields(given, false)}  }`;
+    const value = (): string => `${this.#returned(type)}${orNull(type) && ' | null | void'}`;
+    if (isAsync(field)) return `${start}, client: ${this.#callerClient}) => Promise<${value()}>;\n`;
+    const { kind } = resultOf(field, this.#known, this.#resolvers);
+    const returned = kind === 'entities' ? this.#result(type) : kind === 'value' ? value() : 'void';
+    return `${start}, graph: Graph) => ${returned};\n`;
+  }
+
+  /** A value in a result, without null. */
+  #returned(type: TypeNode): string {
+    if (type.kind === Kind.NON_NULL_TYPE) return this.#returned(type.type);
+    if (type.kind === Kind.LIST_TYPE) return arrayType(`${this.#returned(type.type)}${orNull(type.type)}`);
+    const name = type.name.value;
+    if (this.#known.isLeaf(name)) return name === 'DateTime' ? 'Date | string' : this.#value(type, false);
+    const members = this.#members.get(name);
+    const options = (members ?? [name]).map((each) => {
+      const object = this.#known.object(each);
+      if (object === undefined || directiveOf(object, 'entity')) return 'Reference';
+      return members === undefined
+        ? this.#plain(object)
+        : `(${this.#plain(object)} & { readonly __typename: '${each}' })`;
+    });
+    return [...new Set(options)].join(' | ') || 'never';
+  }
+
+  /** The name of an object type that is no entity, whose text is added. */
+  #plain({ name: { value: name }, fields = [] }: ObjectTypeDefinitionNode): string {
+    if (this.#inputs.has(name)) return this.#name(name);
+    this.#inputs.set(name, '');
+    const lines = fields.map((field) => {
+      const optional = orNull(field.type) && ' | null | undefined';
+      return `${described(field)}  readonly ${field.name.value}${optional && '?'}: ${this.#returned(field.type)}${optional};\n`;
+    });
+    this.#inputs.set(name, `export interface ${this.#name(name)} {\n${lines.join('')}}\n`);
+    return this.#name(name);
   }
 
   #result(type: TypeNode): string {
     if (type.kind === Kind.NON_NULL_TYPE) return this.#result(type.type).replace(/ \| null$/, '');
-    if (type.kind === Kind.LIST_TYPE) return `${listOf(this.#result(type.type))} | null`;
+    if (type.kind === Kind.LIST_TYPE) return `${arrayType(this.#result(type.type))} | null`;
     return `${this.#ends(type.name.value)} | null`;
   }
 
   /** The name of an input type, whose text is added. */
   #input(name: string): string {
-    if (this.#inputs.has(name)) return name;
+    if (this.#inputs.has(name)) return this.#name(name);
     this.#inputs.set(name, '');
     this.#inputs.set(
       name,
-      `export interface ${name} {\n${this.#fields(this.#known.input(name)?.fields ?? [], true)}}\n`,
+      `export interface ${this.#name(name)} {\n${this.#fields(this.#known.input(name)?.fields ?? [], true)}}\n`,
     );
-    return name;
+    return this.#name(name);
   }
 
   #fields(fields: readonly InputValueDefinitionNode[], isGiven: boolean): string {
@@ -211,7 +280,7 @@ ${keys === '' ? '' : `  ${one}(key: ${keys}): ${type} | null;\n`}`;
   /** `isGiven`: the function gives the value, and may give an entity for an id. */
   #value(type: TypeNode, isGiven: boolean): string {
     if (type.kind === Kind.NON_NULL_TYPE) return this.#value(type.type, isGiven);
-    if (type.kind === Kind.LIST_TYPE) return listOf(`${this.#value(type.type, isGiven)}${orNull(type.type)}`);
+    if (type.kind === Kind.LIST_TYPE) return arrayType(`${this.#value(type.type, isGiven)}${orNull(type.type)}`);
     const name = type.name.value;
     if (name === 'ID' && isGiven) return 'Reference';
     if (scalars[name] !== undefined) return scalars[name];
@@ -221,12 +290,43 @@ ${keys === '' ? '' : `  ${one}(key: ${keys}): ${type} | null;\n`}`;
 
   #subject(): string {
     const person = personOperations(this.#known);
-    return person === undefined ? 'null' : `${person.type} | null`;
+    return person === undefined ? 'null' : `${this.#name(person.type)} | null`;
   }
 }
 
-function listOf(item: string): string {
-  return item.includes(' | ') ? `readonly (${item})[]` : `readonly ${item}[]`;
+/** They need neither the types of Node nor those of a browser. For clients of 0.3.0: their tests implement `Client`, so it has no overloads. */
+function clientTypes(typedClient: string, callerClient: string): string {
+  return `/** The graph for async functions. A job has the rights of an operator. */
+export interface Client {
+  /** The same in each attempt, so that other services can recognise a repetition. */
+  readonly key: string;
+  /** Executes a query or a mutation. Rejects with the first error. A mutation takes effect once, also if the function is repeated. */
+  execute<Data = any>(document: string, variables?: Readonly<Record<string, unknown>>): Promise<Data>;
+}
+
+/** The same, for typed documents too, as GraphQL Code Generator and gql.tada write them. */
+export interface ${typedClient} extends Client {
+  execute<Data, Variables>(
+    document: object & { readonly __apiType?: ((variables: Variables) => Data) | undefined },
+    ...variables: {} extends Variables ? [variables?: Variables] : [variables: Variables]
+  ): Promise<Data>;
+  execute<Data = any>(document: string, variables?: Readonly<Record<string, unknown>>): Promise<Data>;
+}
+
+/** The graph for async fields and routes, with the rights of their caller. */
+export interface ${callerClient} extends ${typedClient} {
+  /** The id of the caller's entity. */
+  readonly me: string | null;
+  /** The graph with the rights of an operator. */
+  readonly operator: ${typedClient};
+  /** An AbortSignal, for \`fetch\`. It aborts when the time of the function is up. */
+  readonly signal: typeof globalThis extends { AbortSignal: { prototype: infer Signal } } ? Signal : unknown;
+}
+`;
+}
+
+function arrayType(item: string): string {
+  return item.includes(' ') ? `readonly (${item})[]` : `readonly ${item}[]`;
 }
 
 function orNull(type: TypeNode): string {

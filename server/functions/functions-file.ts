@@ -1,6 +1,7 @@
 /** Loads the file with the functions of an app, and sorts its exports. */
 import { pathToFileURL } from 'node:url';
 import { types } from 'node:util';
+import * as is from '#consensus/collections/checks.ts';
 import type { LoadedFile } from './messages.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
@@ -19,11 +20,17 @@ export async function loadFile(file: string): Promise<{ readonly app: Exports; r
       jobs: names.filter((name) => isJob(app[name])),
       unexported: functionsIn(app['default']).filter((name) => !names.includes(name)),
       schedule: scheduleIn(app['schedule']),
+      routes: tableIn(app, 'routes').map(routeOf),
+      migrations: new Map(tableIn(app, 'migrations').map(([name, type]) => [name, String(type)])),
+      ignored: ['routes', 'migrations'].filter(
+        (name) => Object.keys(app[name] ?? {}).length > tableIn(app, name).length,
+      ),
       error: null,
     };
     return { app, loaded };
   } catch (error) {
-    return { app: {}, loaded: { functions: [], jobs: [], unexported: [], schedule: {}, error: reasonOf(error) } };
+    const tables = { schedule: {}, routes: [], migrations: new Map<string, string>(), ignored: [] };
+    return { app: {}, loaded: { functions: [], jobs: [], unexported: [], ...tables, error: reasonOf(error) } };
   }
 }
 
@@ -43,6 +50,26 @@ function scheduleIn(schedule: unknown): LoadedFile['schedule'] {
     throw new Error(`schedule.${name} must be a text, such as '0 3 * * *'`);
   });
   return Object.fromEntries(entries);
+}
+
+/** The entries of an export that lists async functions. For clients of 0.3.0: one that lists none is the app's own. */
+function tableIn(app: Exports, table: string): readonly (readonly [name: string, value: unknown])[] {
+  const entries = Object.entries(app[table] ?? {});
+  if (!entries.some(([name, value]) => isJob(app[name]) && typeof value !== 'function')) return [];
+  const [other] = entries.find(([name]) => !isJob(app[name])) ?? [];
+  if (other !== undefined) throw new Error(`${table} names ${other}, which is not an exported async function`);
+  return entries;
+}
+
+const methods = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
+const isRoute = is.fields({ method: is.oneOf(methods), path: is.string });
+
+function routeOf([name, route]: readonly [string, unknown]): LoadedFile['routes'][number] {
+  if (!isRoute(route)) throw new Error(`routes.${name} needs a path, and one of ${methods.join(', ')} as its method`);
+  const { method, path } = route;
+  if (!/^\/api\/([\w.~-]+\/)*([\w.~-]+|\*)$/.test(path))
+    throw new Error(`routes.${name}: the path must be like /api/payments or /api/files/*`);
+  return { function: name, method, path, visitors: 'visitors' in route && route.visitors === true };
 }
 
 /** How Node complains of `import` or `export` in a file that it reads as CommonJS. They are plain SyntaxErrors, so only their text tells them apart. */

@@ -1,15 +1,17 @@
-import { once } from 'node:events';
+import { on } from 'node:events';
 import { basename, extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { EntityOperations } from '#server/declarations/typed/entity-operations.ts';
 import { SchemaError } from '#server/declarations/schema-errors.ts';
+import { WrongResult } from '#server/gateway/resolvers/function-results.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
 import { GraphError, refusalDetails } from '#server/graph/errors.ts';
-import { subjectEntity } from '#server/graph/rules/access-paths.ts';
+import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
+import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import { FunctionFailed } from '#server/graph/evaluation/app-functions.ts';
-import type { AppFunctions, EntityChange, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
+import type { AppFunctions, EntityChange, FunctionContext, Returned } from '#server/graph/evaluation/app-functions.ts';
 import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
@@ -19,13 +21,12 @@ import { entityTypeName } from '#server/graph/schema-names.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionThreadStart } from './function-thread.ts';
 import { answerOf, entitiesPerMessageMax, sentEntity, type Writes } from './graph-answers.ts';
+import { LateRuns, pauseMs } from './late-runs.ts';
 import { Mailbox, mailboxEnds } from './mailbox.ts';
 import type { Answer, AskedJob, FromFunction, FunctionCall, LoadedFile, Moment, ToFunction } from './messages.ts';
 import type { Outline } from './outline.ts';
 import { functionMsMax, TimeLimit } from './time-limit.ts';
 
-/** A function that took too long twice may not be called for this long, so that retries cannot hold up the leader again and again. */
-const pauseMs = 5_000;
 const loadMsMax = 20_000;
 /** More than this is a bug of the function, and must not take the memory of the node. */
 const heapMbMax = 256;
@@ -38,6 +39,8 @@ export interface FunctionsOptions {
   readonly outline: Outline;
   readonly declarations: Pick<Declarations, 'entities'>;
   readonly writes: Writes;
+  /** Throws WrongResult if the JSON does not fit the type of the mutation. */
+  readonly checkValue: (name: string, json: string) => void;
   /** The names of the queries and mutations of jobs. */
   readonly jobs: EntityOperations;
   readonly log: Log;
@@ -55,12 +58,12 @@ export class FunctionsOfApp implements AppFunctions {
   readonly file: string;
   readonly jobs: EntityOperations;
   readonly loaded: LoadedFile;
+  readonly outline: Outline;
   loading: Promise<void> | null = null;
   readonly #options: FunctionsOptions;
   readonly #names: ReadonlySet<string>;
-  /** When functions may be called again, and when they took too long for the last time. By their names, so there are few. */
-  readonly #pausedUntilMs = new Map<string, number>();
-  readonly #lateAtMs = new Map<string, number>();
+  /** By the names of functions, so there are few. */
+  readonly #lateRuns = new Map<string, LateRuns>();
   /** By the command. */
   readonly #limits = new WeakMap<FunctionContext, TimeLimit>();
   #thread: Thread;
@@ -72,6 +75,7 @@ export class FunctionsOfApp implements AppFunctions {
     this.#options = options;
     this.file = options.file;
     this.jobs = options.jobs;
+    this.outline = options.outline;
     this.#thread = thread;
     this.loaded = loaded;
     this.#names = new Set(loaded.functions);
@@ -99,18 +103,18 @@ export class FunctionsOfApp implements AppFunctions {
   call(
     { name, input }: { readonly name: string; readonly input: PropertyChanges },
     context: FunctionContext,
-  ): readonly EntityId[] {
+  ): Returned {
     if (!this.has(name))
       throw new FunctionFailed(`the leader has no function ${name}: finish the restart of all nodes`);
-    const ids = this.#run(name, { kind: 'call', name, input, ...momentOf(context) }, context);
-    return this.#resultOf(name, ids, context);
+    const result = this.#run(name, { kind: 'call', name, input, ...momentOf(context) }, context);
+    return typeof result === 'string' ? this.#valueOf(name, result) : this.#resultOf(name, result, context);
   }
 
   runTriggers(changes: readonly EntityChange[], context: FunctionContext): void {
     const { declarations } = context.draft;
     const moment = momentOf(context);
     const missing: CacheKey[] = [];
-    for (const part of partsOf(changes)) {
+    for (const part of messageChunks(changes)) {
       const sent = part.map(({ now, before, isIncomplete }) => ({
         type: entityTypeName(declarations, (now ?? before)?.type ?? ''),
         now: now && sentEntity(now, declarations),
@@ -130,23 +134,23 @@ export class FunctionsOfApp implements AppFunctions {
     if (missing.length > 0) throw new KeysMissing(missing);
   }
 
-  /** Returns the ids of the result. */
-  #run(name: string, call: FunctionCall, context: FunctionContext): readonly string[] {
+  /** Returns the result, as the thread has sent it. */
+  #run(name: string, call: FunctionCall, context: FunctionContext): readonly string[] | string {
     this.#checkReady(name);
     const limit = this.#limits.get(context) ?? new TimeLimit(name);
     this.#limits.set(context, limit);
     const end = this.#untilEnd({ name, call, context, limit });
     if (end.kind === 'thrown') throw this.#thrown(name, end);
-    for (const jobs of partsOf(end.jobs)) {
-      if (limit.untilMs() === null) throw this.#late(limit);
+    for (const jobs of messageChunks(end.jobs)) {
+      if (limit.untilMs() === null) throw this.#late(limit, context);
       context.carryOut(jobs.map((job) => jobOperation(this.jobs.type, job)));
     }
-    return end.ids;
+    return end.result;
   }
 
   #checkReady(name: string): void {
     const nowMs = performance.now();
-    if ((this.#pausedUntilMs.get(name) ?? 0) > nowMs)
+    if (this.#lateRuns.get(name)?.isPaused(nowMs))
       throw new FunctionFailed(`the function ${name} has just taken too long twice: try again in some seconds`);
     if (this.#failedAtMs !== null && nowMs < this.#failedAtMs + pauseMs)
       throw new FunctionFailed('the leader cannot load the functions again: its log has the error');
@@ -180,7 +184,7 @@ export class FunctionsOfApp implements AppFunctions {
       }
     }
     this.#restart();
-    throw this.#late(limit);
+    throw this.#late(limit, context);
   }
 
   #thrown(name: string, { code, details = {}, message, stack }: Extract<RunEnd, { kind: 'thrown' }>): Error {
@@ -194,14 +198,30 @@ export class FunctionsOfApp implements AppFunctions {
     return new FunctionFailed(`the function ${name} has failed: the log of the leader has the error`);
   }
 
-  #late({ name, beganMs }: TimeLimit): Error {
-    // Once may be the fault of a busy machine.
-    if (beganMs - (this.#lateAtMs.get(name) ?? -Infinity) < 2 * pauseMs)
-      this.#pausedUntilMs.set(name, performance.now() + pauseMs);
-    this.#lateAtMs.set(name, beganMs);
+  #late({ name, wasStarved }: TimeLimit, { key }: FunctionContext): Error {
+    const runs = this.#lateRuns.get(name) ?? new LateRuns();
+    this.#lateRuns.set(name, runs);
+    if (runs.add({ key, wasStarved, atMs: performance.now() }) === 'again') {
+      this.#options.log.warn({ function: name }, 'a function of the app ran out of time, and is called again');
+      return new KeysMissing([]);
+    }
     const late = `ran for more than ${functionMsMax} ms, and was ended`;
     this.#options.log.error({ function: name }, `a function of the app ${late}`);
     return new FunctionFailed(`the function ${name} ${late}`);
+  }
+
+  /** For clients of 0.3.0: a mutation that may return null takes effect whatever its function returns. */
+  #valueOf(name: string, json: string): Returned {
+    try {
+      this.#options.checkValue(name, json);
+      return json;
+    } catch (error) {
+      if (!(error instanceof WrongResult)) throw error;
+      const wanted = this.outline.results.get(name);
+      if (wanted?.kind === 'value' && wanted.isRequired) throw this.#failed(name, error.message);
+      this.#options.log.warn({ function: name }, `the client gets null: ${error.message}`);
+      return [];
+    }
   }
 
   /** A wrong result fails the command. After the commit, the client would get an error for a mutation that has taken effect. */
@@ -253,7 +273,8 @@ class VoidedRun {
     if (this.#reason !== null || this.#missing.length >= missingMax) return { kind: 'unknown' };
     try {
       return { kind: 'answer', value: find() };
-    } catch (error) {
+    } catch (thrown) {
+      const error = errorOfInput(thrown);
       if (error instanceof Refusal || error instanceof GraphError)
         return { kind: 'refused', code: error.code, message: error.message, details: refusalDetails(error.details) };
       if (error instanceof KeysMissing && error.keys.length > 0) this.#missing.push(...error.keys);
@@ -271,7 +292,9 @@ class VoidedRun {
 function startThread({ file, log, outline }: FunctionsOptions): Thread {
   const [own, other] = mailboxEnds();
   const workerData: FunctionThreadStart = { mailbox: other, file, outline };
-  const worker = new Worker(threadFile, {
+  // The thread inherits Node's options, which the functions may need. With `--input-type`, its entry must not be a file.
+  const entry = encodeURIComponent(`import ${JSON.stringify(threadFile)};`);
+  const worker = new Worker(new URL(`data:text/javascript,${entry}`), {
     workerData,
     transferList: [other.port],
     name: 'functions',
@@ -284,10 +307,7 @@ function startThread({ file, log, outline }: FunctionsOptions): Thread {
 
 async function loadedBy(thread: Thread, file: string): Promise<LoadedFile> {
   const { worker } = thread;
-  const ended = new AbortController();
-  worker.once('exit', () => ended.abort());
-  const signal = AbortSignal.any([ended.signal, AbortSignal.timeout(loadMsMax)]);
-  const [loaded] = (await once(worker, 'message', { signal }).catch(() => [null])) as [LoadedFile | null];
+  const loaded = await reportOf(worker).catch(() => null);
   // From now on it never ends by itself.
   worker.unref();
   if (loaded?.error === null) return loaded;
@@ -295,6 +315,15 @@ async function loadedBy(thread: Thread, file: string): Promise<LoadedFile> {
   const message =
     loaded?.error.message ?? `it has ended the thread that loads it, or takes more than ${loadMsMax / 1_000} s`;
   throw new SchemaError(loaded?.error.location ?? basename(file), message);
+}
+
+/** What the thread says about its file. Null: it has ended before. Packages, and Node with `--watch`, send other messages. */
+async function reportOf(worker: Worker): Promise<LoadedFile | null> {
+  for await (const [message] of on(worker, 'message', { close: ['exit'], signal: AbortSignal.timeout(loadMsMax) })) {
+    const { loadedFile } = (message ?? {}) as { readonly loadedFile?: LoadedFile };
+    if (loadedFile !== undefined) return loadedFile;
+  }
+  return null;
 }
 
 async function endThread({ mailbox, worker }: Thread): Promise<void> {
@@ -310,7 +339,7 @@ function momentOf({ actor, draft }: FunctionContext): Moment {
 }
 
 /** The leader checks the time between the parts. */
-function partsOf<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
+function messageChunks<Item>(items: readonly Item[]): readonly (readonly Item[])[] {
   const length = Math.ceil(items.length / entitiesPerMessageMax);
   return Array.from({ length }, (_, nth) =>
     items.slice(nth * entitiesPerMessageMax, (nth + 1) * entitiesPerMessageMax),

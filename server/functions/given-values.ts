@@ -19,6 +19,7 @@ export class GraphRefusal extends Error {
 /** For one input: enough for the properties of an entity, and for the 1,000 associations that one mutation can add. */
 const valuesMax = 20_000;
 const charactersMax = 1_000_000;
+const resultValuesMax = 50_000;
 /** Longer than any id, so a text that is cut here is still none. */
 const idCharactersMax = 201;
 
@@ -42,6 +43,20 @@ export function jsonOf(call: string, input: unknown): string {
     return value;
   };
   const text: string | undefined = JSON.stringify(input, check);
+  return text ?? 'null';
+}
+
+/** The result of a function as JSON. Throws an error that counts as a bug. */
+export function resultAsJson(result: unknown, bytesMax: number): string {
+  let values = 0;
+  const tooLarge = (): Error =>
+    new RangeError(`the result has more than ${bytesMax} bytes or ${resultValuesMax} values`);
+  const text: string | undefined = JSON.stringify(result, (_, value: unknown) => {
+    if (++values > resultValuesMax) throw tooLarge();
+    if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`the result holds ${value}`);
+    return value;
+  });
+  if (Buffer.byteLength(text ?? '') > bytesMax) throw tooLarge();
   return text ?? 'null';
 }
 

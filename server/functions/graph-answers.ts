@@ -47,11 +47,11 @@ export function answerOf(
     case 'ends':
       return endsOf(request, context);
     case 'count': {
-      const { from, type, graph } = listOf(request, context);
+      const { from, type, graph } = namedList(request, context);
       return graph.count(from, type);
     }
     case 'edge': {
-      const { from, type, graph } = listOf(request, context);
+      const { from, type, graph } = namedList(request, context);
       const edge = graph.association(from, type, decodeGlobalId(request.to).id);
       return edge && toSchemaNames(edge.properties, graph.declarations.associations.get(type)?.properties?.properties);
     }
@@ -108,7 +108,7 @@ function entityByKey({ type: name, property, value }: Asked<'unique'>, draft: Gr
 
 function endsOf(request: Asked<'ends'>, context: FunctionContext): Answers['ends'] {
   const { isBefore, offset } = request;
-  const { from, type, graph } = listOf(request, context);
+  const { from, type, graph } = namedList(request, context);
   // Short lists are read without their count, which may have to be loaded first.
   const isLong = request.length > entitiesPerMessageMax;
   const length = isLong ? Math.min(request.length, graph.count(from, type)) : request.length;
@@ -122,7 +122,7 @@ function endsOf(request: Asked<'ends'>, context: FunctionContext): Answers['ends
   return { entities, next: end < edges.length ? end : null };
 }
 
-function listOf({ association, id, isBefore }: ListName, { before, draft }: FunctionContext) {
+function namedList({ association, id, isBefore }: ListName, { before, draft }: FunctionContext) {
   const { type } = declaredAssociation(draft.declarations, association);
   return { from: decodeGlobalId(id).id, type, graph: isBefore ? before : draft };
 }

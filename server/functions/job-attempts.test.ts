@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { afterFailure, attemptOf, keyOf, type Job } from './job-attempts.ts';
+import { afterFailure, attemptOf, jobRunKey, type Job } from './job-attempts.ts';
 import { nextTime } from './open-functions.ts';
 
 const at = (time: string): string => `2027-03-01T${time}.000Z`;
@@ -26,7 +26,7 @@ test('a job that fails is tried again for about three days, with the same key', 
     if (next.at === null) break;
     pausesMs.push(Date.parse(next.at) - Date.parse(now.at));
     Object.assign(now, next);
-    expect(keyOf(attemptOf(now, null, Date.parse(now.at)))).toBe(keyOf(job));
+    expect(jobRunKey(attemptOf(now, null, Date.parse(now.at)))).toBe(jobRunKey(job));
   }
   expect([pausesMs.slice(0, 3), pausesMs.at(-1)]).toEqual([[1_000, 2_000, 4_000], 3_600_000]);
   expect(Math.round((Date.parse(now.at) - Date.parse(job.at)) / 86_400_000)).toBe(3);
@@ -51,7 +51,7 @@ test('a repetition that comes after the next time of the schedule is the run for
   const failed = { ...job, firstAt: at('01:00:00'), at: at('03:00:02'), updatedAt: at('03:00:01'), receipts: {} };
   expect(attemptOf(failed, everyTenMinutes, ms('03:00:02'))).toEqual(failed);
   const late = attemptOf(failed, everyTenMinutes, ms('03:10:00'));
-  expect([keyOf(late) === keyOf(failed), late.receipts]).toEqual([false, null]);
+  expect([jobRunKey(late) === jobRunKey(failed), late.receipts]).toEqual([false, null]);
 });
 
 test.each([

@@ -32,7 +32,7 @@ export function attemptOf(job: Job, times: string | null, nowMs: number): Job {
 }
 
 /** The same in all attempts of one run, and at every leader. */
-export function keyOf({ id, firstAt, at }: Job): string {
+export function jobRunKey({ id, firstAt, at }: Job): string {
   return `${id}-${Date.parse(firstAt ?? at)}`;
 }
 

@@ -1,47 +1,44 @@
 /**
- * Runs the async functions of an app: after a commit, or at set times. They may wait, and use the network and packages. This is a process
+ * Runs the async functions of an app: after a commit, at set times, or for a caller. They may wait, and use the network and packages. This is a process
  * and not a thread, because a thread that runs out of memory can end its whole process, and the next leader would repeat the same job.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { hash } from 'node:crypto';
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { format, inspect } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { createBirpc } from 'birpc';
-import type { Properties } from '#server/graph/entity.ts';
+import type { SentRequest, SentResponse } from '#server/gateway/context/async-functions.ts';
 import { importFile } from './functions-file.ts';
+import { describe, resultAsJson } from './given-values.ts';
+import { executeWith, refusalIn, type JobError, type SendOperation, type SentByJob } from './job-client.ts';
+
+/** Only results of a bounded size reach the node. */
+const resultBytesMax = 1_048_576;
+const responseBytesMax = 4 * 1_048_576;
 
 export interface JobCall {
   readonly function: string;
-  readonly input: Properties[string];
+  readonly input: unknown;
   /** The same in each attempt. */
   readonly key: string;
-}
-
-export interface JobError {
-  readonly message: string;
-  readonly stack?: string;
-  readonly code?: string;
+  /** Who waits for the result. `id`: that of this attempt. */
+  readonly caller?: { readonly id: string; readonly me: string | null };
+  /** A route gets it instead of the input. */
+  readonly request?: SentRequest;
 }
 
 export interface JobEnd {
   /** Null: it is done. */
   readonly error: JobError | null;
+  /** For a caller: JSON, or the response of a route. */
+  readonly result?: string | SentResponse | undefined;
   /** The process should get no further job: this one cannot be stopped, or the file cannot be loaded. */
   readonly spoilsProcess: boolean;
 }
 
-/** An operation with the rights of an operator. */
-export interface SentByJob {
-  readonly query: string;
-  readonly variables: Properties;
-  /** Null: the node makes one. */
-  readonly idempotencyKey: string | null;
-}
-
-/** What the process may call at the leader. `key`: that of the job. */
+/** What the process may call at its node. `id`: the key of a job, or the id of a call. */
 export interface LeaderCalls {
-  execute(key: string, operation: SentByJob): Promise<{ readonly data: unknown; readonly error: JobError | null }>;
+  execute(id: string, operation: SentByJob): ReturnType<SendOperation>;
   log(level: 'info' | 'error', name: string, text: string): void;
 }
 
@@ -79,58 +76,63 @@ const leader = createBirpc<LeaderCalls, JobProcessCalls>(
 );
 
 /** Never rejects. */
-async function run({ function: name, input, key }: JobCall, msMax: number): Promise<JobEnd> {
-  const failed = Promise.withResolvers<void>();
+async function run(job: JobCall, msMax: number): Promise<JobEnd> {
+  const { function: name, caller, key } = job;
+  const [failed, ended] = [Promise.withResolvers<void>(), new AbortController()];
   const state = { error: null as JobError | null, isLoaded: false, isRunning: true, hasEnded: false };
-  const fail = (error: unknown): boolean => {
-    if (!state.hasEnded) state.error ??= described(error);
+  let result: JobEnd['result'];
+  const fail = (error: unknown, isThrown = false): boolean => {
+    if (!state.hasEnded) state.error ??= described(error, isThrown && caller !== undefined);
     failed.resolve();
     return !state.hasEnded;
   };
   const timer = setTimeout(() => fail(new Error(`it took more than ${msMax / 1_000} s`)), msMax);
   const sent = new Set<Promise<unknown>>();
+  const send: SendOperation = (operation) => {
+    const answer = leader.execute(caller?.id ?? key, operation);
+    sent.add(answer);
+    return answer.finally(() => sent.delete(answer));
+  };
   const call = async (): Promise<void> => {
-    const job = (await app)[name];
+    const called = (await app)[name];
     state.isLoaded = true;
-    if (typeof job !== 'function') throw new Error(`the file of the functions exports no ${name}`);
-    await runs.run({ name, fail }, () => Reflect.apply(job, undefined, [input, clientOf(key, sent)]) as unknown);
+    if (typeof called !== 'function') throw new TypeError(`the file of the functions exports no ${name}`);
+    const apply = (...given: unknown[]): unknown => Reflect.apply(called, undefined, given);
+    result = await runs.run({ name, fail }, () => resultOf(job, apply, { send, signal: ended.signal }));
   };
   const returned = call()
-    .catch(fail)
+    .catch((error: unknown) => fail(error, state.isLoaded))
     .finally(() => (state.isRunning = false));
   // A job includes the operations that it did not await.
   await Promise.race([returned.then(() => Promise.allSettled(sent)), failed.promise]);
+  // A function that passes the signal on ends now, and its process can go on.
+  if (state.isRunning) ended.abort();
   // Node reports unhandled rejections before the next tick.
   await nextTick();
   clearTimeout(timer);
   state.hasEnded = true;
-  return { error: state.error, spoilsProcess: state.isRunning || !state.isLoaded };
+  return { error: state.error, result, spoilsProcess: state.isRunning || !state.isLoaded };
 }
 
-/** `key`: the same in each attempt. So is the idempotency key of each mutation. `sent`: gets the operations that are under way. */
-function clientOf(key: string, sent: Set<Promise<unknown>>): object {
-  const counts = new Map<string, number>();
-  const execute = async (document: unknown, variables: object = {}): Promise<unknown> => {
-    const query = String(document);
-    // Another attempt may do other things, or in another order. The same mutation gets the same key. Stored jobs depend on this form.
-    const digest = hash('sha256', JSON.stringify([query, variables]), 'base64url').slice(0, 22);
-    const count = (counts.get(digest) ?? 0) + 1;
-    counts.set(digest, count);
-    const json = JSON.parse(JSON.stringify(variables)) as Properties;
-    const answer = leader.execute(key, { query, variables: json, idempotencyKey: `${key}-${digest}-${count}` });
-    sent.add(answer);
-    const { data, error } = await answer.finally(() => sent.delete(answer));
-    if (error === null) return data;
-    throw Object.assign(new Error(error.message), { code: error.code });
-  };
-  return { key, execute };
+async function resultOf(
+  { caller, input, key, request }: JobCall,
+  apply: (input: unknown, client: object) => unknown,
+  { send, signal }: { readonly send: SendOperation; readonly signal: AbortSignal },
+): Promise<JobEnd['result']> {
+  const operator = { key, execute: executeWith(key, send) };
+  if (caller === undefined) return void (await apply(input, operator));
+  const execute = executeWith(`${key}-caller`, (operation) => send({ ...operation, isOfCaller: true }));
+  const client = { key, execute, operator, me: caller.me, signal };
+  if (request === undefined) return resultAsJson(await apply(input, client), resultBytesMax);
+  return sentResponse(await apply(requestOf(request, signal), client));
 }
 
 /** A job can throw anything, also a value that throws when it is read. */
-function described(error: unknown): JobError {
+function described(error: unknown, mayRefuse = false): JobError {
   const cut = (text: unknown): string => (typeof text === 'string' ? text : inspect(text)).slice(0, lineCharactersMax);
   try {
-    return error instanceof Error ? { message: cut(error.message), stack: cut(error.stack) } : { message: cut(error) };
+    if (!(error instanceof Error)) return { message: cut(error) };
+    return { message: cut(error.message), stack: cut(error.stack), ...(mayRefuse && refusalIn(error)) };
   } catch {
     return { message: 'it has thrown a value that cannot be read' };
   }
@@ -165,3 +167,23 @@ new Worker(watch, { eval: true, execArgv: [] }).unref();
 const app = importFile(file);
 // Each job reports this error.
 app.catch(() => undefined);
+
+function requestOf({ url, method, headers, body }: SentRequest, signal: AbortSignal): Request {
+  return new Request(url, { method, headers, signal, ...(method !== 'GET' && { body }) });
+}
+
+async function sentResponse(response: unknown): Promise<SentResponse> {
+  if (!(response instanceof Response) || response.type === 'error')
+    throw new TypeError(`a route must return a Response, not ${describe(response)}`);
+  const parts: Uint8Array[] = [];
+  let bytes = 0;
+  const body: AsyncIterable<Uint8Array> | null = response.body;
+  for await (const part of body ?? []) {
+    if ((bytes += part.length) > responseBytesMax)
+      throw new RangeError(`the response has more than ${responseBytesMax} bytes`);
+    parts.push(part);
+  }
+  // `fetch` decodes the body of a response, and leaves its header.
+  const headers = [...response.headers].filter(([name]) => name !== 'content-encoding' || response.type === 'default');
+  return { status: response.status, headers, body: Buffer.concat(parts) };
+}

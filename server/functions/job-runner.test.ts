@@ -1,8 +1,8 @@
 // Goal: whatever a job does wrong, only it fails. Method: real processes, and a sound job that runs until the test lets it end.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { JobRunner, type JobOutcome } from './job-runner.ts';
 
 const jobs = `
@@ -14,7 +14,7 @@ export async function faulty(code, client) {
 export async function pid(_, client) { await client.execute(String(process.pid)); }`;
 
 function runnerWith({ text = jobs, jobMsMax = 60_000 } = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-jobs-'));
+  const folder = testFolder();
   const file = join(folder, 'jobs.mjs');
   writeFileSync(file, text);
   const [queries, lines, released] = [[] as string[], [] as string[], Promise.withResolvers<void>()];
@@ -28,10 +28,7 @@ function runnerWith({ text = jobs, jobMsMax = 60_000 } = {}) {
     },
     log: (level, name, line) => lines.push(`${level} ${name}: ${line}`),
   });
-  onTestFinished(async () => {
-    await runner.stop();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  onTestFinished(() => runner.stop());
   const run = (name: string, input = '', lastError: string | null = null): Promise<JobOutcome> =>
     runner.run({ function: name, input, key: name }, lastError);
   const count = (query: string): number => queries.filter((each) => each === query).length;
@@ -107,7 +104,11 @@ test('a job that has ended its process before gets one of its own', async () => 
 
 test('a job fails after its time, whether it waits or blocks', async () => {
   const { run } = runnerWith({ jobMsMax: 2_000 });
+  // A process that is slow to start counts as blocked.
+  const untilStarted = () => expect.poll(() => run('pid'), patiently).toEqual({ kind: 'done' });
+  await untilStarted();
   expect(await run('sound')).toMatchObject(failedWith('it took more than 2 s'));
+  await untilStarted();
   expect(await run('faulty', 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0)')).toMatchObject(
     failedWith('blocked for more than 2 s'),
   );

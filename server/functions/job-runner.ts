@@ -3,7 +3,9 @@ import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createBirpc, type BirpcReturn } from 'birpc';
 import { afterRunning } from '#consensus/collections/pauses.ts';
-import type { JobCall, JobError, JobMessage, JobProcessCalls, LeaderCalls } from './job-process.ts';
+import { inheritedOptions } from './inherited-options.ts';
+import type { JobError } from './job-client.ts';
+import type { JobCall, JobEnd, JobMessage, JobProcessCalls, LeaderCalls } from './job-process.ts';
 
 export interface JobRunnerOptions extends LeaderCalls {
   readonly file: string;
@@ -12,7 +14,8 @@ export interface JobRunnerOptions extends LeaderCalls {
 
 /** `interrupted`: the runner was stopped, and the job is still due. */
 export type JobOutcome =
-  | { readonly kind: 'done' | 'interrupted' }
+  | { readonly kind: 'done'; readonly result?: JobEnd['result'] }
+  | { readonly kind: 'interrupted' }
   | { readonly kind: 'failed'; readonly error: JobError };
 
 /** How the error of a job begins that has ended or blocked its process. */
@@ -51,6 +54,27 @@ export class JobRunner {
     }
   }
 
+  /** Whether a function can begin without waiting for a process to end. */
+  get isReady(): boolean {
+    return this.#hasRoom({ isAlone: false });
+  }
+
+  /** For a caller who waits: the function is never run again, and the outcome comes in time even if it still runs. Check `isReady` first. */
+  async runOnce(job: JobCall): Promise<JobOutcome> {
+    const { jobMsMax } = this.#options;
+    const stops = this.#stops;
+    const late = Promise.withResolvers<JobOutcome>();
+    const message = `the function ${job.function} took more than ${jobMsMax / 1_000} s`;
+    const error = { code: 'FUNCTION_FAILED', message, details: { reason: 'TIMEOUT' } };
+    const timer = setTimeout(() => late.resolve({ kind: 'failed', error }), jobMsMax);
+    const outcome = await Promise.race([
+      this.#processFor({ isAlone: false }).run(job, { isLast: false }),
+      late.promise,
+    ]);
+    clearTimeout(timer);
+    return outcome.kind !== 'done' && stops !== this.#stops ? { kind: 'interrupted' } : outcome;
+  }
+
   /** Ends all jobs. Later ones get a new process. */
   async stop(): Promise<void> {
     this.#stops += 1;
@@ -83,9 +107,12 @@ class JobProcess {
   #end: { readonly reason: string; readonly running: number } | null = null;
 
   constructor(options: JobRunnerOptions, onEnded: () => void) {
-    // The other options of Node may be needed to load the file.
-    const execArgv = process.execArgv.filter((option) => !/^--(?:test$|inspect|input-type=)/.test(option));
-    const child = fork(processFile, [options.file], { execArgv, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+    const child = fork(processFile, [options.file], {
+      ...inheritedOptions(process),
+      // For dates and bytes.
+      serialization: 'advanced',
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    });
     this.#child = child;
     this.#jobMsMax = options.jobMsMax;
     this.#calls = createBirpc<JobProcessCalls, LeaderCalls>(
@@ -127,9 +154,11 @@ class JobProcess {
     if (end === null || end.spoilsProcess) this.takesJobs = false;
     if (!this.takesJobs && this.#running === 0) void this.kill('its jobs have ended');
     // The next attempt must not begin while this one still runs.
-    if (end === null || end.spoilsProcess) await this.ended;
-    if (end !== null) return end.error === null ? { kind: 'done' } : { kind: 'failed', error: end.error };
-    if ((this.#end?.running ?? 0) > 1) return { kind: 'interrupted' };
+    const isRetried = job.caller === undefined;
+    if (end === null || (end.spoilsProcess && isRetried)) await this.ended;
+    if (end !== null)
+      return end.error === null ? { kind: 'done', result: end.result } : { kind: 'failed', error: end.error };
+    if (isRetried && (this.#end?.running ?? 0) > 1) return { kind: 'interrupted' };
     return { kind: 'failed', error: { message: `${endedProcess}: ${this.#end?.reason}` } };
   }
 

@@ -3,22 +3,24 @@ import { delay, processClock } from '#consensus/collections/timer-clock.ts';
 import { retry } from '#consensus/collections/retry.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
-import type { Properties } from '#server/graph/entity.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionsOfApp } from './functions-of-app.ts';
-import { afterFailure, attemptOf, keyOf, type Job } from './job-attempts.ts';
-import type { JobCall, JobError, LeaderCalls, SentByJob } from './job-process.ts';
+import { afterFailure, attemptOf, jobRunKey, type Job } from './job-attempts.ts';
+import type { JobError, SentByJob } from './job-client.ts';
+import type { JobCall, LeaderCalls } from './job-process.ts';
 import { receiptsIn, receiptsMax, type Receipts } from './job-receipts.ts';
 import { JobRunner, type JobOutcome } from './job-runner.ts';
+import { hasCode, JobStore } from './job-store.ts';
+import { callForPage, migrationPrefix, Migrations, pageOf } from './migrations.ts';
 import { nextTime } from './open-functions.ts';
-import type { ExecuteAsOperator } from './operator-calls.ts';
+import type { ExecuteOperation } from './function-operations.ts';
 
 export interface JobsOptions {
-  readonly functions: Pick<FunctionsOfApp, 'file' | 'jobs' | 'loaded'>;
+  readonly functions: Pick<FunctionsOfApp, 'file' | 'jobs' | 'loaded' | 'outline'>;
   readonly service: Pick<InstafaceNode, 'raftStatus' | 'untilTouched' | 'repeatAsLeader'>;
-  readonly execute: ExecuteAsOperator;
+  readonly execute: ExecuteOperation;
   readonly timings: { readonly idempotencyKeyHours: number };
   readonly log: Log;
 }
@@ -43,16 +45,6 @@ const tooMany = 'too many';
 /** An attempt may wait for a process, and run a second time alone. */
 const attemptMsMax = 15 * 60_000;
 
-/** The cluster has refused an operation of the leader on the jobs. */
-class JobsRefused extends Error {
-  readonly code: string | undefined;
-
-  constructor({ code, message }: JobError) {
-    super(message);
-    this.code = code;
-  }
-}
-
 /**
  * The leader does the jobs that are due. They are entities, so they are as durable as the graph, and the next leader goes on with them. A job that
  * two leaders have begun is done twice: its function gets the same key both times.
@@ -60,6 +52,8 @@ class JobsRefused extends Error {
 export class Jobs {
   readonly #options: JobsOptions;
   readonly #runner: JobRunner;
+  readonly #store: JobStore;
+  readonly #migrations: Migrations;
   /** The ids of jobs, from their begin until their end is written. */
   readonly #running = new Set<string>();
   /** By the keys of the running jobs. */
@@ -76,6 +70,8 @@ export class Jobs {
   constructor(options: JobsOptions) {
     const { functions, log, service } = options;
     this.#options = options;
+    this.#store = new JobStore(functions.jobs, options.execute);
+    this.#migrations = new Migrations(functions, this.#store);
     this.#runner = new JobRunner({
       file: functions.file,
       jobMsMax,
@@ -144,7 +140,7 @@ export class Jobs {
   async #plan(): Promise<void> {
     const { jobs, loaded } = this.#options.functions;
     const { schedule } = loaded;
-    const planned = await this.#ask<Pick<Job, 'id' | 'schedule'> & { readonly times: string | null }>(
+    const planned = await this.#store.list<Pick<Job, 'id' | 'schedule'> & { readonly times: string | null }>(
       `query @read(consistency: LINEARIZABLE) { jobs: ${jobs.all}(first: 1000, where: { schedule: { gt: "" } }) { nodes { id schedule times } } }`,
     );
     const known = new Map(planned.map((job) => [job.schedule ?? '', job]));
@@ -152,11 +148,12 @@ export class Jobs {
       const job = known.get(name);
       if (job?.times === times) continue;
       const at = nextTime(times, new Date())?.toISOString() ?? null;
-      if (job === undefined) await this.#change('create', { function: name, schedule: name, times, at });
-      else await this.#change('update', { id: job.id, times, at, firstAt: null, receipts: null });
+      if (job === undefined) await this.#store.change('create', { function: name, schedule: name, times, at });
+      else await this.#store.change('update', { id: job.id, times, at, firstAt: null, receipts: null });
     }
     for (const { id, schedule: name } of planned)
-      if (!Object.hasOwn(schedule, name ?? '')) await this.#change('delete', { id });
+      if (!Object.hasOwn(schedule, name ?? '') && !name?.startsWith(migrationPrefix))
+        await this.#store.change('delete', { id });
   }
 
   /** Begins the jobs that are due after the commit `atLeast`, and returns how long it takes until the next one is. */
@@ -164,7 +161,7 @@ export class Jobs {
     if (this.#running.size >= atOnceMax) return lookMsMax;
     // One of these may end while the list is read, and still be in it as due.
     const running = new Set(this.#running);
-    const jobs = await this.#ask<Job>(
+    const jobs = await this.#store.list<Job>(
       `query ($first: Int!, $atLeast: LogIndex!) @read(atLeast: $atLeast) {
         jobs: ${this.#options.functions.jobs.all}(first: $first, where: { at: { gte: "0001-01-01T00:00:00Z" } }, orderBy: { at: ASC }) {
           nodes { id function input at schedule firstAt failures error receipts updatedAt }
@@ -202,14 +199,15 @@ export class Jobs {
     const job = attemptOf(due, times, Date.now());
     const keysKnownUntilMs = Date.parse(job.firstAt ?? job.at) + timings.idempotencyKeyHours * 3_600_000;
     if (job.receipts === tooMany && Date.now() + attemptMsMax > keysKnownUntilMs) return this.#giveUp(job, times);
-    const key = keyOf(job);
+    const page = pageOf(job);
+    const call = page === null ? { function: job.function, input: job.input, key: jobRunKey(job) } : callForPage(page);
+    const { key } = call;
     const receipts = { answers: { ...receiptsIn(job.receipts) }, areAll: job.receipts !== tooMany };
     this.#receipts.set(key, receipts);
-    const outcome = await this.#runner
-      .run({ function: job.function, input: job.input, key }, job.error)
-      .finally(() => this.#receipts.delete(key));
+    const outcome = await this.#runner.run(call, job.error).finally(() => this.#receipts.delete(key));
     if (outcome.kind === 'failed') return this.#writeFailure(job, { times, error: outcome.error, receipts });
     if (outcome.kind === 'interrupted') return;
+    if (page !== null) return this.#write('update', { id: job.id, ...(await this.#migrations.afterPage(page)) });
     if (times === null) return this.#write('delete', { id: job.id });
     const at = nextTime(times, new Date())?.toISOString() ?? null;
     await this.#write('update', { id: job.id, at, firstAt: null, failures: null, error: null, receipts: null });
@@ -273,30 +271,15 @@ export class Jobs {
     const untilMs = performance.now() + writeMsMax;
     const isFinal = (error: unknown): boolean => hasCode(error, 'NOT_FOUND') || hasCode(error, 'TOO_LARGE');
     const until = (error: unknown): boolean => isFinal(error) || !this.#isLeading || performance.now() > untilMs;
-    await retry(() => this.#change(act, input), { clock: processClock, firstMs: retryMs, maxMs: retryMs, until }).catch(
-      (error: unknown) => {
-        // An operator may delete a job while it runs.
-        if (!hasCode(error, 'NOT_FOUND')) throw error;
-      },
-    );
-  }
-
-  async #ask<Item>(query: string, variables: Properties = {}): Promise<readonly Item[]> {
-    const data = await this.#execute(query, variables);
-    return (data as { readonly jobs: { readonly nodes: readonly Item[] } }).jobs.nodes;
-  }
-
-  async #change(act: 'create' | 'update' | 'delete', input: object): Promise<void> {
-    const operations = this.#options.functions.jobs;
-    const type = { create: operations.createInput, update: operations.updateInput, delete: 'DeleteInput' }[act];
-    const query = `mutation ($input: ${type}!) { ${operations[act]}(input: $input) { __typename } }`;
-    await this.#execute(query, JSON.parse(JSON.stringify({ input })) as Properties);
-  }
-
-  async #execute(query: string, variables: Properties): Promise<unknown> {
-    const { data, error } = await this.#options.execute({ query, variables, idempotencyKey: null }, {});
-    if (error !== null) throw new JobsRefused(error);
-    return data;
+    await retry(() => this.#store.change(act, input), {
+      clock: processClock,
+      firstMs: retryMs,
+      maxMs: retryMs,
+      until,
+    }).catch((error: unknown) => {
+      // An operator may delete a job while it runs.
+      if (!hasCode(error, 'NOT_FOUND')) throw error;
+    });
   }
 }
 
@@ -304,8 +287,4 @@ function addReceipts(own: RunReceipts, added: Receipts): void {
   const isFitting = Object.keys(own.answers).length + Object.keys(added).length <= receiptsMax;
   if (isFitting) Object.assign(own.answers, added);
   else own.areAll = false;
-}
-
-function hasCode(error: unknown, code: string): boolean {
-  return error instanceof JobsRefused && error.code === code;
 }

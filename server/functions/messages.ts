@@ -2,6 +2,7 @@
  * What the leader and the thread of the functions (`function-thread.ts`) send each other. Each waits for the other one. The thread bounds
  * the size of all that it sends, because the leader answers nobody while it reads a message.
  */
+import type { FunctionRoute } from '#server/gateway/context/async-functions.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { ErrorCode, RefusalDetails } from '#server/graph/errors.ts';
 import type { TextReference } from '#server/graph/long-texts.ts';
@@ -88,7 +89,8 @@ export interface AskedJob {
 export type FromFunction =
   | { readonly kind: 'request'; readonly request: GraphRequest; readonly number: number }
   | { readonly kind: 'log'; readonly text: string }
-  | { readonly kind: 'done'; readonly ids: readonly string[]; readonly jobs: readonly AskedJob[] }
+  /** `result`: the ids of entities, or any other value as JSON. */
+  | { readonly kind: 'done'; readonly result: readonly string[] | string; readonly jobs: readonly AskedJob[] }
   /** `code`: the function has refused. Null: it has a bug. */
   | {
       readonly kind: 'thrown';
@@ -107,6 +109,11 @@ export interface LoadedFile {
   readonly unexported: readonly string[];
   /** When jobs are due, as in a crontab, by their names. */
   readonly schedule: Readonly<Record<string, string>>;
+  readonly routes: readonly FunctionRoute[];
+  /** The entity type of each data migration. */
+  readonly migrations: ReadonlyMap<string, string>;
+  /** Exports that have the name of such a table, but list no async function. */
+  readonly ignored: readonly string[];
   /** Why it cannot be loaded. `location`: file and line, as far as known. */
   readonly error: { readonly location: string | null; readonly message: string } | null;
 }

@@ -6,6 +6,8 @@ import { byPresentName } from '#server/declarations/later-files.ts';
 import { allOperations } from '#server/declarations/typed/entity-operations.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import type { SchemaDeclarations } from '#server/declarations/read-declarations.ts';
+import { isAsync } from '#server/gateway/resolvers/function-calls.ts';
+import { readResult } from '#server/gateway/resolvers/function-results.ts';
 import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import { SchemaErrors } from '#server/declarations/schema-errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -33,20 +35,36 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
   const [jobType] = Object.keys(byPresentName(typeDefs, { Job: null }));
   const jobs =
     allOperations(known).find(({ type }) => type === jobType) ?? impossible('functions bring the type of jobs');
-  const declared = (known.object('Mutation')?.fields ?? []).filter(({ name }) => mutations[name.value]?.callsFunction);
-  const outline = outlineOf(typeDefs, declared);
+  const ofApp = ['Query', 'Mutation'].flatMap((type) =>
+    (known.object(type)?.fields ?? []).filter(({ name }) => resolvers[type]?.[name.value]?.callsFunction),
+  );
+  const declared = ofApp.filter((field) => !isAsync(field));
+  const outline = outlineOf(typeDefs, declared, resolvers);
+  const checkValue = (name: string, json: string): void =>
+    void readResult(json, known.field('Mutation', name) ?? impossible('a result has its mutation'), {
+      known,
+      declarations,
+    });
   const writes = { readers, inputs: new FunctionInputs(known) };
-  const functions = await FunctionsOfApp.open({ file, outline, declarations, writes, jobs, log });
+  const functions = await FunctionsOfApp.open({ file, outline, declarations, writes, checkValue, jobs, log });
   for (const [name, { kind }] of outline.results)
     if (kind === 'other')
       log.warn(
         { function: name },
-        'this mutation gives no result: a function returns an entity, a list of them, or Boolean',
+        'this mutation gives no result: no function can return a connection or a built-in payload',
       );
-  const app = { file: basename(file), mutations: declared, entities: declarations.entities };
+  for (const name of functions.loaded.ignored)
+    log.warn({ function: name }, `the export ${name} has no effect: it names no exported async function`);
+  const app = {
+    file: basename(file),
+    mutations: declared,
+    asyncFields: ofApp.filter(isAsync),
+    entities: declarations.entities,
+  };
   const errors = new SchemaErrors();
   checkExports(functions.loaded, app, errors);
   checkSchedule(functions.loaded, app, errors);
+  checkCalls(functions, app, errors);
   try {
     errors.end();
     return functions;
@@ -59,20 +77,21 @@ export async function openFunctions({ file, schema, resolvers, log }: OpenOption
 interface App extends Pick<Declarations, 'entities'> {
   readonly file: string;
   readonly mutations: readonly FieldDefinitionNode[];
+  readonly asyncFields: readonly FieldDefinitionNode[];
 }
 
 /** A function that is meant for a type and never called would let every change pass. */
-function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, errors: SchemaErrors): void {
+function checkExports(loaded: LoadedFile, { asyncFields, entities, file, mutations }: App, errors: SchemaErrors): void {
   const { functions, jobs, schedule, unexported } = loaded;
   for (const field of mutations)
     if (!functions.includes(field.name.value))
       errors.add(
         field,
-        `${file} exports no function ${field.name.value}${jobs.includes(field.name.value) ? ' that is not async' : ''}`,
+        `${file} exports no function ${field.name.value}${jobs.includes(field.name.value) ? ' that is not async: mark the field with @async' : ''}`,
       );
   const types = new Set([...entities.values()].map(({ type, renamed = type }) => renamed));
   for (const name of functions) {
-    if (types.has(name) || mutations.some((field) => field.name.value === name)) continue;
+    if (types.has(name) || [...mutations, ...asyncFields].some((field) => field.name.value === name)) continue;
     const renamed = entities.get(name)?.renamed;
     errors.add(
       file,
@@ -88,6 +107,19 @@ function checkExports(loaded: LoadedFile, { entities, file, mutations }: App, er
     );
   for (const name of unexported.filter((each) => types.has(each)))
     errors.add(file, `${name} is only a member of the default export, so nothing calls it: export it by its name`);
+}
+
+function checkCalls({ loaded, outline }: FunctionsOfApp, { asyncFields, file }: App, errors: SchemaErrors): void {
+  for (const field of asyncFields) {
+    const name = field.name.value;
+    if (!loaded.jobs.includes(name)) errors.add(field, `${file} exports no async function ${name}`);
+    if (asyncFields.find((each) => each.name.value === name) !== field)
+      errors.add(field, `${name} is also a query, and each needs a function of its own`);
+  }
+  for (const [name, type] of loaded.migrations)
+    if (!outline.lists.has(type)) errors.add(file, `migrations.${name}: ${type} is no entity type`);
+  for (const [address, same] of Map.groupBy(loaded.routes, ({ method, path }) => `${method} ${path}`))
+    if (same.length > 1) errors.add(file, `routes has ${address} more than once`);
 }
 
 function checkSchedule({ jobs, schedule }: LoadedFile, { file }: App, errors: SchemaErrors): void {

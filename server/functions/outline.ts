@@ -2,10 +2,11 @@
 import { Kind, valueFromASTUntyped } from 'graphql';
 import type { DocumentNode, FieldDefinitionNode, InputValueDefinitionNode } from 'graphql';
 import { allOperations } from '#server/declarations/typed/entity-operations.ts';
-import { declaredFields } from '#server/declarations/typed/input-fields.ts';
+import { declaredFields, type InputField } from '#server/declarations/typed/input-fields.ts';
 import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { directiveOf, directiveText, namedType, directiveValue } from '#server/declarations/type-nodes.ts';
 import { resultOf, type FunctionResult } from '#server/gateway/resolvers/function-calls.ts';
+import type { ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 import type { JsonValue, Properties } from '#server/graph/entity.ts';
 
 export interface FieldOutline {
@@ -16,6 +17,7 @@ export interface FieldOutline {
   readonly association: string | null;
   readonly isList: boolean;
   readonly isComputed: boolean;
+  readonly isCopied: boolean;
   /** The object type that declares the properties of the association, and their values if it has none. Null: they are not declared. */
   readonly edge: { readonly type: string; readonly fallbacks: Properties } | null;
   /** The value of entities that have none. */
@@ -27,6 +29,8 @@ export interface Outline {
   readonly types: Readonly<Record<string, readonly FieldOutline[]>>;
   /** The type of each function that reads an entity, such as `photo`. */
   readonly reads: Readonly<Record<string, string>>;
+  /** The query that lists all entities of each type. */
+  readonly lists: ReadonlyMap<string, string>;
   /** The functions that change the graph, such as `createPhoto`. */
   readonly writes: readonly string[];
   /** Where times are: the fields of each type that hold a time, or an object with times, with their types. `Mutation.NAME` has arguments. */
@@ -36,7 +40,11 @@ export interface Outline {
 }
 
 /** `mutations`: those that the app declares. */
-export function outlineOf(typeDefs: DocumentNode, mutations: readonly FieldDefinitionNode[]): Outline {
+export function outlineOf(
+  typeDefs: DocumentNode,
+  mutations: readonly FieldDefinitionNode[],
+  resolvers: ResolverMap,
+): Outline {
   const known = new KnownDefinitions(typeDefs.definitions);
   const operations = allOperations(known);
   const types = operations.map(({ type }) => {
@@ -50,6 +58,7 @@ export function outlineOf(typeDefs: DocumentNode, mutations: readonly FieldDefin
         association: field.kind === 'association' ? field.association : null,
         isList: field.kind === 'association' && field.isList,
         isComputed: directiveOf(field.node, 'computed') !== undefined,
+        isCopied: isCopied(field),
         edge: field.kind === 'association' && field.properties !== null ? edgeOf(field.properties, known) : null,
         fallback: fallbackOf(field.node),
       })),
@@ -57,11 +66,22 @@ export function outlineOf(typeDefs: DocumentNode, mutations: readonly FieldDefin
   });
   return {
     types: Object.fromEntries(types),
-    reads: Object.fromEntries(operations.map(({ one, type }) => [one, type])),
+    reads: Object.fromEntries(operations.map(({ one, type }) => [readName(one), type])),
+    lists: new Map(operations.map(({ all, type }) => [type, all])),
     writes: operations.flatMap((each) => [each.create, each.update, each.delete]),
     times: timesOf(typeDefs),
-    results: new Map(mutations.map((field) => [field.name.value, resultOf(field, known)])),
+    results: new Map(mutations.map((field) => [field.name.value, resultOf(field, known, resolvers)])),
   };
+}
+
+/** Whether `{ ...tool }` copies the field. It copies the properties that an input takes under the same name. */
+export function isCopied({ kind, name, node }: InputField): boolean {
+  return kind === 'property' && name === node.name.value && directiveOf(node, 'computed') === undefined;
+}
+
+/** The name of the function of `graph` that reads an entity. It is that of the query, unless `graph` has such a value. */
+export function readName(query: string): string {
+  return query === 'now' || query === 'me' ? `${query}Entity` : query;
 }
 
 function edgeOf(type: string, known: KnownDefinitions): FieldOutline['edge'] {
@@ -84,8 +104,10 @@ function timesOf({ definitions }: DocumentNode): Outline['times'] {
       definition.name.value,
       (definition.fields ?? []).filter((field) => (field.arguments ?? []).length === 0),
     );
-    if (definition.name.value !== 'Mutation') continue;
-    for (const { name, arguments: given = [] } of definition.fields ?? []) holders.set(`Mutation.${name.value}`, given);
+    const type = definition.name.value;
+    for (const field of definition.fields ?? [])
+      if (type === 'Mutation' || directiveOf(field, 'async'))
+        holders.set(`${type}.${field.name.value}`, field.arguments ?? []);
   }
   const isInput = (name: string): boolean =>
     definitions.some((each) => each.kind === Kind.INPUT_OBJECT_TYPE_DEFINITION && each.name.value === name);

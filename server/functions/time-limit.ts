@@ -7,9 +7,11 @@ const busyMsMax = 300;
 export class TimeLimit {
   /** The name of that first function. */
   readonly name: string;
-  readonly beganMs = performance.now();
+  /** Whether the process has had less processor time than the functions may take. */
+  wasStarved = false;
+  readonly #beganMs = performance.now();
   readonly #usedBefore = process.cpuUsage();
-  #untilMs = this.beganMs + functionMsMax;
+  #untilMs = this.#beganMs + functionMsMax;
 
   constructor(name: string) {
     this.name = name;
@@ -21,7 +23,8 @@ export class TimeLimit {
     if (nowMs < this.#untilMs) return this.#untilMs;
     const { user, system } = process.cpuUsage(this.#usedBefore);
     const unusedMs = 0.9 * functionMsMax - (user + system) / 1_000;
-    this.#untilMs = Math.min(nowMs + Math.ceil(unusedMs), this.beganMs + busyMsMax);
+    this.wasStarved = unusedMs > 0;
+    this.#untilMs = Math.min(nowMs + Math.ceil(unusedMs), this.#beganMs + busyMsMax);
     return nowMs < this.#untilMs ? this.#untilMs : null;
   }
 }

@@ -4,6 +4,7 @@ import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { ResponseCacheStats } from '#server/observability/metrics.ts';
 import type { Tracing } from '#server/observability/tracing.ts';
+import type { AsyncFunctions, FunctionRoute } from './context/async-functions.ts';
 import type { ModuleHost } from './context/module-services.ts';
 import type { GatewayConfig } from './gateway-config.ts';
 import type { GatewayModule } from './gateway-module.ts';
@@ -46,6 +47,9 @@ export interface GatewayOptions {
   readonly webFiles: StaticFiles;
   /** Absent: the gateway has no port, or nobody takes deliveries. */
   readonly deliver?: ModuleHost['deliver'];
+  /** Absent: the app has no functions. */
+  readonly asyncFunctions?: AsyncFunctions | undefined;
+  readonly routes?: readonly FunctionRoute[];
   /** Set if other threads of the node serve clients too. */
   readonly thread?: GatewayThread;
 }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import type { FunctionRoute } from './context/async-functions.ts';
 import { sessionsOf, type Route } from './context/module-services.ts';
 import { unexpectedMessage } from './execution/client-errors.ts';
 import { OperationEngine } from './execution/operation-engine.ts';
@@ -8,6 +9,7 @@ import type { GatewayOptions } from './gateway-options.ts';
 import { answerTypes, takesOneOf, wholeAnswerType, memoized } from './http/accepted-types.ts';
 import { Access, bearerToken, type Credentials } from './http/access.ts';
 import { isPromise } from './context/maybe-promise.ts';
+import { FunctionRoutes, methodsOf, routesAt } from './http/function-routes.ts';
 import { GraphqlRoute } from './http/graphql-route.ts';
 import { AllowedOrigins } from './http/allowed-origins.ts';
 import { RateLimit } from './http/rate-limit.ts';
@@ -30,7 +32,7 @@ import {
 } from './http/reply.ts';
 import type { Exchange } from './http/reply.ts';
 import { RequestIds } from './http/request-ids.ts';
-import { wholeBody } from './http/request-body.ts';
+import { dropBody, wholeBody } from './http/request-body.ts';
 import { untilAllRead } from './http/request-stages.ts';
 import { StaticFiles } from './http/static-files.ts';
 import { WebSocketEndpoint } from './http/web-socket-endpoint.ts';
@@ -81,6 +83,7 @@ class Gateway {
   readonly engine: OperationEngine;
   readonly #graphql: GraphqlRoute;
   readonly #routes: readonly Route[];
+  readonly #functionRoutes: FunctionRoutes | undefined;
   readonly #webSockets: WebSocketEndpoint;
   readonly #slowConsumers = new SlowConsumers();
   readonly #requestIds: RequestIds;
@@ -105,6 +108,9 @@ class Gateway {
       watchPace: (response) => this.#watchPace(response),
     });
     this.#routes = services.flatMap(({ routes = [] }) => routes);
+    const { asyncFunctions } = options;
+    this.#functionRoutes =
+      asyncFunctions && new FunctionRoutes({ ...options, asyncFunctions, access: this.#access, rate: this.#rate });
     this.#webSockets = new WebSocketEndpoint({
       engine: this.engine,
       log,
@@ -185,6 +191,8 @@ class Gateway {
       case '/metrics':
         return this.#onRead(exchange, () => this.#onMetrics(exchange));
       default: {
+        const ofApp = routesAt(path, this.#options.routes ?? []);
+        if (ofApp.length > 0) return this.#onFunctionRoute(exchange, ofApp);
         const route = this.#routes.find((each) =>
           'prefix' in each ? path.startsWith(each.prefix) : path === each.path,
         );
@@ -237,7 +245,7 @@ class Gateway {
   }
 
   /** Answers requests of foreign pages, and preflight requests. Returns false for others, whose answer the page may read. */
-  #isOfPage(exchange: Exchange): boolean {
+  #isOfPage(exchange: Exchange, methods?: string): boolean {
     const { request, response } = exchange;
     const { headers, method } = request;
     const isAllowed = this.#origins.isAllowed(headers);
@@ -248,7 +256,7 @@ class Gateway {
       response.setHeader('vary', 'Origin');
     }
     if (!isAllowed) refuseOrigin(exchange);
-    else if (method === 'OPTIONS') replyPreflight(exchange);
+    else if (method === 'OPTIONS') replyPreflight(exchange, methods);
     else return false;
     return true;
   }
@@ -263,11 +271,20 @@ class Gateway {
     const client = await this.#access.clientOf(bearerToken(request), this.#addresses.of(request));
     if (request.destroyed) return;
     const retryAfterSeconds = this.#rate.take(client.name, route.operations);
+    const message = client.role && lackOfRole('write', client.role);
+    if (retryAfterSeconds > 0 || client.role === null || message !== null) await dropBody(exchange);
     if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
     if (client.role === null) return refuseStranger(exchange, client.problem);
-    const message = lackOfRole('write', client.role);
     if (message !== null) return refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
     await route.serve(exchange, client, this.#requestIds.of(request));
+  }
+
+  async #onFunctionRoute(exchange: Exchange, routes: readonly FunctionRoute[]): Promise<void> {
+    const { request, response } = exchange;
+    if (this.#isOfPage(exchange, methodsOf(routes))) return;
+    this.#watchPace(response);
+    const asked = { routes, address: this.#addresses.of(request), requestId: this.#requestIds.of(request) };
+    await this.#functionRoutes?.serve(exchange, asked);
   }
 
   async #onOpenRoute(exchange: Exchange, route: Extract<Route, { prefix: string }>, path: string): Promise<void> {

@@ -6,14 +6,15 @@ import { newClientCounts } from './http/client-counts.ts';
 
 /** What the modules keep in one gateway. */
 export function openModules(
-  options: Pick<GatewayOptions, 'config' | 'declarations' | 'deliver' | 'modules' | 'service' | 'thread'>,
+  options: Pick<GatewayOptions, 'config' | 'declarations' | 'deliver' | 'log' | 'modules' | 'service' | 'thread'>,
   isAllowedOrigin: ModuleHost['isAllowedOrigin'] = null,
 ): readonly ModuleService[] {
-  const { config, declarations, modules, service, thread } = options;
+  const { config, declarations, log, modules, service, thread } = options;
   const counts = thread?.clients ?? newClientCounts();
   // A process may run several nodes. The threads of one share its seed.
   const threadChannel = (name: string): BroadcastChannel => new BroadcastChannel(`${counts.seed} ${name}`).unref();
   const host: ModuleHost = {
+    log,
     service,
     declarations,
     config,

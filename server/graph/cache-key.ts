@@ -2,6 +2,7 @@ import { comparePositions } from './opaque-text.ts';
 import type { Association, Entity, ListPosition } from './entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from './identifiers.ts';
 import type { AnyIndexedQuery, Group } from './query/indexed-query.ts';
+import type { RankPosition, RankQuery } from './query/relevance.ts';
 import type { TablePageQuery, TableRow } from './query/table-page.ts';
 import type { FindCountQuery, FindPosition, FindQuery } from './query/word-search.ts';
 
@@ -80,7 +81,7 @@ export function isAbsent(value: CacheValue): boolean {
   }
 }
 
-/** Queries that only the database can answer. Lists of entities are newest first, by id descending. */
+/** Queries for the database. Indexes in memory answer some of them instead. Lists of entities are newest first, by id descending, unless they say otherwise. */
 export type StoreQuery =
   /** Edges after a position (exclusive), `since` <= time < `until`. `length` edges at most. */
   | {
@@ -90,6 +91,8 @@ export type StoreQuery =
       readonly after: ListPosition | null;
       readonly since: TimeMs | null;
       readonly until: TimeMs | null;
+      /** The list is read from its end, so `after` leaves the newer edges. */
+      readonly isOldestFirst?: boolean;
       readonly length: number;
     }
   | {
@@ -111,6 +114,7 @@ export type StoreQuery =
   | AnyIndexedQuery
   | FindQuery
   | FindCountQuery
+  | RankQuery
   | TablePageQuery
   /** Entities whose large deletion is not finished. */
   | { readonly kind: 'deleting'; readonly length: number };
@@ -120,6 +124,7 @@ export type StoreResult =
   /** `isPartial`: the search may have missed matches, because there were too many candidates or because the index is not complete. */
   | { readonly kind: 'ids'; readonly ids: readonly EntityId[]; readonly isPartial?: boolean }
   | { readonly kind: 'found'; readonly places: readonly FindPosition[]; readonly isPartial: boolean }
+  | { readonly kind: 'ranked'; readonly places: readonly RankPosition[] }
   | { readonly kind: 'number'; readonly value: number }
   | { readonly kind: 'rows'; readonly rows: readonly TableRow[] }
   | { readonly kind: 'groups'; readonly groups: readonly Group[] }
@@ -131,7 +136,7 @@ export type StoreResult =
 /** The entities to which the results lead. */
 export function idsIn(result: StoreResult): readonly EntityId[] {
   if (result.kind === 'ids') return result.ids;
-  if (result.kind === 'found') return result.places.map(({ id }) => id);
+  if (result.kind === 'found' || result.kind === 'ranked') return result.places.map(({ id }) => id);
   if (result.kind === 'groups') return result.groups.map(({ example }) => example);
   return result.kind === 'page' ? result.edges.map(({ to }) => to) : [];
 }

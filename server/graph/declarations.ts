@@ -1,5 +1,6 @@
 import type { AccessRules } from './rules/access-rules.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
+import { stringCharactersMax } from './limits.ts';
 import type { JsonValue, ListPosition } from './entity.ts';
 import { assert } from './errors.ts';
 import { oncePer } from './once-per.ts';
@@ -11,13 +12,15 @@ export const propertyKinds = ['String', 'Int', 'Float', 'Boolean', 'ID', 'DateTi
 export type PropertyKind = (typeof propertyKinds)[number] | (string & {});
 
 /**
- * A scalar of a module. Its values are texts that refer to something that the module stores. Only entities can have such a property, it has no
- * index, and its default is not stored.
+ * A scalar of a module, such as `Picture`. Its values are strings that refer to something that the module stores. Only
+ * entities can have such a property, it has no index, and its default is not stored.
  */
 export interface ReferenceScalar {
   isValid(value: unknown): boolean;
   /** Completes the sentence «X must be …». */
   readonly wanted: string;
+  /** What is stored of an input. Default: all of it. */
+  stored?(input: unknown): unknown;
 }
 
 export interface PropertyDeclaration {
@@ -42,6 +45,8 @@ export interface PropertyDeclaration {
   readonly isIndexed?: boolean;
   /** Entities are found by its words (`@search`). Absent: they are not. */
   readonly isSearched?: boolean;
+  /** How many times its words count for relevance (`@search(weight: 3)`). Absent: once. */
+  readonly searchWeight?: number;
   /** It is the text of a post (`@search(posts: true)`). See `SearchedType`. */
   readonly isPost?: boolean;
   /** The leader computes its value (`@computed`). Absent: clients write it. */
@@ -217,7 +222,7 @@ export function declaredInverse(
 }
 
 /** Whether `required` and `onDelete` of the association apply to entities of this type. They do not apply to former types. */
-export function isBound({ fromType, boundTypes = fromType }: AssociationDeclaration, type: EntityType): boolean {
+export function constrains({ fromType, boundTypes = fromType }: AssociationDeclaration, type: EntityType): boolean {
   return isOneOf(boundTypes, type);
 }
 
@@ -282,3 +287,8 @@ export const keySpaces = oncePer(({ type, key, unique = [] }: EntityDeclaration)
   const own = unique.map((property) => ({ space: spaceOf(type, property), property }));
   return key === null ? own : [{ space: type, property: key }, ...own];
 });
+
+/** Whether its texts may be stored apart from their entities (`long-texts.ts`). */
+export function isLongProperty({ constraint }: Pick<PropertyDeclaration, 'constraint'>): boolean {
+  return (constraint?.maxLength ?? 0) > stringCharactersMax;
+}

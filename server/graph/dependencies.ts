@@ -1,6 +1,6 @@
 /**
  * Dependencies connect answers with the entries of the log. A dependency is one thing that an answer was read from: an entity, a list, a count, a
- * single edge, a unique key, or all entities of a type. It does not matter whether the thing exists. An answer stays true until an entry
+ * single edge, a unique key, a range of an index, or all entities of a type. It does not matter whether the thing exists. An answer stays true until an entry
  * touches one of its dependencies.
  *
  * A dependency is a number of 32 bits, so that thousands of them can be kept and compared cheaply. Two things may have the same number. So a
@@ -19,6 +19,11 @@ import type { EffectHead, ScannedRecord } from './payload/log-payload.ts';
 
 export type Dependency = number & { readonly __brand: 'Dependency' };
 
+export type OnDependency = (dependency: Dependency) => void;
+
+/** Null: they are not known. */
+export type OnDependencies = (dependencies: readonly Dependency[] | null) => void;
+
 /** Seeds of the hashes, so that dependencies of different kinds differ. */
 const seeds = {
   entity: 0x3c6e_f372,
@@ -29,6 +34,7 @@ const seeds = {
   contents: 0x27d4_eb2f,
   edges: 0x165f_5a95,
   removals: 0x7feb_352d,
+  rows: 0x4cf5_ad43,
   mutation: 0x2545_f491,
 } as const;
 
@@ -50,7 +56,12 @@ export function dependencyOnKey(key: CacheKey): Dependency {
   }
 }
 
-/** The dependencies of a query that only the database can answer. Null: its result may change without an entry, as that of a random choice. */
+/** The rows of a group in a chunk of an index in memory (`server/cache/indexes`). The index itself touches them. */
+export function dependencyOnRows(index: number, chunk: number, group: string | null): Dependency {
+  return dependencyOf(mix(mix(index ^ seeds.rows) + chunk) ^ (group === null ? 0 : hashOfText(group)));
+}
+
+/** The dependencies of a query that the database answers. Null: its result may change without an entry, as that of a random choice. */
 export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | null {
   switch (query.kind) {
     case 'page':
@@ -62,6 +73,7 @@ export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | 
       return [ofType(query.type, seeds.contents)];
     case 'find':
     case 'count-found':
+    case 'rank':
       return dependenciesOfIndexed({ kind: 'count-indexed', type: query.type, within: null, where: query.where ?? [] });
     case 'indexed':
     case 'count-indexed':
@@ -79,6 +91,7 @@ export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | 
 function dependenciesOfIndexed(query: AnyIndexedQuery): readonly Dependency[] {
   const { type, within } = query;
   const touched = touchedBy(query).flatMap((each): readonly Dependency[] => {
+    if (each.kind === 'deleting') return typesIn(each.type).map((one) => ofType(one, seeds.contents));
     // The properties of associations change with their edges.
     if (each.kind === 'association')
       return [ofType(each.type, seeds.edges), ...typesIn(each.toType).map((to) => ofType(to, seeds.contents))];
@@ -89,7 +102,7 @@ function dependenciesOfIndexed(query: AnyIndexedQuery): readonly Dependency[] {
 }
 
 /** Calls `onDependency` for each dependency that the effect touches: for everything whose value may differ after it. */
-export function touchDependencies(effect: EffectHead, onDependency: (dependency: Dependency) => void): void {
+export function touchDependencies(effect: EffectHead, onDependency: OnDependency): void {
   switch (effect.kind) {
     case 'entity-put': {
       const { id, type } = effect.entity;
@@ -117,7 +130,7 @@ export function touchDependencies(effect: EffectHead, onDependency: (dependency:
 
 function touchEdge(
   { from, type, to }: { readonly from: EntityId; readonly type: AssociationType; readonly to: EntityId },
-  onDependency: (dependency: Dependency) => void,
+  onDependency: OnDependency,
 ): void {
   const list = ofList(from, type);
   onDependency(list);

@@ -34,7 +34,7 @@ export type ListPosition = {
 };
 
 /**
- * The hidden property with which a person signs in. Only a module reads and writes it. The engine keeps it from clients, also on a node without
- * that module, and it does not count towards the limits of properties.
+ * The hidden property with which a person signs in. Only `modules/accounts` reads and writes it. The engine keeps it
+ * from clients, also on a node without accounts, and it does not count towards the limits of properties.
  */
 export const credentialsProperty = '__account';

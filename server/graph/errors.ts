@@ -21,6 +21,7 @@ export const errorCodes = [
   'OVERLOADED',
   'DATABASE_UNAVAILABLE',
   'DATABASE_BEHIND',
+  'PICTURES_UNAVAILABLE',
   'HISTORY_GONE',
   'SCHEMA_DIFFERS',
   'REFUSED',
@@ -42,6 +43,13 @@ export class GraphError extends Error {
   }
 }
 
+/** Adds details to an expected error, unless it has them already. Any other error is returned as it is. */
+export function withDetails(error: unknown, details: GraphError['details']): unknown {
+  return error instanceof GraphError
+    ? new GraphError(error.code, error.message, { ...details, ...error.details })
+    : error;
+}
+
 /** A bug: something happened that should be impossible. It ends the node, unless it only fails one request before anything has changed. */
 export class AssertionFailed extends Error {
   override readonly name = 'AssertionFailed';
@@ -51,7 +59,7 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionFailed(message);
 }
 
-/** What programs learn of a refusal beside its code: the field that is wrong, and the app's own code for the cause. */
+/** What programs learn of a refusal beside its code: the field that is wrong, and a code for the cause, which may be the app's own. */
 export type RefusalDetails = { readonly field?: string; readonly reason?: string };
 
 /** Takes those two from any object. They are recorded in the log, so only short names count. */
@@ -64,4 +72,12 @@ export function refusalDetails({
 }): RefusalDetails {
   const isName = (value: unknown): value is string => typeof value === 'string' && /^[\w.[\]-]{1,100}$/.test(value);
   return { ...(isName(field) && { field }), ...(isName(reason) && { reason }) };
+}
+
+/** What the log records of a refusal. `position`: that of the refused operation, if the command has several. No function can set it. */
+export type RecordedDetails = RefusalDetails & { readonly position?: number };
+
+export function recordedDetails(details: GraphError['details']): RecordedDetails {
+  const { position } = details;
+  return { ...refusalDetails(details), ...(typeof position === 'number' && { position }) };
 }

@@ -76,12 +76,14 @@ export function storedKey(text: string): string {
 export function spellingsOf(text: string): readonly string[] {
   // No key is that long, in any spelling.
   if (text.length > 2 * keyBytesMax) return [text];
+  if (printableAscii.test(text)) return [text];
   const decomposed = normalized(text, 'NFD');
   const composed = storedKey(text);
   if (decomposed === text && composed === text) return [text];
   return [...new Set([text, composed, decomposed, decomposed.replaceAll(/\p{L}\p{M}+/gu, withTonesApart)])];
 }
 
+const printableAscii = /^[ -~]*$/;
 const tones = /[\u0300\u0301\u0303\u0309\u0323]/g;
 
 function withTonesApart(letter: string): string {

@@ -1,4 +1,5 @@
 /** The limits of the graph. A character is a Unicode code point; bytes are those of compact JSON in UTF-8. */
+import { bound } from './bound.ts';
 
 /** The longest value of any string, at any depth, unless its property is declared longer. */
 export const stringCharactersMax = 8_192;
@@ -22,9 +23,9 @@ export const operationsMax = 1_000;
 /** Effects of one command. A larger entry would keep every node busy for too long. */
 export const effectsPerCommandMax = 10_000;
 /** An entity with more edges than this is deleted in several commits. */
-export const smallDeletionEdgesMax = 200;
+export const smallDeletionEdgesMax = bound(200, { small: 3 });
 /** Effects of one commit of such a deletion. */
-export const deletionStepEffectsMax = 1_000;
+export const deletionStepEffectsMax = bound(1_000, { small: 64 });
 
 /** The years 1 to 9999, which every DateTime scalar and every database can write. */
 export const timeMsMin = -62_135_596_800_000;
@@ -36,3 +37,6 @@ export const idempotencyKeyCharactersMax = 200;
 /** How many edges a connection returns without `first`, and at most. */
 export const listLengthDefault = 20;
 export const listLengthMax = 1_000;
+
+/** The memory for the indexes of a cache, as a share of that for its values. */
+export const indexShare = 1 / 5;

@@ -3,16 +3,16 @@
  * when it is read or written. Only writers ask the schema: readers follow every reference, because the schema may have changed since.
  */
 import { hash } from 'node:crypto';
-import type { EntityDeclaration, PropertyDeclaration } from './declarations.ts';
+import { isLongProperty, type EntityDeclaration } from './declarations.ts';
 import type { Entity, JsonValue, Properties } from './entity.ts';
 import { GraphError } from './errors.ts';
 import type { EvaluationContext } from './evaluation/evaluation-context.ts';
 import type { GraphDraft } from './evaluation/graph-draft.ts';
 import type { EntityId } from './identifiers.ts';
 import { jsonBytes } from './json.ts';
-import { longTextsBytesMax, stringCharactersMax } from './limits.ts';
+import { longTextBytesMax, longTextsBytesMax, propertiesBytesMax, stringCharactersMax } from './limits.ts';
 import { oncePer } from './once-per.ts';
-import { propertyName } from './schema-names.ts';
+import { propertyName, shownProperties } from './schema-names.ts';
 
 const textType = '__Text';
 /** A text of up to this length stays in its entity, since a reference would save little. */
@@ -28,14 +28,41 @@ export type TextReference = {
   readonly bytes: number;
 };
 
-export function isLongProperty({ constraint }: Pick<PropertyDeclaration, 'constraint'>): boolean {
-  return (constraint?.maxLength ?? 0) > stringCharactersMax;
-}
-
 /** The names under which the long properties of a type may be stored. */
 export const longNames = oncePer((declared: EntityDeclaration['properties']): readonly string[] => [
   ...new Set([...declared.values()].filter(isLongProperty).flatMap((each) => [each.name, propertyName(each)])),
 ]);
+
+/** The undeclared properties of an imported entity that fit only as long texts. */
+export function undeclaredLongNames(
+  { properties: declared }: EntityDeclaration,
+  properties: Properties,
+): readonly string[] {
+  const isLonger = (name: string, length: number): boolean => {
+    const value = properties[name];
+    return typeof value === 'string' && value.length > length;
+  };
+  const names = Object.keys(properties).filter(
+    (name) => isLonger(name, inlineLengthMax) && !declared.has(name) && !shownProperties(declared).has(name),
+  );
+  if (names.length === 0 || jsonBytes(properties) > propertiesBytesMax) return names;
+  return names.filter((name) => isLonger(name, stringCharactersMax));
+}
+
+/** The declaration by which an operation is checked and stored: with the long texts that it imports. */
+export function withImportedTexts(
+  declaration: EntityDeclaration,
+  { longTexts = [] }: { readonly kind: string; readonly longTexts?: readonly string[] },
+): EntityDeclaration {
+  if (longTexts.length === 0) return declaration;
+  const properties = new Map(declaration.properties);
+  const text = { kind: 'String', list: false, required: false, defaultValue: undefined };
+  for (const name of longTexts)
+    // A removed property that had a rule is declared as JSON (`former-rules.ts`).
+    if ((properties.get(name)?.kind ?? 'JSON') === 'JSON')
+      properties.set(name, { ...text, name, constraint: { maxLength: longTextBytesMax } });
+  return { ...declaration, properties };
+}
 
 export function isTextReference(value: JsonValue | undefined): value is TextReference {
   return typeof value === 'object' && value !== null && 'prototype' in value && value['prototype'] === textType;

@@ -50,7 +50,10 @@ export interface GraphStore {
    * first claim also writes `cluster` into the row.
    */
   claim(claim: { readonly cluster: string; readonly epoch: Term; readonly owner: NodeId }): Promise<MaterializedMark>;
-  /** One transaction with the entries from `after` + 1 on, without a gap. Its first statement is the compare-and-set. */
+  /**
+   * Writes the entries from `after` + 1 on, without a gap, in one transaction whose first statement is the compare-and-set.
+   * If the database refuses its size, it takes several. So after a failure, the first entries may be written.
+   */
   materialize(write: {
     readonly cluster: string;
     readonly epoch: Term;
@@ -80,5 +83,12 @@ export class StoreError extends Error {
   constructor(kind: StoreErrorKind, message: string, options?: ErrorOptions) {
     super(message, options);
     this.kind = kind;
+  }
+}
+
+/** The database works, but a statement exceeds one of its limits. Sending it again does not help. */
+export class StatementTooLarge extends StoreError {
+  constructor(message: string, options?: ErrorOptions) {
+    super('refused', message, options);
   }
 }

@@ -1,18 +1,27 @@
 /**
  * The cluster's record of the schemas that its graph was written under. Nodes read their schema from files. A file can be missing at one
  * start or differ at the next, while the stored graph stays. So the leader records every association type, and for each entity type the
- * property whose values are stored as keys, and which computed properties are kept true.
+ * property whose values are stored as keys, which computed properties are kept true, and what has a rule.
  *
  * The record is itself an entity, so it is in the log and in the database like all others. Every leader finds it, whichever of them it
  * starts from.
  */
 import { computationsOf } from './computed/progress.ts';
 import { keySpaces, propertyOfSpace, typeOfSpace, joinTypes, typesIn } from './declarations.ts';
-import type { AssociationDeclaration, Declarations, EntityDeclaration, Progress, Progresses } from './declarations.ts';
+import type {
+  AssociationDeclaration,
+  Computation,
+  Declarations,
+  EntityDeclaration,
+  Progress,
+  Progresses,
+} from './declarations.ts';
 import type { Entity, JsonValue } from './entity.ts';
 import { assert } from './errors.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
+import { formerGuards, guardsOf, withFormerRules, type Guard } from './former-rules.ts';
 import { jsonEqual } from './json.ts';
+import { inverseBackfills, withoutInverses, type InverseBackfill } from './late-inverses.ts';
 
 /** No entry creates this id, clients cannot name it, and no type that begins with `__` can be declared. */
 export const schemaEntityId = 0 as EntityId;
@@ -23,6 +32,7 @@ export type StoredAssociation = {
   /** All types that entities at this end have had (`joinTypes`). */
   readonly fromType: string;
   readonly toType: string;
+  /** False: it is a list, or has been one. */
   readonly single: boolean;
   /** Every inverse that it has had, in the order of their first declaration; null: none. Invariant: not empty, no duplicates. */
   readonly inverses: readonly (AssociationType | null)[];
@@ -57,8 +67,11 @@ export interface StoredSchema {
   readonly associations: ReadonlyMap<AssociationType, StoredAssociation>;
   /** By entity type; for a further unique property by its space, such as `Photo.slug` (`KeySpace`). */
   readonly keys: ReadonlyMap<string, StoredKey>;
+  /** The progress of each backfill (`backfillsOf`). */
   readonly computed: Progresses;
-  /** The last declared `@default` of each property, by `defaultName`. For mixed nodes of 0.2.1: such a leader drops this part. */
+  /** For mixed nodes of 0.3.0: such a leader drops this part when it changes the record. */
+  readonly guards: readonly Guard[];
+  /** The last declared `@default` of each property, by `defaultName`. */
   readonly defaults: ReadonlyMap<string, JsonValue>;
 }
 
@@ -66,17 +79,19 @@ export const emptyStoredSchema: StoredSchema = {
   associations: new Map(),
   keys: new Map(),
   computed: new Map(),
+  guards: [],
   defaults: new Map(),
 };
 
 /** Reads the record from its entity. Null: nothing has been recorded yet. */
 export function storedSchemaOf(entity: Pick<Entity, 'properties'> | null): StoredSchema {
   if (entity === null) return emptyStoredSchema;
-  const { associations, keys, computed = {}, defaults = {} } = entity.properties;
+  const { associations, keys, computed = {}, defaults = {}, guards = [] } = entity.properties;
   return {
     associations: new Map(Object.entries(membersOf<StoredAssociation>(associations))),
     keys: new Map(Object.entries(membersOf<StoredKey>(keys))),
     computed: new Map(Object.entries(membersOf<Progress | 'done'>(computed))),
+    guards: Object.values(membersOf<Guard>(guards)),
     defaults: new Map(Object.entries(membersOf<JsonValue>(defaults))),
   };
 }
@@ -87,11 +102,18 @@ function membersOf<Member extends JsonValue>(value: JsonValue | undefined): Read
   return value as Readonly<Record<string, Member>>;
 }
 
-export function schemaProperties({ associations, keys, computed, defaults }: StoredSchema): Entity['properties'] {
+export function schemaProperties({
+  associations,
+  keys,
+  computed,
+  defaults,
+  guards,
+}: StoredSchema): Entity['properties'] {
   return {
     associations: Object.fromEntries(associations),
     keys: Object.fromEntries(keys),
     ...(computed.size > 0 && { computed: Object.fromEntries(computed) }),
+    ...(guards.length > 0 && { guards }),
     ...(defaults.size > 0 && { defaults: Object.fromEntries(defaults) }),
   };
 }
@@ -106,10 +128,10 @@ export function recordTypes(stored: StoredSchema, own: Declarations): StoredSche
     const known = stored.associations.get(declaration.type);
     const { inverse } = declaration;
     const isNew = known?.inverses.includes(inverse) !== true;
-    const { single } = isNew ? declaration : known;
+    const single = declaration.single && known?.single !== false;
     const fromType = withFormerTypes(declaration.fromType, known?.fromType) ?? (isNew ? declaration : known).fromType;
     const toType = withFormerTypes(declaration.toType, known?.toType) ?? (isNew ? declaration : known).toType;
-    if (!isNew && fromType === known.fromType && toType === known.toType) continue;
+    if (!isNew && fromType === known.fromType && toType === known.toType && single === known.single) continue;
     const inverses = [...(known?.inverses ?? []), ...(isNew ? [inverse] : [])];
     associations.set(declaration.type, { fromType, toType, single, inverses });
   }
@@ -126,11 +148,42 @@ export function recordTypes(stored: StoredSchema, own: Declarations): StoredSche
       if (!keys.has(space)) keys.set(space, known);
     }
   const isNews = [...associations].some(([type, known]) => stored.associations.get(type) !== known);
-  const computed = new Map(
-    [...stored.computed].filter(([key]) => computationsOf(own).some((each) => each.key === key)),
-  );
+  const backfills = backfillsOf(own, stored);
+  const computed = new Map([...stored.computed].filter(([key]) => backfills.some((each) => each.key === key)));
+  const guards = [...guardsOf(own), ...formerGuards(stored.guards, own)];
   const isChanged = isNews || keys.size > stored.keys.size || computed.size < stored.computed.size;
-  return isChanged ? { ...stored, associations, keys, computed } : stored;
+  return isChanged || !jsonEqual(guards, stored.guards) ? { ...stored, associations, keys, computed, guards } : stored;
+}
+
+/** What the leader adds to the entities that are older than a declaration. */
+export type Backfill = Computation | InverseBackfill;
+
+/** All backfills that a schema needs, also those that are done. Inverses come first, since rules wait for them. */
+export function backfillsOf(own: Declarations, stored: StoredSchema): readonly Backfill[] {
+  return [...inverseBackfills(own, stored.associations), ...computationsOf(own)];
+}
+
+/** What the record adds to the rules of a schema. */
+export type Restrictions = {
+  /** The guards of what the schema no longer declares. */
+  readonly guards: readonly Guard[];
+  /** The inverses that rules need and that are not backfilled yet. */
+  readonly inverses: readonly AssociationType[];
+};
+
+export function restrictionsOf(own: Declarations, stored: StoredSchema): Restrictions {
+  const unfinished = inverseBackfills(own, stored.associations).filter(
+    ({ key }) => stored.computed.get(key) !== 'done',
+  );
+  return { guards: formerGuards(stored.guards, own), inverses: unfinished.map(({ inverse }) => inverse) };
+}
+
+export function withRestrictions(
+  own: Declarations,
+  { guards, inverses }: Restrictions,
+  stored: StoredSchema,
+): Declarations {
+  return withFormerRules(withoutInverses(own, inverses), guards, associationsInForce(own, stored));
 }
 
 /** An entity type or an association type, by its stored name. */
@@ -194,7 +247,15 @@ export function declarationsInForce(own: Declarations, stored: StoredSchema): De
     const unique = uniqueInForce(stored, type);
     if (unique.length > 0 || declaration.unique !== undefined) entities.set(type, { ...declaration, unique });
   }
-  return { ...own, entities, removed, associations: associationsInForce(own, stored), progresses: stored.computed };
+  const inForce = {
+    ...own,
+    entities,
+    removed,
+    associations: associationsInForce(own, stored),
+    progresses: stored.computed,
+  };
+  // A leader without rules must refuse the commands of people, and not authorize them by the restrictions alone.
+  return own.rules === undefined ? inForce : withRestrictions(inForce, restrictionsOf(own, stored), stored);
 }
 
 /** The further unique properties of a type (`@unique`) whose values are stored as keys, or soon will be. */

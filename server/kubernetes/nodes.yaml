@@ -93,7 +93,7 @@ spec:
           labelSelector: { matchLabels: { app: instaface } }
       containers:
         - name: node
-          image: instaface:0.3.0
+          image: instaface:0.4.0
           args: [node]
           ports:
             - { name: clients, containerPort: 4000 }
@@ -106,6 +106,8 @@ spec:
                 instaface-0=instaface-0.instaface-nodes:4100,instaface-1=instaface-1.instaface-nodes:4100,instaface-2=instaface-2.instaface-nodes:4100,instaface-3=instaface-3.instaface-nodes:4100,instaface-4=instaface-4.instaface-nodes:4100
             - { name: INSTAFACE_PEER_ADDRESS, value: '$(INSTAFACE_NODE_ID).instaface-nodes:4100' }
             - { name: INSTAFACE_PUBLIC_URL, value: 'http://$(INSTAFACE_NODE_ID).instaface-nodes:4000' }
+            # Replace it with the host of your Ingress. The links that are mailed to people lead there.
+            - { name: INSTAFACE_SITE_URL, value: 'https://graph.example.com' }
             - { name: INSTAFACE_HOST, value: 0.0.0.0 }
             - { name: INSTAFACE_PEER_HOST, value: 0.0.0.0 }
             - { name: INSTAFACE_DATA, value: /data/node }

@@ -1,13 +1,11 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { databaseOwner } from './backup.ts';
 
 test('a SQLite file outside the data folder says whose graph it holds', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'database-owner-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const file = join(folder, 'graph.db');
   const config = { databaseUrl: `sqlite:${file}`, dataFolder: join(folder, 'data') };
   expect(await databaseOwner(config), 'no file').toBeNull();

@@ -29,6 +29,8 @@ export function backUp(databaseUrl: string, file: string): Promise<GraphMark> {
   return refused(backUpStore(databaseUrl, file, commandOptions));
 }
 
+type RestorePictures = (graphFile: string) => Promise<void>;
+
 export interface RestorePlan {
   readonly backup: GraphMark;
   /** What the database holds now, which is lost. Null: nothing. */
@@ -43,6 +45,8 @@ export function restore(of: {
   /** Whether to go on although others have sessions in the database. */
   readonly ignoresSessions?: boolean;
   readonly confirm: (plan: RestorePlan) => Promise<boolean>;
+  /** Called with the file before the graph is replaced, so that it never refers to pictures that are still on their way. */
+  readonly restorePictures?: RestorePictures;
 }): Promise<RestorePlan | null> {
   return whileStopped(resolve(of.dataFolder), 'restore', async () => {
     const backup = await refused(markOfBackup(of.file));
@@ -56,13 +60,16 @@ export function restore(of: {
       await refused(checkNoSessions(of.databaseUrl, commandOptions));
     const plan = { backup, replaced };
     if (!(await of.confirm(plan))) return null;
+    await of.restorePictures?.(of.file);
     await refused(restoreStore(of.file, of.databaseUrl, commandOptions));
     return plan;
   });
 }
 
 /** Makes a new cluster with the graph at a point in the log. It replaces nothing, and so asks for no confirmation. */
-export async function restoreUntil(options: Replay & Omit<RecoverOptions, 'confirm'>): Promise<RecoverPlan> {
+export async function restoreUntil(
+  options: Replay & Omit<RecoverOptions, 'confirm'> & { readonly restorePictures?: RestorePictures },
+): Promise<RecoverPlan> {
   const { databaseUrl, dataFolder, members } = options;
   const confirm = async (): Promise<true> => {
     if (!isUnused(dataFolder))

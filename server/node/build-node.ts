@@ -131,7 +131,18 @@ export async function buildNode(config: Config, options: BuildNodeOptions): Prom
     const initial = initialLog(recovered, origin);
     if (isOnHold(config.dataFolder)) log.warn({ code: 'ON_HOLD' }, holdWarning);
     const archive = options.alone?.inMemory ? null : await openArchive(config, clusterId, log);
-    return joinParts(config, { options, links, addresses, clusterId, initial, storage, bootstrapper, archive });
+    const joinedAt = origin.joined?.lastIndex ?? 0;
+    return joinParts(config, {
+      options,
+      links,
+      addresses,
+      clusterId,
+      initial,
+      joinedAt,
+      storage,
+      bootstrapper,
+      archive,
+    });
   } catch (error) {
     await opened?.close();
     await new Promise<void>((resolve) => storage.close(resolve));
@@ -188,6 +199,7 @@ interface Parts {
   readonly addresses: AddressBook;
   readonly clusterId: string;
   readonly initial: RecoveredLog;
+  readonly joinedAt: number;
   readonly storage: LogStorage;
   readonly bootstrapper: Bootstrapper;
   readonly archive: ArchiveWriter | null;
@@ -260,7 +272,7 @@ function joinParts(config: Config, parts: Parts): BuiltNode {
   return { service, clusterId, links, close: () => (closing ??= close()) };
 }
 
-function statsOf(service: InstafaceNode, config: Config, { links, options }: Parts): MetricSources {
+function statsOf(service: InstafaceNode, config: Config, { archive, links, options }: Parts): MetricSources {
   return {
     cache: service.cacheStats,
     log: () => {
@@ -274,13 +286,14 @@ function statsOf(service: InstafaceNode, config: Config, { links, options }: Par
     },
     certificate: () => ({ endMs: certificateEndMs(options.peerTls?.() ?? config.peerTls) }),
     disk: () => diskOf(config.dataFolder),
+    archive: () => archive?.stats ?? null,
     database: () => ({ ...service.databaseReport(), available: service.report().database?.available ?? null }),
   };
 }
 
 function memberOf(config: Config, parts: Parts & Parameters<InstafaceNodeOptions['raft']>[0]): RaftMember {
-  const { initial, options, storage, send } = parts;
-  const notice = { address: addressOf(config), log: options.log, configuration: initial.mark.configuration };
+  const { initial, joinedAt, options, storage, send } = parts;
+  const notice = { address: addressOf(config), log: options.log, mark: initial.mark, joinedAt };
   const events = withRemovalNotice(withArchiving(parts.events, parts.archive), notice);
   const { electionTimeoutTicks, heartbeatTicks, tickMs } = config.timings;
   const core = new Raft({

@@ -1,19 +1,14 @@
 // Goal: only one process at a time uses a data folder, whichever path leads there, and the lock is freed when the process ends. Method: a
 // second process holds the lock.
 import { spawn, type ChildProcess } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { lockFolder } from './folder-lock.ts';
 
 const lockModule = new URL('folder-lock.ts', import.meta.url).href;
-
-function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'folder-lock-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 /** Starts a process that prints a line once it holds what the test needs, and then keeps running. */
 async function startHolder(args: readonly string[]): Promise<ChildProcess> {
@@ -43,7 +38,7 @@ async function killed(child: ChildProcess): Promise<void> {
 }
 
 test('a folder that another process uses is refused by any path, and free when that process is killed', async () => {
-  const folder = join(temporaryFolder(), 'data');
+  const folder = join(testFolder(), 'data');
   const link = `${folder}-link`;
   symlinkSync(folder, link);
   const holder = await startHolder(holding(folder));
@@ -61,7 +56,7 @@ test('a folder that another process uses is refused by any path, and free when t
 });
 
 test('whoever starts while the holder ends waits for it', async () => {
-  const folder = temporaryFolder();
+  const folder = testFolder();
   const holder = await startHolder(holding(folder, 'lock.noteEnding();'));
   const next = lockFolder(folder, 'up');
   await killed(holder);
@@ -69,7 +64,7 @@ test('whoever starts while the holder ends waits for it', async () => {
 });
 
 test('a folder that was emptied under its lock is locked anew, unless somebody else was first', async () => {
-  const folder = join(temporaryFolder(), 'n1');
+  const folder = join(testFolder(), 'n1');
   const lock = await lockFolder(folder, 'node');
   rmSync(folder, { recursive: true });
   lock.renew();
@@ -79,18 +74,20 @@ test('a folder that was emptied under its lock is locked anew, unless somebody e
   expect(() => lock.renew()).toThrow(/is in use by process/);
 });
 
-test.runIf(process.getuid?.() !== undefined)('a folder that cannot be written is refused with what to do', async () => {
-  const data = temporaryFolder();
-  writeFileSync(join(data, 'file'), '');
-  await expect(lockFolder(join(data, 'file'), 'up')).rejects.toMatchObject({
-    code: 'FOLDER_REFUSED',
-    message: expect.stringContaining('there is a file at this path'),
+describeOn('Unix', 'the permissions of a data folder', () => {
+  test('a folder that cannot be written is refused with what to do', async () => {
+    const data = testFolder();
+    writeFileSync(join(data, 'file'), '');
+    await expect(lockFolder(join(data, 'file'), 'up')).rejects.toMatchObject({
+      code: 'FOLDER_REFUSED',
+      message: expect.stringContaining('there is a file at this path'),
+    });
+    // Root can write despite the permissions.
+    if (process.getuid?.() === 0) return;
+    const closed = join(data, 'closed');
+    mkdirSync(closed);
+    chmodSync(closed, 0o500);
+    await expect(lockFolder(closed, 'up')).rejects.toMatchObject({ code: 'FOLDER_REFUSED' });
+    expect(existsSync(join(closed, 'folder.lock'))).toBe(false);
   });
-  // Root can write despite the permissions.
-  if (process.getuid?.() === 0) return;
-  const closed = join(data, 'closed');
-  mkdirSync(closed);
-  chmodSync(closed, 0o500);
-  await expect(lockFolder(closed, 'up')).rejects.toMatchObject({ code: 'FOLDER_REFUSED' });
-  expect(existsSync(join(closed, 'folder.lock'))).toBe(false);
 });

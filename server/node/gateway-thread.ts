@@ -15,10 +15,10 @@ import { keepTicksFast } from './process/v8-tuning.ts';
 import type { HostCalls, ThreadCalls, ThreadStart } from './gateway-threads.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
-import { operatorAt } from '#server/functions/operator-calls.ts';
+import { operationsAt } from '#server/functions/function-operations.ts';
 import { callsBetween } from './thread-calls.ts';
 
-const { clusterId, config, position, queries, shared, version } = workerData as ThreadStart;
+const { clusterId, config, position, queries, routes, shared, version } = workerData as ThreadStart;
 if (parentPort === null) throw new Error('this file runs as a thread of a node');
 keepTicksFast();
 const log = createLogger({ level: config.logLevel, node: config.nodeId, cluster: config.clusterName });
@@ -80,6 +80,8 @@ const gateway = await startGateway(
     webFiles,
     // Without the other thread, this one ends anyway.
     deliver: (delivery) => void host.deliver(delivery).catch(() => undefined),
+    asyncFunctions: host,
+    routes,
     thread: { position, clients: shared.clients },
   },
   port,
@@ -93,5 +95,5 @@ own.stop = () => {
     .then(() => tracing?.close())
     .finally(() => process.exit(0));
 };
-own.execute = operatorAt(gateway.engine, config.nodeId);
+own.execute = operationsAt(gateway.engine, config.nodeId);
 await host.isServing();

@@ -9,8 +9,9 @@ import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MemberCalls, ReadViewCalls } from '#server/cluster/read-view/remote-member.ts';
 import { hungMs } from '#server/cluster/read-view/read-view-feed.ts';
 import type { Config } from '#server/config/config.ts';
-import type { ExecuteAsOperator } from '#server/functions/operator-calls.ts';
+import type { ExecuteOperation } from '#server/functions/function-operations.ts';
 import type { Credentials } from '#server/config/credentials/watch-credentials.ts';
+import type { AsyncFunctions, FunctionRoute } from '#server/gateway/context/async-functions.ts';
 import type { Delivery } from '#server/gateway/context/module-services.ts';
 import { newClientCounts, type ClientCounts } from '#server/gateway/http/client-counts.ts';
 import type { PublicPort } from '#server/gateway/http/public-port.ts';
@@ -27,6 +28,7 @@ export interface ThreadStart {
   readonly clusterId: string;
   readonly version: string;
   readonly shared: SharedCounts;
+  readonly routes: readonly FunctionRoute[];
   readonly queries: Metrics['queries'];
 }
 
@@ -38,7 +40,7 @@ export interface SharedCounts {
 }
 
 /** What a gateway thread may call in the thread of the consensus, beside its member. */
-export interface HostCalls extends MemberCalls {
+export interface HostCalls extends MemberCalls, AsyncFunctions {
   /** Resolves when the thread may open the public port. */
   mayListen(): Promise<void>;
   isServing(): Promise<void>;
@@ -49,8 +51,8 @@ export interface HostCalls extends MemberCalls {
 export interface ThreadCalls extends ReadViewCalls {
   onCredentials(credentials: Credentials): void;
   metrics(): Promise<SentMetrics>;
-  /** Executes an operation of the app's jobs. */
-  execute: ExecuteAsOperator;
+  /** Executes an operation of the app's async functions. */
+  execute: ExecuteOperation;
   /** Answers running requests, then ends the thread. */
   stop(): void;
 }
@@ -59,7 +61,8 @@ interface GatewayThreadsOptions extends Pick<ThreadStart, 'config' | 'clusterId'
   readonly count: number;
   readonly service: InstafaceNode;
   readonly metrics: Metrics;
-  readonly deliver: HostCalls['deliver'];
+  readonly forGateway: Pick<HostCalls, 'deliver'> &
+    Pick<ThreadStart, 'routes'> & { readonly asyncFunctions: AsyncFunctions | undefined };
   readonly log: Log;
   /** Held by this thread until the first gateway thread takes it over. */
   readonly port: PublicPort;
@@ -131,11 +134,11 @@ export class GatewayThreads {
     for (const { calls } of this.#threads.values()) void calls.onCredentials(credentials);
   };
 
-  /** Executes an operation of the app's jobs in one of the threads. Rejects if that thread ends. */
-  readonly execute: ExecuteAsOperator = async (operation, receipts) => {
+  /** Executes an operation of the app's async functions in one of the threads. Rejects if that thread ends. */
+  readonly execute: ExecuteOperation = async (...given) => {
     const [thread] = this.#threads.values();
     if (thread === undefined) throw new Error('no gateway thread runs at the moment');
-    return thread.calls.execute(operation, receipts);
+    return thread.calls.execute(...given);
   };
 
   /** What an operator should know, although the node serves. */
@@ -165,7 +168,8 @@ export class GatewayThreads {
     const { clusterId, log, service, version } = this.#options;
     const config = { ...this.#options.config, ...this.#credentials };
     const { queries } = this.#options.metrics;
-    const workerData: ThreadStart = { position, config, clusterId, version, shared: this.#shared, queries };
+    const { asyncFunctions, deliver, routes } = this.#options.forGateway;
+    const workerData: ThreadStart = { position, config, clusterId, version, shared: this.#shared, queries, routes };
     const worker = new Worker(threadFile, {
       workerData,
       name: `gateway ${position}`,
@@ -176,7 +180,8 @@ export class GatewayThreads {
       mayListen: () => this.#freePort(),
       isServing: () => Promise.resolve(onServing()),
       metrics: () => this.#metrics(),
-      deliver: this.#options.deliver,
+      deliver,
+      ...asyncFunctions,
     };
     const calls = callsBetween<ThreadCalls, Partial<HostCalls>>(worker, own, threadEvents);
     let failure: Error & { readonly code?: string } = new Error('the thread has ended');

@@ -12,7 +12,7 @@ import type { BuildNodeOptions } from './build-node.ts';
 import { sendExitReport } from './process/exit-report.ts';
 import { sendTerminalLine } from './process/terminal-line.ts';
 import { lockNodeFolder, type FolderLock } from './folder-lock.ts';
-import { keepTicksFast, letThreadsSetHeapLimits } from './process/v8-tuning.ts';
+import { keepTicksFast, letThreadsSetHeapLimits, paceCollections } from './process/v8-tuning.ts';
 import { handleStopSignals, type StopSignal } from './process/stop-signals.ts';
 import { readNodeSchema } from './node-schema.ts';
 import { startNode } from './start-node.ts';
@@ -45,7 +45,8 @@ export async function runNode(flags: Flags): Promise<void> {
 async function startAndServe(flags: Flags): Promise<void> {
   const input = { flags, env: process.env };
   const version = ownVersion();
-  const { schema: ownSchema, logLevel: level, nodeId, clusterName, dataFolder } = readConfig(input);
+  const { schema: ownSchema, logLevel: level, nodeId, clusterName, dataFolder, limits } = readConfig(input);
+  paceCollections(limits.memoryBytes);
   const schema = readNodeSchema(ownSchema);
   const log = createLogger({ level, node: nodeId, cluster: clusterName });
   const lock = await lockNodeFolder(dataFolder);

@@ -17,6 +17,12 @@ export interface NodeSchema extends SchemaDeclarations {
 export function readNodeSchema(schema: Partial<OwnSchema> = {}, text: string | null = null): NodeSchema {
   const modules = modulesOf(schema);
   const functions = schema.functions !== undefined;
-  const check = (typeDefs: DocumentNode) => unansweredFields(typeDefs, resolversOf(typeDefs, modules), functions);
+  const check = (typeDefs: DocumentNode) => {
+    const resolvers = resolversOf(typeDefs, modules);
+    const calls = Object.entries({ ...resolvers['Query'], ...resolvers['Mutation'] }).flatMap(([name, each]) =>
+      each.callsFunction ? name : [],
+    );
+    return { errors: unansweredFields(typeDefs, resolvers, functions), calls };
+  };
   return { ...readDeclarations({ ...schema, modules, functions, text, check }), modules };
 }

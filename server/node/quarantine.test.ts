@@ -1,17 +1,16 @@
-import fs, { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Entry, LogIndex, NodeId, Persist, Term } from '#consensus/core/types.ts';
 import { openIdentity, writeIdentity } from '#consensus/driver/identity.ts';
 import { openFileLog } from '#consensus/storage/file-log.ts';
 import type { RecoveredLog } from '#consensus/storage/log-storage.ts';
 import { NodeDisk } from '#consensus/storage/disk.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { buildOutsideQuarantine, type Quarantine, type QuarantineOptions } from './quarantine.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'quarantine-'));
-afterAll(() => rmSync(root, { recursive: true }));
+const root = testFolder();
 
 const nodeId = 'n2' as NodeId;
 const members = ['n1', 'n2', 'n3'].map((id) => id as NodeId);

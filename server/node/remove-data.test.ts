@@ -1,13 +1,12 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { lockFolder, hasUnfinishedRemoval, refuseHalfRemoved } from './folder-lock.ts';
 import { isUnused, removeData } from './remove-data.ts';
 
 function dataFolder(): { readonly data: string; readonly node: string } {
-  const data = mkdtempSync(join(tmpdir(), 'removal-'));
-  onTestFinished(() => rmSync(data, { recursive: true, force: true }));
+  const data = testFolder();
   const node = join(data, 'n1');
   mkdirSync(join(node, 'log'), { recursive: true });
   for (const file of ['secret', 'graph.db', 'n1/identity.json', 'n1/node.log', 'n1/log/1']) {

@@ -11,18 +11,17 @@ import type { OpenedConfig } from '#server/config/open-config.ts';
 import { watchPeerTls } from '#server/config/credentials/peer-certificates.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { watchCredentials } from '#server/config/credentials/watch-credentials.ts';
-import { Deliveries } from '#server/functions/deliveries.ts';
-import type { Jobs, JobsOptions } from '#server/functions/jobs.ts';
 import { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Metrics } from '#server/observability/metrics.ts';
+import { openAsyncFunctions } from './async-functions.ts';
 import { addressOf } from './node-address.ts';
 import { appDigestsOf } from './comparison/app-digests.ts';
 import { functionLog } from '#server/observability/function-log.ts';
 import { openAppFunctions } from './node-functions.ts';
 import type { NodeSchema } from './node-schema.ts';
 import { tracingOf } from './node-tracing.ts';
-import { operatorAt } from '#server/functions/operator-calls.ts';
+import { operationsAt } from '#server/functions/function-operations.ts';
 import { buildOutsideQuarantine, type Quarantine } from './quarantine.ts';
 import { buildNode, type BuildNodeOptions, type BuiltNode } from './build-node.ts';
 import type { FolderLock } from './folder-lock.ts';
@@ -112,6 +111,7 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   opened.add(certificates.stop);
   let threads: GatewayThreads | null = null;
   const warnings = (): readonly string[] => threads?.warnings() ?? [];
+  for (const warning of schema.warnings) log.warn({ code: 'SCHEMA_WARNING' }, warning);
   const appDigests = appDigestsOf(config.schema, schema.ownDefinitions);
   const appLog = functionLog(log);
   const functions = await openAppFunctions(config.schema, schema, appLog);
@@ -126,53 +126,34 @@ async function startParts(options: StartNodeOptions, opened: OpenedParts): Promi
   if (options.alone !== undefined) await untilDatabaseAnswers(() => node.service.databaseReport(), signal);
   const counters = metrics.gateway;
   const { clusterId, service } = node;
-  const { deliver, doJobs } = openJobs({ ...options, functions, service, log: appLog }, opened);
-  const parts = { ...schema, service, config, log, tracing, counters, deliver };
+  const { forGateway, executeWith } = await openAsyncFunctions({ ...options, functions, service, log: appLog }, opened);
+  const parts = { ...schema, service, config, log, tracing, counters, ...forGateway };
   const stop = () => opened.close();
   if (http === null || port === null || webFiles === null) {
     const engine = new OperationEngine(parts);
     opened.add(() => engine.close());
-    await doJobs(operatorAt(engine, nodeId));
+    await executeWith(operationsAt(engine, nodeId));
     return { service, engine, url: null, stop };
   }
   if (config.limits.gatewayThreads > 0) {
     const { GatewayThreads } = await import('./gateway-threads.ts');
     // Only Linux divides the connections to a port between threads.
     const count = process.platform === 'linux' ? config.limits.gatewayThreads : 1;
-    const started = new GatewayThreads({ config, clusterId, version, count, service, metrics, log, port, deliver });
+    const started = new GatewayThreads({ config, clusterId, version, count, service, metrics, log, port, forGateway });
     threads = started;
     opened.add(() => started.stop());
     opened.add(watchCredentials({ input, config, log, onChange: started.renewCredentials }));
     await started.start();
-    await doJobs(started.execute);
+    await executeWith(started.execute);
     log.info({ url: config.publicUrl, port: config.listen.port, clusterId, threads: count }, 'listening');
     return { service, engine: null, url: config.publicUrl, stop };
   }
   const gateway = await http.startGateway({ ...parts, webFiles, metrics: metrics.registry }, port);
   opened.add(() => gateway.close());
   opened.add(watchCredentials({ input, config, log, onChange: gateway.renewCredentials }));
-  await doJobs(operatorAt(gateway.engine, nodeId));
+  await executeWith(operationsAt(gateway.engine, nodeId));
   log.info({ url: config.publicUrl, port: gateway.port, clusterId }, 'listening');
   return { service, engine: gateway.engine, url: config.publicUrl, stop };
-}
-
-/** Runs the async functions of the app, once `doJobs` has the gateway that executes their operations. */
-function openJobs(
-  options: StartNodeOptions & { readonly functions: JobsOptions['functions'] | null; readonly service: InstafaceNode },
-  opened: OpenedParts,
-) {
-  const { config, functions, log, say, service } = options;
-  let jobs: Jobs | null = null;
-  const run: Jobs['runUnstored'] = async (call) => jobs?.runUnstored(call) ?? { kind: 'interrupted' };
-  const deliveries = new Deliveries({ names: functions?.loaded.jobs ?? [], run, say, log });
-  opened.add(() => deliveries.close());
-  const doJobs = async (execute: JobsOptions['execute']): Promise<void> => {
-    if (functions === null || !config.doesJobs) return;
-    const { Jobs } = await import('#server/functions/jobs.ts');
-    jobs = new Jobs({ functions, service, execute, timings: config.timings, log });
-    opened.add(() => jobs?.close());
-  };
-  return { deliver: deliveries.deliver, doJobs };
 }
 
 /** Why the node does not serve yet, as clients at its port get it. */

@@ -7,7 +7,7 @@ import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
 /** Either end of a channel between threads: a Worker, or the `parentPort` in it. */
 export interface ThreadPort {
   postMessage(message: unknown): void;
-  on(event: 'message', listener: (message: readonly unknown[]) => void): unknown;
+  on(event: 'message', listener: (message: unknown) => void): unknown;
 }
 
 /**
@@ -32,7 +32,8 @@ export function callsBetween<Theirs extends object, Own extends object>(
     },
     on: (listener) =>
       port.on('message', (messages) => {
-        for (const message of messages) listener(message);
+        // With `--watch`, Node sends messages of its own.
+        if (Array.isArray(messages)) for (const message of messages) listener(message);
       }),
     serialize: ({ e: error, ...message }: { readonly e?: unknown }) =>
       error === undefined ? message : { ...message, e: sentError(error) },

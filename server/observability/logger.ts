@@ -53,7 +53,8 @@ const unwrittenCharactersMax = 1024 * 1024;
 function standardOutput(): DestinationStream {
   const output = pino.destination({ dest: 1, sync: true, maxLength: unwrittenCharactersMax });
   output.on('error', () => undefined);
-  return output;
+  // After a fatal line, pino would call `flushSync`, which tries for ever on a full disk.
+  return { write: (line) => output.write(line) };
 }
 
 function cleanText(value: unknown): unknown {
@@ -72,12 +73,16 @@ const causesMax = 5;
 
 /** Copies name, code, message, stack and causes only: drivers attach statements with users' data, and passwords, to their errors. */
 function describeError(error: unknown, depth = 0): DescribedError {
-  if (!(error instanceof Error)) return { type: typeof error, message: withoutCredentials(String(error)) };
-  const code = 'code' in error && typeof error.code === 'string' ? { code: error.code } : {};
-  const stack = error.stack === undefined ? {} : { stack: withoutCredentials(withSourceLines(error.stack)) };
-  const hasCause = error.cause !== undefined && depth < causesMax;
-  const cause = hasCause ? { cause: describeError(error.cause, depth + 1) } : {};
-  return { type: error.name, message: withoutCredentials(error.message), ...code, ...stack, ...cause };
+  // An error of another thread or process arrives as a plain object.
+  const { name = 'Error', message, code, stack, cause }: Partial<Record<keyof Error | 'code', unknown>> = error ?? {};
+  if (typeof message !== 'string') return { type: typeof error, message: withoutCredentials(String(error)) };
+  return {
+    type: String(name),
+    message: withoutCredentials(message),
+    ...(typeof code === 'string' && { code }),
+    ...(typeof stack === 'string' && { stack: withoutCredentials(withSourceLines(stack)) }),
+    ...(cause !== undefined && depth < causesMax && { cause: describeError(cause, depth + 1) }),
+  };
 }
 
 /** `mysql://user:password@host` → `mysql://host`, wherever it stands in the text. */

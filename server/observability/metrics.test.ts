@@ -22,6 +22,7 @@ const quiet: MetricSources = {
   cache: () => ({
     entries: 1,
     bytes: 2,
+    indexBytes: 0,
     loading: 0,
     whole: 1,
     hits: 3,
@@ -42,6 +43,7 @@ const quiet: MetricSources = {
   database: () => ({ available: false, materializedIndex: 5, behind: 3 }),
   certificate: () => ({ endMs: null }),
   disk: () => null,
+  archive: () => null,
 };
 
 describe('metrics', () => {
@@ -160,6 +162,15 @@ describe('metrics', () => {
     expect(await valueOf(metrics, 'instaface_certificate_expires_seconds')).toBe(1_900_000_000.5);
     endMs = null;
     expect(await valueOf(metrics, 'instaface_certificate_expires_seconds')).toBe(null);
+  });
+
+  it('show a failing archive, and nothing without one', async () => {
+    const [failing, none] = [newMetrics(), newMetrics()];
+    failing.expose({ ...quiet, archive: () => ({ writable: false, archivedIndex: 7, gapMs: 5_000 }) });
+    none.expose(quiet);
+    expect(await valueOf(failing, 'instaface_archive_writable')).toBe(0);
+    expect(await valueOf(failing, 'instaface_archive_last_gap_seconds')).toBe(5);
+    expect(await valueOf(none, 'instaface_archive_writable')).toBe(null);
   });
 
   it('show how full the disk and the memory may become', async () => {

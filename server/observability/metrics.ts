@@ -241,6 +241,7 @@ const ofCache = {
     'instaface_cache_loading',
     'Caches that are being preloaded; a node has one, and one for each gateway thread',
   ],
+  indexBytes: ['instaface_cache_index_bytes', 'The memory of the indexes of sorted lists and searches'],
   whole: ['instaface_cache_whole', 'Caches that hold the whole graph'],
   hits: ['instaface_cache_hits_total', 'Look-ups that the cache answered'],
   misses: ['instaface_cache_misses_total', 'Look-ups that the cache did not answer'],
@@ -285,6 +286,12 @@ const ofDisk = {
   freeBytes: ['instaface_disk_free_bytes', 'Space on that disk which this node may use'],
 } as const satisfies MetricTable;
 
+const ofArchive = {
+  writable: ['instaface_archive_writable', '1 while this node can write its archive; absent if it has none'],
+  archivedIndex: ['instaface_archived_index', 'The last entry that this node has archived'],
+  gapMs: ['instaface_archive_last_gap_seconds', 'Unix time at which this node last found a gap in its archive', 1_000],
+} as const satisfies MetricTable;
+
 export type DiskStats = StatsOf<typeof ofDisk>;
 
 export interface ResponseCacheStats extends StatsOf<typeof ofAnswers> {
@@ -305,6 +312,8 @@ export interface MetricSources {
   readonly certificate: () => StatsOf<typeof ofCertificate, number | null>;
   /** Null: the node keeps nothing on a disk. */
   readonly disk: () => DiskStats | null;
+  /** Null: the node keeps no archive. */
+  readonly archive: () => StatsOf<typeof ofArchive, number | boolean | null> | null;
 }
 
 /** Registers gauges and counters that read the parts of the node at each scrape. */
@@ -314,6 +323,7 @@ function exposeSources(registry: Registry, sources: MetricSources): void {
   exposeStats(registry, ofDatabase, sources.database);
   exposeStats(registry, ofCertificate, sources.certificate);
   exposeStats(registry, ofDisk, sources.disk);
+  exposeStats(registry, ofArchive, sources.archive);
   exposeLinks(registry, sources.links);
 }
 

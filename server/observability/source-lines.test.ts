@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { withSourceLines } from './source-lines.ts';
 
 test('a stack names the sources of compiled files, and other files as they are', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'source-lines-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   // The second line of the compiled file is the first line of the source.
   const map = { version: 3, sources: ['../server/source.ts'], names: [], mappings: ';AAAA' };
   writeFileSync(join(folder, 'compiled.js.map'), JSON.stringify(map));

@@ -2,7 +2,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, diag, DiagLogLevel, trace } from '@opentelemetry/api';
 import type { Context, Span, Tracer } from '@opentelemetry/api';
 import { parseTraceParent } from '@opentelemetry/core';
-import type * as OtlpPackage from '@opentelemetry/exporter-trace-otlp-http';
 import type { TracerProvider } from '@opentelemetry/sdk-trace';
 
 /** Creates the OpenTelemetry spans of a node. */
@@ -49,10 +48,10 @@ export interface TracingOptions {
 }
 
 const closeMsMax = 2_000;
-/** The package for each protocol. All of them have the same class. */
+/** The package for each protocol. The build includes a package only if `import` names it literally. */
 const exporters = {
-  'http/json': '@opentelemetry/exporter-trace-otlp-http',
-  'http/protobuf': '@opentelemetry/exporter-trace-otlp-proto',
+  'http/json': () => import('@opentelemetry/exporter-trace-otlp-http'),
+  'http/protobuf': () => import('@opentelemetry/exporter-trace-otlp-proto'),
 } as const;
 const kinds = { server: SpanKind.SERVER, client: SpanKind.CLIENT, internal: SpanKind.INTERNAL };
 
@@ -65,7 +64,7 @@ export async function openTracing(options: TracingOptions): Promise<OpenTracing>
   const { BatchSpanProcessor, ParentBasedSampler, TraceIdRatioBasedSampler, TracerProvider } =
     await import('@opentelemetry/sdk-trace');
   const { node, cluster, version, ratio, ignoresParent = false, protocol = 'http/json', onLost } = options;
-  const { OTLPTraceExporter } = (await import(exporters[protocol])) as typeof OtlpPackage;
+  const { OTLPTraceExporter } = await exporters[protocol]();
   const { detectResources, resourceAttributesEnvDetector, resourceFromAttributes, serviceNameEnvDetector } =
     await import('@opentelemetry/resources');
   const lost = (): void => onLost();

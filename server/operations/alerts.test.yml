@@ -12,7 +12,7 @@ tests:
       - { series: 'instaface_leading{cluster="c", node="n2", instance="n2"}', values: '0x40' }
       - { series: 'instaface_commit_index{cluster="c", node="n1", instance="n1"}', values: '5000+5000x40' }
       - { series: 'instaface_applied_index{cluster="c", node="n1", instance="n1"}', values: '5000+5000x40' }
-      - { series: 'instaface_applied_index{cluster="c", node="n2", instance="n2"}', values: '4900+5000x40' }
+      - { series: 'instaface_applied_index{cluster="c", node="n2", instance="n2"}', values: '1000+5000x40' }
       - { series: 'instaface_database_available{cluster="c", node="n1", instance="n1"}', values: '1x40' }
       - { series: 'instaface_database_behind_entries{cluster="c", node="n1", instance="n1"}', values: '300x40' }
       - { series: 'instaface_disk_bytes{cluster="c", node="n1", instance="n1"}', values: '100x40' }
@@ -162,3 +162,17 @@ tests:
             exp_annotations:
               summary: n1 uses 95% of its memory.
               action: It is ended at its limit. Give it more memory, or smaller caches (docs/scaling.md).
+  - name: an archive that cannot be written is reported, and then its gap for an hour
+    interval: 1m
+    input_series:
+      - { series: 'instaface_archive_writable{cluster="c", node="n1", instance="n1"}', values: '1x2 0x6 1x70' }
+      - { series: 'instaface_archive_last_gap_seconds{cluster="c", node="n1", instance="n1"}', values: '_x10 600x70' }
+    promql_expr_test:
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: [] }
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 8m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceArchiveFails"}' }]
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 20m
+        exp_samples: [{ value: 1, labels: '{alertname="InstafaceArchiveGap"}' }]
+      - { expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 75m, exp_samples: [] }

@@ -8,7 +8,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'No node of cluster {{ $labels.cluster }} reaches a majority. Queries are answered, mutations are refused.'
-          action: Start the missing nodes again. If their disks are lost, see «A lost majority» in docs/operating.md.
+          action: Start the missing nodes again. If their disks are lost, see «A lost majority» in docs/backups.md.
       - alert: InstafaceNoLeader
         expr: max by (cluster) (instaface_leading) == 0
         for: 30s
@@ -31,12 +31,12 @@ groups:
           summary: '{{ $labels.node }} runs, but does not reach a majority of cluster {{ $labels.cluster }}.'
           action: Look at its network, and whether it was unplugged (`instaface status`).
       - alert: InstafaceNodeBehind
-        # A node that applies entries as fast as the leader commits them is a few entries behind at each scrape.
-        expr: max by (cluster) (instaface_commit_index) - on (cluster) group_right () instaface_applied_index > 1000
+        # Nodes are scraped at different moments, so only entries that were committed before the last scrapes count.
+        expr: max by (cluster) (min_over_time(instaface_commit_index[1m])) - on (cluster) group_right () instaface_applied_index > 1000
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.node }} is {{ $value }} entries behind the leader of cluster {{ $labels.cluster }}.'
+          summary: '{{ $labels.node }} is at least {{ $value }} entries behind the leader of cluster {{ $labels.cluster }}.'
           action: Its disk, processor or network is too slow, or it is loading the log. Its answers are old.
       - alert: InstafaceDatabaseAway
         expr: min by (cluster) (instaface_database_available) == 0
@@ -73,3 +73,16 @@ groups:
         annotations:
           summary: '{{ $labels.node }} uses {{ $value | humanizePercentage }} of its memory.'
           action: It is ended at its limit. Give it more memory, or smaller caches (docs/scaling.md).
+      - alert: InstafaceArchiveFails
+        expr: instaface_archive_writable == 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.node }} cannot write its archive.'
+          action: Check that the folder of INSTAFACE_ARCHIVE exists, is writable and has space. The node keeps only 64 MiB of commits for it.
+      - alert: InstafaceArchiveGap
+        expr: time() - instaface_archive_last_gap_seconds < 3600
+        labels: { severity: warning }
+        annotations:
+          summary: 'The archive of {{ $labels.node }} lacks commits.'
+          action: Make a backup, unless another node has archived them. The log of the node names them (ARCHIVE_GAP).

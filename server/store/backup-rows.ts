@@ -26,9 +26,15 @@ export function openBackupRows(backup: string) {
   const database = new DatabaseSync(backup, { readOnly: true });
   const entities = database.prepare('select * from entity where id = ? and deleting_key is null');
   const keys = database.prepare('select id from entity_key where type = ? and unique_key = ?');
-  const edges = database.prepare(
-    'select association.* from association_count join association using (from_id, type) where from_id = ? and count <= ?',
-  );
+  const nextKeys = database.prepare('select min(unique_key) as next from entity_key where type = ? and unique_key > ?');
+  const types = database.prepare('select type from entity where id = ?');
+  const newestFirst = 'order by type, time desc, to_id desc';
+  const edges = database.prepare(`select * from association where from_id = ? ${newestFirst}`);
+  const lists = database.prepare(`select * from association where from_id = ? and type = ? ${newestFirst} limit ?`);
+  // No index leads to `to_id`. With the plus, SQLite reads each list of the type once, and does not look up each id in it.
+  const ends =
+    database.prepare(`select association.* from association_count cross join association using (from_id, type)
+    where association_count.type = ? and +to_id in (select value from json_each(?))`);
   return {
     /** Null also if its deletion had begun. */
     entity(id: EntityId): Omit<Entity, 'version' | 'deletingKey'> | null {
@@ -41,16 +47,32 @@ export function openBackupRows(backup: string) {
       const row = keys.get(type, key);
       return row === undefined ? null : (Number(row['id']) as EntityId);
     },
-    *associations(from: EntityId, listLengthMax = Number.MAX_SAFE_INTEGER): Generator<Omit<Association, 'version'>> {
-      for (const { type, to_id: to, time, properties } of edges.iterate(from, listLengthMax))
-        yield {
-          from,
-          type: String(type),
-          to: Number(to) as EntityId,
-          time: Number(time),
-          properties: JSON.parse(String(properties)),
-        };
+    /** Null: that was the last key of the type. */
+    keyAfter(type: string, key: string): string | null {
+      const next = nextKeys.get(type, key)?.['next'];
+      return typeof next === 'string' ? next : null;
     },
+    /** Null: there is no such entity, not even one that is being deleted. */
+    typeOf(id: EntityId): string | null {
+      const row = types.get(id);
+      return row === undefined ? null : String(row['type']);
+    },
+    associations: (from: EntityId) => edgesIn(edges.iterate(from)),
+    list: (from: EntityId, type: string, lengthMax = -1) => [...edgesIn(lists.all(from, type, lengthMax))],
+    leadingTo: (type: string, ids: Iterable<EntityId>) => edgesIn(ends.iterate(type, JSON.stringify([...ids]))),
     close: () => database.close(),
   };
+}
+
+export type BackupEdge = Omit<Association, 'version'>;
+
+function* edgesIn(rows: Iterable<Readonly<Record<string, unknown>>>): Generator<BackupEdge> {
+  for (const { from_id: from, type, to_id: to, time, properties } of rows)
+    yield {
+      from: Number(from) as EntityId,
+      type: String(type),
+      to: Number(to) as EntityId,
+      time: Number(time),
+      properties: JSON.parse(String(properties)),
+    };
 }

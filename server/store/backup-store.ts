@@ -3,19 +3,21 @@
  * into any database. Nodes may go on writing while it is made.
  */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { dirname } from 'node:path';
-import { backup, DatabaseSync } from 'node:sqlite';
+import { dirname, resolve } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { setTimeout as pause } from 'node:timers/promises';
 import { sql } from 'kysely';
 import { StoreError, type GraphMark } from '#server/graph/store-port.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { sqliteFileOf, engineAt, type OpenStoreOptions } from './open-store.ts';
 import { FileHolders } from './sqlite/file-holders.ts';
 import { createTables, ensureTables, presentTables, allTables, type Table } from './tables.ts';
-import { kyselyOn, type SqlRow, type SqlValue } from './engine.ts';
+import { insertInto, kyselyOn, type RowWrite, type SqlRow, type SqlValue } from './engine.ts';
 import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql/mysql-errors.ts';
 import { findPrimary } from './mysql/primary-server.ts';
-import { loadedDriver, MysqlSession } from './mysql/mysql-session.ts';
-import { multiRowTexts } from './mysql/multi-row.ts';
+import { MysqlSession } from './mysql/mysql-session.ts';
+import { PartlyWritten, selectPartlyWritten, writeAnySize } from './write-in-parts.ts';
+import { dropPictures } from './backup-pictures.ts';
 
 /** Null if the database is missing, or if no cluster has written to it. Changes nothing. */
 export async function markAt(url: string, options: OpenStoreOptions): Promise<GraphMark | null> {
@@ -29,7 +31,8 @@ export async function markAt(url: string, options: OpenStoreOptions): Promise<Gr
 export async function backUpStore(url: string, backup: string, options: OpenStoreOptions): Promise<GraphMark> {
   const file = sqliteFileOf(url);
   if (file === null) await copyFromServer(url, backup, options);
-  else await copyFile(file, backup);
+  else copyFile(file, backup);
+  removeOrphans(backup);
   return markOfBackup(backup);
 }
 
@@ -51,31 +54,46 @@ export async function restoreStore(backup: string, url: string, options: OpenSto
   const [holder] = existsSync(file) ? new FileHolders(file).others() : [];
   if (holder !== undefined)
     throw new StoreError('refused', `process ${holder.pid} has ${file} open: stop the cluster first`);
-  await replaceFile(backup, file);
+  replaceFile(backup, file);
 }
 
-/** 64 MiB. Between two steps, this process can handle a signal. */
-const pagesPerStep = 16_384;
+/** An index that has left the schema keeps its rows, also those of entities and associations that were deleted since. */
+const orphans = {
+  counted_word: 'id not in (select id from entity)',
+  entity_value: 'id not in (select id from entity)',
+  association_value: `not exists (select 1 from association a
+    where a.from_id = association_value.from_id and a.type = association_value.type and a.to_id = association_value.id)`,
+};
+
+function removeOrphans(backup: string): void {
+  const database = new DatabaseSync(backup);
+  try {
+    database.exec('pragma journal_mode = off');
+    const removed = Object.entries(orphans)
+      .filter(([table]) => database.prepare('select 1 from sqlite_master where name = ?').get(table) !== undefined)
+      .map(([table, isOrphan]) => database.prepare(`delete from ${table} where ${isOrphan}`).run().changes);
+    if (removed.some((rows) => rows > 0)) database.exec('vacuum');
+  } catch (error) {
+    throw new StoreError('unavailable', `${backup} cannot be written: ${messageOf(error)}`, { cause: error });
+  } finally {
+    database.close();
+  }
+}
+
 /** Readers wait only while a node opens the database. */
 const lockWaitMs = 10_000;
 
 /** Copies a database as it is at one moment, also while another process writes to it, into an empty or missing file. */
-async function copyFile(from: string, to: string): Promise<void> {
+function copyFile(from: string, to: string): void {
   const source = openFile(from);
   try {
-    // The transaction keeps the snapshot from step to step. Without it, SQLite starts again after each write of another process.
-    source.exec('begin');
-    source.prepare('select count(*) from sqlite_master').get();
-    await backup(source, to, { rate: pagesPerStep });
+    // This copies rows. A copy of the pages would also have what is left of deleted rows.
+    source.prepare('vacuum into ?').run(resolve(to));
   } catch (error) {
     throw new StoreError('unavailable', `${from} could not be copied to ${to}: ${messageOf(error)}`, { cause: error });
   } finally {
     source.close();
   }
-  const copy = new DatabaseSync(to);
-  // Otherwise every reader of the copy would write a WAL beside it.
-  copy.exec('pragma journal_mode = delete');
-  copy.close();
 }
 
 /** Null if the file is a database without our tables. */
@@ -112,11 +130,12 @@ function damaged(file: string, reason: string): StoreError {
 }
 
 /** Replaces a database that no process has open. */
-async function replaceFile(from: string, file: string): Promise<void> {
+function replaceFile(from: string, file: string): void {
   const whole = `${file}.restored`;
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   for (const suffix of ['', '-journal']) rmSync(`${whole}${suffix}`, { force: true });
-  await copyFile(from, whole);
+  copyFile(from, whole);
+  dropPictures(whole);
   try {
     // Closing the last connection writes the WAL into the old file. After a crash before the renaming, the old graph is then still whole.
     const old = new DatabaseSync(file);
@@ -180,7 +199,7 @@ async function copyFromServer(url: string, backup: string, { timeoutMs }: OpenSt
     });
     const db = kyselyOn('sqlite', execute);
     await withSession(url, timeoutMs, async (session, schema) => {
-      await session.query('start transaction with consistent snapshot, read only');
+      await beginSnapshot(session, schema);
       const present = new Set((await session.rows(`show tables from ${schema}`, [])).map(([name]) => String(name)));
       for (const [name, declaration] of everyTable) {
         if (!present.has(name)) continue;
@@ -207,9 +226,22 @@ async function copyFromServer(url: string, backup: string, { timeoutMs }: OpenSt
   }
 }
 
+const wholeEntryAttemptsMax = 600;
+const wholeEntryPauseMs = 100;
+
+/** Begins a transaction whose snapshot has no partly written entry. */
+async function beginSnapshot(session: MysqlSession, schema: string): Promise<void> {
+  for (let attempts = 0; attempts < wholeEntryAttemptsMax; attempts++) {
+    await session.query('start transaction with consistent snapshot, read only');
+    if ((await session.rows(selectPartlyWritten(`${schema}.materialized`), [])).length === 0) return;
+    await pause(wholeEntryPauseMs);
+  }
+  throw new PartlyWritten();
+}
+
 /**
  * The rows in the order of the primary key, which MySQL reads without sorting. They are read in pages, since servers limit how long a statement
- * may take. A page is never in memory: with the files of modules, it has up to 800 MB.
+ * may take. A page is never in memory: with pictures, it has up to 800 MB.
  */
 async function eachRowOf(
   session: MysqlSession,
@@ -246,6 +278,12 @@ function textOfBytes(value: unknown): SqlValue {
   return value instanceof Uint8Array ? Buffer.from(value).toString() : (value as SqlValue);
 }
 
+/** No node writes the tables of a restore, so the first statement of its transactions always matches. */
+const unfenced = {
+  first: { sql: 'update schema_version set version = version where id = 1', parameters: [] },
+  last: [],
+};
+
 /** Loads the tables beside those of the graph, and then exchanges all of them in one statement. */
 async function copyToServer(backup: string, url: string, options: OpenStoreOptions): Promise<void> {
   const source = new DatabaseSync(backup, { readOnly: true });
@@ -264,7 +302,8 @@ async function copyToServer(backup: string, url: string, options: OpenStoreOptio
       if (source.prepare(`select 1 from sqlite_master where type = 'table' and name = ?`).get(name) === undefined)
         continue;
       await createTables(engine.db, engine.flavour, { [`restored_${name}`]: declaration });
-      for (const text of insertsOf(source, name, declaration)) await run(text);
+      for (const write of insertsOf(source, name, declaration))
+        await writeAnySize(engine, { ...unfenced, rows: [write] }, unfenced);
       renamed.push(`restored_${name} to ${name}`);
     }
     await run(`rename table ${renamed.join()}`);
@@ -275,18 +314,10 @@ async function copyToServer(backup: string, url: string, options: OpenStoreOptio
   }
 }
 
-function* insertsOf(source: DatabaseSync, name: string, { columns }: Table): Generator<string> {
+function* insertsOf(source: DatabaseSync, name: string, { columns }: Table): Generator<RowWrite> {
   const names = Object.keys(columns);
   const select = source.prepare(`select ${names.join()} from ${name}`);
   select.setReturnArrays(true);
-  const write = {
-    head: `insert into restored_${name} (${names.join()}) values `,
-    row: `(${names.map(() => '?').join()})`,
-    joiner: ',',
-    tail: '',
-    width: names.length,
-    rowsMax: rowsPerStatementMax,
-  };
   let values: SqlValue[] = [];
   let characters = 0;
   for (const row of select.iterate()) {
@@ -296,10 +327,10 @@ function* insertsOf(source: DatabaseSync, name: string, { columns }: Table): Gen
     }
     if (values.length < rowsPerStatementMax * names.length && characters < collectedCharactersMax) continue;
     characters = 0;
-    yield* multiRowTexts({ ...write, values }, loadedDriver().escape);
+    yield insertInto(`restored_${name}`, names, values);
     values = [];
   }
-  yield* multiRowTexts({ ...write, values }, loadedDriver().escape);
+  yield insertInto(`restored_${name}`, names, values);
 }
 
 /**

@@ -44,7 +44,8 @@ function compileKeys(db: Kysely<Tables>) {
     .where('time', '>=', mark.select('expired_before'));
   const recorded = { n1: 'log_index', n2: 'log_term', n3: 'time', t2: 'outcome', t3: 'hash', t4: 'leader' };
   return {
-    asOfIndex: whole(mark.select(columns({ n1: 'log_index' }, sql`0`)), []),
+    /** It has two rows with the same index while the next entry is partly written. */
+    asOfIndex: whole(db.selectFrom('materialized').select(columns({ n1: 'log_index' }, sql`0`)), []),
     /** …ids */
     entities: whole(
       entities.select(columns({ n1: 'id', ...dates, t1: 'type', t2: 'properties', t3: 'deleting_key' })),
@@ -66,6 +67,8 @@ function compileLists(db: Kysely<Tables>, flavour: Flavour) {
   const newest = edges.orderBy('time', 'desc').orderBy('to_id', 'desc').limit(1);
   const window = newest.where('time', '>=', 0).where('time', '<', 0);
   const ties = edges.where('time', '=', 0).where('to_id', '<', 0).orderBy('to_id', 'desc').limit(1);
+  const risingWindow = window.clearOrderBy().orderBy('time').orderBy('to_id');
+  const risingTies = edges.where('time', '=', 0).where('to_id', '>', 0).orderBy('to_id').limit(1);
   return {
     /** from, type, …to */
     edges: whole(edges.where('to_id', 'in', [0]), [null, 0, '', 0]),
@@ -77,6 +80,9 @@ function compileLists(db: Kysely<Tables>, flavour: Flavour) {
     window: checked(limited(db, flavour, window), [null, 0, '', 0, 0, 1]),
     /** from, type, time, to (exclusive), length */
     ties: checked(limited(db, flavour, ties), [null, 0, '', 0, 0, 1]),
+    /** The same two, oldest first. */
+    risingWindow: checked(limited(db, flavour, risingWindow), [null, 0, '', 0, 0, 1]),
+    risingTies: checked(limited(db, flavour, risingTies), [null, 0, '', 0, 0, 1]),
   };
 }
 

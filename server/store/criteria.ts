@@ -1,6 +1,7 @@
 /** The conditions of a query, as the rows of the tables show whether they hold. Each look-up is by the id of the entity. */
 import { sql, type RawBuilder } from 'kysely';
 import type { AssociationType } from '#server/graph/identifiers.ts';
+import { deletingType } from '#server/graph/query/indexed-query.ts';
 import type {
   AnyIndexedQuery,
   AssociatedCondition,
@@ -8,6 +9,7 @@ import type {
   Conditions,
   IndexCondition,
 } from '#server/graph/query/indexed-query.ts';
+import type { Flavour } from './tables.ts';
 
 export type Expression = RawBuilder<unknown>;
 
@@ -15,7 +17,8 @@ export type Expression = RawBuilder<unknown>;
 export type Criterion =
   | ValueCriterion
   | { readonly kind: 'listed' }
-  | Extract<Condition, { readonly kind: 'ids' | 'type' }>
+  | { readonly kind: 'deleting' }
+  | Extract<Condition, { readonly kind: 'ids' | 'type' | 'time' }>
   | { readonly kind: 'any'; readonly of: readonly Criteria[] }
   | { readonly kind: 'not'; readonly criteria: Criteria }
   | AssociatedCriterion;
@@ -39,6 +42,8 @@ export interface EntityRow {
   readonly id: Expression;
   /** The list in which they are. */
   readonly list: { readonly from: Expression; readonly association: AssociationType } | null;
+  /** Selects the ids of all rows that are checked. Null: the statement ends when it has found enough. */
+  readonly among?: Expression | null;
 }
 
 export function entityRowOf({ within }: Pick<AnyIndexedQuery, 'within'>, id: Expression): EntityRow {
@@ -62,8 +67,10 @@ function criterionOf(condition: Condition): Criterion {
       return { kind: 'value', property, isOfAssociation, conditions: [condition] };
     }
     case 'ids':
-    case 'type':
+    case 'time':
       return condition;
+    case 'type':
+      return condition.type === deletingType ? { kind: 'deleting' } : condition;
     case 'any':
       return { kind: 'any', of: condition.of.map(criteriaOf) };
     case 'not':
@@ -102,43 +109,70 @@ export function isOn(
  * Whether a row meets all criteria. `depth`: how many associations away it is from the entities of the query. Planners turn `exists` into
  * joins, which may begin with all entities that have a value. They leave a select with a limit as it is.
  */
-export function meetsAll(criteria: Criteria, entity: EntityRow, depth = 0): Expression {
+function meetsAll(flavour: Flavour, criteria: Criteria, entity: EntityRow, depth: number): Expression {
   if (criteria.length === 0) return sql`1 = 1`;
   return sql`(${sql.join(
-    criteria.map((each) => meets(each, entity, depth)),
+    criteria.map((each) => meets(flavour, each, entity, depth)),
     sql` and `,
   )})`;
 }
 
-export function meets(criterion: Criterion, entity: EntityRow, depth = 0): Expression {
+export function meets(flavour: Flavour, criterion: Criterion, entity: EntityRow, depth = 0): Expression {
   const { id, list } = entity;
   switch (criterion.kind) {
     case 'value': {
-      const conditions = [...listOf(criterion, list, sql`o`), sql`o.id = ${id}`, ...rowOf(criterion, sql`o`)];
+      const conditions = [...listMembership(criterion, list, sql`o`), sql`o.id = ${id}`, ...rowOf(criterion, sql`o`)];
       const isMet = isAny(sql`${tableOf(criterion)} as o`, conditions);
       return isRange(criterion) ? isMet : sql`(${isMet} or ${isInPieces(criterion, entity)})`;
     }
     case 'listed':
+    case 'time':
       return list === null
-        ? sql`1 = 1`
-        : isAny(sql`association as o`, [
-            sql`o.from_id = ${list.from}`,
-            sql`o.type = ${list.association}`,
-            sql`o.to_id = ${id}`,
-          ]);
+        ? sql`1 = 0`
+        : isAny(sql`association as o`, [...edgeOf(criterion, list, sql`o`), sql`o.to_id = ${id}`]);
     case 'ids':
       return criterion.ids.length === 0 ? sql`1 = 0` : sql`${id} in (${sql.join(criterion.ids)})`;
     case 'type':
       return isAny(sql`entity as o`, [sql`o.id = ${id}`, sql`o.type = ${criterion.type}`]);
+    case 'deleting':
+      return isAny(sql`entity_deleting as o`, [sql`o.id = ${id}`]);
     case 'any': {
-      const alternatives = criterion.of.map((each) => meetsAll(each, entity, depth));
+      const alternatives = criterion.of.map((each) => meetsAll(flavour, each, entity, depth));
       return alternatives.length === 0 ? sql`1 = 0` : sql`(${sql.join(alternatives, sql` or `)})`;
     }
     case 'not':
-      return sql`not ${meetsAll(criterion.criteria, entity, depth)}`;
-    case 'associated':
-      return isAssociated(criterion, id, depth + 1);
+      return sql`not ${meetsAll(flavour, criterion.criteria, entity, depth)}`;
+    case 'associated': {
+      const isMet = (row: EntityRow): Expression => isAssociated(flavour, criterion, row, depth + 1);
+      return depth > 0 && searchesList(criterion) ? oncePerEntity(flavour, entity, { isMet, depth }) : isMet(entity);
+    }
   }
+}
+
+function searchesList({ newest, criteria }: AssociatedCriterion): boolean {
+  return newest === undefined ? criteria.length > 0 && !criteria.some(({ kind }) => kind === 'ids') : newest > 1;
+}
+
+let searches = 0;
+
+/** Many rows may lead to the same list, as notes to the other notes of their tag. To search it for each of them would take quadratic time. */
+function oncePerEntity(
+  flavour: Flavour,
+  entity: EntityRow,
+  { isMet, depth }: { readonly isMet: (row: EntityRow) => Expression; readonly depth: number },
+): Expression {
+  const { id, among } = entity;
+  if (flavour === 'sqlite') {
+    // The connection remembers the results (`sqlite-connection.ts`).
+    const search = ++searches;
+    return sql`coalesce(recall(${search}, ${id}), remember(${search}, ${id}, ${isMet(entity)}))`;
+  }
+  if (!among) return isMet(entity);
+  // MySQL remembers no results of subqueries, but it computes a derived table with a limit only once.
+  const owner = sql.raw(`r${depth}`);
+  const matches = sql`select ${owner}.id from (${among}) as ${owner}
+    where ${isMet({ id: sql`${owner}.id`, list: null })} limit ${Number.MAX_SAFE_INTEGER}`;
+  return isAny(sql`(${matches}) as m`, [sql`m.id = ${id}`]);
 }
 
 /** The key of the index that has the pieces of long texts (`piecesOf`). `order`: the key by which these texts are sorted. */
@@ -151,7 +185,7 @@ function isInPieces(criterion: ValueCriterion, { id, list }: EntityRow): Express
   const [sought = ''] = criterion.conditions[0]?.values ?? [];
   const table = tableOf(criterion);
   const isPiece = (row: Expression): readonly Expression[] => [
-    ...listOf(criterion, list, row),
+    ...listMembership(criterion, list, row),
     sql`${row}.id = ${id}`,
     sql`${row}.property = ${piecesKey(criterion.property)}`,
   ];
@@ -161,17 +195,27 @@ function isInPieces(criterion: ValueCriterion, { id, list }: EntityRow): Express
 }
 
 function isAssociated(
+  flavour: Flavour,
   { association, inverse, criteria, newest }: AssociatedCriterion,
-  id: Expression,
+  { id, among }: EntityRow,
   depth: number,
 ): Expression {
   const edge = sql.raw(`a${depth}`);
-  const other = { id: sql`${edge}.to_id`, list: { from: id, association } };
+  // Lists may lead to far more entities than are checked before a match is found.
+  const reached =
+    among && newest === 1
+      ? sql`select distinct e.to_id as id from (${among}) as f
+      inner join association as e on e.from_id = f.id and e.type = ${association}`
+      : null;
+  const other = { id: sql`${edge}.to_id`, list: { from: id, association }, among: reached };
   // An edge without an inverse outlives the entity to which it leads.
   const isThere = inverse === null ? [isAny(sql`entity as o`, [sql`o.id = ${other.id}`])] : [];
   const isListed = (row: Expression): Expression => sql`${row}.from_id = ${id} and ${row}.type = ${association}`;
-  const checks = [...isThere, meetsAll(criteria, other, depth)];
+  const checks = [...isThere, meetsAll(flavour, criteria, other, depth)];
   if (newest === undefined) return isAny(sql`association as ${edge}`, [isListed(edge), ...checks]);
+  if (newest === 1)
+    return sql`(select case when ${sql.join(checks, sql` and `)} then 1 end from association as ${edge}
+      where ${isListed(edge)} ${newestFirst(edge)} limit 1) is not null`;
   // In MariaDB, a derived table cannot refer to the outer row. So the list is read up to a match, or to the first edge that is too old.
   const isTooOld = sql`${other.id} = (select n.to_id from association as n where ${isListed(sql`n`)}
     ${newestFirst(sql`n`)} limit 1 offset ${newest})`;
@@ -193,13 +237,28 @@ export function tableOf({ isOfAssociation }: Pick<ValueCriterion, 'isOfAssociati
 }
 
 /** The conditions by which a row belongs to the list, if the property is that of its associations. */
-export function listOf(
+export function listMembership(
   { isOfAssociation }: Pick<ValueCriterion, 'isOfAssociation'>,
   list: EntityRow['list'],
   row: Expression,
 ): readonly Expression[] {
   if (!isOfAssociation) return [];
   return list === null ? [sql`1 = 0`] : [sql`${row}.from_id = ${list.from}`, sql`${row}.type = ${list.association}`];
+}
+
+/** The conditions by which a row of `association` is in the list, and has the right time. */
+export function edgeOf(
+  criterion: Extract<Criterion, { readonly kind: 'listed' | 'time' }>,
+  { from, association }: NonNullable<EntityRow['list']>,
+  row: Expression,
+): readonly Expression[] {
+  const { since = null, until = null } = criterion.kind === 'time' ? criterion : {};
+  return [
+    sql`${row}.from_id = ${from}`,
+    sql`${row}.type = ${association}`,
+    ...(since === null ? [] : [sql`${row}.time >= ${since}`]),
+    ...(until === null ? [] : [sql`${row}.time < ${until}`]),
+  ];
 }
 
 /** The conditions by which a row of the property's table has the right value. */

@@ -37,13 +37,31 @@ export interface RowWrite {
   readonly values: readonly SqlValue[];
   /** The most rows in one statement, for engines that join rows. */
   readonly rowsMax: number;
+  /** About how many rows of the table each of these rows changes. Absent: one, or few. */
+  readonly rowsEach?: number;
+  /** `removal`: each row is a condition of a delete. `sum`: it adds to stored numbers, so it cannot be repeated. Absent: it puts rows. */
+  readonly kind?: 'removal' | 'sum' | undefined;
+}
+
+export function insertInto(table: string, columns: readonly string[], values: readonly SqlValue[]): RowWrite {
+  const [head, row] = [`insert into ${table} (${columns.join()}) values `, `(${columns.map(() => '?').join()})`];
+  return { head, row, joiner: ',', tail: '', width: columns.length, values, rowsMax: 1_000 };
+}
+
+export function removalBy({ sql: row, parameters: values }: Statement): RowWrite {
+  return { kind: 'removal', head: '', row, joiner: '', tail: '', width: values.length, values, rowsMax: 1 };
 }
 
 export interface WriteTransaction {
   readonly first: Statement;
   readonly rows: readonly RowWrite[];
   readonly last: readonly Statement[];
+  /** With this, the rows are written before the rest, in as many transactions as a server needs (`write-in-parts.ts`). */
+  readonly parts?: Parts;
 }
+
+/** The statements that begin and end each of these transactions. */
+export type Parts = Pick<WriteTransaction, 'first' | 'last'>;
 
 /** The owner that the database must have whenever a session is opened. */
 export interface Guard {

@@ -6,7 +6,12 @@
 import { sql, type Kysely } from 'kysely';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { Conditions, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
-import { foundCountMax, type FindPosition, type FindStage } from '#server/graph/query/word-search.ts';
+import {
+  foundCountMax,
+  wordCandidatesMax,
+  type FindPosition,
+  type FindStage,
+} from '#server/graph/query/word-search.ts';
 import { partBeginning, queryWords, type QueryWord } from '#server/graph/query/search-words.ts';
 import { nearWords } from '#server/graph/query/near-words.ts';
 import { branchOf, columns } from './branch-templates.ts';
@@ -14,10 +19,9 @@ import { meets, type Expression } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
 import { fewIds, startCounts } from './index-branches.ts';
 import { planOf } from './index-starts.ts';
+import type { EntitySearch } from './schema-indexes.ts';
 import type { Flavour, Tables } from './tables.ts';
 
-/** The most entities with the rarest word that are checked for the other words. */
-const candidatesMax = 50_000;
 /** Sorts after every character that a word may have. */
 const last = '\u{10ffff}';
 
@@ -28,22 +32,23 @@ export interface Search {
   readonly hasParts?: boolean;
   readonly ofPosts?: boolean;
   readonly by?: number;
+  /** The words of the type are in `counted_word`. */
+  readonly isRanked: boolean;
   /** The conditions on the entities, as a query of their own. Null: there are none. */
   readonly among: IndexedCountQuery | null;
 }
 
 const amongOf = new WeakMap<Conditions, IndexedCountQuery>();
 
-/** Null for any other query. */
-export function searchOf(query: StoreQuery): Search | null {
-  if (query.kind === 'search') return { type: query.type, text: query.text, isNear: false, among: null };
-  if (query.kind !== 'find' && query.kind !== 'count-found') return null;
-  const { type, where = [] } = query;
-  if (where.length === 0) return { ...query, among: null };
+export function searchOf(query: Extract<StoreQuery, { text: string }>, index: Pick<EntitySearch, 'isRanked'>): Search {
+  const { type } = query;
+  const where = query.kind === 'search' ? [] : (query.where ?? []);
+  const search = { isNear: false, ...query, isRanked: index.isRanked(type), among: null };
+  if (where.length === 0) return search;
   // The same object each time, since counts belong to it.
   let among = amongOf.get(where);
   if (among === undefined) amongOf.set(where, (among = { kind: 'count-indexed', type, within: null, where }));
-  return { ...query, among };
+  return { ...search, among };
 }
 
 /** The entities that one branch finds. */
@@ -56,22 +61,23 @@ interface Source {
   readonly rows: Expression;
   /** Further conditions on the entity of a row. */
   readonly others: readonly Expression[];
-  /** Whether there may be more than `candidatesMax` rows. */
+  /** Conditions that leave one row of each entity. */
+  readonly once: readonly Expression[];
+  /** Whether there may be more than `wordCandidatesMax` rows. */
   readonly isFrequent: boolean;
   /** Selects the ids of the few entities among which they are. Null: there are many. */
   readonly few: Expression | null;
 }
 
 /**
- * One row with the frequency of each word, counted up to `candidatesMax` + 1, and then the counts for the conditions. The other functions take it as
+ * One row with the frequency of each word, counted up to `wordCandidatesMax` + 1, and then the counts for the conditions. The other functions take it as
  * `counts`. Null for a single word without conditions: there is no rarest one to choose, and every entity that has the word matches.
  */
 export function wordCounts(db: Kysely<Tables>, search: Search): Statement | null {
-  const { type, text, isNear, hasParts = false, among } = search;
+  const { text, isNear, hasParts = false, among } = search;
   const words = queryWords(text, search);
   if (words.length === 0 || (words.length < 2 && among === null)) return null;
-  const count = (rows: Expression): Expression =>
-    sql`(select count(*) from (select 1 from entity_word as w where w.type = ${type} and ${rows} limit ${candidatesMax + 1}) as found)`;
+  const count = (rows: Expression): Expression => rowCount(search, rows);
   const counts = words.map((word) => {
     if (isNear) return count(isOneOf(sql`w`, nearWords(word)));
     const part = hasParts ? partBeginning(word) : null;
@@ -81,15 +87,21 @@ export function wordCounts(db: Kysely<Tables>, search: Search): Statement | null
   return statementOf(db, sql`select ${sql.join([...counts, ...(among === null ? [] : startCounts(among))])}`);
 }
 
-/** Whether some matches may be missed: more than `candidatesMax` entities have the rarest word, or any of the words if `isNear`. */
+/** Counts some rows `w` of the index. */
+export function rowCount(search: Search, rows: Expression): Expression {
+  const found = sql`select 1 from ${wordRows(search, 'w', null)} where w.type = ${search.type} and ${rows}`;
+  return sql`(select count(*) from (${found} limit ${wordCandidatesMax + 1}) as found)`;
+}
+
+/** Whether some matches may be missed: more than `wordCandidatesMax` entities have the rarest word, or any of the words if `isNear`. */
 export function isBounded(search: Search, counts: readonly number[]): boolean {
-  const { ofWords, few } = read(search, counts);
+  const { ofWords, few } = readCounts(search, counts);
   const count = search.isNear ? Math.max(0, ...ofWords) : (ofWords[search.by ?? -1] ?? Math.min(...ofWords));
-  return ofWords.length > 0 && few === null && count > candidatesMax;
+  return ofWords.length > 0 && few === null && count > wordCandidatesMax;
 }
 
 /** `few`: selects the ids of the entities that meet the conditions, if they are few. */
-function read(search: Search, counts: readonly number[]) {
+export function readCounts(search: Search, counts: readonly number[]) {
   const { among, text } = search;
   const words = queryWords(text, search).length;
   return { ofWords: counts.slice(0, words), few: among === null ? null : fewIds(among, counts.slice(words)) };
@@ -106,7 +118,7 @@ export function findBranches(
     const ranges = isAt(source, after) && after !== null ? rangesAfter(after, source) : [sql`v.id > 0`];
     return ranges.map((range) => {
       const page = sql`select ${sql.join(columns({ n1: 'v.id', t1: sql`cast(v.word as char)` }))}
-        ${rowsOf(on.flavour, query.type, source, range)} limit ${length}`;
+        ${rowsOf(on.flavour, query, source, range)} limit ${length}`;
       return { ...branchOf(on, page), stage: source.stage, by: source.by };
     });
   });
@@ -115,7 +127,10 @@ export function findBranches(
 /** The branches that count the entities found. The total is the sum of their numbers. */
 export function countBranches(on: SqlTarget, query: Search, counts: readonly number[]): readonly Statement[] {
   return sourcesOf(on.flavour, query, counts, null).map((source) => {
-    const found = sql`select v.id ${rowsOf(on.flavour, query.type, source, sql`v.id > 0`)} limit ${foundCountMax + 1}`;
+    const rows = query.isRanked
+      ? entitiesOf(on.flavour, query, source)
+      : rowsOf(on.flavour, query, source, sql`v.id > 0`);
+    const found = sql`select v.id ${rows} limit ${foundCountMax + 1}`;
     return branchOf(on, sql`select ${sql.join(columns({ n1: sql`count(*)` }))} from (${found}) as counted`);
   });
 }
@@ -127,29 +142,37 @@ function sourcesOf(
   counts: readonly number[],
   after: FindPosition | null,
 ): readonly Source[] {
-  const { type, text, isNear, hasParts = false, ofPosts = false, among } = search;
+  const { text, isNear, hasParts = false, ofPosts = false, isRanked } = search;
   const words = queryWords(text, search);
-  const { ofWords, few } = read(search, counts);
+  const { ofWords, few } = readCounts(search, counts);
   const rarest = ofWords.length === 0 ? 0 : ofWords.indexOf(Math.min(...ofWords));
   const isByWord = after !== null && (after.stage === 'words' || after.stage === 'beginnings');
   const by = isByWord ? after.by : (search.by ?? rarest);
   const word = words[by];
   if (word === undefined) return [];
-  const has = hasWord(flavour, type);
+  const has = hasWord(flavour, search);
   const positions = words.map((_, position) => position);
   const found = isNear
     ? positions.flatMap((position) => nearSource(flavour, has, words, { position, hasParts }))
     : [
-        ...exactSources(has, words, { word, by, ofPosts }),
+        ...exactSources(has, words, { word, by, ofPosts, isRanked }),
         ...(hasParts ? positions.flatMap((position) => partSource(has, words, position)) : []),
       ];
-  const checks = among === null ? [] : planOf(among).criteria.map((each) => meets(each, { id: sql`v.id`, list: null }));
+  const checks = checksOf(flavour, search);
   const sources = found.map((source): Source => {
-    const isFrequent = few === null && (ofWords[source.by] ?? 0) > candidatesMax;
-    return { ...source, others: [...source.others, ...checks], isFrequent, few };
+    const isFrequent = few === null && (ofWords[source.by] ?? 0) > wordCandidatesMax;
+    const once = isRanked ? [...source.once, isFirstText(has)] : source.once;
+    return { ...source, others: [...source.others, ...checks], once, isFrequent, few };
   });
   const start = after === null ? 0 : sources.findIndex((source) => isAt(source, after));
   return start < 0 ? [] : sources.slice(start);
+}
+
+/** The conditions of a search, for the entity of the row `v`. */
+export function checksOf(flavour: Flavour, { among }: Search): readonly Expression[] {
+  return among === null
+    ? []
+    : planOf(among).criteria.map((each) => meets(flavour, each, { id: sql`v.id`, list: null }));
 }
 
 function isAt({ stage, by }: Source, after: FindPosition | null): boolean {
@@ -162,26 +185,41 @@ type Found = Omit<Source, 'isFrequent' | 'few'>;
 function exactSources(
   has: HasWord,
   words: readonly QueryWord[],
-  { word, by, ofPosts }: { readonly word: QueryWord; readonly by: number; readonly ofPosts: boolean },
+  options: { readonly word: QueryWord; readonly by: number } & Readonly<Record<'ofPosts' | 'isRanked', boolean>>,
 ): readonly Found[] {
+  const { word, by, ofPosts, isRanked } = options;
+  const hasWhole = ({ text }: QueryWord): Expression => has((row) => sql`${row}.word = ${text}`);
+  // For a range within one entity, MySQL reads all of its words. Where they may be thousands, the whole word is tried first.
+  const orRange = (whole: () => Expression, range: Expression): Expression =>
+    isRanked ? sql`(${whole()} or ${range})` : range;
+  const hasBeginning = (each: QueryWord): Expression =>
+    orRange(
+      () => hasWhole(each),
+      has((row) => beginsWith(row, each.text)),
+    );
   const others = words.filter((each) => each !== word);
   const beginnings: Found = {
     stage: 'beginnings',
     by,
     rows: beginsWith(sql`v`, word.text),
-    others: [...others.map(({ text }) => has((row) => beginsWith(row, text))), isFirst(has, word.text)],
+    others: others.map(hasBeginning),
+    once: [orRange(() => sql`v.word = ${word.text}`, isFirst(has, word.text))],
   };
   if (others.length === 0 && !ofPosts) return [beginnings];
-  const all = words.map(({ text }) => has((row) => sql`${row}.word = ${text}`));
+  const all = words.map(hasWhole);
   return [
     {
       stage: 'words',
       by,
       isNewestFirst: ofPosts,
       rows: sql`v.word = ${word.text}`,
-      others: others.map(({ text }) => has((row) => sql`${row}.word = ${text}`)),
+      others: others.map(hasWhole),
+      once: [],
     },
-    { ...beginnings, others: [...beginnings.others, sql`not (${sql.join(all, sql` and `)})`] },
+    others.length === 0
+      ? // The first source has all entities with the word itself, so their rows are not read again.
+        { ...beginnings, rows: sql`v.word > ${word.text} and v.word < ${word.text + last}` }
+      : { ...beginnings, others: [...beginnings.others, sql`not (${sql.join(all, sql` and `)})`] },
   ];
 }
 
@@ -208,7 +246,8 @@ function nearSource(
       stage: 'near',
       by: position,
       rows: isOneOf(sql`v`, near),
-      others: [...others, sql`not ${isExact}`, sql`not ${isLater}`],
+      others: [...others, sql`not ${isExact}`],
+      once: [sql`not ${isLater}`],
     },
   ];
 }
@@ -229,7 +268,8 @@ function partSource(has: HasWord, words: readonly QueryWord[], position: number)
       stage: 'parts',
       by: position,
       rows: beginsWith(sql`v`, part),
-      others: [...others, sql`not ${isBeginning}`, isFirst(has, part)],
+      others: [...others, sql`not ${isBeginning}`],
+      once: [isFirst(has, part)],
     },
   ];
 }
@@ -239,36 +279,59 @@ function isFirst(has: HasWord, text: string): Expression {
   return sql`not ${has((row) => sql`${row}.word >= ${text} and ${row}.word < v.word`)}`;
 }
 
+/** The same for a word that several texts of the entity have. */
+function isFirstText(has: HasWord): Expression {
+  return sql`not ${has((row) => sql`${row}.word = v.word and ${row}.text_id < v.text_id`)}`;
+}
+
 /** Whether the entity of the row `v` has a word that meets a condition. */
 type HasWord = (condition: (row: Expression) => Expression) => Expression;
 
 /** An entity has few words, so they are read by its id. Without the hint, planners may read all entities that have the word. */
-function hasWord(flavour: Flavour, type: string): HasWord {
+export function hasWord(flavour: Flavour, search: Search): HasWord {
   return (condition) =>
-    sql`exists (select 1 from entity_word as o ${byId(flavour)} where o.id = v.id and o.type = ${type} and ${condition(sql`o`)})`;
+    sql`exists (select 1 from ${wordRows(search, 'o', flavour)} where o.id = v.id and o.type = ${search.type} and ${condition(sql`o`)})`;
 }
 
-function byId(flavour: Flavour): Expression {
-  return sql.raw(flavour === 'sqlite' ? 'indexed by entity_word_by_id' : 'force index (entity_word_by_id)');
+/** The table with the words of the type. `byId`: the database, if it must read the rows by the ids of their entities. */
+export function wordRows({ isRanked }: Search, alias: 'v' | 'o' | 'w', byId: Flavour | null): Expression {
+  const table = isRanked ? 'counted_word' : 'entity_word';
+  const hint = byId === 'sqlite' ? `indexed by ${table}_by_id` : `force index (${table}_by_id)`;
+  return sql.raw(`${table} as ${alias} ${byId === null ? '' : hint}`);
 }
 
 /**
- * The rows of one source, in the order of the index. If there may be more than `candidatesMax`, only the first ones are checked. This takes
+ * The rows of one source, in the order of the index. If there may be more than `wordCandidatesMax`, only the first ones are checked. This takes
  * a derived table, which MySQL fills before it checks them.
  */
 function rowsOf(
   flavour: Flavour,
-  type: string,
-  { rows, others, isFrequent, isNewestFirst = false, few }: Source,
+  search: Search,
+  { rows, others, once, isFrequent, isNewestFirst = false, few }: Source,
   range: Expression,
 ): Expression {
-  const among = few === null ? sql`` : sql`and v.id in (${few})`;
-  const hint = few === null ? sql`` : byId(flavour);
-  const found = sql`from entity_word as v ${hint} where v.type = ${type} and ${rows} and ${range} ${among}`;
-  const conditions = others.length === 0 ? sql`1 = 1` : sql.join(others, sql` and `);
+  const found = sql`${candidates(flavour, search, { rows, few })} and ${range}`;
+  const conditions = allOf([...others, ...once]);
   const order = isNewestFirst ? sql`order by v.word desc, v.id desc` : sql`order by v.word, v.id`;
   if (!isFrequent) return sql`${found} and ${conditions} ${order}`;
-  return sql`from (select v.id, v.word ${found} ${order} limit ${candidatesMax}) as v where ${conditions}`;
+  const text = sql.raw(search.isRanked ? ', v.text_id' : '');
+  return sql`from (select v.id, v.word${text} ${found} ${order} limit ${wordCandidatesMax}) as v where ${conditions}`;
+}
+
+/** The entities of one source, in any order. A long text may have hundreds of words with one beginning, and is checked only once. */
+function entitiesOf(flavour: Flavour, search: Search, source: Source): Expression {
+  const ids = sql`select distinct v.id ${candidates(flavour, search, source)} limit ${wordCandidatesMax}`;
+  return sql`from (${ids}) as v where ${allOf(source.others)}`;
+}
+
+/** Some rows `v` of the index. Further conditions may follow. */
+export function candidates(flavour: Flavour, search: Search, { rows, few }: Pick<Source, 'rows' | 'few'>): Expression {
+  const among = few === null ? sql`` : sql`and v.id in (${few})`;
+  return sql`from ${wordRows(search, 'v', few && flavour)} where v.type = ${search.type} and ${rows} ${among}`;
+}
+
+function allOf(conditions: readonly Expression[]): Expression {
+  return conditions.length === 0 ? sql`1 = 1` : sql.join(conditions, sql` and `);
 }
 
 /** After the position: entities with the same word, then those with later words. Each is one range of the index. */
@@ -281,7 +344,7 @@ function beginsWithEither(row: Expression, text: string, other: string | null): 
   return other === null ? beginsWith(row, text) : sql`(${beginsWith(row, text)} or ${beginsWith(row, other)})`;
 }
 
-function beginsWith(row: Expression, text: string): Expression {
+export function beginsWith(row: Expression, text: string): Expression {
   return sql`${row}.word >= ${text} and ${row}.word < ${text + last}`;
 }
 

@@ -6,7 +6,7 @@
  */
 import { sql, type Kysely } from 'kysely';
 import { typesIn } from '#server/graph/declarations.ts';
-import { ordersOf } from '#server/graph/query/indexed-query.ts';
+import { hasAscendingIds, ordersOf } from '#server/graph/query/indexed-query.ts';
 import type {
   AnyIndexedQuery,
   GroupsQuery,
@@ -17,7 +17,7 @@ import type {
 } from '#server/graph/query/indexed-query.ts';
 import { absentValue } from '#server/graph/query/property-indexes.ts';
 import { branchOf, columns } from './branch-templates.ts';
-import { criteriaOf, isOn, isRange, listOf, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
+import { criteriaOf, isOn, isRange, listMembership, meets, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, ValueCriterion } from './criteria.ts';
 import { statementOf, type SqlTarget, type Statement } from './engine.ts';
 import { fewest, idsOf, isUnindexed, planOf } from './index-starts.ts';
@@ -95,7 +95,7 @@ export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readon
   // Rules may hide a million entities in a row. A short read leaves those to a long one.
   const mayBeLong = on.isShort === true && query.ruleConditions !== undefined && !isFew(fewest(query, counts));
   const source = mayBeLong ? { ...planned, isBounded: true } : planned;
-  const isDescending = (others.at(-1) ?? first)?.isDescending !== false;
+  const isDescending = !hasAscendingIds(query);
   const joined = others.map((order, nth) => joinedValue(query, order, sql.raw(`s${nth}`)));
   const byId = inOrder(sql`v.id`, { isDescending });
   const byFirst = first === null ? [] : [inOrder(sql`v.value`, first)];
@@ -134,16 +134,18 @@ function idsInOrder(flavour: Flavour, query: IndexedCountQuery | GroupsQuery, co
   const others = planOf(query).criteria.filter((criterion) => criterion !== covered);
   const ofClient = criteriaOf(query.where.slice(0, query.where.length - (query.ruleConditions ?? 0)));
   const isBounded = !isFew(chosen) && ofClient.some((criterion) => isUnindexed(criterion, query));
-  const checks = others.map((criterion) => meets(criterion, entityRowOf(query, sql`v.id`)));
   // Planners would also take the index of the shuffled order.
   const byType = flavour === 'sqlite' ? sql`indexed by entity_by_type` : sql`force index (entity_by_type)`;
-  if (chosen === null)
-    return { ids: sql`select i.id from entity as i ${byType} where i.type = ${query.type}`, checks, isBounded };
+  const all =
+    chosen === null ? sql`select i.id from entity as i ${byType} where i.type = ${query.type}` : idsOf(chosen);
+  const entity = { ...entityRowOf(query, sql`v.id`), among: isBounded ? sql`${all} limit ${checkedMax}` : all };
+  const checks = others.map((criterion) => meets(flavour, criterion, entity));
+  if (chosen === null) return { ids: all, checks, isBounded };
   const hasLookUps = others.length > 0 || query.kind === 'groups';
   const isInOrder = isOneValue(covered) || covered?.kind === 'listed';
-  if (isFew(chosen) || isBounded || !hasLookUps || isInOrder) return { ids: idsOf(chosen), checks, isBounded };
+  if (isFew(chosen) || isBounded || !hasLookUps || isInOrder) return { ids: all, checks, isBounded };
   // Without a limit, planners ignore the order of a derived table. Without `distinct`, MariaDB sorts whole rows, which takes eight times as long.
-  const ids = sql`select distinct u.id from (${idsOf(chosen)}) as u order by u.id limit ${Number.MAX_SAFE_INTEGER}`;
+  const ids = sql`select distinct u.id from (${all}) as u order by u.id limit ${Number.MAX_SAFE_INTEGER}`;
   return { ids, checks, isBounded };
 }
 
@@ -238,8 +240,8 @@ interface Source {
   readonly rows: Expression;
   /** By them, the rows are one range of an index. */
   readonly range: readonly Expression[];
-  /** They are checked for each row. */
-  readonly checks: readonly Expression[];
+  /** They are checked for each row. `among`: selects these rows, if they are bounded. */
+  readonly checks: (among?: Expression) => readonly Expression[];
   /** Whether so many rows may have to be checked that there must be a bound. */
   readonly isBounded: boolean;
 }
@@ -255,11 +257,12 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
   const covered = coveredBy(chosen);
   const source = (rows: Expression, range: readonly Expression[], covers: readonly (Criterion | null)[]): Source => {
     const others = criteria.filter((criterion) => !covers.includes(criterion));
-    const checks = others.map((criterion) => meets(criterion, entity));
+    const checks = (among = fewIds(query, counts)) =>
+      others.map((criterion) => meets(flavour, criterion, { ...entity, among }));
     return { rows, range, checks, isBounded: !isFew(chosen) && others.some((each) => isUnindexed(each, query)) };
   };
   const rangeOf = (criterion: ValueCriterion): readonly Expression[] => [
-    ...(criterion.isOfAssociation ? listOf(criterion, entity.list, sql`v`) : [sql`v.type = ${type}`]),
+    ...(criterion.isOfAssociation ? listMembership(criterion, entity.list, sql`v`) : [sql`v.type = ${type}`]),
     ...rowOf(criterion, sql`v`),
   ];
   if (own === null) {
@@ -273,7 +276,7 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
   }
   if (chosen === null || !isFew(chosen) || covered === own)
     return source(sql`${tableOf(own)} as v`, rangeOf(own), [own]);
-  const range = [...listOf(own, entity.list, sql`v`), ...rowOf(own, sql`v`)];
+  const range = [...listMembership(own, entity.list, sql`v`), ...rowOf(own, sql`v`)];
   // The values of one list are one range, and databases tend to read all of it first. This makes them begin with the few entities.
   const joined = own.isOfAssociation ? joinInOrder(flavour) : sql`inner join`;
   const rows = sql`(${idsOf(chosen)}) as few ${joined} ${tableOf(own)} as v on v.id = few.id`;
@@ -307,12 +310,13 @@ function boundedRows(
   },
 ) {
   const first = [...range, ...pageRange];
-  if (!isBounded) return { rows, conditions: [...first, ...checks], beyond: null };
+  if (!isBounded) return { rows, conditions: [...first, ...checks()], beyond: null };
   const found = sql`from ${rows} where ${sql.join(first, sql` and `)} order by ${sorted}`;
   const selected = hasValue ? sql`v.id, v.value` : sql`v.id`;
+  const checked = sql`select ${selected} ${found} limit ${rowsMax}`;
   return {
-    rows: sql`(select ${selected} ${found} limit ${rowsMax}) as v`,
-    conditions: [sql`v.id > 0`, ...checks],
+    rows: sql`(${checked}) as v`,
+    conditions: [sql`v.id > 0`, ...checks(checked)],
     beyond: sql`select ${sql.join(columns({ n1: 'v.id' }))} ${found} limit 1 offset ${rowsMax}`,
   };
 }
@@ -325,7 +329,7 @@ function joinedValue(
 ): Expression {
   const own = ownCriterion([], order);
   const conditions = [
-    ...listOf(own, entityRowOf(query, sql`v.id`).list, row),
+    ...listMembership(own, entityRowOf(query, sql`v.id`).list, row),
     sql`${row}.id = v.id`,
     ...rowOf(own, row),
   ];

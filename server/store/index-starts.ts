@@ -4,7 +4,7 @@ import { typesIn } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { narrowedType } from '#server/graph/query/touched-by.ts';
-import { criteriaOf, isRange, listOf, rowOf, entityRowOf, tableOf } from './criteria.ts';
+import { criteriaOf, edgeOf, isRange, listMembership, rowOf, entityRowOf, tableOf } from './criteria.ts';
 import type { Criteria, Criterion, Expression, EntityRow } from './criteria.ts';
 
 export interface Start {
@@ -24,9 +24,9 @@ export const planOf = oncePer((query: AnyIndexedQuery) => {
   const { type, where, within } = query;
   const own = criteriaOf(where);
   const orders = query.kind === 'indexed' ? [query.order ?? []].flat() : [];
-  // A row with a property of the list's associations also shows that the entity is in the list.
+  // A row with the time or a property of the list's associations also shows that the entity is in the list.
   const isInList =
-    own.some((criterion) => criterion.kind === 'value' && criterion.isOfAssociation) ||
+    own.some((criterion) => criterion.kind === 'time' || (criterion.kind === 'value' && criterion.isOfAssociation)) ||
     orders.some(({ isOfAssociation }) => isOfAssociation === true);
   const criteria: Criteria = within === null || isInList ? own : [{ kind: 'listed' }, ...own];
   const choices = choicesIn(criteria, { type, list: entityRowOf(query, sql`v.id`).list });
@@ -45,18 +45,25 @@ function choicesIn(criteria: Criteria, outer: Scope): readonly Choice[] {
     switch (criterion.kind) {
       case 'value': {
         if (!isRange(criterion) || (criterion.isOfAssociation && scope.list === null)) return [];
-        const kind = criterion.isOfAssociation ? listOf(criterion, scope.list, sql`i`) : [sql`i.type = ${scope.type}`];
+        const kind = criterion.isOfAssociation
+          ? listMembership(criterion, scope.list, sql`i`)
+          : [sql`i.type = ${scope.type}`];
         const conditions = sql.join([...kind, ...rowOf(criterion, sql`i`)], sql` and `);
         return [startAt(sql`select i.id from ${tableOf(criterion)} as i where ${conditions}`, criterion)];
       }
-      case 'listed': {
-        const { from, association } = scope.list ?? { from: sql`0`, association: '' };
-        const edges = sql`from association as i where i.from_id = ${from} and i.type = ${association}`;
-        return [startAt(sql`select i.to_id as id ${edges}`, criterion)];
+      case 'listed':
+      case 'time': {
+        if (scope.list === null) return [];
+        const conditions = sql.join(edgeOf(criterion, scope.list, sql`i`), sql` and `);
+        return [startAt(sql`select i.to_id as id from association as i where ${conditions}`, criterion)];
       }
       case 'ids': {
         const ids = criterion.ids.length === 0 ? sql`1 = 0` : sql`i.id in (${sql.join(criterion.ids)})`;
         return [startAt(sql`select i.id from entity as i where ${ids}`, criterion)];
+      }
+      case 'deleting': {
+        const isOfType = sql`(select o.type from entity as o where o.id = i.id) in (${sql.join(typesIn(scope.type))})`;
+        return [startAt(sql`select i.id from entity_deleting as i where ${isOfType}`, criterion)];
       }
       case 'any': {
         const each = criterion.of.map((alternative) => choicesIn(alternative, scope));

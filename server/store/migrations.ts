@@ -3,7 +3,8 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import { StoreError } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { createTables, addedTables, type Flavour, type NamedTables, type Tables } from './tables.ts';
-import { statementOf, type Engine, type Guard, type Statement } from './engine.ts';
+import { statementOf, type Engine, type Guard, type RowWrite, type Statement } from './engine.ts';
+import { asOwner, writeAnySize } from './write-in-parts.ts';
 
 /**
  * An addition to the tables of existing databases. Versions that do not know it continue to read and write their own tables, so a migration
@@ -20,7 +21,7 @@ export interface Migration {
   readonly backfill: (
     db: Kysely<Tables>,
     options: { readonly after: number; readonly flavour: Flavour },
-  ) => Promise<{ readonly statements: readonly Statement[]; readonly position: number | null }>;
+  ) => Promise<{ readonly rows: readonly RowWrite[]; readonly position: number | null }>;
 }
 
 /**
@@ -126,14 +127,11 @@ export class Migrations {
 
   async #backfill(guard: Guard, { name, backfill }: Migration, after: number): Promise<boolean> {
     const { db, flavour } = this.#engine;
-    const { statements, position } = await backfill(db, { after, flavour });
-    // The row is changed and changed back. A claim on another server of a group conflicts with a change, but not with a lock.
-    const owned = sql`update materialized set epoch = epoch + 1
-      where id = 1 and cluster = ${guard.cluster} and epoch = ${guard.epoch} and owner = ${guard.owner}`;
-    const restore = sql`update materialized set epoch = ${guard.epoch} where id = 1`;
+    const { rows, position } = await backfill(db, { after, flavour });
+    const owned = asOwner(guard);
     const record = sql`update migration set place = ${position ?? -1} where name = ${name} and place = ${after}`;
-    const last = [...statements, statementOf(db, record), statementOf(db, restore)];
-    const changed = await this.#engine.write({ first: statementOf(db, owned), rows: [], last });
+    const last = [statementOf(db, record), ...owned.last];
+    const changed = await writeAnySize(this.#engine, { first: owned.first, rows, last }, owned);
     if (changed !== null && position === null) {
       this.#done.add(name);
       this.#log.info({ migration: name }, 'the tables of the database were migrated');

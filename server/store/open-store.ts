@@ -32,12 +32,13 @@ export async function loadStore(url: string): Promise<void> {
 export function openStore(url: string, options: OpenStoreOptions): GraphStore {
   const engine = engineAt(url, options);
   const { indexes = [], searched = [], log } = options;
+  const unranked = searched.filter(({ isRanked }) => isRanked !== true);
   const all = [
     ...(options.migrations ?? []),
     ...searched.map(searchMigration),
     ...storedIndexes(indexes).map(indexMigration),
-    ...searched.map(partsMigration),
-    ...searched.filter(({ ofPosts }) => ofPosts).map(tagsMigration),
+    ...unranked.map(partsMigration),
+    ...unranked.filter(({ ofPosts }) => ofPosts).map(tagsMigration),
   ];
   return new SqlGraphStore(engine, new Migrations(engine, all, log), { indexes, searched });
 }

@@ -5,6 +5,7 @@ import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { AnyIndexedQuery, Group, IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { numberOf } from '#server/graph/query/property-indexes.ts';
+import { compareRanks, type RankPosition, type RankQuery } from '#server/graph/query/relevance.ts';
 import type { FindCountQuery, FindPosition, FindQuery } from '#server/graph/query/word-search.ts';
 import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
 import type { Engine, JoinedSelects, SqlRow, SqlValue, Statement } from './engine.ts';
@@ -25,7 +26,9 @@ import { checkedMax, countBranch, groupsBranch, isShortCount, pageBranches } fro
 import type { BoundedBranch, ReadTarget } from './index-branches.ts';
 import type { SplitPage } from './several-orders.ts';
 import { countBranches, findBranches, isBounded, searchOf, type Search } from './find-branches.ts';
+import { isShortRanking, rankBranch, rankPositionOf } from './rank-branch.ts';
 import { wantTablePage } from './table-pages.ts';
+import { PartlyWritten } from './write-in-parts.ts';
 import { shuffleRange } from './tables.ts';
 
 /** From some hundred branches on, MySQL takes longer to plan a statement than to read its rows. */
@@ -75,18 +78,19 @@ export class ReadPlan {
   }
 
   answer(rowsOfStatements: readonly (readonly SqlRow[])[]): StoreAnswer {
-    let asOfIndex: LogIndex | null = null;
+    const marks: number[] = [];
     for (const rows of rowsOfStatements) {
       for (const row of rows) {
         const tag = numberAt(row, 0);
-        if (tag === 0) asOfIndex = numberAt(row, 1) as LogIndex;
+        if (tag === 0) marks.push(numberAt(row, 1));
         else this.#branches[tag - 1]?.take(row);
       }
     }
-    if (asOfIndex === null)
+    if (marks.length === 0)
       throw new StoreError('corrupt', 'the table "materialized" has lost its row: restore the database');
+    if (marks[0] === marks[1]) throw new PartlyWritten();
     return {
-      asOfIndex,
+      asOfIndex: Math.max(...marks) as LogIndex,
       values: this.#values.map((value) => value()),
       results: this.#results.map((result) => result()),
       mutations: this.#mutations.map((mutation) => mutation()),
@@ -217,7 +221,7 @@ export interface ReadParts extends ReadTarget {
   readonly kind: Engine['kind'];
   readonly templates: BranchTemplates;
   readonly indexes: Pick<EntityIndexes, 'missing' | 'hasFewValues'>;
-  readonly search: Pick<EntitySearch, 'isComplete' | 'hasParts'>;
+  readonly search: Pick<EntitySearch, 'isComplete' | 'hasParts' | 'isRanked'>;
   /** For the queries whose words or conditions were counted. */
   readonly counts: ReadonlyMap<StoreQuery, RowCounts>;
   /** The lists that are read whole, in a branch that they share. */
@@ -255,6 +259,7 @@ class QueryBranches {
         return this.#wantSearch(query);
       case 'find':
       case 'count-found':
+      case 'rank':
         return this.#wantFound(query);
       case 'random': {
         const parameters = [query.type, Math.floor(query.seed * shuffleRange), query.length];
@@ -347,21 +352,34 @@ class QueryBranches {
     return { isBeyond: () => isBeyond };
   }
 
-  #wantFound(query: FindQuery | FindCountQuery): () => StoreResult {
-    const wanted = searchOf(query);
-    if (wanted === null || !this.#isSearchable(query.type)) return () => searchMissing;
+  #wantFound(query: FindQuery | FindCountQuery | RankQuery): () => StoreResult {
+    const wanted = searchOf(query, this.#parts.search);
+    if (!this.#isSearchable(query.type)) return () => searchMissing;
     const search = { ...wanted, hasParts: wanted.hasParts === true && this.#parts.search.hasParts(query.type) };
     const property = search.among && this.#parts.indexes.missing(search.among);
     if (property !== null) return () => ({ kind: 'index-missing', property });
+    if (query.kind === 'rank') return this.#wantRanked(query, search);
     const counts = this.#countsOf(query);
     return 'length' in query
       ? this.#wantPositions({ ...search, after: query.after, length: query.length }, counts)
       : this.#wantNumber(countBranches(this.#parts, search, counts));
   }
 
+  #wantRanked(query: RankQuery, search: Search): () => StoreResult {
+    // The node that asks has a newer schema.
+    if (!search.isRanked) return () => searchMissing;
+    const counts = this.#countsOf(query);
+    const branch = rankBranch(this.#parts, { ...search, after: query.after, length: query.length }, counts);
+    if (branch !== null && this.#parts.isShort === true && !isShortRanking(search, counts)) return () => needsLongRead;
+    const places: RankPosition[] = [];
+    if (branch !== null) this.#add(branch, (row) => places.push(rankPositionOf(row)));
+    return () => ({ kind: 'ranked', places: places.sort(compareRanks) });
+  }
+
   /** While the index is not complete, the result has what the index holds, and is marked as partial. */
   #wantSearch(query: QueryOf<'search'>): () => StoreResult {
-    const search = { type: query.type, text: query.text, isNear: false, among: null };
+    const search = searchOf(query, this.#parts.search);
+    if (search.isRanked && !this.#isSearchable(query.type)) return () => ({ kind: 'ids', ids: [], isPartial: true });
     const page = this.#wantPositions({ ...search, after: null, length: query.length }, this.#countsOf(query));
     return () => {
       const { places, isPartial } = page();
@@ -409,23 +427,25 @@ class QueryBranches {
   /**
    * Reads the edges after a position in two branches: those of the same time with a smaller `to`, then those of earlier times. Each is one
    * range of the index. A single condition, with `or` or a comparison of pairs, would be a range of the index in one database and a scan in
-   * another.
+   * another. Oldest first, both are mirrored.
    */
-  #wantPage({ from, type, after, since, until, length }: QueryOf<'page'>): () => StoreResult {
+  #wantPage({ from, type, after, since, until, length, isOldestFirst }: QueryOf<'page'>): () => StoreResult {
+    const { ties, window, risingTies, risingWindow } = this.#parts.templates;
     const edges: Association[] = [];
     const take = (row: SqlRow) => edges.push(associationOf(row));
     const low = since ?? timeMsMin;
     const high = until ?? timeMsMax + 1;
     if (after !== null && after.time >= low && after.time < high) {
       const parameters = [from, type, after.time, after.to, length + 1];
-      this.#add({ sql: this.#parts.templates.ties, parameters }, take);
+      this.#add({ sql: isOldestFirst ? risingTies : ties, parameters }, take);
     }
-    const end = after === null ? high : Math.min(high, after.time);
-    if (end > low)
-      this.#add({ sql: this.#parts.templates.window, parameters: [from, type, low, end, length + 1] }, take);
+    const start = after !== null && isOldestFirst ? Math.max(low, after.time + 1) : low;
+    const end = after !== null && !isOldestFirst ? Math.min(high, after.time) : high;
+    if (end > start)
+      this.#add({ sql: isOldestFirst ? risingWindow : window, parameters: [from, type, start, end, length + 1] }, take);
     return () => ({
       kind: 'page',
-      edges: newestFirst(edges).slice(0, length),
+      edges: (isOldestFirst ? newestFirst(edges).toReversed() : newestFirst(edges)).slice(0, length),
       complete: edges.length <= length,
     });
   }

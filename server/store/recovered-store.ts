@@ -10,6 +10,7 @@ import { parseMysqlUrl } from './mysql/mysql-address.ts';
 import { listSessions, serverKind } from './mysql/mysql-engine.ts';
 import { readMark, replaceMark } from './sql-graph-store.ts';
 import { withSession } from './backup-store.ts';
+import { isPartlyWritten } from './write-in-parts.ts';
 
 /**
  * A database without a cluster, to be given to a new one. Every call rejects with a StoreError and is bounded in time. Does not create a missing
@@ -22,6 +23,11 @@ export async function openRecoveredStore(url: string, options: OpenStoreOptions)
     const mark: MaterializedMark = await withoutLocks(async () => {
       await engine.open();
       await ensureTables(engine.db, engine.flavour);
+      if (await isPartlyWritten(engine.db))
+        throw new StoreError(
+          'refused',
+          'the database holds only a part of a large commit: start its cluster, which writes the rest, or restore a backup',
+        );
       return readMark(engine.db);
     });
     return {

@@ -13,12 +13,20 @@ it('keeps the last state of each row', () => {
     mutations(2, [entityPut(1, { created: false, version: 2 }), edgePut(1, 2, 20), edgePut(1, 3, 20), countPut(1, 2)]),
   ]);
   expect(changes).toMatchObject({ index: 2, term: 1 });
-  expect(changes.entitiesPut).toEqual([{ entity: entity(1, 2), created: true }]);
+  expect(changes.entitiesPut).toEqual([{ entity: entity(1, 2), change: 'created' }]);
   expect(changes.associationsPut.map(({ to, time }) => [to, time])).toEqual([
     [2, 20],
     [3, 20],
   ]);
   expect(changes.countsPut).toMatchObject([{ from: 1, type: 'friend', count: 2 }]);
+});
+
+it('tells an update from a change that keeps the version', () => {
+  const changes = rowChangesOf([
+    mutations(5, [entityPut(1, { created: false, version: 5 }), entityPut(2, { created: false, version: 4 })]),
+    mutations(6, [entityPut(1, { created: false, version: 5 })]),
+  ]);
+  expect(changes.entitiesPut.map(({ change }) => change)).toEqual(['updated', 'computed']);
 });
 
 it('lets a removal win over what came before it, and be won over by what comes after', () => {

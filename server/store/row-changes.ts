@@ -1,8 +1,6 @@
 import type { Association } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
-import { changedKey } from '#server/graph/payload/log-payload.ts';
 import type { RecordedMutation, Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
-import { cacheKeyText } from '#server/graph/cache-key.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from '#server/graph/identifiers.ts';
 
 type EffectOf<Kind extends Effect['kind']> = Extract<Effect, { kind: Kind }>;
@@ -35,24 +33,19 @@ export function rowChangesOf(entries: readonly AppliedEntry[]) {
     }
   }
   assert(entry !== null, 'there are entries to materialize');
-  const counts = effects.of('count-put').sort(byList);
+  const after = entry.index - entries.length;
+  const { entities, keys, edges, counts } = effects.sorted();
   return {
     index: entry.index,
     term: entry.term,
-    /** `created`: these entries created the entity, so the database has no rows for it yet. */
-    entitiesPut: effects
-      .of('entity-put')
-      .map(({ entity, created }) => ({ entity, created }))
-      .sort((a, b) => a.entity.id - b.entity.id),
+    entitiesPut: entities.map((effect) => ({ entity: effect.entity, change: changeOf(effect, after) })),
     /** Also those that were brought back afterwards: their old rows in other tables must go before they are put again. */
-    entitiesRemoved: [...effects.removed].sort((a, b) => a - b),
-    keysPut: effects.of('key-put').sort(byKey),
-    keysRemoved: effects.of('key-removed').sort(byKey),
-    associationsPut: effects
-      .of('association-put')
-      .map(({ association }) => association)
-      .sort(byEdge),
-    associationsRemoved: effects.of('association-removed').sort(byEdge),
+    entitiesRemoved: [...effects.removed.keys()].sort((a, b) => a - b),
+    removedTypes: effects.removed,
+    keysPut: keys.filter((effect) => effect.kind === 'key-put'),
+    keysRemoved: keys.filter((effect) => effect.kind === 'key-removed'),
+    associationsPut: edges.filter((effect) => effect.kind === 'association-put').map(({ association }) => association),
+    associationsRemoved: edges.filter((effect) => effect.kind === 'association-removed'),
     countsPut: counts.filter(({ count }) => count > 0),
     /** Lists that became empty. */
     countsRemoved: counts.filter(({ count }) => count === 0),
@@ -66,30 +59,71 @@ export function rowChangesOf(entries: readonly AppliedEntry[]) {
   };
 }
 
-/** The last effect on each row, by the key that it changes. */
+/**
+ * What the entries after an index did to an entity.
+ * - `created`: the database has no rows for it yet.
+ * - `computed`: it has kept its version. So of its declared properties, only computed ones can have changed.
+ */
+function changeOf({ entity, created }: EffectOf<'entity-put'>, after: number): 'created' | 'updated' | 'computed' {
+  if (created) return 'created';
+  return entity.version > after ? 'updated' : 'computed';
+}
+
+/** The last effect on each row. Sorting brings the effects on one row together, so rows need no names. */
 class LastEffects {
-  readonly #last = new Map<string, Effect>();
-  readonly removed = new Set<EntityId>();
+  readonly #entities = new Map<EntityId, EffectOf<'entity-put'>>();
+  readonly #keys: EffectOf<'key-put' | 'key-removed'>[] = [];
+  readonly #edges: EffectOf<'association-put' | 'association-removed'>[] = [];
+  readonly #counts: EffectOf<'count-put'>[] = [];
+  readonly removed = new Map<EntityId, EntityType>();
   readonly typeCounts = new Map<EntityType, number>();
 
   add(effect: Effect): void {
-    const row = cacheKeyText(changedKey(effect));
-    const before = this.#last.get(row);
-    const isNew = effect.kind === 'entity-put' && before?.kind === 'entity-put' && before.created;
-    this.#last.set(row, isNew ? { ...effect, created: true } : effect);
-    if (effect.kind === 'entity-put' && effect.created) this.#countType(effect.entity.type, 1);
-    if (effect.kind !== 'entity-removed') return;
-    this.#countType(effect.type, -1);
-    this.removed.add(effect.id);
+    switch (effect.kind) {
+      case 'entity-put': {
+        const { id, type } = effect.entity;
+        if (effect.created) this.#countType(type, 1);
+        return void this.#entities.set(id, this.#entities.get(id)?.created ? { ...effect, created: true } : effect);
+      }
+      case 'entity-removed':
+        this.#entities.delete(effect.id);
+        this.removed.set(effect.id, effect.type);
+        return this.#countType(effect.type, -1);
+      case 'key-put':
+      case 'key-removed':
+        return void this.#keys.push(effect);
+      case 'association-put':
+      case 'association-removed':
+        return void this.#edges.push(effect);
+      case 'count-put':
+        return void this.#counts.push(effect);
+    }
   }
 
-  of<Kind extends Effect['kind']>(kind: Kind): EffectOf<Kind>[] {
-    return [...this.#last.values()].filter((effect): effect is EffectOf<Kind> => effect.kind === kind);
+  sorted() {
+    return {
+      entities: [...this.#entities.values()].sort((a, b) => a.entity.id - b.entity.id),
+      keys: lastOfEach(this.#keys, byKey),
+      edges: lastOfEach(this.#edges, (a, b) => byEdge(edgeOf(a), edgeOf(b))),
+      counts: lastOfEach(this.#counts, byList),
+    };
   }
 
   #countType(type: EntityType, change: number): void {
     this.typeCounts.set(type, (this.typeCounts.get(type) ?? 0) + change);
   }
+}
+
+/** Sorts, and keeps the last of equal items. */
+function lastOfEach<Item>(items: Item[], order: (a: Item, b: Item) => number): readonly Item[] {
+  return items.sort(order).filter((item, position) => {
+    const next = items[position + 1];
+    return next === undefined || order(item, next) !== 0;
+  });
+}
+
+function edgeOf(effect: EffectOf<'association-put' | 'association-removed'>) {
+  return effect.kind === 'association-put' ? effect.association : effect;
 }
 
 function compare(a: string, b: string): number {

@@ -3,20 +3,22 @@ import { sql, type Kysely, type RawBuilder } from 'kysely';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { Association, Entity, JsonValue, Properties } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import { isLongProperty } from '#server/graph/declarations.ts';
 import type { AnyIndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { tagsVersion } from '#server/graph/posts/post-text.ts';
 import { orderPrefix, valueOfEntity, type IndexedProperty } from '#server/graph/query/property-indexes.ts';
 import { piecesOf } from '#server/graph/query/sorted-text.ts';
-import { type SearchedType } from '#server/graph/query/word-search.ts';
+import { searchedTexts, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
 import { foldingVersion } from '#server/graph/query/fold-letters.ts';
 import { indexParts, indexWords, partSign } from '#server/graph/query/search-words.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
+import { backfillCountedWords } from './counted-words.ts';
 import { piecesKey } from './criteria.ts';
 import type { Migrations, Migration } from './migrations.ts';
 import { rowsInSlices } from './rows-in-slices.ts';
-import { addedTables, type Tables } from './tables.ts';
-import { statementOf, type Query } from './engine.ts';
+import { addedTables, allTables, type Tables } from './tables.ts';
+import { insertInto, removalBy, statementOf, type RowWrite, type SqlValue, type Statement } from './engine.ts';
 
 /** An index in the database. `isPieces`: it has a row for each piece of a long text, and none for other values. */
 type StoredIndex = IndexedProperty & { readonly isPieces?: true };
@@ -56,6 +58,17 @@ export class EntityIndexes {
     return (this.#ofEntities.get(entity.type) ?? []).flatMap((index) => entityValues(index, entity));
   }
 
+  /** The keys of the indexes of computed properties. They are names of GraphQL. */
+  get computedKeys(): readonly string[] {
+    return [...this.#ofEntities.values()].flat().flatMap(({ form, property }) => (property.computed ? form.key : []));
+  }
+
+  /** The rows of its computed properties: one for each index. */
+  computedRowsOf(entity: Entity): readonly Tables['entity_value'][] {
+    const indexes = this.#ofEntities.get(entity.type) ?? [];
+    return indexes.flatMap((index) => (index.property.computed ? entityValues(index, entity) : []));
+  }
+
   /** Whether this is the key of an enum or a Boolean. */
   hasFewValues(type: string, key: string): boolean {
     const property = this.#ofEntities.get(type)?.find(({ form }) => form.key === key)?.property;
@@ -74,7 +87,7 @@ export class EntityIndexes {
   /** A property by which the query searches or sorts, although its index does not hold everything yet; else null. */
   missing(query: AnyIndexedQuery): string | null {
     for (const each of touchedBy(query)) {
-      if (each.kind === 'association') continue;
+      if (each.kind !== 'property') continue;
       const declared = (each.isOfAssociation ? this.#ofAssociations : this.#ofEntities).get(each.type);
       const isComplete = (key: string): boolean =>
         declared?.some((index) => index.form.key === key && this.#migrations.isDone(indexName(index))) ?? false;
@@ -92,9 +105,9 @@ export function usesIndex(query: StoreQuery): query is AnyIndexedQuery {
 /** The words by which entities are found, and for which types the database has all of them. */
 export class EntitySearch {
   readonly #types: ReadonlyMap<string, SearchedType>;
-  readonly #migrations: Pick<Migrations, 'isDone'>;
+  readonly #migrations: Pick<Migrations, 'isDone' | 'hasTable'>;
 
-  constructor(searched: readonly SearchedType[], migrations: Pick<Migrations, 'isDone'>) {
+  constructor(searched: readonly SearchedType[], migrations: Pick<Migrations, 'isDone' | 'hasTable'>) {
     this.#types = new Map(searched.map((each) => [each.type, each]));
     this.#migrations = migrations;
   }
@@ -102,7 +115,20 @@ export class EntitySearch {
   rowsOf(entity: Entity): readonly Tables['entity_word'][] {
     const { type, id } = entity;
     const searched = this.#types.get(type);
-    return searched === undefined ? [] : entityWords(searched, entity).map((word) => ({ type, word, id }));
+    return searched === undefined || searched.isRanked === true
+      ? []
+      : entityWords(searched, entity).map((word) => ({ type, word, id }));
+  }
+
+  /** The types whose words are written to `counted_word`. */
+  get counted(): readonly SearchedType[] {
+    return this.#migrations.hasTable('counted_word')
+      ? [...this.#types.values()].filter(({ isRanked }) => isRanked)
+      : [];
+  }
+
+  isRanked(type: string): boolean {
+    return this.#types.get(type)?.isRanked === true;
   }
 
   /** False while the words of entities that were there before are still written. */
@@ -112,7 +138,7 @@ export class EntitySearch {
 
   /** The same for the parts of compound words. */
   hasParts(type: string): boolean {
-    return this.#isDone(type, partsName);
+    return this.#isDone(type, this.isRanked(type) ? searchName : partsName);
   }
 
   #isDone(type: string, nameOf: (searched: SearchedType) => string): boolean {
@@ -187,7 +213,6 @@ export function indexMigration(index: StoredIndex): Migration {
       type,
       replaced: isOfIndex(index),
       rowsOf: (entity) => entityValues(index, entity),
-      insert: (db, rows) => db.insertInto('entity_value').values(rows),
     }),
   };
 }
@@ -224,11 +249,10 @@ function backfillAssociations(
       const rows = await rowsInSlices(edges, ({ from_id: from, to_id: to, properties }) =>
         associationValues(index, { from, to, properties: JSON.parse(properties) as Properties }),
       );
-      const added = inStatements(rows).map((some) => db.insertInto('association_value').values(some));
       // An unfinished list comes after this position, so that it is written again after an interruption.
       const position = within === null ? last : within.from - 1;
       return {
-        statements: [gone, ...added].map((query) => statementOf(db, query)),
+        rows: replacement('association_value', statementOf(db, gone), rows),
         position: position === end ? null : position,
       };
     },
@@ -266,8 +290,15 @@ async function edgesAfter(
 }
 
 /** The name of the migration. It changes with everything that determines the words, so that they are then written again. */
-function searchName({ type, properties, ofPosts = false }: SearchedType): string {
-  const texts = properties.map(({ name, defaultValue = null }) => JSON.stringify([name, defaultValue]));
+function searchName({ type, properties, ofPosts = false, isRanked = false }: SearchedType): string {
+  const texts = properties.map((property) => {
+    const { name, defaultValue = null, searchWeight = 1 } = property;
+    return JSON.stringify([
+      name,
+      defaultValue,
+      ...(isRanked ? [searchWeight, isLongProperty(property), tagsVersion] : []),
+    ]);
+  });
   const text = JSON.stringify([foldingVersion, type, texts.sort(), ...(ofPosts ? ['posts'] : [])]);
   return `search ${digestOf(text)}`;
 }
@@ -278,16 +309,11 @@ function partsName(searched: SearchedType): string {
 
 /** The words of an entity, and then their parts. */
 export function entityWords(searched: SearchedType, entity: Pick<Entity, 'properties'>): readonly string[] {
-  const words = wholeWords(searched, entity);
-  return [...words, ...indexParts(words, searched)];
+  return wordsAndParts(searched, searchedTexts(searched, entity));
 }
 
-function wholeWords(searched: SearchedType, { properties }: Pick<Entity, 'properties'>): readonly string[] {
-  const texts = searched.properties.flatMap((property) => valueIn(property, properties) ?? property.defaultValue ?? []);
-  return indexWords(
-    texts.filter((value) => typeof value === 'string'),
-    searched,
-  );
+function wholeWords(searched: SearchedType, entity: Pick<Entity, 'properties'>): readonly string[] {
+  return indexWords(searchedTexts(searched, entity), searched);
 }
 
 /** For stored data of 0.1.0: adds the parts of words, which that version did not index. The words can be searched in the meantime. */
@@ -302,7 +328,6 @@ export function partsMigration(searched: SearchedType): Migration {
       replaced: sql`word >= ${partSign} and word < ${`${partSign}\u{10ffff}`}`,
       rowsOf: (entity) =>
         indexParts(wholeWords(searched, entity), searched).map((word) => ({ type, word, id: entity.id })),
-      insert: (db, rows) => db.insertInto('entity_word').values(rows),
     }),
   };
 }
@@ -322,7 +347,6 @@ export function tagsMigration(searched: SearchedType): Migration {
       replaced: sql`(word >= ${'#'} and word < ${'$'} or word >= ${'@'} and word < ${'A'})`,
       rowsOf: (entity) =>
         wholeWords(searched, entity).flatMap((word) => (/^[#@]/.test(word) ? { type, word, id: entity.id } : [])),
-      insert: (db, rows) => db.insertInto('entity_word').values(rows),
     }),
   };
 }
@@ -330,8 +354,11 @@ export function tagsMigration(searched: SearchedType): Migration {
 /** Writes the words of the entities that were there before the type was searched, or that were folded differently. */
 export function searchMigration(searched: SearchedType): Migration {
   const { type } = searched;
+  const name = searchName(searched);
+  if (searched.isRanked === true)
+    return { name, tables: { counted_word: addedTables.counted_word }, backfill: backfillCountedWords(searched) };
   return {
-    name: searchName(searched),
+    name,
     // The table is there in every version.
     tables: {},
     backfill: backfillTable({
@@ -339,7 +366,6 @@ export function searchMigration(searched: SearchedType): Migration {
       type,
       replaced: sql`1 = 1`,
       rowsOf: (entity) => entityWords(searched, entity).map((word) => ({ type, word, id: entity.id })),
-      insert: (db, rows) => db.insertInto('entity_word').values(rows),
     }),
   };
 }
@@ -347,24 +373,31 @@ export function searchMigration(searched: SearchedType): Migration {
 const entitiesPerStep = 500;
 /** A step ends with the entity that reaches this number. */
 const rowsPerStep = 5_000;
-const rowsPerStatement = 1_000;
 
-function inStatements<Row>(rows: readonly Row[]): readonly (readonly Row[])[] {
-  return Array.from({ length: Math.ceil(rows.length / rowsPerStatement) }, (_, nth) =>
-    rows.slice(nth * rowsPerStatement, (nth + 1) * rowsPerStatement),
-  );
+type Row = Readonly<Record<string, SqlValue>>;
+
+/** Deletes the old rows of a table, and inserts the new ones. */
+function replacement(table: keyof Tables, gone: Statement, rows: readonly Row[]): readonly RowWrite[] {
+  const columns = Object.keys(allTables[table].columns);
+  return [
+    removalBy(gone),
+    insertInto(
+      table,
+      columns,
+      rows.flatMap((each) => columns.map((column) => each[column] ?? null)),
+    ),
+  ];
 }
 
 /** Writes the rows that a table has for the entities of one type, for those that were there before, while the database serves. */
-function backfillTable<Row>(options: {
+function backfillTable(options: {
   readonly table: 'entity_word' | 'entity_value';
   readonly type: string;
   /** Which rows of the type are replaced. */
   readonly replaced: RawBuilder<unknown>;
   readonly rowsOf: (entity: StoredEntity) => readonly Row[];
-  readonly insert: (db: Kysely<Tables>, rows: readonly Row[]) => Query;
 }): Migration['backfill'] {
-  const { table, type, replaced, rowsOf, insert } = options;
+  const { table, type, replaced, rowsOf } = options;
   return async (db, { after }) => {
     const page = await db
       .selectFrom('entity')
@@ -392,7 +425,6 @@ function backfillTable<Row>(options: {
     // Entities may have been changed and removed by a version that does not write these rows.
     const gone = sql`delete from ${sql.table(table)}
       where type = ${type} and ${replaced} and id > ${after} and id <= ${isLast ? Number.MAX_SAFE_INTEGER : position}`;
-    const added = inStatements(rows).map((some) => insert(db, some));
-    return { statements: [gone, ...added].map((query) => statementOf(db, query)), position: isLast ? null : position };
+    return { rows: replacement(table, statementOf(db, gone), rows), position: isLast ? null : position };
   };
 }

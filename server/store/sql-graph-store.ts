@@ -16,11 +16,13 @@ import { CommitUnanswered, LockWait, type Engine, type Guard, type Statement } f
 import { EntityIndexes, usesIndex, EntitySearch } from './schema-indexes.ts';
 import { conditionCounts, pageBranches } from './index-branches.ts';
 import type { Migrations } from './migrations.ts';
+import { rankCounts } from './rank-branch.ts';
 import { ReadPlan, type ListKey, type ReadParts, type RowCounts } from './read-plan.ts';
 import { deleteExpired, compareAndSetOf, RowWrites } from './write-rows.ts';
 import { rowChangesOf } from './row-changes.ts';
 import { searchOf, wordCounts } from './find-branches.ts';
 import { isOutdated, splitPage, type SplitPage } from './several-orders.ts';
+import { endOfParts, isPartlyWritten, PartlyWritten, partsOfEntry, TooLarge } from './write-in-parts.ts';
 
 type Materialization = Parameters<GraphStore['materialize']>[0];
 
@@ -30,8 +32,8 @@ const lockWaitsMax = 4;
 const attemptsMax = 3;
 /** How often a page with several orders is split while writes outdate that. After that the database sorts it whole, which is slower. */
 const splitsMax = 3;
-/** The most rows of forgotten mutations that one transaction deletes. */
-const expiredRowsMax = 2_000;
+/** The most rows of forgotten mutations that one transaction deletes. They get fewer if they alone are too many for the server. */
+const expiredRows = { min: 32, max: 2_000 };
 
 /** For fewer lists, a statement for their counts costs more than it saves. */
 const sharedListsMin = 8;
@@ -52,6 +54,9 @@ export class SqlGraphStore implements GraphStore {
   #owner: Guard['owner'] | null = null;
   /** Rows of mutations recorded before this may still have to be deleted; null: none. */
   #expiredRows: TimeMs | null = null;
+  #expiredRowsMax = expiredRows.max;
+  /** The next entry is too large for one transaction. Some of its rows may be written already. */
+  #needsParts = false;
   statements = 0;
   readonly #migrations: Migrations;
   readonly #indexes: EntityIndexes;
@@ -124,6 +129,8 @@ export class SqlGraphStore implements GraphStore {
     // The mark is read again, because the sessions ended just now may have committed after the first look.
     const settled = await readMark(db);
     checkOwned(settled, claim);
+    this.#needsParts = await isPartlyWritten(db);
+    this.#expiredRowsMax = expiredRows.max;
     const { cluster, epoch, index, term, owner } = settled;
     await this.#overLocks(
       async () => checkOwned(await readMark(db), claim),
@@ -135,8 +142,26 @@ export class SqlGraphStore implements GraphStore {
     return { cluster, epoch, index, term, owner };
   }
 
-  materialize(write: Materialization): Promise<void> {
-    return this.#enqueue(() => this.#materialize(write));
+  /** Halves a transaction that is too large, down to one entry, and then writes that in parts. */
+  async materialize(write: Materialization): Promise<void> {
+    let entriesMax = write.entries.length;
+    for (let done = 0; done < write.entries.length;) {
+      // Together with later entries, a partly written one would have other rows, and leave some of its own behind.
+      const entries = write.entries.slice(done, done + (this.#needsParts ? 1 : entriesMax));
+      const after = (write.after + done) as LogIndex;
+      try {
+        await this.#enqueue(() => this.#materialize({ ...write, after, entries }));
+        this.#needsParts = false;
+        done += entries.length;
+      } catch (error) {
+        if (!(error instanceof TooLarge)) throw error;
+        const expired = this.#expiredRowsMax;
+        if (entries.length > 1) entriesMax = Math.ceil(entries.length / 2);
+        else if (!this.#needsParts) this.#needsParts = true;
+        else if (expired > expiredRows.min) this.#expiredRowsMax = Math.ceil(expired / 4);
+        else throw error;
+      }
+    }
   }
 
   /** Runs the migrations of a claim. A failed step is repeated: without writes, nobody else notices that the database was away. */
@@ -171,7 +196,15 @@ export class SqlGraphStore implements GraphStore {
     }
   }
 
-  async read(request: StoreRead): Promise<StoreAnswer> {
+  read(request: StoreRead): Promise<StoreAnswer> {
+    return this.#readSplit(request).catch((error: unknown) => {
+      // The queue puts the read between the end of this entry and the next one.
+      if (error instanceof PartlyWritten) return this.#enqueue(() => this.#readSplit(request));
+      throw error;
+    });
+  }
+
+  async #readSplit(request: StoreRead): Promise<StoreAnswer> {
     const { queries } = request;
     for (let attempt = 0; attempt < splitsMax; attempt++) {
       const split = await this.#splitPages(queries);
@@ -190,7 +223,8 @@ export class SqlGraphStore implements GraphStore {
     const plan = new ReadPlan({ ...this.#parts(), counts, split, shortLists, isShort }, request);
     const reads = plan.reads();
     this.statements += reads.length;
-    return plan.answer(await this.#engine.read(reads, { isLong: !isShort && queries.some(usesIndex) }));
+    const isLong = !isShort && queries.some((query) => usesIndex(query) || query.kind === 'rank');
+    return plan.answer(await this.#engine.read(reads, { isLong }));
   }
 
   close(): Promise<void> {
@@ -256,9 +290,13 @@ export class SqlGraphStore implements GraphStore {
 
   #countStatement(query: StoreQuery): Statement | null {
     const { db } = this.#engine;
-    const search = searchOf(query);
-    if (search !== null)
-      return search.among === null || this.#indexes.missing(search.among) === null ? wordCounts(db, search) : null;
+    if ('text' in query) {
+      const search = searchOf(query, this.#search);
+      // Its table may be missing.
+      if (search.isRanked && !this.#search.isComplete(search.type)) return null;
+      if (search.among !== null && this.#indexes.missing(search.among) !== null) return null;
+      return query.kind === 'rank' ? rankCounts(db, search) : wordCounts(db, search);
+    }
     return usesIndex(query) && this.#indexes.missing(query) === null ? conditionCounts(db, query) : null;
   }
 
@@ -285,15 +323,17 @@ export class SqlGraphStore implements GraphStore {
       first: this.#compareAndSet(write, changes),
       rows,
       last: [
-        ...(before === null ? [] : [deleteExpired(db, flavour, before, expiredRowsMax)]),
+        ...(before === null ? [] : [deleteExpired(db, flavour, before, this.#expiredRowsMax)]),
         ...this.#migrations.follow(write.after, changes.index),
+        ...(this.#needsParts ? [endOfParts] : []),
       ],
+      ...(this.#needsParts ? { parts: partsOfEntry(guard, write.after) } : {}),
     };
     const mayEnd = async () => checkOwned(await readMark(db), guard);
     try {
       const changed = await this.#overLocks(mayEnd, () => this.#engine.write(transaction));
       if (changed === null) return false;
-      this.#expiredRows = before !== null && changed[0] === expiredRowsMax ? before : null;
+      this.#expiredRows = before !== null && changed[0] === this.#expiredRowsMax ? before : null;
       return true;
     } catch (error) {
       if (!(error instanceof CommitUnanswered)) throw error;

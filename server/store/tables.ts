@@ -119,6 +119,12 @@ export const addedTables = {
     primaryKey: ['from_id', 'type', 'property', 'value', 'id'],
     indexes: { association_value_by_id: ['from_id', 'type', 'id'] },
   },
+  // Instead of `entity_word`, for types that are ranked (`counted-words.ts`). `text_id`: the long text that has the word, or 0.
+  counted_word: {
+    columns: { type: 'name', word: 'word', id: 'number', text_id: 'number', count: 'number' },
+    primaryKey: ['type', 'word', 'id', 'text_id'],
+    indexes: { counted_word_by_id: ['id', 'type', 'word', 'text_id', 'count'] },
+  },
 } as const satisfies NamedTables;
 
 export const allTables = { ...tables, ...addedTables };

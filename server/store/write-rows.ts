@@ -4,6 +4,7 @@ import { propertiesJson } from '#server/graph/payload/large-properties.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
 import type { LogIndex, Term, TimeMs } from '#server/graph/identifiers.ts';
+import { countedWordWrites } from './counted-words.ts';
 import { statementOf, type Statement, type RowWrite, type SqlValue } from './engine.ts';
 import { rowsInSlices } from './rows-in-slices.ts';
 import type { EntityIndexes, EntitySearch } from './schema-indexes.ts';
@@ -11,11 +12,12 @@ import { shuffleOf, allTables, type Flavour, type Table, type Tables } from './t
 import type { RowChanges } from './row-changes.ts';
 
 type TableName = keyof Tables;
+type Row = Readonly<Record<string, SqlValue | undefined>>;
 /** A statement for one row, without its values. `columns`: those whose values it takes, in order. */
 type Template = Omit<RowWrite, 'values'> & { readonly columns: readonly string[] };
 
 const upsertRowsMax = 1_000;
-/** Deletes select their rows by conditions joined with `or`. MySQL's planner handles only short chains of them well. */
+/** Most deletes select their rows by conditions joined with `or`. MySQL's planner handles only short chains of them well. */
 const deleteRowsMax = 200;
 /** The columns by which rows are removed, where that is not the primary key. */
 const removedBy: Partial<Record<TableName, readonly string[]>> = {
@@ -29,17 +31,29 @@ const removedBy: Partial<Record<TableName, readonly string[]>> = {
  * rows, because compiling thousands of values on every commit would cost several times what the database takes to write them.
  */
 export class RowWrites {
+  readonly #flavour: Flavour;
   readonly #indexes: EntityIndexes;
   readonly #search: EntitySearch;
   readonly #upserts: ReadonlyMap<string, Template>;
   readonly #removals: ReadonlyMap<string, Template>;
+  /** Each removes the values of one computed property from its index. */
+  readonly #computedRemovals: ReadonlyMap<string, Template>;
 
   constructor(db: Kysely<Tables>, flavour: Flavour, indexes: EntityIndexes, search: EntitySearch) {
+    this.#flavour = flavour;
     this.#indexes = indexes;
     this.#search = search;
     const all = Object.entries<Table>(allTables);
     this.#upserts = new Map(all.map(([name, table]) => [name, upsertInto(db, flavour, { name, table })]));
-    this.#removals = new Map(all.map(([name, table]) => [name, removalFrom(db, { name, table })]));
+    this.#removals = new Map(
+      all.map(([name, table]) => [name, removalFrom(db, name, removedBy[name as TableName] ?? table.primaryKey)]),
+    );
+    this.#computedRemovals = new Map(
+      indexes.computedKeys.map((key) => [
+        key,
+        removalFrom(db, 'entity_value', ['id'], sql`property = ${sql.lit(key)}`),
+      ]),
+    );
   }
 
   /** In the order in which they must run. */
@@ -47,9 +61,17 @@ export class RowWrites {
     const indexes = this.#indexes;
     const { entitiesPut, entitiesRemoved, associationsPut, associationsRemoved } = changes;
     const removed = entitiesRemoved.map((id) => ({ id }));
-    const replaced = [...removed, ...entitiesPut.flatMap(({ entity: { id }, created }) => (created ? [] : [{ id }]))];
     const entities = entitiesPut.map(({ entity }) => entity);
+    const { created = [], updated = [], computed = [] } = Object.groupBy(entitiesPut, ({ change }) => change);
+    const replaced = [...removed, ...updated.map(({ entity: { id } }) => ({ id }))];
+    const written = [...updated, ...created].map(({ entity }) => entity);
+    // A vote changes the score of a post, and leaves its words and other values as they are.
+    const computedValues = indexes.areWritten ? computed.flatMap(({ entity }) => indexes.computedRowsOf(entity)) : [];
+    const values = indexes.areWritten ? await rowsInSlices(written, (entity) => indexes.rowsOf(entity)) : [];
     const edges = [...associationsRemoved, ...associationsPut].filter(({ type }) => indexes.hasAssociation(type));
+    const countedWords: RowWrite[] = [];
+    for (const searched of this.#search.counted)
+      countedWords.push(...(await countedWordWrites(this.#flavour, searched, changes)));
     return [
       ...filled(this.#removals, {
         entity: removed,
@@ -61,11 +83,17 @@ export class RowWrites {
         association: associationsRemoved.map(({ from, type, to }) => ({ from_id: from, type, to_id: to })),
         association_count: changes.countsRemoved.map(({ from, type }) => ({ from_id: from, type })),
       }),
+      ...[...this.#computedRemovals].flatMap(([key, removal]) =>
+        withRows(
+          removal,
+          computedValues.filter(({ property }) => property === key),
+        ),
+      ),
       ...filled(this.#upserts, {
         entity: entities.map(entityRow),
         entity_deleting: entities.filter(({ deletingKey }) => deletingKey !== null),
-        entity_word: await rowsInSlices(entities, (entity) => this.#search.rowsOf(entity)),
-        entity_value: indexes.areWritten ? await rowsInSlices(entities, (entity) => indexes.rowsOf(entity)) : [],
+        entity_word: await rowsInSlices(written, (entity) => this.#search.rowsOf(entity)),
+        entity_value: [...computedValues, ...values],
         entity_key: changes.keysPut.map(({ type, key, id }) => ({ type, unique_key: key, id })),
         association: associationsPut.map(associationRow),
         association_value: await rowsInSlices(associationsPut, (association) => indexes.rowsOfAssociation(association)),
@@ -73,6 +101,7 @@ export class RowWrites {
         entity_type_count: [...changes.typeCounts].map(([type, count]) => ({ type, count })),
         applied_mutation: changes.mutationsPut.map(mutationRow),
       } satisfies { [Name in TableName]?: readonly Tables[Name][] }),
+      ...countedWords,
     ];
   }
 }
@@ -82,13 +111,17 @@ function filled(
   templates: ReadonlyMap<string, Template>,
   rowsOf: { readonly [Name in TableName]?: readonly Partial<Tables[Name]>[] },
 ): readonly RowWrite[] {
-  return Object.entries<readonly Readonly<Record<string, SqlValue | undefined>>[]>(rowsOf).flatMap(([name, rows]) => {
+  return Object.entries<readonly Row[]>(rowsOf).flatMap(([name, rows]) => {
     const template = templates.get(name);
     assert(template !== undefined, 'every table has its statements');
-    const values: SqlValue[] = [];
-    for (const row of rows) for (const column of template.columns) values.push(row[column] ?? null);
-    return rows.length === 0 ? [] : [{ ...template, values }];
+    return withRows(template, rows);
   });
+}
+
+function withRows(template: Template, rows: readonly Row[]): readonly RowWrite[] {
+  const values: SqlValue[] = [];
+  for (const row of rows) for (const column of template.columns) values.push(row[column] ?? null);
+  return rows.length === 0 ? [] : [{ ...template, values }];
 }
 
 interface NamedTable {
@@ -100,10 +133,11 @@ interface NamedTable {
 function upsertInto(db: Kysely<Tables>, flavour: Flavour, { name, table }: NamedTable): Template {
   const columns = Object.keys(table.columns);
   const others = columns.filter((column) => !table.primaryKey.includes(column));
+  const kind = name === 'entity_type_count' ? 'sum' : undefined;
   // A row that consists of its key stays as it is.
   const assignments = (others.length === 0 ? columns.slice(-1) : others).map((column) => {
     const offered = flavour === 'sqlite' ? sql.ref(`excluded.${column}`) : sql`values(${sql.ref(column)})`;
-    const before = name === 'entity_type_count' ? sql`${sql.ref(`${name}.${column}`)} + ` : sql``;
+    const before = kind === 'sum' ? sql`${sql.ref(`${name}.${column}`)} + ` : sql``;
     return sql`${sql.ref(column)} = ${before}${offered}`;
   });
   const keys = sql.join(table.primaryKey.map((key) => sql.ref(key)));
@@ -111,18 +145,23 @@ function upsertInto(db: Kysely<Tables>, flavour: Flavour, { name, table }: Named
   const names = sql.join(columns.map((column) => sql.ref(column)));
   const row = `(${columns.map(() => '?').join(', ')})`;
   const insert = sql`insert into ${sql.table(name)} (${names}) values ${sql.raw(row)} ${conflict} ${sql.join(assignments)}`;
-  return cut(insert.compile(db).sql, { columns, row, joiner: ', ', rowsMax: upsertRowsMax });
+  return cut(insert.compile(db).sql, { kind, columns, row, joiner: ', ', rowsMax: upsertRowsMax });
 }
 
-function removalFrom(db: Kysely<Tables>, { name, table }: NamedTable): Template {
-  const columns = removedBy[name as TableName] ?? table.primaryKey;
+/** `only`: a further condition, without parameters. */
+function removalFrom(db: Kysely<Tables>, name: string, columns: readonly string[], only = sql`1 = 1`): Template {
   const conditions = columns.map((column) => sql`${sql.ref(column)} = ?`);
-  const { sql: row } = sql`(${sql.join(conditions, sql` and `)})`.compile(db);
-  const { sql: text } = sql`delete from ${sql.table(name)} where ${sql.raw(row)}`.compile(db);
-  return cut(text, { columns, row, joiner: ' or ', rowsMax: deleteRowsMax });
+  const [first = '', ...others] = columns;
+  // MySQL checks each row against the whole chain of `or`, but finds it in the list of `in` by a binary search.
+  const { start, row, joiner } =
+    others.length === 0
+      ? { start: sql`${sql.ref(first)} in`, row: '?', joiner: ', ' }
+      : { start: sql``, row: sql`(${sql.join(conditions, sql` and `)})`.compile(db).sql, joiner: ' or ' };
+  const removal = sql`delete from ${sql.table(name)} where ${only} and ${start} (${sql.raw(row)})`;
+  return cut(removal.compile(db).sql, { kind: 'removal', columns, row, joiner, rowsMax: deleteRowsMax });
 }
 
-function cut(text: string, form: Pick<Template, 'columns' | 'row' | 'joiner' | 'rowsMax'>): Template {
+function cut(text: string, form: Pick<Template, 'kind' | 'columns' | 'row' | 'joiner' | 'rowsMax'>): Template {
   const [head, tail, ...more] = text.split(form.row);
   assert(head !== undefined && tail !== undefined && more.length === 0, `one row stands in ${text}`);
   return { ...form, head, tail, width: form.columns.length };

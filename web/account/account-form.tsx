@@ -60,15 +60,15 @@ function problemOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   if (error.name === 'NotAllowedError') return 'The browser has given no passkey.';
   if (error instanceof GraphError) {
-    const { code, field } = error;
+    const { code, field, reason } = error;
     if (field === 'code') return 'This link is used, has expired, or is for another account. Ask for a new one.';
     if (code === 'CONFLICT' && field === 'handle') return 'This handle is taken.';
-    if (/^\S*handle may only/.test(error.message)) return 'A handle cannot contain spaces or invisible characters.';
+    if (field === 'handle' && reason === 'KEY_CHARACTERS')
+      return 'A handle cannot contain spaces or invisible characters.';
     if (code === 'RATE_LIMITED') return 'Too many attempts. Wait a few minutes and try again.';
-    if (code === 'UNAUTHENTICATED' && graph.session !== null && error.message.includes('password'))
-      return 'The password is wrong.';
+    if (reason === 'CREDENTIALS_WRONG' && graph.session !== null) return 'The password is wrong.';
   }
-  return `${capitalized(error.message.replace(/^(input|properties)\./, 'the ').replace(/\.$/, ''))}.`;
+  return `${capitalized(error.message.replace(/\.$/, ''))}.`;
 }
 
 export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -1,4 +1,4 @@
-// Everything that displays the cluster, in a separate chunk, so that the graph loads first.
+// The page of the cluster, and its panel beside other pages.
 import { Link } from '@tanstack/react-router';
 import { PanelRightClose } from 'lucide-react';
 import type { ReactNode } from 'react';
@@ -25,8 +25,6 @@ import '../styles/ring.css';
 import '../styles/members.css';
 import '../styles/happened.css';
 import '../styles/logs.css';
-
-export { CutOffNotice } from './cut-off-notice.tsx';
 
 // Every page takes samples, and loads this chunk when it is idle.
 addEventListener('pagehide', keepSamples);

@@ -9,11 +9,11 @@ const SPAN_MS = COMMIT_SAMPLES_MAX * 1_000;
 const HEIGHT_PX = 56;
 const WIDTH_FIRST_PX = 480;
 
-const keyOf = (clusterId: string | undefined): string => `instaface.charts.${clusterId}`;
+const storageKey = (clusterId: string | undefined): string => `instaface.charts.${clusterId}`;
 
 /** Puts the samples that this tab took before it was loaded again in front of the new ones. */
 function withEarlier(clusterId: string | undefined, samples: readonly CommitSample[]): readonly CommitSample[] {
-  const kept = stored(sessionStorage, keyOf(clusterId));
+  const kept = stored(sessionStorage, storageKey(clusterId));
   const earlier: readonly CommitSample[] = Array.isArray(kept) ? kept : [];
   const firstMs = samples[0]?.atMs ?? 0;
   const isShown = ({ atMs }: CommitSample): boolean => atMs < firstMs && atMs > Date.now() - SPAN_MS;
@@ -22,7 +22,7 @@ function withEarlier(clusterId: string | undefined, samples: readonly CommitSamp
 
 export function keepSamples(): void {
   const { cluster, commitSamples } = telemetry.get();
-  if (cluster !== null) store(sessionStorage, keyOf(cluster.id), withEarlier(cluster.id, commitSamples));
+  if (cluster !== null) store(sessionStorage, storageKey(cluster.id), withEarlier(cluster.id, commitSamples));
 }
 
 /** Writes and their latency in the last five minutes, as far as this tab has been open. */

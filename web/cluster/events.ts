@@ -48,7 +48,7 @@ export function useEvents(): { readonly happened: readonly HappenedEvent[]; read
     // A single node sends no messages, so no new event shows its clock.
     graph.query(ClusterClockDocument).then(
       ({ cluster }) => list.measureClock(cluster, Date.now()),
-      // For mixed nodes of 0.2.1: they refuse the query.
+      // Without an answer, only new events show the clock.
       () => undefined,
     );
     const timer = setInterval(() => setHappened(list.newestFirst()), LIST_EVERY_MS);

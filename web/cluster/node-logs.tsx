@@ -1,4 +1,5 @@
 import { useRef, type ReactNode } from 'react';
+import { asOfLeader } from '#server/client/as-of-leader.ts';
 import { compareNodeNames, formatCount } from '../parts/format.ts';
 import { useWidth } from '../parts/use-width.ts';
 import { termColour } from './nodes/node-ring.tsx';
@@ -8,6 +9,9 @@ export const LOG_ENTRIES_MAX = 16;
 const ENTRY_PX = 68;
 /** A node that is far behind still shows this many entries. */
 const ENTRIES_MIN = 2;
+
+type Node = ClusterDetails['nodes'][number];
+type Entry = NonNullable<Node['log']>[number];
 
 const STATES = { committed: 'committed', waiting: 'not committed yet', stale: 'will be replaced' } as const;
 
@@ -49,9 +53,12 @@ export function NodeLogs({ details }: { readonly details: ClusterDetails }): Rea
 }
 
 /** Entries of one index get the same place in every row, unless a node is too far behind. `gap`: the places of the entries that it lacks. */
-export function logRowsOf({ nodes, leader }: ClusterDetails, places: number) {
+export function logRowsOf(details: ClusterDetails, places: number) {
+  const { leader } = details;
+  const { nodes } = asOfLeader(details);
+  const ofLeader = nodes.find(({ id }) => id === leader?.id)?.log ?? [];
   const newest = Math.max(...nodes.map(({ lastIndex }) => Number(lastIndex)));
-  const stateOf = (entry: { index: string; term: number; committed: boolean }): keyof typeof STATES => {
+  const stateOf = (entry: Entry): keyof typeof STATES => {
     if (entry.committed) return 'committed';
     // From its first entry on, the log of the leader has only entries of its own term.
     const isStale =
@@ -60,10 +67,24 @@ export function logRowsOf({ nodes, leader }: ClusterDetails, places: number) {
   };
   return nodes
     .toSorted((a, b) => compareNodeNames(a.id, b.id))
-    .map(({ id, lastIndex, log }) => {
+    .map((node) => {
+      const { id, lastIndex } = node;
       const behind = newest - Number(lastIndex);
       const gap = Math.min(behind, places - ENTRIES_MIN);
-      const entries = (log ?? []).slice(gap - places).map((entry) => ({ ...entry, state: stateOf(entry) }));
+      const entries = logOf(node, ofLeader)
+        .slice(gap - places)
+        .map((entry) => ({ ...entry, state: stateOf(entry) }));
       return { id, entries, behind, gap };
     });
+}
+
+/** The log of a node up to its `lastIndex`. Its report may be older or newer than that, so the leader's entries fill it up. */
+function logOf({ commitIndex, lastIndex, log }: Node, ofLeader: readonly Entry[]): readonly Entry[] {
+  const entries = new Map([...ofLeader, ...(log ?? [])].map((entry) => [Number(entry.index), entry]));
+  // If the node is far behind, neither report may have its last entry.
+  const last = Math.max(...[...entries.keys()].filter((index) => index <= Number(lastIndex)));
+  const end: Entry[] = [];
+  for (let entry = entries.get(last); entry; entry = entries.get(Number(entry.index) - 1))
+    end.unshift({ ...entry, committed: Number(entry.index) <= Number(commitIndex) });
+  return end;
 }

@@ -14,7 +14,19 @@ export interface Answer {
   readonly cacheMisses: number;
   readonly leaderFetches: number;
   readonly databaseFetches: number;
+  /** 0: the response was cached. */
+  readonly runs: number;
+  /** For operators: the fields that memory could not answer. */
+  readonly misses?: readonly FieldMiss[];
   readonly ms: { readonly total: number; readonly fetch: number };
+}
+
+export interface FieldMiss {
+  readonly field: string;
+  readonly line: number;
+  readonly asked: string;
+  readonly reason: string;
+  readonly count: number;
 }
 
 /** Reads the extensions of a response; null when they are not those of an Instaface node. */

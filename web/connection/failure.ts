@@ -59,16 +59,16 @@ export function keepsKey({ isFinal, mayHaveHappened }: Failure, isRepeated: bool
 export function failureOf(error: CombinedError): Failure {
   const [first] = error.graphQLErrors;
   const extensions: Record<string, unknown> = first?.extensions ?? { code: 'NO_ANSWER' };
-  const code = textOf(extensions['code']) ?? 'INTERNAL_SERVER_ERROR';
+  const code = stringOrNull(extensions['code']) ?? 'INTERNAL_SERVER_ERROR';
   return {
     text: TEXTS[code] ?? (first ?? error).message,
     code,
-    requestId: textOf(extensions['requestId']) ?? textOf(extensions['errorId']),
+    requestId: stringOrNull(extensions['requestId']) ?? stringOrNull(extensions['errorId']),
     mayHaveHappened: code === 'OUTCOME_UNKNOWN' || code === 'NO_ANSWER',
     isFinal: code === 'KEY_EXPIRED' || extensions['commit'] !== undefined,
   };
 }
 
-function textOf(value: unknown): string | null {
+function stringOrNull(value: unknown): string | null {
   return typeof value === 'string' ? value : null;
 }

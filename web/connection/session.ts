@@ -12,15 +12,15 @@ export function useHasAccounts(): boolean {
   return useObservable(hasAccounts) === true;
 }
 
-/** Local storage. For mixed nodes of 0.2.1: their page calls the name `account`, and fails if the person has no `name`. */
+/** Local storage. For stored data of 0.3.0: the name is called `account` there. */
 export const sessionStore: SessionStore = {
   getItem: (key) => {
     const session = stored(localStorage, key) as { readonly account: string } | null;
     return session && JSON.stringify({ ...session, name: session.account });
   },
   setItem: (key, text) => {
-    const { name, person, ...tokens } = JSON.parse(text) as Session;
-    localStorage.setItem(key, JSON.stringify({ ...tokens, account: name, person: person && { ...person, name: '' } }));
+    const { name, ...rest } = JSON.parse(text) as Session;
+    localStorage.setItem(key, JSON.stringify({ ...rest, account: name }));
   },
   removeItem: (key) => localStorage.removeItem(key),
 };

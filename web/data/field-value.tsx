@@ -22,9 +22,10 @@ interface FieldValueProps {
 /** The value of a property, as a page shows it. */
 export function FieldValue({ property, value }: FieldValueProps): ReactNode {
   if (value === null || value === undefined) return property.isGuarded === true ? <Unreadable /> : none;
-  if (property.type === 'Picture') return <PicturesInValue value={value}>{textOf(value)}</PicturesInValue>;
+  if (property.type === 'Picture' || property.type === 'PrivatePicture')
+    return <PicturesInValue value={value}>{stringOrJson(value)}</PicturesInValue>;
   if (property.isList && Array.isArray(value)) {
-    const texts = value.map(textOf).map((text) => (property.type === 'DateTime' ? formatTime(text) : text));
+    const texts = value.map(stringOrJson).map((text) => (property.type === 'DateTime' ? formatTime(text) : text));
     return <span className="written">{texts.join(', ')}</span>;
   }
   if (property.type === 'DateTime' && typeof value === 'string') return <ExactTime iso={value} />;
@@ -41,10 +42,10 @@ export function FieldValue({ property, value }: FieldValueProps): ReactNode {
         {Math.abs(value) < 1 ? Number(value.toPrecision(3)) : Number(value.toFixed(2))}
       </span>
     );
-  return <span className="figure">{textOf(value)}</span>;
+  return <span className="figure">{stringOrJson(value)}</span>;
 }
 
-function textOf(value: unknown): string {
+function stringOrJson(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 

@@ -24,11 +24,11 @@ export function ListFilters({ type, types, where, onChange }: ListFiltersProps):
     <div className="tools filters">
       {where.map((condition, index) => (
         <span key={condition.join(' ')} className="filter">
-          {textOf(condition, fields)}
+          {conditionLabel(condition, fields)}
           <IconButton
             icon={X}
             size={13}
-            label={`Remove the condition ${textOf(condition, fields)}`}
+            label={`Remove the condition ${conditionLabel(condition, fields)}`}
             onClick={() => onChange(where.toSpliced(index, 1))}
           />
         </span>
@@ -53,7 +53,7 @@ export function ListFilters({ type, types, where, onChange }: ListFiltersProps):
   );
 }
 
-function textOf([name, operator, written]: Condition, fields: readonly ConditionField[]): string {
+function conditionLabel([name, operator, written]: Condition, fields: readonly ConditionField[]): string {
   const isEntity = fields.find((field) => field.name === name)?.association !== null;
   const value = isEntity ? (readReference(written)?.label ?? '') : written.replaceAll('\n', ', ');
   return `${name} ${operatorTexts[operator as Operator]} ${value}`.trim();

@@ -89,7 +89,7 @@ export type StatusPostedSubscription = { statusPosted: { entityId: string, commi
 export type ClusterStateSubscriptionVariables = Exact<{ [key: string]: never; }>;
 
 
-export type ClusterStateSubscription = { cluster: { id: string, term: number, hasQuorum: boolean, commitIndex: string, leader: { id: string } | null, nodes: Array<{ id: string, publicUrl: string, role: Role, voter: boolean, term: number, votedFor: string | null, knownLeader: string | null, firstIndex: string, lastIndex: string, commitIndex: string, appliedIndex: string, plugged: boolean, repairing: boolean, reachable: boolean, uptimeSeconds: number, cache: { entries: number, hits: number, misses: number, hitRate: number } }>, links: Array<{ from: string, to: string, connected: boolean, roundTripMs: number | null }>, database: { kind: string, available: boolean, materializedIndex: string, behind: number }, commits: { mutationsPerSecond: number, p50Ms: number | null, p99Ms: number | null } } };
+export type ClusterStateSubscription = { cluster: { id: string, term: number, hasQuorum: boolean, commitIndex: string, leader: { id: string } | null, nodes: Array<{ id: string, publicUrl: string, role: Role, voter: boolean, term: number, votedFor: string | null, knownLeader: string | null, firstIndex: string, lastIndex: string, commitIndex: string, appliedIndex: string, plugged: boolean, repairing: boolean, reachable: boolean, uptimeSeconds: number, cache: { entries: number, hits: number, misses: number, hitRate: number } }>, links: Array<{ from: string, to: string, connected: boolean, roundTripMs: number | null, matchIndex: string | null }>, database: { kind: string, available: boolean, materializedIndex: string, behind: number }, commits: { mutationsPerSecond: number, p50Ms: number | null, p99Ms: number | null } } };
 
 export type DeclaredQueryVariables = Exact<{ [key: string]: never; }>;
 
@@ -412,6 +412,7 @@ export const ClusterStateDocument = gql`
       to
       connected
       roundTripMs
+      matchIndex
     }
     database {
       kind

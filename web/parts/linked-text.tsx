@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import { handleIn, partsOf, type TextPart } from '#server/graph/posts/post-text.ts';
+import { handleIn, textParts, type TextPart } from '#server/graph/posts/post-text.ts';
 
 interface LinkedTextProps {
   readonly text: string;
@@ -13,7 +13,7 @@ interface LinkedTextProps {
  * which cannot access this one (`noopener`).
  */
 export function LinkedText({ text, between = (plain) => plain }: LinkedTextProps): ReactNode {
-  return partsOf(text).map((part, index) => (
+  return textParts(text).map((part, index) => (
     // The position of a part in the text is its only identity.
     <span key={index}>{part.kind === 'plain' ? between(part.text) : linkTo(part)}</span>
   ));

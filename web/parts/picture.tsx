@@ -3,7 +3,7 @@ import { connection, onConnected, pageRoot } from '../connection/page-client.ts'
 
 /** Whether the value of a property refers to a picture, whatever the schema declares it as. */
 export function isPicture(value: unknown): value is string {
-  return typeof value === 'string' && /^pictures\/[\w-]{43}$/.test(value);
+  return typeof value === 'string' && /^pictures\/([\w-]{43}|private-[\w-]{43}\?grant=[\w.-]+)$/.test(value);
 }
 
 interface PictureProps {

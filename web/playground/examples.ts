@@ -9,10 +9,8 @@ interface Example {
 
 /** Stands for the id of a person in the variables of the last example, if the graph does not contain people yet. */
 const nobody = 'the id of a person';
-/** Time limit for finding a person, because the editors open only afterwards. */
-const somebodyWithinMs = 1_000;
-/** Without its types, an app would get examples that are not about it. */
-const typesWithinMs = 5_000;
+/** Time limit for finding the types, and for finding a person. The editors open only afterwards, but without these the examples do not work. */
+const foundWithinMs = 5_000;
 
 const read = `# Reads. Ctrl+Enter runs it; any node answers.
 query Read {
@@ -74,7 +72,7 @@ export async function examples(): Promise<readonly Example[]> {
 /** Null if the cluster has only the built-in users and statuses, or does not answer in time. */
 async function ownTypeExamples(): Promise<readonly Example[] | null> {
   try {
-    const signal = AbortSignal.timeout(typesWithinMs);
+    const signal = AbortSignal.timeout(foundWithinMs);
     const { declared } = await graph.query<{ readonly declared: DeclaredTypes }>(declaredTypes, {}, signal);
     const first = declared.entityTypes.find((type) => !declared.social || isOwnType(type));
     if (first === undefined) return null;
@@ -88,7 +86,7 @@ async function ownTypeExamples(): Promise<readonly Example[] | null> {
 
 async function somebody(): Promise<string | null> {
   try {
-    const signal = AbortSignal.timeout(somebodyWithinMs);
+    const signal = AbortSignal.timeout(foundWithinMs);
     const query = '{ mostConnected(first: 1) { id } }';
     const { mostConnected } = await graph.query<{ readonly mostConnected: readonly { readonly id: string }[] }>(
       query,

@@ -10,8 +10,9 @@ import { loadingPage } from '../chunks.tsx';
 import { IconButton } from '../parts/icon-button.tsx';
 import { useTheme } from '../parts/theme.ts';
 import { useValidSearch, playgroundSearchOf } from '../shell/page-search.ts';
+import { AnswerSources } from './answer-sources.tsx';
 import { examples } from './examples.ts';
-import { namedByItsDocument, isSubscription, post } from './run-operation.ts';
+import { namedByItsDocument, isStream, post } from './run-operation.ts';
 import { addressOf, unpackText, type TabContent } from './operation-address.ts';
 import 'graphiql/setup-workers/vite';
 import '@graphiql/react/style.css';
@@ -67,6 +68,9 @@ function Editors(props: { readonly opening: Promise<Opening>; readonly operation
         <GraphiQL.Logo>
           <OperationTabs />
         </GraphiQL.Logo>
+        <GraphiQL.Footer>
+          <AnswerSources />
+        </GraphiQL.Footer>
       </GraphiQL>
     </div>
   );
@@ -83,7 +87,7 @@ const fetcher: Fetcher = (params, options) => {
   const variables = (params.variables ?? {}) as Record<string, unknown>;
   const { query, operationName } = namedByItsDocument({ ...params, variables });
   const operation = { query, variables, ...(operationName ? { operationName } : {}) };
-  if (!isSubscription(operation)) return post(operation, options?.headers ?? {});
+  if (!isStream(operation)) return post(operation, options?.headers ?? {});
   return {
     subscribe: (sink: unknown) => ({ unsubscribe: graph.subscribe(operation, sink as Sink<never>) }),
   } as Awaited<ReturnType<Fetcher>>;

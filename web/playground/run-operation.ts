@@ -8,10 +8,12 @@ interface Operation {
   readonly variables?: Readonly<Record<string, unknown>> | null;
 }
 
-/** Subscriptions go over the socket of the page. A document that does not parse is sent by `post`, and the node returns the error. */
-export function isSubscription({ query, operationName }: Operation): boolean {
-  const operations = operationsIn(query).filter(({ name }) => !operationName || name?.value === operationName);
-  return operations.length === 1 && operations[0]?.operation === OperationTypeNode.SUBSCRIPTION;
+/** Subscriptions and live queries go over the socket of the page. A document that does not parse is sent by `post`, and the node returns the error. */
+export function isStream({ query, operationName }: Operation): boolean {
+  const [only, ...others] = operationsIn(query).filter(({ name }) => !operationName || name?.value === operationName);
+  if (only === undefined || others.length > 0) return false;
+  const { operation, directives = [] } = only;
+  return operation === OperationTypeNode.SUBSCRIPTION || directives.some(({ name }) => name.value === 'live');
 }
 
 /** Sends a query or a mutation to the connected node, once and as it is, so that the reader sees what that node answers. */

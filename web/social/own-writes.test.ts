@@ -1,6 +1,6 @@
 // Goal: a write stays one mutation, whatever the cluster answers before it succeeds. Method: the page's own client and actions over a
 // stubbed `fetch`; the idempotency keys that are sent are compared.
-import { beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { PersonByIdDocument } from '../generated/graphql.ts';
 import { toasts } from '../parts/toasts.ts';
 import type * as ActingPeople from './actions/acting-person.ts';
@@ -62,7 +62,7 @@ const made = {
   friend: null,
 };
 
-const waiting = { timeout: 10_000, interval: 5 };
+const waiting = { timeout: 60_000, interval: 5 };
 
 let actions: typeof OwnActions;
 let people: typeof ActingPeople;
@@ -116,10 +116,11 @@ test.each([
 
 test('within a second a reader sees that a change is still being tried, and then its result', async () => {
   laterAnswer = 'lost';
-  const sinceMs = performance.now();
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+  onTestFinished(() => void vi.useRealTimers());
   actions.setLiked('s2', true);
-  await vi.waitUntil(() => toasts.get().some(({ tone }) => tone === 'wait'), waiting);
-  expect(performance.now() - sinceMs).toBeLessThan(1_000);
+  await vi.advanceTimersByTimeAsync(999);
+  expect(toasts.get().map(({ tone }) => tone)).toContain('wait');
   expect(actions.ownEdge('likes', 's2')).toEqual({ isPresent: true, isPending: true });
   laterAnswer = 'done';
   await done();

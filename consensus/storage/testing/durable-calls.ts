@@ -1,10 +1,9 @@
 import fs from 'node:fs';
-import { mkdtempSync, rmSync } from 'node:fs';
 import fsPromises from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
-import os from 'node:os';
 import path from 'node:path';
 import { onTestFinished, vi } from 'vitest';
+import { testFolder } from './test-folder.ts';
 
 type OpenDone = (error: Error | null, descriptor: number) => void;
 
@@ -13,7 +12,7 @@ type OpenDone = (error: Error | null, descriptor: number) => void;
  * names relative to `folder`. The calls are also carried out.
  */
 export class DurableCalls {
-  readonly folder = mkdtempSync(path.join(os.tmpdir(), 'instaface-durable-'));
+  readonly folder = testFolder();
   #calls: string[] = [];
   /** Descriptors of files that were opened with O_DSYNC, so that each write is also a sync. */
   readonly #syncedByWrite = new Set<number>();
@@ -59,7 +58,6 @@ export class DurableCalls {
     onTestFinished(() => {
       vi.restoreAllMocks();
       syncBuiltinESMExports();
-      rmSync(this.folder, { recursive: true, force: true });
     });
   }
 

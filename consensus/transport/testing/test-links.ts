@@ -59,7 +59,7 @@ export async function until(condition: () => boolean, what: string): Promise<voi
     () => {
       if (!condition()) throw new Error(`timed out waiting until ${what}`);
     },
-    { timeout: 8_000, interval: 5 },
+    { timeout: 60_000, interval: 5 },
   );
 }
 

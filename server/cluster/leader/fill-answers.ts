@@ -49,7 +49,7 @@ export class FillAnswers {
       resultsAsOfIndex: asked.asOfIndex,
       statements: cost.databaseFetches,
     };
-    return sentFillAnswer(answer, request);
+    return sentFillAnswer(answer);
   }
 
   /** A large read is asked for in many portions, and several nodes may ask at once. Together they would hold up the event loop. */

@@ -8,6 +8,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, Term } from '#server/graph/identifiers.ts';
 import type { LogPayload, RecordedMutation } from '#server/graph/payload/log-payload.ts';
+import { deletionUnderWay } from '#server/graph/rules/during-deletion.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { AppliedProgress } from '../read-view/applied-progress.ts';
@@ -38,7 +39,7 @@ class Bench {
   readonly progress = new AppliedProgress(this.clock, horizon);
   /** Marked entities, as the database has them. */
   readonly marked = new Set<EntityId>();
-  isAway = false;
+  isUnavailable = false;
   /** Marked entities whose values contradict each other, so that their step fails. */
   readonly broken = new Set<EntityId>();
   /** How many entries the database is ahead of this node. */
@@ -47,10 +48,11 @@ class Bench {
   mostFetching = 0;
   readonly log = createLogger({ level: 'silent', node: self, cluster: 'test' });
   readonly background: BackgroundWork = new BackgroundWork(this);
+  readonly schema = { stored: emptyStoredSchema, declarations: socialDeclarations };
   readonly deletions = new LargeDeletions({
     self,
     cache: this.cache,
-    schema: { stored: emptyStoredSchema, declarations: socialDeclarations },
+    schema: this.schema,
     fills: { load: (...of: Parameters<Fills['load']>) => this.#load(of[0], of[1]) },
     storeReads: { read: (lookups: Lookups) => this.#read(lookups) },
     keys: this.keys,
@@ -117,7 +119,7 @@ class Bench {
     this.mostFetching = Math.max(this.mostFetching, this.fetching);
     await Promise.resolve();
     this.fetching -= 1;
-    if (this.isAway) throw new GraphError('DATABASE_UNAVAILABLE', 'away');
+    if (this.isUnavailable) throw new GraphError('DATABASE_UNAVAILABLE', 'away');
     const asOfIndex = (this.cache.appliedIndex + this.aheadBy) as LogIndex;
     for (const key of keys) {
       if (key.kind === 'entity') pinned.pin(key, { kind: 'entity', entity: this.#entity(key.id) }, asOfIndex);
@@ -137,7 +139,7 @@ class Bench {
 
   async #read({ queries, mutations }: Lookups): ReturnType<StoreReads['read']> {
     await Promise.resolve();
-    if (this.isAway) throw new GraphError('DATABASE_UNAVAILABLE', 'away');
+    if (this.isUnavailable) throw new GraphError('DATABASE_UNAVAILABLE', 'away');
     const results = queries.map((query) => {
       if (query.kind !== 'deleting') throw new Error(`only marks are asked for, not ${query.kind}`);
       return { kind: 'ids', ids: [...this.marked].slice(0, query.length) } as const;
@@ -159,10 +161,10 @@ describe('a new leader', () => {
   test('does so in each of its terms, also when the database answers late', async () => {
     const bench = new Bench(30);
     for (const left of [20, 10, 0]) {
-      bench.isAway = true;
+      bench.isUnavailable = true;
       bench.lead();
       for (let tick = 0; tick < 10; tick++) await bench.step();
-      bench.isAway = false;
+      bench.isUnavailable = false;
       for (let tick = 0; tick < 100 && bench.deleted < 30 - left; tick++) await bench.step();
       expect(bench.deleted).toBe(30 - left);
       bench.follow();
@@ -179,6 +181,26 @@ describe('a new leader', () => {
     for (let tick = 0; tick < 300 && (bench.deleted < 39 || errors.length === 0); tick++)
       await bench.step().catch((error: unknown) => errors.push(error));
     expect([bench.deleted, String(errors[0])]).toEqual([39, expect.stringContaining('are counted and 0 found')]);
+  });
+
+  test.each([
+    ['that no key announces yet', 3, null],
+    ['whose key was left behind', 0, 4_096 as EntityId],
+  ])('tells the rules about deletions %s, until the last one has ended', async (_, count, id) => {
+    const bench = new Bench(count);
+    const denials = [{ text: 'friends', isFromTarget: false, steps: [{ type: 'friend', single: false }], where: [] }];
+    const lists = new Map([['User', new Map([['home', { grants: null, denials }]])]]);
+    const rules = { subject: null, types: new Map(), properties: new Map(), associations: new Map(), lists };
+    bench.schema.declarations = { ...socialDeclarations, rules };
+    bench.cache.fill(deletionUnderWay, { kind: 'unique', id }, horizon);
+    const isAnnounced = () => bench.cache.unique(deletionUnderWay.type, deletionUnderWay.key) !== null;
+    bench.lead();
+    for (let tick = 0; tick < 50 && bench.deleted < count; tick++) {
+      await bench.step();
+      expect(isAnnounced()).toBe(bench.deleted > 0);
+    }
+    for (let tick = 0; tick < 50 && isAnnounced(); tick++) await bench.step();
+    expect([bench.deleted, isAnnounced()]).toEqual([count, false]);
   });
 
   test('waits for its own log where the database is ahead of it', async () => {

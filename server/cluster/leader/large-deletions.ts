@@ -1,3 +1,4 @@
+import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
 import { type GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
@@ -5,10 +6,11 @@ import { KeysMissing } from '#server/graph/evaluation/graph-view.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { FunctionFailed, type AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { triggerDeletionStep } from '#server/graph/evaluation/evaluate.ts';
-import { deletionStep, ownDeletionKey } from '#server/graph/deletion/large-deletion.ts';
+import { deletionStep, dependentOfKey } from '#server/graph/deletion/large-deletion.ts';
 import { deletionStepEffectsMax } from '#server/graph/limits.ts';
 import type { AppliedEntry, CommandRecord, Outcome } from '#server/graph/payload/log-payload.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
+import { deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
 import type { NodeCore } from '../node-core.ts';
 import { type Fills, loadAndWait } from '../read-view/fills.ts';
 import { PinnedValues } from '../read-view/pinned-values.ts';
@@ -44,6 +46,8 @@ interface Deletion {
 const rememberedMax = 1_000;
 /** How many deletions load values for their next step at once. Each holds thousands of edges. */
 const fetchingMax = 16;
+/** The most edges that one step removes from a list. */
+const edgesPerStepMax = bound(deletionStepEffectsMax, { small: 1 });
 /** If the functions of the app take longer for one step, it is made smaller. The leader answers nobody while they run. */
 const functionsMsMax = 50;
 
@@ -73,6 +77,8 @@ export class LargeDeletions implements OwnEntries {
   #skippedAt = 0 as LogIndex;
   /** The database is being asked for more, or was within the last `retryMs`. */
   readonly #asking = { isLoading: false };
+  /** For loading the key `deletionUnderWay`. Null: the graph is known not to have it. */
+  #announcement: Pick<Deletion, 'pinned' | 'isLoading'> | null = null;
 
   constructor(options: LargeDeletionsOptions) {
     this.#options = options;
@@ -81,6 +87,7 @@ export class LargeDeletions implements OwnEntries {
   onLeadership(): void {
     // If the tail reaches back to the first entry, this node has seen every mark.
     this.#mayBeMore ||= this.#options.cache.tail.horizon > 0;
+    this.#expectAnnouncement();
   }
 
   onApplied({ index, payload }: AppliedEntry): void {
@@ -120,13 +127,38 @@ export class LargeDeletions implements OwnEntries {
         if (deletion.isLoading) fetching += 1;
         continue;
       }
-      const { cache, self } = this.#options;
       // The next step does not need the values of this one.
-      deletion.pinned = new PinnedValues(cache);
-      const { index, time, keyTimes } = entry;
-      return encodePayload({ kind: 'mutations', time, leader: self, records: [record], keyTimes }, index);
+      deletion.pinned = new PinnedValues(this.#options.cache);
+      this.#expectAnnouncement();
+      return this.#encode(record, entry);
     }
-    return null;
+    return this.#deletions.size === 0 && !this.#mayBeMore ? this.#announceEnd(entry) : null;
+  }
+
+  #encode(record: CommandRecord, { index, time, keyTimes }: EntryHead): Uint8Array {
+    return encodePayload({ kind: 'mutations', time, leader: this.#options.self, records: [record], keyTimes }, index);
+  }
+
+  #expectAnnouncement(): void {
+    this.#announcement ??= { pinned: new PinnedValues(this.#options.cache), isLoading: false };
+  }
+
+  /** Removes the key by which rules know that a deletion is under way. */
+  #announceEnd(entry: EntryHead): Uint8Array | null {
+    const { background, schema } = this.#options;
+    const announcement = this.#announcement;
+    if (announcement === null || announcement.isLoading || !watchesDeletions(schema.declarations)) return null;
+    const { type, key } = deletionUnderWay;
+    const found = announcement.pinned.unique(type, key);
+    if (found === undefined)
+      background.load(announcement, loadAndWait(this.#options, announcement.pinned, [deletionUnderWay]));
+    if (found === null) this.#announcement = null;
+    if (typeof found !== 'number') return null;
+    const effects = [{ kind: 'key-removed', type, key }] as const;
+    return this.#encode(
+      { key: `${type}Ended:${entry.index}`, hash: '', outcome: { kind: 'done', results: [] }, effects },
+      entry,
+    );
   }
 
   /** Remembers a marked entity. Returns false if `rememberedMax` is reached. */
@@ -140,7 +172,7 @@ export class LargeDeletions implements OwnEntries {
       client: undefined,
       pinned,
       isLoading: false,
-      edgesMax: deletionStepEffectsMax,
+      edgesMax: edgesPerStepMax,
     });
     return true;
   }
@@ -158,7 +190,7 @@ export class LargeDeletions implements OwnEntries {
         return null;
       }
       // This deletion follows from that of another entity, so no client waits for it.
-      if (key.startsWith(ownDeletionKey)) deletion.hash = '';
+      if (dependentOfKey(key) !== null) deletion.hash = '';
       deletion.hash ??= keys.recorded(key)?.hash ?? null;
       deletion.client ??= keys.recorded(key)?.outcome.client;
       const { hash, client } = deletion;
@@ -221,7 +253,7 @@ export class LargeDeletions implements OwnEntries {
       onFailure,
     });
     if (clock.monotonicMs() - beganMs < functionsMsMax / 2)
-      deletion.edgesMax = Math.min(2 * deletion.edgesMax, deletionStepEffectsMax);
+      deletion.edgesMax = Math.min(2 * deletion.edgesMax, edgesPerStepMax);
     const [failure] = failures;
     if (failure !== undefined)
       log.warn(

@@ -324,7 +324,6 @@ export class LeaderQueue {
     const errorId = randomUUID();
     log.error({ errorId, err: error }, 'a mutation failed with an unexpected error');
     const message = `an unexpected error occurred at the leader, and nothing was changed: the log of ${self} has the details under this id`;
-    // For mixed nodes of 0.2.1: they cannot read this answer, and so give their client the same code.
     return { kind: 'rejected', code: 'INTERNAL_SERVER_ERROR', message, details: { errorId } };
   }
 
@@ -393,7 +392,7 @@ export class LeaderQueue {
   #late(pending: PendingCommand): CommandAnswer {
     this.#forget(pending);
     const { raftStatus, storeReads } = this.#options;
-    if (pending.state === 'preparing' && storeReads.isAway)
+    if (pending.state === 'preparing' && storeReads.isUnavailable)
       return {
         kind: 'rejected',
         code: 'DATABASE_UNAVAILABLE',

@@ -125,3 +125,19 @@ describe('what may be dropped', () => {
     expect(retention.isFull).toBe(false);
   });
 });
+
+test.each([
+  { bytes: 1, every: 11 },
+  { bytes: 400, every: 3 },
+])('a log with entries of $bytes bytes is compacted after each $every that may go', ({ bytes, every }) => {
+  const retention = new LogRetention({ ...limits, retainedEntries: 640, retainedBytes: 8_000 }, at(0));
+  const compacted: number[] = [];
+  for (let index = 1; index <= 700; index++) {
+    retention.onApplied(at(index), both(bytes));
+    retention.onDated(at(index));
+    retention.onMaterialized(at(index));
+    retention.moveCompactTo();
+    if (retention.takeCompaction()) compacted.push(retention.compactTo);
+  }
+  expect(compacted.slice(0, 2)).toEqual([every, 2 * every]);
+});

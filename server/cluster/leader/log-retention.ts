@@ -15,6 +15,9 @@ interface RetentionLimits {
   readonly retainedBytes: number;
 }
 
+/** A compaction writes to the log. So it waits until it drops one of these shares of what is retained. */
+const compactedShare = { entries: 1 / 64, bytes: 1 / 8 };
+
 /**
  * How much of the applied log the database lacks, and up to where the log may be dropped. Every node keeps track of it from the leader's
  * notices, so that the next leader continues from the same index.
@@ -36,6 +39,8 @@ export class LogRetention {
   #behindBytes = 0;
   /** Logged bytes of the entries `#compactTo` + 1 … materialized. */
   #retainedBytes = 0;
+  /** What the log still holds up to `#compactTo`. */
+  #droppable = { entries: 0, bytes: 0 };
 
   /**
    * `start`: the index before the log's first entry. The database holds everything up to it, since the log is only dropped up to the
@@ -63,7 +68,13 @@ export class LogRetention {
 
   /** Whether new writes must wait for the database. */
   get isFull(): boolean {
-    return this.behindEntries >= this.#limits.behindEntriesMax || this.#behindBytes >= this.#limits.behindBytesMax;
+    return this.fullness >= 1;
+  }
+
+  /** How far the database is behind, as a share of the nearer bound. */
+  get fullness(): number {
+    const { behindEntriesMax, behindBytesMax } = this.#limits;
+    return Math.max(this.behindEntries / behindEntriesMax, this.#behindBytes / behindBytesMax);
   }
 
   onApplied(index: LogIndex, { logged, held }: EntryBytes): void {
@@ -90,6 +101,7 @@ export class LogRetention {
     this.#materialized = Math.max(this.#materialized, mark) as LogIndex;
     this.#behindBytes = 0;
     this.#retainedBytes = 0;
+    this.#droppable = { entries: 0, bytes: 0 };
   }
 
   /**
@@ -130,11 +142,24 @@ export class LogRetention {
   onCompact(to: LogIndex): boolean {
     const target = Math.min(to, this.#applied) as LogIndex;
     if (target <= this.#compactTo) return false;
-    for (let i: number = this.#compactTo; i < Math.min(target, this.#materialized); i++)
-      this.#retainedBytes -= this.#loggedBytes(i + 1);
+    for (let i: number = this.#compactTo; i < target; i++) {
+      const bytes = this.#loggedBytes(i + 1);
+      if (i < this.#materialized) this.#retainedBytes -= bytes;
+      this.#droppable.entries += 1;
+      this.#droppable.bytes += bytes;
+    }
     this.#compactTo = target;
     this.#dropSizes();
     return true;
+  }
+
+  /** Whether the caller should now compact the log up to `compactTo`. */
+  takeCompaction(): boolean {
+    const { retainedEntries, retainedBytes } = this.#limits;
+    const { entries, bytes } = this.#droppable;
+    const isDue = entries > retainedEntries * compactedShare.entries || bytes > retainedBytes * compactedShare.bytes;
+    if (isDue) this.#droppable = { entries: 0, bytes: 0 };
+    return isDue;
   }
 
   #loggedBytes(index: number): number {
@@ -157,8 +182,6 @@ interface MaterializedNoticesOptions extends Pick<
 > {
   readonly retention: LogRetention;
   readonly raft: Pick<RaftNode, 'compact'>;
-  /** How many entries of the log are kept although the database already has them. */
-  readonly retainedEntries: number;
   /**
    * The reads that the database is working on will be true at this index or later. The tail must reach back to it, to bring their results
    * forward.
@@ -170,22 +193,18 @@ interface MaterializedNoticesOptions extends Pick<
 /** The leader sends progress at most this often, and repeats the last notice every `repeatMs` for nodes that missed it. */
 const noticeMs = 100;
 const repeatMs = 2_000;
-/** A compaction writes to the log. So it is not done for each entry, but at most this often per `retainedEntries`. */
-const compactionsPerRetained = 64;
 
 /**
  * Notices of how far the database is. The leader sends them; every node then drops the part of its log and tail that is no longer needed.
  */
 export class MaterializedNotices {
   readonly #options: MaterializedNoticesOptions;
-  #compacted: LogIndex;
   #cancel: (() => void) | null = null;
   #due = 0;
   #stopped = false;
 
   constructor(options: MaterializedNoticesOptions) {
     this.#options = options;
-    this.#compacted = options.retention.compactTo;
   }
 
   /** At the leader: the database is at `index` now. */
@@ -199,11 +218,6 @@ export class MaterializedNotices {
 
   onApplied(): void {
     this.#trimTail();
-  }
-
-  /** A snapshot moved the start of the log. */
-  onRestart(): void {
-    this.#compacted = this.#options.retention.compactTo;
   }
 
   onMessage(from: NodeId, payload: unknown): void {
@@ -222,11 +236,8 @@ export class MaterializedNotices {
   }
 
   #drop(): void {
-    const { raft, retainedEntries, retention } = this.#options;
-    if (retention.compactTo - this.#compacted > retainedEntries / compactionsPerRetained) {
-      this.#compacted = retention.compactTo;
-      raft.compact(retention.compactTo);
-    }
+    const { raft, retention } = this.#options;
+    if (retention.takeCompaction()) raft.compact(retention.compactTo);
     this.#trimTail();
   }
 

@@ -71,6 +71,8 @@ class Bench {
   readonly alarms: string[] = [];
   readonly handedOver: number[] = [];
   readonly materializer: Materializer;
+  isRead = true;
+  #reads = 0;
 
   constructor(firstIndex = 1) {
     this.raft.status_ = {
@@ -90,6 +92,7 @@ class Bench {
       cache: this.cache,
       raftStatus: this.raftStatus,
       cluster: 'c',
+      reads: () => (this.isRead ? ++this.#reads : this.#reads),
       self,
       clock: this.clock,
       log: { debug: say, info: say, warn: say, error: (_fields, message) => this.alarms.push(message) },
@@ -170,10 +173,10 @@ test('a database that is away is tried again until it is back, and misses nothin
   expect(bench.materializer.state.kind).toBe('ready');
 });
 
-test('a database that is too slow for long texts gets them in smaller transactions', async () => {
+test.each([0, 100_000])('a database that is too slow for entries of %i bytes gets fewer at once', async (bytes) => {
   const bench = new Bench();
   bench.store.entriesMax = 3;
-  await bench.apply(40, 100_000);
+  await bench.apply(40, bytes);
   await bench.lead(3);
   await bench.clock.advance(60_000);
   expect(bench.store.written).toEqual(upTo(40));
@@ -202,11 +205,52 @@ test('a busy database rests between transactions, unless it is behind or somebod
   expect(store.written).toEqual(upTo(4));
   await clock.advance(restMs + workMs);
   expect(store.written).toEqual(upTo(5));
-  await clock.advance(restMs);
+  // The second rest in a row is the longest.
+  await clock.advance(200);
   // More than one transaction takes.
   await bench.apply(1_030);
   await clock.advance(2 * workMs);
   expect(store.written).toEqual(upTo(1_035));
+});
+
+test('a steady trickle of writes takes few transactions, and after a quiet time the rests are short again', async () => {
+  const bench = new Bench();
+  const { clock, store } = bench;
+  await bench.lead(3);
+  let transactions = 0;
+  store.work = () => {
+    transactions += 1;
+    return new Promise((resolve) => void clock.after(2, resolve));
+  };
+  const write = async (count: number): Promise<void> => {
+    for (let done = 0; done < count; done++) await bench.apply(1).then(() => clock.advance(20));
+  };
+  await write(200);
+  expect(transactions).toBeLessThan(40);
+  await clock.advance(2_000);
+  await write(2);
+  expect(store.written).toEqual(upTo(202));
+});
+
+test('a database rests for up to a second, but only while nobody reads it', async () => {
+  const bench = new Bench();
+  const { clock, store } = bench;
+  await bench.lead(3);
+  const workMs = 50;
+  const begunMs: number[] = [];
+  store.work = () => {
+    begunMs.push(clock.monotonicMs());
+    return new Promise((resolve) => void clock.after(workMs, resolve));
+  };
+  const restUnderWrites = async (): Promise<number> => {
+    for (let done = 0; done < 120; done++) await bench.apply(1).then(() => clock.advance(workMs));
+    const [before = 0, last = 0] = begunMs.slice(-2);
+    return last - before - workMs;
+  };
+  bench.isRead = false;
+  expect(await restUnderWrites()).toBe(1_000);
+  bench.isRead = true;
+  expect(await restUnderWrites()).toBe(200);
 });
 
 test('a fence is answered with a new claim of the same term', async () => {

@@ -13,18 +13,24 @@ import { Signal } from '../signal.ts';
 /** Bounds of one transaction: others wait for its locks, and after a crash it is repeated. */
 const entriesPerTransactionMax = 1_024;
 const effectsPerTransactionMax = 16_384;
+/** A text that is searched takes a row for each of its words, so the bytes of the entries count too. */
+const bytesPerTransactionMax = 1024 * 1024;
 /**
- * A text that is searched takes a row for each of its words, so the bytes of the entries count too. After a transaction that failed, the next
- * ones have half as many until the database has caught up: a slow database would otherwise never finish one in time.
+ * After a transaction that failed, the next has half as many entries: a slow database would otherwise never finish one in
+ * time, and an entry does not show how many rows it deletes. Each success adds this many, until the database has caught up.
  */
-const transactionBytes = { min: 64 * 1024, max: 1024 * 1024 };
+const entriesPerSuccess = 0.25;
 
 /**
- * After a transaction the next one waits for several times as long as that one took, up to `restMsMax`. So a busy database gets fewer and larger
- * transactions, and each row costs less: many of them change the same pages. An operation that waits for the database ends the rest.
+ * The database rests after each transaction. So a busy one gets fewer and larger transactions, and each row costs less: they share the statements,
+ * the sync and many pages. Each transaction makes the rest longer by several times its own duration, up to `msMax`. Time without writes makes
+ * it shorter again. An operation that waits for the database ends it.
+ *
+ * The bound is `shortMsMax` while the database is read, so that its results stay recent. It is also after a large entry: an import sends such
+ * entries, and keeps pace with the database.
  */
-const restsPerTransaction = 4;
-const restMsMax = 200;
+const rest = { perWorkMs: 4, perIdleMs: 0.25, msMax: 1_000, shortMsMax: 200 };
+const largeEntryEffects = 256;
 
 /** After this time without leading, the store is prepared. The start of a node has more urgent work. */
 const preparedAfterMs = 3_000;
@@ -50,6 +56,8 @@ interface MaterializerOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' 
   readonly store: GraphStore;
   readonly raft: Pick<RaftNode, 'status' | 'entries'>;
   readonly cluster: string;
+  /** How often the database has been read. */
+  readonly reads: () => number;
   /** The database holds everything up to here. The index is smaller than before if the database went back. */
   readonly onMaterialized: (index: LogIndex) => void;
   readonly onState: (state: DatabaseState) => void;
@@ -84,7 +92,9 @@ export class Materializer {
   #running: Promise<void> = Promise.resolve();
   /** An entry that did not fit into the last transaction. It is kept, so that it need not be decoded again. */
   #leftOver: LoggedEntry | null = null;
-  #bytesMax = transactionBytes.max;
+  #entriesMax = entriesPerTransactionMax;
+  #restMs = 0;
+  #readsAtLastRest = 0;
   /** A read found that the database does not answer, or holds fewer entries than this node believes. */
   #isDoubted = false;
   /** The last term in which this node handed over, because its log begins after the entry that the database needs. */
@@ -115,6 +125,7 @@ export class Materializer {
 
   /** Ends the rest, because an operation waits for the database. */
   hurry(): void {
+    this.#restMs = 0;
     this.#needed.wakeAll();
   }
 
@@ -231,25 +242,34 @@ export class Materializer {
       if (this.#isDoubted) return this.#setState({ kind: 'claiming' });
       const entries = this.#nextEntries();
       const last = entries.at(-1);
+      const beganMs = clock.monotonicMs();
       if (last === undefined) {
         await this.#applied.wait({ signal: over });
+        this.#restMs = Math.max(0, this.#restMs - (clock.monotonicMs() - beganMs) * rest.perIdleMs);
         continue;
       }
       const isAll = last.index === cache.appliedIndex;
-      const beganMs = clock.monotonicMs();
       try {
         await store.materialize({ cluster, epoch: term, after: this.#materialized, entries });
       } catch (error) {
-        this.#bytesMax = Math.max(this.#bytesMax / 2, transactionBytes.min);
+        this.#entriesMax = Math.ceil(entries.length / 2);
         throw error;
       }
       if (over.aborted) return;
       this.#advance(last.index);
-      if (isAll) this.#bytesMax = transactionBytes.max;
+      this.#entriesMax = Math.min(isAll ? Infinity : this.#entriesMax + entriesPerSuccess, entriesPerTransactionMax);
       // There is no rest while the database is behind.
-      const restMs = isAll ? Math.min((clock.monotonicMs() - beganMs) * restsPerTransaction, restMsMax) : 0;
-      if (restMs >= 1) await this.#needed.wait({ withinMs: restMs, signal: over });
+      this.#restMs = isAll ? this.#restAfter(entries, clock.monotonicMs() - beganMs) : 0;
+      if (this.#restMs >= 1) await this.#needed.wait({ withinMs: this.#restMs, signal: over });
     }
+  }
+
+  #restAfter(entries: readonly AppliedEntry[], workMs: number): number {
+    const reads = this.#options.reads();
+    const isShort =
+      reads !== this.#readsAtLastRest || entries.some(({ payload }) => sizeOfPayload(payload) >= largeEntryEffects);
+    this.#readsAtLastRest = reads;
+    return Math.min(this.#restMs + workMs * rest.perWorkMs, isShort ? rest.shortMsMax : rest.msMax);
   }
 
   #nextEntries(): readonly AppliedEntry[] {
@@ -259,12 +279,12 @@ export class Materializer {
       const entry = this.#entryAt(index as LogIndex);
       effects += sizeOfPayload(entry.payload);
       bytes += entry.data?.length ?? 0;
-      if (entries.length > 0 && (effects > effectsPerTransactionMax || bytes > this.#bytesMax)) {
+      if (entries.length > 0 && (effects > effectsPerTransactionMax || bytes > bytesPerTransactionMax)) {
         this.#leftOver = entry;
         break;
       }
       entries.push(entry);
-      if (entries.length === entriesPerTransactionMax) break;
+      if (entries.length === Math.floor(this.#entriesMax)) break;
     }
     return entries;
   }

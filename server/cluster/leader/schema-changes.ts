@@ -1,12 +1,7 @@
-import { computationsOf } from '#server/graph/computed/progress.ts';
+import { followComputed } from '#server/graph/computed/follow-changes.ts';
+import { backfillInverses } from '#server/graph/evaluation/backfill-inverses.ts';
 import { backfillEntitiesMax, backfillCounts, backfillSums } from '#server/graph/computed/backfill.ts';
-import {
-  keySpaces,
-  typeOfSpace,
-  type Computation,
-  type Declarations,
-  type Progress,
-} from '#server/graph/declarations.ts';
+import { keySpaces, typeOfSpace, type Declarations, type Progress } from '#server/graph/declarations.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { GraphDraft } from '#server/graph/evaluation/graph-draft.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -15,6 +10,8 @@ import { jsonEqual } from '#server/graph/json.ts';
 import { keyChangeEntitiesMax, putKeys, removeKeys } from '#server/graph/evaluation/key-change.ts';
 import { encodePayload } from '#server/graph/payload/encode-payload.ts';
 import {
+  backfillsOf,
+  type Backfill,
   recordDefaults,
   recordTypes,
   schemaEntityId,
@@ -156,7 +153,7 @@ export class SchemaChanges implements OwnEntries {
     return encodePayload({ kind: 'mutations', time, leader: this.#options.self, records: [record], keyTimes }, index);
   }
 
-  /** Computes a property for the next entities. */
+  /** Computes a property for the next entities, or adds the inverses of their associations. */
   #compute(entry: EntryHead, stored: StoredSchema, { computation, progress }: Unfinished): Uint8Array | null {
     const { key, type, association, kind } = computation;
     const { entity, place: after } = progress;
@@ -170,7 +167,11 @@ export class SchemaChanges implements OwnEntries {
     return this.#pages.use(wanted, ({ view, ids, lists }) => {
       // This page was read after the database got the last accumulator. So lists are sorted by the property from now on.
       if (ids.length === 0) {
-        this.#options.log.info({ type, association, kind }, 'a computed property has its value for all entities');
+        const done =
+          kind === 'inverse'
+            ? 'all associations have their inverse'
+            : 'a computed property has its value for all entities';
+        this.#options.log.info({ type, association, kind }, done);
         return this.#encode(entry, withProgress(stored, key, 'done'), []);
       }
       const { declarations } = this.#options.schema;
@@ -178,7 +179,10 @@ export class SchemaChanges implements OwnEntries {
       const next =
         computation.kind === 'count'
           ? backfillCounts(draft, computation, ids)
-          : backfillSums(draft, computation, lists);
+          : computation.kind === 'inverse'
+            ? backfillInverses(draft, computation, lists)
+            : backfillSums(draft, computation, lists);
+      if (kind === 'inverse') followComputed(draft, view);
       this.#computedPages += 1;
       return this.#encode(entry, withProgress(stored, key, next), draft.takeEffects());
     });
@@ -262,7 +266,7 @@ export class SchemaChanges implements OwnEntries {
  */
 function withBegunChanges(stored: StoredSchema, own: Declarations, nextId: EntityId): StoredSchema {
   let begun = stored;
-  for (const { key } of computationsOf(own))
+  for (const { key } of backfillsOf(own, stored))
     if (!stored.computed.has(key)) begun = withProgress(begun, key, { entity: nextId, place: null });
   for (const [space, known] of stored.keys) {
     const declaration = own.entities.get(typeOfSpace(space));
@@ -276,13 +280,13 @@ function withBegunChanges(stored: StoredSchema, own: Declarations, nextId: Entit
 }
 
 interface Unfinished {
-  readonly computation: Computation;
+  readonly computation: Backfill;
   readonly progress: Progress;
 }
 
-/** The first computed property that has begun and is not done. */
+/** The first backfill that has begun and is not done. */
 function unfinished(stored: StoredSchema, own: Declarations): Unfinished | null {
-  for (const computation of computationsOf(own)) {
+  for (const computation of backfillsOf(own, stored)) {
     const progress = stored.computed.get(computation.key);
     if (typeof progress === 'object') return { computation, progress };
   }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { StoreError, type GraphStore } from '#server/graph/store-port.ts';
+import { StatementTooLarge, StoreError, type GraphStore } from '#server/graph/store-port.ts';
 import { ManualClock } from '../testing/manual-clock.ts';
 import { StoreReads } from './store-reads.ts';
 
@@ -81,6 +81,19 @@ test.each(['refused', 'unavailable'] as const)('a read that is %s raises it too,
   expect(bench.alarms).toBe(1);
 });
 
+test('a statement that is too large is the mistake of its query, and raises no alarm', async () => {
+  const bench = new Bench({
+    read: () => Promise.reject(new StatementTooLarge('too deep')),
+    materialized: () => 7 as LogIndex,
+  });
+  const answers = Promise.allSettled([
+    bench.reads.read({ keys: [], queries: [{ kind: 'count-of-type', type: 'User' }], mutations: [] }),
+  ]);
+  await bench.clock.advance(1);
+  expect(await answers).toMatchObject([{ reason: { code: 'TOO_LARGE' } }]);
+  expect(bench.alarms).toBe(0);
+});
+
 test('a query that the database refuses fails alone', async () => {
   const bench = new Bench({
     read: async ({ queries }) => {
@@ -99,6 +112,60 @@ test('a query that the database refuses fails alone', async () => {
   const answers = Promise.allSettled(['Good', 'Bad', 'Good'].map(ask));
   await bench.clock.advance(1);
   expect((await answers).map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+});
+
+/** Counts that end when the test says so. The count of a type is the length of its name. */
+function withHeldCounts() {
+  const database = { index: 7 as LogIndex, sent: [] as string[][], answer: (): void => undefined };
+  const { reads, clock } = new Bench({
+    read: async ({ queries }) => {
+      const [asOfIndex, types] = [database.index, queries.map((query) => ('type' in query ? query.type : ''))];
+      database.sent.push(types);
+      await new Promise<void>((resolve) => (database.answer = resolve));
+      const results = types.map(({ length }) => ({ kind: 'number', value: length }) as const);
+      return { asOfIndex, values: [], results, mutations: [] };
+    },
+    materialized: () => database.index,
+  });
+  const count = (...types: string[]) =>
+    reads.read({ keys: [], queries: types.map((type) => ({ kind: 'count-of-type', type })), mutations: [] });
+  return { database, clock, count };
+}
+
+test('a query that several callers have is sent once', async () => {
+  const { database, clock, count } = withHeldCounts();
+  const answers = Promise.all([count('A', 'BB'), count('CCC', 'A'), count('A', 'BB')]);
+  await clock.advance(1);
+  database.answer();
+  const counts = (await answers).map(({ results }) => results.map((each) => 'value' in each && each.value).join());
+  expect(counts).toEqual(['1,2', '3,1', '1,2']);
+  expect(database.sent).toEqual([['A', 'BB', 'CCC']]);
+});
+
+test('a read waits while each turn of the event loop brings another caller, but only for 20 ms', async () => {
+  const { database, clock, count } = withHeldCounts();
+  const ask = (nth: number): void => {
+    if (nth < 9) clock.soon(() => (clock.pause(5), ask(nth + 1)));
+    void count(`T${nth}`);
+  };
+  ask(0);
+  await clock.settle();
+  expect(database.sent).toEqual([['T0', 'T1', 'T2', 'T3', 'T4']]);
+});
+
+test('a query that runs is shared only until the database has a later commit', async () => {
+  const { database, clock, count } = withHeldCounts();
+  const answers = [count('A')];
+  await clock.advance(1);
+  for (const index of [7, 8, 9]) {
+    database.index = index as LogIndex;
+    answers.push(count('A'));
+  }
+  database.answer();
+  await clock.advance(1);
+  database.answer();
+  expect((await Promise.all(answers)).map(({ asOfIndex }) => asOfIndex)).toEqual([7, 7, 9, 9]);
+  expect(database.sent).toEqual([['A'], ['A']]);
 });
 
 /** Sums are long reads. They end when the test says so. */

@@ -1,3 +1,4 @@
+import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { LogPauses } from '#consensus/collections/log-pauses.ts';
 import {
   fillWeightMax,
@@ -10,7 +11,7 @@ import {
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import { StoreError, type GraphStore, type StoreAnswer } from '#server/graph/store-port.ts';
+import { StatementTooLarge, StoreError, type GraphStore, type StoreAnswer } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Clock } from '../clock.ts';
 import { tooLongRead } from '../protocol/fill-protocol.ts';
@@ -22,6 +23,9 @@ const lookupsWaitingMax = 100_000;
 
 /** If a claim or a look-up by key takes longer, the database counts as hanging. */
 const answerMsMax = 1_000;
+
+/** The longest that a read waits for more callers. */
+const gatherMsMax = 20;
 
 /** The queries that read one short range of an index. */
 const quickKinds: ReadonlySet<StoreQuery['kind']> = new Set(['page', 'deleting', 'table-page']);
@@ -39,15 +43,17 @@ interface LookedUp {
   readonly values: readonly CacheValue[];
   readonly results: readonly StoreResult[];
   readonly mutations: readonly (RecordedMutation | null)[];
-  /** SQL statements that this took, shared with the other callers of the same tick. */
+  /** SQL statements that this took, shared with the other callers of the same read. */
   readonly statements: number;
 }
 
-interface Waiting {
+/** The look-ups of one caller, or of several who ask for the same. */
+interface Waiting extends PromiseWithResolvers<LookedUp> {
   readonly lookups: Lookups;
-  readonly sinceMs: number;
-  readonly resolve: (answer: LookedUp) => void;
-  readonly reject: (error: Error) => void;
+  /** When the last of them asked. */
+  sinceMs: number;
+  /** The answer is true at this index or later. Null: the read has not begun. */
+  readFrom: LogIndex | null;
 }
 
 interface StoreReadsOptions {
@@ -63,7 +69,7 @@ interface StoreReadsOptions {
 /**
  * The leader's reads from the database. There are three queues, each with one read at a time for many callers. Quick look-ups (by key) do not
  * wait behind searches and sorted lists. These do not wait behind long reads, such as a sum over a million entities, which take seconds. Only the
- * database can tell that a read is long, so each one is tried in the slow queue first.
+ * database can tell that a read is long, so each one is tried in the slow queue first. Equal queries are sent once.
  */
 export class StoreReads {
   readonly #options: StoreReadsOptions;
@@ -100,7 +106,7 @@ export class StoreReads {
    * Whether the database does not answer. It is false during the first moments of a claim, which may still find that the database holds
    * another graph than the log. It is also false after a claim has found that: the database is then refused.
    */
-  get isAway(): boolean {
+  get isUnavailable(): boolean {
     switch (this.#state.kind) {
       case 'not-leading':
       case 'refused':
@@ -200,17 +206,15 @@ export class StoreReads {
   #enqueue(queue: ReadQueue, lookups: Lookups): Promise<LookedUp> {
     if (queue.size + sizeOf(lookups) > lookupsWaitingMax)
       return Promise.reject(new GraphError('OVERLOADED', `${queue.size} look-ups are waiting for the database`));
-    return new Promise((resolve, reject) => {
-      queue.add({ lookups, sinceMs: this.#options.clock.monotonicMs(), resolve, reject });
-      this.#schedule(queue);
-    });
+    const answer = queue.add(lookups, { nowMs: this.#options.clock.monotonicMs(), least: this.materialized });
+    this.#schedule(queue);
+    return answer;
   }
 
   #schedule(queue: ReadQueue): void {
     if (queue.busySinceMs !== null || queue.size === 0) return;
     queue.busySinceMs = this.#options.clock.monotonicMs();
-    // Callers in the same tick of the event loop share the statement.
-    this.#options.clock.soon(() => {
+    this.#whenGathered(queue, queue.busySinceMs + gatherMsMax, () => {
       this.#readOnce(queue).then(
         () => {
           queue.busySinceMs = null;
@@ -221,12 +225,23 @@ export class StoreReads {
     });
   }
 
+  /** A statement costs as much as dozens of its keys. So a read waits while each turn of the event loop brings more callers. */
+  #whenGathered(queue: ReadQueue, deadline: number, read: () => void, sizeBefore = 0): void {
+    const { clock } = this.#options;
+    clock.soon(() => {
+      const { size } = queue;
+      const isGrowing = size > sizeBefore && size < fillWeightMax && clock.monotonicMs() < deadline;
+      if (isGrowing) this.#whenGathered(queue, deadline, read, size);
+      else read();
+    });
+  }
+
   async #readOnce(queue: ReadQueue): Promise<void> {
     const { timeoutMs, clock } = this.#options;
     const isLong = queue === this.#queues.long;
     // Their clients have given up. If these were read, later ones would wait too long as well.
     if (isLong) queue.failWaiting(tooBusy, clock.monotonicMs() - timeoutMs);
-    const asked = isLong ? queue.takeSame() : queue.take();
+    const asked = isLong ? queue.takeFirst() : queue.take();
     if (asked.length > 0) await this.#readFor(asked, queue);
   }
 
@@ -234,32 +249,35 @@ export class StoreReads {
   async #readFor(asked: readonly Waiting[], queue: ReadQueue): Promise<void> {
     const { timeoutMs, clock, store, materialized } = this.#options;
     const isLong = queue === this.#queues.long;
-    const different = isLong ? asked.slice(0, 1) : asked;
+    const { queries, positions } = distinctQueries(asked);
     const [before, beganMs] = [store.statements, clock.monotonicMs()];
     const least = materialized();
     this.#readsFrom(queue, least);
+    for (const waiting of asked) waiting.readFrom = least;
     try {
       this.#reads += 1;
       const answer = await store.read({
-        keys: different.flatMap(({ lookups }) => lookups.keys),
-        queries: different.flatMap(({ lookups }) => lookups.queries),
-        mutations: different.flatMap(({ lookups }) => lookups.mutations),
+        keys: asked.flatMap(({ lookups }) => lookups.keys),
+        queries,
+        mutations: asked.flatMap(({ lookups }) => lookups.mutations),
         isShort: !isLong,
       });
       if (answer.asOfIndex < least && this.#state.kind === 'ready') this.#onDoubt();
       const statements = Math.max(1, store.statements - before);
-      for (const callers of isLong ? asked.map((one) => [one]) : [asked]) handOut(callers, answer, statements);
+      const results = positions.flatMap((position) => answer.results[position] ?? []);
+      handOut(asked, { ...answer, results }, statements);
     } catch (error) {
       // One query that the database refuses must not fail those of other clients.
       const isOfStatement = !(error instanceof StoreError) || error.kind === 'refused';
-      if (isOfStatement && queue === this.#queues.slow && asked.length > 1) {
+      const isTooLarge = error instanceof StatementTooLarge;
+      if ((isTooLarge || (isOfStatement && queue === this.#queues.slow)) && asked.length > 1) {
         for (const one of asked) await this.#readFor([one], queue);
         return;
       }
       // The database has just answered the short read of these callers, so it is their query that takes too long.
       const isTooLong = isLong && clock.monotonicMs() - beganMs >= timeoutMs;
       // The database may be away, or its tables may be gone. A claim finds out, and creates the tables again if nothing is left.
-      if (error instanceof StoreError && this.#state.kind === 'ready' && !isTooLong) this.#onDoubt();
+      if (error instanceof StoreError && this.#state.kind === 'ready' && !isTooLong && !isTooLarge) this.#onDoubt();
       const failure = isTooLong ? tooLongRead() : this.#readFailure(error);
       for (const { reject } of asked) reject(failure);
     } finally {
@@ -279,6 +297,8 @@ export class StoreReads {
     const { kind, message: reason } = error;
     if (this.#failures.isDue(reason, clock.monotonicMs()))
       log.warn({ kind, reason }, 'a read from the database failed');
+    if (error instanceof StatementTooLarge)
+      return new GraphError('TOO_LARGE', 'the query is too large for the database: use fewer conditions');
     return databaseUnavailable();
   }
 }
@@ -290,14 +310,31 @@ class ReadQueue {
   readFrom: number = Number.POSITIVE_INFINITY;
   #waiting: Waiting[] = [];
   #size = 0;
+  /** The latest read of queries that waits or runs, by the text of its look-ups. */
+  readonly #unanswered = new BriefMap<string, Waiting>();
 
   get size(): number {
     return this.#size;
   }
 
-  add(waiting: Waiting): void {
+  /** A caller shares an equal read that waits, and also one that runs if the database was at `least` when it began. */
+  add(lookups: Lookups, { nowMs, least }: { readonly nowMs: number; readonly least: LogIndex }): Promise<LookedUp> {
+    // Equal keys are joined before they get here.
+    const text = lookups.queries.length === 0 ? null : JSON.stringify(lookups);
+    const equal = text === null ? undefined : this.#unanswered.get(text);
+    if (equal !== undefined && (equal.readFrom ?? least) === least) {
+      equal.sinceMs = nowMs;
+      return equal.promise;
+    }
+    const waiting: Waiting = { lookups, sinceMs: nowMs, readFrom: null, ...Promise.withResolvers<LookedUp>() };
     this.#waiting.push(waiting);
-    this.#size += sizeOf(waiting.lookups);
+    this.#size += sizeOf(lookups);
+    if (text !== null) {
+      const forget = () => this.#unanswered.get(text) === waiting && this.#unanswered.delete(text);
+      this.#unanswered.set(text, waiting);
+      waiting.promise.then(forget, forget);
+    }
+    return waiting.promise;
   }
 
   /** Takes the waiting callers whose look-ups fit into one read (`fillWeightMax`), but at least one. The rest waits for the next read. */
@@ -314,10 +351,8 @@ class ReadQueue {
     return this.#remove((_, position) => position < count);
   }
 
-  /** Takes the first caller, and all who ask for the same. */
-  takeSame(): readonly Waiting[] {
-    const wanted = JSON.stringify(this.#waiting[0]?.lookups);
-    return this.#remove(({ lookups }) => JSON.stringify(lookups) === wanted);
+  takeFirst(): readonly Waiting[] {
+    return this.#remove((_, position) => position === 0);
   }
 
   /** `beforeMs`: only those who have waited since before this time. */
@@ -337,6 +372,19 @@ class ReadQueue {
 
 function sizeOf({ keys, queries, mutations }: Lookups): number {
   return keys.length + queries.length + mutations.length;
+}
+
+/** The queries of all callers, each once. `positions`: where each query of each caller is among them. */
+function distinctQueries(asked: readonly Waiting[]) {
+  const queries: StoreQuery[] = [];
+  const known = new Map<string, number>();
+  const positionOf = (query: StoreQuery): number => {
+    const text = JSON.stringify(query);
+    const position = known.get(text) ?? queries.push(query) - 1;
+    known.set(text, position);
+    return position;
+  };
+  return { queries, positions: asked.flatMap(({ lookups }) => lookups.queries.map(positionOf)) };
 }
 
 function handOut(asked: readonly Waiting[], answer: StoreAnswer, statements: number): void {

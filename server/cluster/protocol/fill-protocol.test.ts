@@ -1,25 +1,34 @@
-// Goal: nodes of this version and of 0.2.1 understand each other's fills. Method: they are compared with the forms that 0.2.1 has.
+// Goal: nodes of this version and of 0.3.0 understand each other's fills. Method: they are compared with the forms that 0.3.0 has.
 import { expect, test } from 'vitest';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { readFillAnswer, readFillRequest, sentFillAnswer, sentFillRequest } from './fill-protocol.ts';
 import type { FillAnswer, FillRequest } from './fill-protocol.ts';
 
-const nothing: FillRequest = { keys: [], queries: [], min: 0 as LogIndex, waitMs: 5, takesJson: true };
+const nothing: FillRequest = { keys: [], queries: [], min: 0 as LogIndex, waitMs: 5 };
 const words = { type: 'User', text: 'ada', isNear: false };
 const where = [{ kind: 'ids', ids: [7 as EntityId] }] as const;
 
 test.each<[string, StoreQuery]>([
   ['find', { kind: 'find', ...words, after: null, length: 3 }],
-  ['find-where', { kind: 'find', ...words, where, after: null, length: 3 }],
+  ['find', { kind: 'find', ...words, where, after: null, length: 3 }],
   ['count-found', { kind: 'count-found', ...words }],
-  ['count-found-where', { kind: 'count-found', ...words, where }],
+  ['count-found', { kind: 'count-found', ...words, where }],
+  [
+    'indexed-reversed',
+    { kind: 'indexed', type: 'User', within: null, where, order: null, isOldestFirst: true, after: null, length: 3 },
+  ],
   ['count-indexed', { kind: 'count-indexed', type: 'User', within: null, where }],
 ])('a query is sent and read as %s', (kind, query) => {
   const request = { ...nothing, queries: [query] };
-  const sent = { ...nothing, queries: [{ ...query, kind }] };
+  const sent = { ...nothing, queries: [{ ...query, kind }], takesJson: true };
   expect(sentFillRequest(request)).toEqual(sent);
-  expect(readFillRequest(sent)).toEqual(request);
+  expect(readFillRequest(sent)).toEqual({ ...request, takesJson: true });
+});
+
+test('a search with conditions is read as 0.3.0 sends it', () => {
+  const query = { kind: 'count-found', ...words, where };
+  expect(readFillRequest({ ...nothing, queries: [{ ...query, kind: 'count-found-where' }] }).queries).toEqual([query]);
 });
 
 test('an answer is sent and read with labels and stretches', () => {
@@ -28,6 +37,6 @@ test('an answer is sent and read with labels and stretches', () => {
   const indexes = { asOfIndex: 4 as LogIndex, resultsAsOfIndex: 2 as LogIndex };
   const answer: FillAnswer = { values: [{ kind: 'list', prefix }], ...indexes, results: [], statements: 1 };
   const sent = { values: [{ kind: 'list', stretch: prefix }], label: 4, results: [], resultsLabel: 2, statements: 1 };
-  expect(sentFillAnswer(answer, request)).toEqual(sent);
+  expect(sentFillAnswer(answer)).toEqual(sent);
   expect(readFillAnswer(sent, request)).toEqual(answer);
 });

@@ -34,6 +34,8 @@ const isSentValue: is.Check<SentValue> = is.variants('kind', {
 });
 
 const isFindPosition = is.fields({ stage: is.oneOf(findStages), by: is.count, word: is.string, id: isEntity });
+const isSample = is.fields({ entities: is.count, words: is.count, having: is.listOf(is.count) });
+const isRankPosition = is.fields({ score: is.count, id: isEntity, sample: isSample });
 const isWithin = is.orNull(is.fields({ from: isEntity, association: is.string }));
 const isIndexCondition = is.fields({
   kind: (value): value is undefined => value === undefined,
@@ -45,6 +47,7 @@ const isIndexCondition = is.fields({
 const isOtherCondition: is.Check<Exclude<Condition, { kind?: undefined }>> = is.variants('kind', {
   ids: { ids: is.listOf(isEntity) },
   type: { type: is.string },
+  time: { since: is.orNull(is.number), until: is.orNull(is.number) },
   any: { of: is.listOf(isWhere) },
   not: { where: isWhere },
   associated: {
@@ -62,15 +65,8 @@ export function isWhere(value: unknown): value is Conditions {
 }
 const isOrder = is.fields({ property: is.string, isOfAssociation: is.optional(is.flag), isDescending: is.flag });
 
-const isFind = {
-  type: is.string,
-  text: is.string,
-  isNear: is.flag,
-  hasParts: is.optional(is.flag),
-  ofPosts: is.optional(is.flag),
-  where: is.optional(isWhere),
-  by: is.optional(is.count),
-};
+const isSearch = { type: is.string, text: is.string, ofPosts: is.optional(is.flag), where: is.optional(isWhere) };
+const isFind = { ...isSearch, isNear: is.flag, hasParts: is.optional(is.flag), by: is.optional(is.count) };
 const isAsked = { type: is.string, within: isWithin, where: isWhere, ruleConditions: is.optional(is.count) };
 
 const isTableRow = is.fields({ id: isEntity, type: is.string, key: is.string, count: is.count });
@@ -82,6 +78,7 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
     after: is.orNull(is.recordOf<ListPosition>()),
     since: is.orNull(is.number),
     until: is.orNull(is.number),
+    isOldestFirst: is.optional(is.flag),
     length: is.count,
   },
   'entities-of-type': { type: is.string, before: is.orNull(isEntity), length: is.count },
@@ -94,6 +91,7 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
   indexed: {
     ...isAsked,
     order: is.orNull(is.either(isOrder, is.listOf(isOrder))),
+    isOldestFirst: is.optional(is.flag),
     after: is.orNull(is.fields({ value: is.orNull(is.either(is.string, is.listOf(is.string))), id: isEntity })),
     length: is.count,
   },
@@ -106,12 +104,14 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
   },
   find: { ...isFind, after: is.orNull(isFindPosition), length: is.count },
   'count-found': isFind,
+  rank: { ...isSearch, after: is.orNull(isRankPosition), length: is.count },
 });
 
 const isStoreResult: is.Check<StoreResult> = is.variants('kind', {
   page: { edges: isEdges, complete: is.flag },
   ids: { ids: is.listOf(isEntity), isPartial: is.optional(is.flag) },
   found: { places: is.listOf(isFindPosition), isPartial: is.flag },
+  ranked: { places: is.listOf(isRankPosition) },
   number: { value: is.number },
   rows: { rows: is.listOf(isTableRow) },
   groups: { groups: is.listOf(is.recordOf<Group>()) },
@@ -125,8 +125,6 @@ const isRequest = is.fields({
   /** The answer must be true at this index or a later one. */
   min: isIndex,
   waitMs: is.number,
-  /** Large properties may be sent as JSON (`sentFillAnswer`). For mixed nodes of 0.2.1: they leave it out. */
-  takesJson: is.optional(is.flag),
 });
 export type FillRequest = is.Checked<typeof isRequest>;
 
@@ -157,20 +155,22 @@ export const isMaterializedNotice = is.variants('kind', {
 });
 export type MaterializedNotice = is.Checked<typeof isMaterializedNotice>;
 
-/** For mixed nodes of 0.2.1: a search with conditions is sent as a kind of its own, such as `find-where`. They check its conditions only then. */
+/** For mixed nodes of 0.3.0: without `takesJson`, their leader would parse large properties before it sends them. */
 export function sentFillRequest(request: FillRequest): unknown {
-  if (request.queries.length === 0) return request;
-  const queries = request.queries.map((query) =>
-    'text' in query && 'where' in query ? { ...query, kind: `${query.kind}-where` } : query,
-  );
-  return { ...request, queries };
+  return { ...request, queries: request.queries.map(withDirection), takesJson: true };
+}
+
+/** For mixed nodes of 0.3.0: their leader would ignore the direction and answer with the wrong page. It refuses this kind. */
+function withDirection(query: StoreQuery): object {
+  return 'isOldestFirst' in query ? { ...query, kind: `${query.kind}-reversed` } : query;
 }
 
 const hasQueries = is.fields({ queries: is.listOf(is.fields({ kind: is.string })), waitMs: is.number });
 
 export function readFillRequest(payload: unknown): FillRequest {
   if (hasQueries(payload)) {
-    const queries = payload.queries.map((query) => ({ ...query, kind: query.kind.replace(/-where$/, '') }));
+    // For mixed nodes of 0.3.0: they send a search with conditions as a kind of its own, such as `find-where`.
+    const queries = payload.queries.map((query) => ({ ...query, kind: query.kind.replace(/-(where|reversed)$/, '') }));
     const request: unknown = { ...payload, queries, waitMs: Math.max(0, Math.min(60_000, payload.waitMs)) };
     if (isRequest(request)) return request;
   }
@@ -197,14 +197,13 @@ export function readFillAnswer(payload: unknown, { keys, queries }: FillRequest)
 }
 
 /** The answer as it is sent. Large properties that were not parsed here are sent as JSON. */
-export function sentFillAnswer(answer: FillAnswer, { takesJson }: FillRequest): SentFillAnswer {
-  const convert: Convert = takesJson ? sent : (holder) => holder;
+export function sentFillAnswer(answer: FillAnswer): SentFillAnswer {
   return {
     values: answer.values.map((value) =>
-      value.kind === 'list' ? { kind: 'list', stretch: withEdges(value.prefix, convert) } : converted(value, convert),
+      value.kind === 'list' ? { kind: 'list', stretch: withEdges(value.prefix, sent) } : converted(value, sent),
     ),
     label: answer.asOfIndex,
-    results: answer.results.map((result) => (result.kind === 'page' ? withEdges(result, convert) : result)),
+    results: answer.results.map((result) => (result.kind === 'page' ? withEdges(result, sent) : result)),
     resultsLabel: answer.resultsAsOfIndex,
     statements: answer.statements,
   };

@@ -1,4 +1,4 @@
-// Goal: nodes of this version and of 0.2.1 understand each other's commands and answers. Method: they are compared with the forms that 0.2.1 has.
+// Goal: nodes of this version and of 0.3.0 understand each other's commands and answers. Method: they are compared with the forms that 0.3.0 has.
 import { expect, test } from 'vitest';
 import type { Command, CommandRequest } from '#server/graph/evaluation/command.ts';
 import { forOtherNode, readCommandAnswer, readForwardRequest, sentForm } from './forward-protocol.ts';
@@ -22,15 +22,19 @@ test.each([{ operations }, { operations, actor: 'ada' }, { operations, actor: nu
 
 test.each<[string, Command, object]>([
   ['a command with an actor', { operations, actor: 'ada' }, { actor: 'ada', judgedOperations: operations }],
+  ['a sign-up with a ticket', { operations, actor: 'ada' }, { actor: 'ada', upgradedOperations: operations }],
   [
     'an operation of a module',
     { operations: [{ kind: 'module', name: 'add-picture', input: { data: 'AAAA' } }] },
     { operations: [{ kind: 'add-picture', data: 'AAAA' }] },
   ],
-])('%s is sent and read in the form of 0.2.1', (_name, command, form) => {
-  const sent = asked(form as Command);
-  expect(sentForm(asked(command))).toEqual(sent);
-  expect(readForwardRequest(sent)).toEqual(asked(command));
+])('%s is read in the form of 0.3.0', (_name, command, form) => {
+  expect(readForwardRequest(asked(form as Command))).toEqual(asked(command));
+});
+
+test('a command with an actor is sent as 0.3.0 expects it', () => {
+  const sent = sentForm(asked({ operations, actor: 'ada' }));
+  expect(sent).toHaveProperty('request.command', { actor: 'ada', judgedOperations: operations });
 });
 
 test('what the leader finds invalid, and the node that was asked does not, is a difference between their schemas', () => {

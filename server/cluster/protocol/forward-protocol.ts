@@ -1,7 +1,7 @@
 /** Messages on the `forward` channel: commands on their way to the leader, and requests about their outcome. */
 import * as is from '#consensus/collections/checks.ts';
 import { type Command, type CommandRequest, isOperationKind } from '#server/graph/evaluation/command.ts';
-import { errorCodes, GraphError, type ErrorCode, type RefusalDetails } from '#server/graph/errors.ts';
+import { errorCodes, GraphError, type ErrorCode, type RecordedDetails } from '#server/graph/errors.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
 import { LinkError } from '#consensus/transport/links.ts';
@@ -33,19 +33,12 @@ const isRequest = is.variants('kind', {
 });
 export type ForwardRequest = is.Checked<typeof isRequest>;
 
-/**
- * A request as it is sent to another node. For mixed nodes of 0.2.1: they send and expect the operations of a command with an actor under another
- * name. Operations that they would misread (`needsUpgrade`) go under a name that they do not know, so they refuse the command.
- */
+/** A request as it is sent to another node. For mixed nodes of 0.3.0: they expect the operations of a command with an actor under another name. */
 export function sentForm(asked: ForwardRequest): unknown {
   if (asked.kind !== 'command') return asked;
   const { operations, intent: _, ...rest } = asked.request.command;
-  const name = rest.needsUpgrade ? 'upgradedOperations' : rest.actor === undefined ? 'operations' : 'judgedOperations';
-  const [first] = operations;
-  if (name === 'operations' && first?.kind !== 'module') return asked;
-  // For mixed nodes of 0.2.1: to them, each operation of a module is a kind of its own.
-  const sent = first?.kind === 'module' ? [{ ...first.input, kind: first.name }] : operations;
-  return { ...asked, request: { ...asked.request, command: { ...rest, [name]: sent } } };
+  const command = rest.actor === undefined ? { ...rest, operations } : { ...rest, judgedOperations: operations };
+  return { ...asked, request: { ...asked.request, command } };
 }
 
 const isOneOperation = is.listOf(is.fields({ kind: is.string }), 1);
@@ -59,23 +52,23 @@ const hasMatches = is.fields({
   matches: is.optional(is.fields({ type: is.string, where: isWhere, asOfIndex: is.count, ids: is.listOf(is.count) })),
 });
 
+/** For mixed nodes of 0.3.0: they send operations under three names, and that of a module as a kind of its own. */
 function receivedCommand(request: CommandRequest): CommandRequest {
   const sent: Command & { readonly [Name in 'judgedOperations' | 'upgradedOperations']?: Command['operations'] } =
     request.command;
-  const { judgedOperations = [], upgradedOperations, ...command } = sent;
+  const { judgedOperations, upgradedOperations, ...command } = sent;
   if (!isSender(request.command))
     throw new GraphError('BAD_INPUT', 'the subject must be a text, and the session that of a person');
   if (!hasMatches(request.command))
     throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
-  if (command.actor === undefined && upgradedOperations === undefined) {
-    const operations: unknown = command.operations;
-    const [first] = isOneOperation(operations) ? operations : [];
-    if (first === undefined || isOperationKind(first.kind)) return request;
-    const { kind: name, ...input } = first;
-    return { ...request, command: { ...command, operations: [{ kind: 'module', name, input }] } };
-  }
   // `validateCommand` checks them.
-  return { ...request, command: { ...command, operations: upgradedOperations ?? judgedOperations } };
+  const renamed = upgradedOperations ?? judgedOperations;
+  if (renamed !== undefined) return { ...request, command: { ...command, operations: renamed } };
+  const operations: unknown = command.operations;
+  const [first] = isOneOperation(operations) ? operations : [];
+  if (first === undefined || isOperationKind(first.kind)) return request;
+  const { kind: name, ...input } = first;
+  return { ...request, command: { ...command, operations: [{ kind: 'module', name, input }] } };
 }
 
 /** The leader's answer to one command. */
@@ -87,7 +80,7 @@ export type CommandAnswer =
       readonly commit: Commit;
       readonly code: ErrorCode;
       readonly message: string;
-    } & RefusalDetails)
+    } & RecordedDetails)
   /** Not appended, and this copy never will be. `details`: those of the error. */
   | {
       readonly kind: 'rejected';

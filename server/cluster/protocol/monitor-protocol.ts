@@ -45,11 +45,6 @@ const isReport = is.variants('about', {
   },
 });
 
-/** The message as it is sent. For mixed nodes of 0.2.1: it has the flags of the modules. */
-export function sentReport(message: ReportMessage, flags: readonly string[]): unknown {
-  return { ...message, ...Object.fromEntries(flags.map((flag) => [flag, true])) };
-}
-
 /** Null for other messages. A node may only report about itself. */
 export function readReportMessage(from: NodeId, payload: unknown): ReportMessage | null {
   if (!isReport(payload) || payload.report.id !== from) return null;

@@ -1,4 +1,5 @@
 import type { GraphCache } from '#server/cache/graph-cache.ts';
+import { announcedEffects } from '#server/graph/payload/announced-effects.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { Clock } from '../clock.ts';
@@ -125,8 +126,10 @@ function next(index: LogIndex): LogIndex {
 }
 
 /** None for an entry that changed nothing in the graph. */
-function effectsOf({ payload }: AppliedEntry): readonly Effect[] {
-  return payload?.kind === 'mutations' ? payload.records.flatMap((record) => record.effects) : [];
+function effectsOf({ index, payload }: AppliedEntry): readonly Effect[] {
+  return payload?.kind === 'mutations'
+    ? payload.records.flatMap(({ effects }) => announcedEffects(effects, index))
+    : [];
 }
 
 function isAbout(effects: readonly Effect[], topics: ChangesOptions['topics']): boolean {

@@ -128,7 +128,7 @@ describe('a leader whose database is away', () => {
     const bench = new Bench(0);
     bench.storeReads.onState({ kind: 'ready' });
     expect(await bench.load()).toBe('DEADLINE_EXCEEDED');
-    expect(bench.storeReads.isAway).toBe(true);
+    expect(bench.storeReads.isUnavailable).toBe(true);
   });
 
   test('says so at once where its log begins later', async () => {
@@ -144,7 +144,8 @@ describe('a leader whose database is away', () => {
   });
 });
 
-test('a prefix is long enough although the database still has edges that the log has removed', async () => {
+/** A leader whose database has so many friends in every list. `reads`: the keys of each read. */
+function withFriends(count: number) {
   const clock = new ManualClock();
   const cache = new GraphCache({ bytesMax: 100_000, horizon: 1 as LogIndex });
   const friend = (to: number): Association => ({
@@ -155,12 +156,15 @@ test('a prefix is long enough although the database still has edges that the log
     properties: {},
     version: 1 as LogIndex,
   });
-  const friends = Array.from({ length: 30 }, (_, nth) => friend(nth + 1));
-  let reads = 0;
+  const friends = Array.from({ length: count }, (_, nth) => friend(nth + 1));
+  const reads: (readonly CacheKey[])[] = [];
   const read = async ({ keys: asked }: StoreRead): Promise<StoreAnswer> => {
-    reads += 1;
+    reads.push(asked);
     const values = asked.map((key): CacheValue => {
-      if (key.kind !== 'list') throw new Error(`only lists are expected, not ${key.kind}`);
+      if (key.kind === 'count') return { kind: 'count', count };
+      if (key.kind === 'association')
+        return { kind: key.kind, association: friends.find(({ to }) => to === key.to) ?? null };
+      if (key.kind !== 'list') throw new Error(`a key of the kind ${key.kind} is not expected`);
       return { kind: 'list', prefix: { edges: friends.slice(0, key.length), complete: key.length >= friends.length } };
     });
     return { asOfIndex: 1 as LogIndex, values, results: [], mutations: [] };
@@ -184,6 +188,16 @@ test('a prefix is long enough although the database still has edges that the log
     clock,
     electionMsMax: 1_000,
   });
+  const load = async (key: CacheKey): Promise<PinnedValues> => {
+    const pinned = new PinnedValues(cache);
+    await Promise.all([fills.load(pinned, [key], { min: 0 as LogIndex, deadline: 1_000 }), clock.settle()]);
+    return pinned;
+  };
+  return { cache, friends, reads, load };
+}
+
+test('a prefix is long enough although the database still has edges that the log has removed', async () => {
+  const { cache, friends, reads, load } = withFriends(30);
   const effects = friends
     .slice(0, 3)
     .map(({ from, type, to }) => ({ kind: 'association-removed', from, type, to }) as const);
@@ -191,11 +205,39 @@ test('a prefix is long enough although the database still has edges that the log
   cache.apply(
     logged({ index: 2 as LogIndex, term: 1 as Term, payload: { kind: 'mutations', time: 1, leader: self, records } }),
   );
-  const pinned = new PinnedValues(cache);
-  const options = { min: 0 as LogIndex, deadline: 1_000, cost: { leaderFetches: 0, databaseFetches: 0 } };
-  const loading = fills.load(pinned, [{ kind: 'list', from: ada, type: 'friend', length: 21 }], options);
-  await clock.settle();
-  await loading;
+  const pinned = await load({ kind: 'list', from: ada, type: 'friend', length: 21 });
   expect(pinned.list(ada, 'friend', 21)?.edges.slice(0, 21)).toEqual(friends.slice(3, 24));
-  expect(reads).toBe(1);
+  expect(reads).toHaveLength(1);
+});
+
+test('operations that ask for all of a short list share one read', async () => {
+  const { reads, load } = withFriends(5);
+  const owners = Array.from({ length: 10 }, (_, nth) => (ada + nth) as EntityId);
+  const all = await Promise.all(owners.map((from) => load({ kind: 'list', from, type: 'friend', length: 10_001 })));
+  expect(owners.map((from, nth) => all[nth]?.list(from, 'friend', 10_001)?.edges.length)).toEqual(owners.map(() => 5));
+  expect(reads).toHaveLength(1);
+});
+
+test('a long list takes a second read, unless its count is known', async () => {
+  for (const isCounted of [false, true]) {
+    const { cache, friends, reads, load } = withFriends(500);
+    if (isCounted)
+      cache.fill({ kind: 'count', from: ada, type: 'friend' }, { kind: 'count', count: 500 }, cache.appliedIndex);
+    const pinned = await load({ kind: 'list', from: ada, type: 'friend', length: 10_001 });
+    expect(pinned.list(ada, 'friend', 10_001)).toEqual({ edges: friends, complete: true });
+    expect(reads).toHaveLength(isCounted ? 1 : 2);
+  }
+});
+
+test.each([
+  { count: 200, misses: 5 },
+  { count: 2_000, misses: 100 },
+])('of 100 edges of a list of $count, $misses are loaded one by one', async ({ count, misses }) => {
+  const { cache, friends, reads, load } = withFriends(count);
+  for (const edge of friends.slice(0, 100)) {
+    const { from, type, to } = edge;
+    if (cache.association(from, type, to) === undefined) await load({ kind: 'association', from, type, to });
+    expect(cache.association(from, type, to)).toEqual(edge);
+  }
+  expect(reads).toHaveLength(misses);
 });

@@ -1,7 +1,7 @@
 import { type Links, LinkError } from '#consensus/transport/links.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
-import { SingleFlight } from '#server/cache/single-flight.ts';
+import { SingleFlight, type Loaded } from '#server/cache/single-flight.ts';
 import type { Tail } from '#server/cache/tail.ts';
 import {
   absentValue,
@@ -26,6 +26,7 @@ import {
 } from '../protocol/fill-protocol.ts';
 import type { Leadership } from '../raft-status.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
+import { EdgeMisses, firstTry } from './list-misses.ts';
 import type { PinnedValues } from './pinned-values.ts';
 
 /** The cost of an operation so far. Each fill adds to it. */
@@ -48,7 +49,7 @@ export type LinksToLeader = Pick<Links, 'self' | 'request' | 'isPlugged' | 'stat
 
 interface FillsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'raftStatus' | 'progress'> {
   readonly links: LinksToLeader;
-  readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isAway' | 'materialized' | 'statements'>;
+  readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isUnavailable' | 'materialized' | 'statements'>;
   /** The longest that an election takes, if there is a majority. */
   readonly electionMsMax: number;
 }
@@ -82,6 +83,7 @@ const linkPollMs = 20;
 export class Fills {
   readonly #options: FillsOptions;
   readonly #flights: SingleFlight;
+  readonly #edgeMisses: EdgeMisses;
   /** Queries that the leader has been asked. Each function ends the wait for one with an error. */
   readonly #asked = new BriefMap<number, (error: Error) => void>();
   #lastAsked = 0;
@@ -93,6 +95,7 @@ export class Fills {
 
   constructor(options: FillsOptions) {
     this.#options = options;
+    this.#edgeMisses = new EdgeMisses(options.cache);
     this.#flights = new SingleFlight({ fetch: (keys, min) => this.#fetch(keys, min) });
     options.raftStatus.onChange((now, before) => {
       if (now.leader === before.leader && now.term === before.term && now.role === before.role) return;
@@ -111,7 +114,34 @@ export class Fills {
   /** Fetches the keys into `pinned` and the cache. Resolves to the latest `asOfIndex`: the values can be used here once P has reached it. */
   async load(pinned: PinnedValues, keys: readonly CacheKey[], options: FetchOptions): Promise<LogIndex> {
     if (keys.length === 0) return 0 as LogIndex;
-    const { values, asOfIndexes } = await this.#retrying(options, () => {
+    const { cache, raftStatus } = this.#options;
+    const first = raftStatus.now.role === 'leader' ? keys.map((key) => firstTry(key, cache)) : keys;
+    let latest = 0;
+    let wanted = keys;
+    // A second round loads the lists for which the first try was too short.
+    for (let asked = first; wanted.length > 0; asked = wanted) {
+      const loading = this.#joinFlights(asked, options);
+      this.#prefetch(this.#edgeMisses.note(asked));
+      const { values, asOfIndexes } = await loading;
+      wanted = wanted.filter((key, position) => {
+        const [value, asOfIndex] = [values[position], asOfIndexes[position]];
+        assert(value !== undefined && asOfIndex !== undefined, 'a flight brought less than it was sent for');
+        if (asked[position] !== key && value.kind === 'list' && !value.prefix.complete) return true;
+        pinned.pin(key, value, asOfIndex);
+        latest = Math.max(latest, asOfIndex);
+        return false;
+      });
+    }
+    return latest as LogIndex;
+  }
+
+  /** Loads values into the cache for later operations. Nobody waits for them, so a failure does no harm. */
+  #prefetch(keys: readonly CacheKey[]): void {
+    if (keys.length > 0) this.#flights.load(keys, this.#options.cache.horizon).catch(() => undefined);
+  }
+
+  #joinFlights(keys: readonly CacheKey[], options: FetchOptions): Promise<Loaded> {
+    return this.#retrying(options, () => {
       const { cache, raftStatus } = this.#options;
       this.#paying = options.cost ?? null;
       try {
@@ -121,15 +151,6 @@ export class Fills {
         this.#paying = null;
       }
     });
-    let latest = 0;
-    keys.forEach((key, position) => {
-      const value = values[position];
-      const asOfIndex = asOfIndexes[position];
-      assert(value !== undefined && asOfIndex !== undefined, 'a flight brought less than it was sent for');
-      pinned.pin(key, value, asOfIndex);
-      latest = Math.max(latest, asOfIndex);
-    });
-    return latest as LogIndex;
   }
 
   /** Runs queries that only the database can answer. The leader waits until the database has reached `min`. */
@@ -208,7 +229,7 @@ export class Fills {
     const { cache, clock, raftStatus, storeReads } = this.#options;
     const cost = this.#paying;
     if (raftStatus.now.role === 'leader') {
-      const remembered = storeReads.isAway ? valuesOfWholeLog(cache, keys) : null;
+      const remembered = storeReads.isUnavailable ? valuesOfWholeLog(cache, keys) : null;
       if (remembered !== null) {
         const answer = { asOfIndex: cache.appliedIndex, values: remembered };
         this.#remember(keys, answer);
@@ -274,7 +295,7 @@ export class Fills {
     if (leader === null || leader === self || !links.isPlugged())
       throw new GraphError('NO_LEADER', 'this node lacks values and knows no leader to ask for them');
     const waitMs = Math.max(1, deadline - clock.monotonicMs());
-    const request = { ...what, waitMs, takesJson: true };
+    const request = { ...what, waitMs };
     this.#pay(cost, { leaderFetches: 1, databaseFetches: 0 });
     let payload: unknown;
     try {

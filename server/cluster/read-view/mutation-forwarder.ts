@@ -5,7 +5,7 @@ import { retry } from '#consensus/collections/retry.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
 import { LinkError } from '#consensus/transport/links.ts';
 import { hashCommand, type Command, type CommandRequest } from '#server/graph/evaluation/command.ts';
-import { GraphError, refusalDetails } from '#server/graph/errors.ts';
+import { GraphError, recordedDetails } from '#server/graph/errors.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import { idempotencyKeyCharactersMax } from '#server/graph/limits.ts';
 import { validateCommand } from '#server/graph/evaluation/validate.ts';
@@ -132,7 +132,7 @@ export class MutationForwarder {
     log.debug({ requestId, leader, index, ms: clock.monotonicMs() - beganMs }, 'a mutation is answered');
     if (answer.kind === 'refused')
       throw new GraphError(answer.code, answer.message, {
-        ...refusalDetails(answer),
+        ...recordedDetails(answer),
         commit: answer.commit,
         idempotencyKey: key,
       });

@@ -3,7 +3,7 @@
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { GraphCache } from '#server/cache/graph-cache.ts';
-import { edgesHeldMax } from '#server/cache/packed-values.ts';
+import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
@@ -64,7 +64,8 @@ class Bench {
     });
     this.#node = { cache, preloader };
     onTestFinished(() => preloader.stop());
-    await expect.poll(() => preloader.isLoading, { timeout: 50_000 }).toBe(false);
+    // The cache must be complete at the very moment at which the loading ends.
+    while (preloader.isLoading) await nextTick();
     return cache;
   }
 

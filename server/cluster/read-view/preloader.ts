@@ -3,7 +3,7 @@ import { delay } from '#consensus/collections/timer-clock.ts';
 import { retry } from '#consensus/collections/retry.ts';
 import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import type { UnloadedList } from '#server/cache/coverage.ts';
-import { edgesHeldMax } from '#server/cache/packed-values.ts';
+import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
@@ -37,6 +37,7 @@ const pageLength = { min: 2, max: 500 };
 const singleEdgeBytes = 140;
 /** A list may grow while it is loaded. */
 const spareEdges = 1;
+const lastListRoundsMax = 8;
 const stepMsMax = 10_000;
 const retryPauses = { firstMs: 100, maxMs: 10_000 };
 /** Shorter rests add up, since a timer cannot keep them. */
@@ -103,11 +104,13 @@ export class Preloader {
       isWhole ? 'the cache holds the whole graph' : 'the graph is larger than the cache, which holds its newest part',
     );
     await this.#loadIdempotencyKeys();
+    // A list that has grown too much on its way must be loaded again.
+    for (let round = 0; round < lastListRoundsMax && cache.coverage.hasUnloaded; round++) await this.#loadLists();
     this.#isLoading = false;
     // Lists that outgrow a prefix.
     while (cache.coverage.isWhole && this.#hasSpace()) {
       await this.#loadLists();
-      await this.#unloaded.wait({ signal });
+      if (!cache.coverage.hasUnloaded) await this.#unloaded.wait({ signal });
       signal.throwIfAborted();
     }
   }

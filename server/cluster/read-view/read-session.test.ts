@@ -9,6 +9,7 @@ import { ManualClock } from '../testing/manual-clock.ts';
 import { RaftDouble } from '../testing/raft-double.ts';
 import { AppliedProgress } from './applied-progress.ts';
 import type { FetchOptions, Fills } from './fills.ts';
+import type { NodeIndexes } from './memory-queries.ts';
 import { NodeReadSession, ReadGate } from './read-session.ts';
 
 const zero = 0 as LogIndex;
@@ -17,6 +18,7 @@ function sessionOver(cache: GraphCache, clock: ManualClock, fills: object = {}):
   return new NodeReadSession({
     cache,
     touched: new LastTouched(1_000),
+    indexes: {} as NodeIndexes,
     // Only the given ones are used.
     fills: fills as Fills,
     progress: new AppliedProgress(clock, zero),
@@ -66,6 +68,7 @@ test('a node that was removed does not wait for commits, which never arrive', as
   const gate = new ReadGate({
     cache: new GraphCache({ bytesMax: 1_000, horizon: zero }),
     touched: new LastTouched(1_000),
+    indexes: {} as NodeIndexes,
     fills: {} as Fills,
     progress: new AppliedProgress(clock, zero),
     clock,
@@ -92,6 +95,7 @@ test('a read waits for a commit that its node has answered and not applied yet',
   const gate = new ReadGate({
     cache: new GraphCache({ bytesMax: 1_000, horizon: zero }),
     touched: new LastTouched(1_000),
+    indexes: {} as NodeIndexes,
     fills: {} as Fills,
     progress,
     clock,

@@ -4,14 +4,15 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
-import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
-import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
+import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { NodeCore } from '../node-core.ts';
 import { withDeadline } from '../clock.ts';
 import type { ReadOptions, ReadSession, ReadCost } from '../node-service.ts';
 import type { FetchCost, Fills } from './fills.ts';
+import { MemoryQueries, queryJson, type NodeIndexes } from './memory-queries.ts';
 import { PinnedValues } from './pinned-values.ts';
 import { ReadIndexRounds } from './read-index-rounds.ts';
 import { canRoll, rollResult, type RolledQuery } from './result-roll.ts';
@@ -110,8 +111,8 @@ export class ReadGate {
   }
 
   #session(options: Pick<ReadSessionOptions, 'floor' | 'isLocal' | 'deadline' | 'waitedMs'>): ReadSession {
-    const { cache, touched, fills, progress, clock, willArrive } = this.#options;
-    return new NodeReadSession({ cache, touched, fills, progress, clock, willArrive, ...options });
+    const { cache, touched, fills, indexes, progress, clock, willArrive } = this.#options;
+    return new NodeReadSession({ cache, touched, fills, indexes, progress, clock, willArrive, ...options });
   }
 
   /** The read index for the first SESSION read after a start. It covers everything that this node answered before the start. */
@@ -155,7 +156,8 @@ function later(left: LogIndex, right: LogIndex): LogIndex {
 
 interface ReadSessionOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progress'> {
   readonly touched: LastTouched;
-  readonly fills: Fills;
+  readonly fills: Pick<Fills, 'load' | 'query'>;
+  readonly indexes: NodeIndexes;
   /** Whether this node has the entry in its log or will receive it. It receives none after its removal from the cluster. */
   readonly willArrive: (index: LogIndex) => boolean;
   /** The index that the answer must include; 0 for `LOCAL`, which has no such bound. */
@@ -184,6 +186,8 @@ export class NodeReadSession implements ReadSession {
   readonly #pinned: PinnedValues;
   /** Null: the database was not asked. */
   #results: Map<string, PinnedResult> | null = null;
+  /** Null: the operation has no query. */
+  #memoryQueries: MemoryQueries | null = null;
   #floor: LogIndex;
   /** Results must be true at this index or later: with an older one, the answer could not be completed. */
   #askFrom = 0 as LogIndex;
@@ -235,8 +239,11 @@ export class NodeReadSession implements ReadSession {
     return this.#seen(this.#pinned.list(from, type, length));
   }
 
-  query(query: StoreQuery): StoreResult | undefined {
-    const pinned = this.#results?.get(textOf(query));
+  query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
+    const inMemory = this.#inMemory.answer(query, this.#pastIndex, note);
+    if (inMemory !== undefined) return this.#seen(inMemory);
+    note?.(dependenciesOfQuery(query));
+    const pinned = this.#results?.get(queryJson(query));
     const isUsable =
       pinned !== undefined && pinned.asOfIndex >= this.#floor && pinned.asOfIndex <= this.#options.cache.appliedIndex;
     if (!isUsable) return this.#seen<StoreResult>(undefined);
@@ -246,10 +253,46 @@ export class NodeReadSession implements ReadSession {
     return this.#seen(result);
   }
 
-  async fetch(missing: readonly CacheKey[], unanswered: readonly StoreQuery[]): Promise<void> {
-    const { cache, clock, fills, isLocal } = this.#options;
-    const deadline = this.#deadline;
+  queryIfIndexed(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
+    return this.#inMemory.answerIfIndexed(query, this.#pastIndex, note);
+  }
+
+  reasonFor(query: StoreQuery): string | null {
+    return this.#inMemory.reasonFor(query);
+  }
+
+  async fetch(keys: readonly CacheKey[], queries: readonly StoreQuery[]): Promise<void> {
+    const { clock } = this.#options;
     const started = clock.monotonicMs();
+    const isForDatabase = (query: StoreQuery): boolean => this.reasonFor(query) !== null;
+    // The keys go with the first request to the leader.
+    const unsent = [...keys];
+    try {
+      if (!queries.every(isForDatabase)) {
+        const prepared = this.#inMemory.prepare(queries, async (more) => {
+          await this.#fetch([...unsent.splice(0), ...more], []);
+          await untilApplied(this.#latestAsOfIndex, this.#deadline, this.#options);
+        });
+        await withDeadline(prepared, { clock, deadline: this.#deadline, error: notPrepared });
+      }
+      await this.#fetch(unsent, queries.filter(isForDatabase));
+    } finally {
+      this.#fetchMs += clock.monotonicMs() - started;
+    }
+  }
+
+  get #inMemory(): MemoryQueries {
+    return (this.#memoryQueries ??= new MemoryQueries(this.#options.indexes, this.#pinned, this.#options.touched));
+  }
+
+  /** The index at which look-ups answer. Null: P. */
+  get #pastIndex(): LogIndex | null {
+    return !this.#missedInRun && this.#runIndex < this.#options.cache.appliedIndex ? this.#runIndex : null;
+  }
+
+  async #fetch(missing: readonly CacheKey[], unanswered: readonly StoreQuery[]): Promise<void> {
+    const { cache, fills, isLocal } = this.#options;
+    const deadline = this.#deadline;
     const keys = this.#missedInPast ? this.#unknownNow(missing) : missing;
     // The other values are known, but no longer what they were at the index of the results. So the results must be newer.
     const isTooOld = keys.length < missing.length;
@@ -260,20 +303,16 @@ export class NodeReadSession implements ReadSession {
     // index than this node has applied. The node then waits for that index, because all values of an answer must belong to one.
     const min = Math.max(this.#floor, this.#askFrom, isLocal ? 0 : cache.tail.horizon) as LogIndex;
     const options = { min, deadline, cost: this.#fetches };
-    try {
-      const [asOfIndex, answer] = await Promise.all([
-        fills.load(this.#pinned, keys, options),
-        fills.query(queries, options),
-      ]);
-      const results = (this.#results ??= new Map());
-      queries.forEach((query, slot) => {
-        const result = answer.results[slot];
-        if (result !== undefined) results.set(textOf(query), { query, result, asOfIndex: answer.asOfIndex });
-      });
-      this.#latestAsOfIndex = Math.max(this.#latestAsOfIndex, asOfIndex, answer.asOfIndex) as LogIndex;
-    } finally {
-      this.#fetchMs += clock.monotonicMs() - started;
-    }
+    const [asOfIndex, answer] = await Promise.all([
+      fills.load(this.#pinned, keys, options),
+      fills.query(queries, options),
+    ]);
+    const results = (this.#results ??= new Map());
+    queries.forEach((query, slot) => {
+      const result = answer.results[slot];
+      if (result !== undefined) results.set(queryJson(query), { query, result, asOfIndex: answer.asOfIndex });
+    });
+    this.#latestAsOfIndex = Math.max(this.#latestAsOfIndex, asOfIndex, answer.asOfIndex) as LogIndex;
   }
 
   advance(index: LogIndex): Promise<void> | null {
@@ -286,6 +325,7 @@ export class NodeReadSession implements ReadSession {
   beginRun(): void {
     this.#runIndex = this.#indexForRun();
     this.#pinned.readAt(this.#runIndex);
+    this.#memoryQueries?.beginRun();
     this.#missedInRun = false;
     this.#missedInPast = false;
   }
@@ -313,8 +353,12 @@ export class NodeReadSession implements ReadSession {
     return after < tail.horizon ? undefined : tail.touched(key, after);
   }
 
-  markedAt(id: EntityId): LogIndex | null {
-    return this.#options.cache.tail.markedAt(id);
+  pastValue(key: CacheKey, index: LogIndex): CacheValue | undefined {
+    return this.#options.cache.pastValue(key, index);
+  }
+
+  deletionBegunAt(commit: LogIndex): LogIndex | null {
+    return this.#options.cache.tail.deletionBegunAt(commit);
   }
 
   cost(): ReadCost {
@@ -378,7 +422,7 @@ export class NodeReadSession implements ReadSession {
    */
   #toAskAgain(except: readonly StoreQuery[], isAll: boolean): readonly StoreQuery[] {
     const { appliedIndex } = this.#options.cache;
-    const asked = new Set(except.map(textOf));
+    const asked = new Set(except.map(queryJson));
     const isWhole = isAll || this.#isTorn;
     this.#isTorn = false;
     return [...(this.#results ?? [])].flatMap(([text, pinned]) => {
@@ -423,6 +467,6 @@ function effectsBetween({ tail }: GraphCache, query: RolledQuery, after: LogInde
   return tail.touched({ kind: 'list', from, type, length }, after, upTo);
 }
 
-function textOf(query: StoreQuery): string {
-  return JSON.stringify(query);
+function notPrepared(): GraphError {
+  return new GraphError('DEADLINE_EXCEEDED', 'an index in memory was not ready in time');
 }

@@ -8,12 +8,14 @@ import { historyGaps } from '#server/graph/cluster-identity.ts';
 import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { InstafaceNodeOptions } from '../node-core.ts';
 import type { StoreReads } from '../leader/store-reads.ts';
-import type { NodeService } from '../node-service.ts';
+import type { NodeService, ReadOptions, ReadSession } from '../node-service.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
 import type { AppliedProgress } from './applied-progress.ts';
 import { Applier, isReadByParts, type OnEntry } from './applier.ts';
 import { ChangeFeed } from './change-feed.ts';
 import { Fills, type LinksToLeader } from './fills.ts';
+import { IndexBuilds } from './index-builds.ts';
+import type { NodeIndexes } from './memory-queries.ts';
 import { MutationForwarder, TracedCommands, type MutationForwarderOptions } from './mutation-forwarder.ts';
 import { Preloader, type PreloaderOptions } from './preloader.ts';
 import { ReadGate, type AnsweredCommits } from './read-session.ts';
@@ -22,7 +24,7 @@ import { TouchWatch } from './touch-watch.ts';
 
 /** What a read view asks the member beside it while that member leads. Any other leader is asked over the links. */
 export interface LeaderBeside extends Pick<MutationForwarderOptions, 'submit' | 'status'> {
-  readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isAway' | 'materialized' | 'statements'>;
+  readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isUnavailable' | 'materialized' | 'statements'>;
 }
 
 export interface ReadViewOptions extends Pick<
@@ -59,7 +61,10 @@ type ClientCalls =
   | 'changes'
   | 'untilTouched'
   | 'storedTypes'
+  | 'storedSchema'
+  | 'askForStoredSchema'
   | 'isPaired'
+  | 'wasList'
   | 'isComputed';
 
 /**
@@ -81,13 +86,17 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   /** Null: preloading is turned off, or has not begun. */
   #preloader: Preloader | null = null;
 
-  readonly openRead: NodeService['openRead'] = (options) => this.reads.open(options);
+  readonly openRead: NodeService['openRead'] = (options) =>
+    this.schema.stored === null ? this.#openWithRecord(options) : this.reads.open(options);
   readonly mutate: NodeService['mutate'] = (request) => this.forwarder.mutate(request);
   readonly mutationStatus: NodeService['mutationStatus'] = (key, client) => this.forwarder.mutationStatus(key, client);
   readonly changes: NodeService['changes'] = (options) => this.#feed.changes(options);
   readonly untilTouched: NodeService['untilTouched'] = (options) => this.#touchWatch.untilTouched(options);
   readonly storedTypes: NodeService['storedTypes'] = () => this.schema.types;
+  readonly storedSchema: NodeService['storedSchema'] = () => this.schema.stored;
+  readonly askForStoredSchema: NodeService['askForStoredSchema'] = () => this.schema.askNow();
   readonly isPaired: NodeService['isPaired'] = (type) => this.schema.isPaired(type);
+  readonly wasList: NodeService['wasList'] = (type) => this.schema.wasList(type);
   readonly isComputed: NodeService['isComputed'] = (computation) => this.schema.isComputed(computation);
 
   /** The parts are notified of a change of leader in the order in which they are built: fills fail before new ones begin. */
@@ -124,6 +133,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
       ...core,
       touched,
       fills,
+      indexes: this.#nodeIndexes(),
       willArrive: (index) => index <= raft.status().lastIndex || isInCluster(),
       raft,
       readDeadlineMs: timings.readDeadlineMs,
@@ -151,6 +161,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     return {
       ...cache.stats(),
       ...this.fills.totals,
+      indexBytes: cache.indexes.bytes,
       loading: Number(isLoading),
       whole: Number(cache.coverage.isWhole),
     };
@@ -197,6 +208,26 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   /** Call it when no more entries arrive. */
   stop(): void {
     this.#applier.stop();
+    this.#options.cache.indexes.clear();
+  }
+
+  #nodeIndexes(): NodeIndexes {
+    const { cache, clock, config, declarations, log } = this.#options;
+    return {
+      declarations,
+      indexes: cache.indexes,
+      builds: new IndexBuilds({ cache, clock, log, fills: this.fills, progress: this.progress }),
+      isWhole: (type) => cache.coverage.coversType(type),
+      wasList: this.wasList,
+      isOff: config.limits.memoryIndexes === 0,
+    };
+  }
+
+  /** Without the record of the schema, a read would take computed properties for unfinished, and miss undeclared types. */
+  async #openWithRecord(options: ReadOptions): Promise<ReadSession> {
+    const session = await this.reads.open(options);
+    await this.schema.untilKnown(options.deadlineMs / 2);
+    return session;
   }
 
   #onEntry(forMember: OnEntry, entry: Parameters<OnEntry>): void {

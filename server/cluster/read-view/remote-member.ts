@@ -69,7 +69,13 @@ const neverLeads = (): never => impossible('a readView whose member is in anothe
 const noLeaderBeside: LeaderBeside = {
   submit: neverLeads,
   status: neverLeads,
-  storeReads: { isAway: false, materialized: 0 as LogIndex, statements: 0, read: neverLeads, reached: neverLeads },
+  storeReads: {
+    isUnavailable: false,
+    materialized: 0 as LogIndex,
+    statements: 0,
+    read: neverLeads,
+    reached: neverLeads,
+  },
 };
 
 interface RemoteReadViewOptions extends Pick<
@@ -188,7 +194,10 @@ class RemoteMember {
       changes: readView.changes,
       untilTouched: readView.untilTouched,
       storedTypes: readView.storedTypes,
+      storedSchema: readView.storedSchema,
+      askForStoredSchema: readView.askForStoredSchema,
       isPaired: readView.isPaired,
+      wasList: readView.wasList,
       isComputed: readView.isComputed,
       setPlugged: (...node) => member.setPlugged(...node),
       setLink: (...link) => member.setLink(...link),

@@ -19,11 +19,12 @@ const edge = (to: number, time: number): Association => ({
 
 /** The page as the database would read it. */
 function pageOf(edges: readonly Association[], query: PageQuery): PageResult {
+  const sign = query.isOldestFirst === true ? -1 : 1;
   const wanted = edges
-    .filter((each) => query.after === null || comparePositions(each, query.after) > 0)
+    .filter((each) => query.after === null || sign * comparePositions(each, query.after) > 0)
     .filter((each) => query.since === null || each.time >= query.since)
     .filter((each) => query.until === null || each.time < query.until)
-    .sort(comparePositions);
+    .sort((left, right) => sign * comparePositions(left, right));
   return { kind: 'page', edges: wanted.slice(0, query.length), complete: wanted.length <= query.length };
 }
 
@@ -44,10 +45,11 @@ test('a page that is rolled forward is the beginning of what a later read gives'
         after: fc.option(time),
         since: fc.option(time),
         until: fc.option(time),
+        isOldestFirst: fc.boolean(),
       }),
-      (start, changes, { length, after, since, until }) => {
+      (start, changes, { after, ...rest }) => {
         const position = after === null ? null : { time: after, to: 5 as EntityId };
-        const query: PageQuery = { kind: 'page', from, type: 'friend', after: position, since, until, length };
+        const query: PageQuery = { kind: 'page', from, type: 'friend', after: position, ...rest };
         const before = start.map(([id, at]) => edge(id, at));
         let now = before;
         const effects = changes.map((each): Effect => {

@@ -1,4 +1,4 @@
-import { comparePositions } from '#server/graph/opaque-text.ts';
+import { orderOfPage } from '#server/graph/query/page-of-list.ts';
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
@@ -60,6 +60,7 @@ export function rollEntities(
 
 /** Brings a page of a list forward by the effects since. Undefined if so many edges are gone that the edges after the page must be read. */
 export function rollPage(query: PageQuery, page: PageResult, effects: Iterable<Effect>): PageResult | undefined {
+  const compare = orderOfPage(query);
   let { edges, complete } = page;
   for (const effect of effects) {
     if (effect.kind === 'association-removed') {
@@ -71,8 +72,8 @@ export function rollPage(query: PageQuery, page: PageResult, effects: Iterable<E
       const end = complete ? null : (edges.at(-1) ?? null);
       edges = edges.filter((edge) => edge.to !== association.to);
       // An edge past the end of an incomplete page is left out: its position among the edges that follow is not known.
-      const isWithin = complete || (end !== null && comparePositions(association, end) <= 0);
-      if (isWithin && isWanted(query, association)) edges = [...edges, association].sort(comparePositions);
+      const isWithin = complete || (end !== null && compare(association, end) <= 0);
+      if (isWithin && isWanted(query, association)) edges = [...edges, association].sort(compare);
       if (edges.length > query.length) {
         edges = edges.slice(0, query.length);
         complete = false;
@@ -86,6 +87,6 @@ export function rollPage(query: PageQuery, page: PageResult, effects: Iterable<E
 
 function isWanted(query: PageQuery, edge: Association): boolean {
   const { after, since, until } = query;
-  if (after !== null && comparePositions(edge, after satisfies ListPosition) <= 0) return false;
+  if (after !== null && orderOfPage(query)(edge, after satisfies ListPosition) <= 0) return false;
   return (since === null || edge.time >= since) && (until === null || edge.time < until);
 }

@@ -5,6 +5,7 @@ import { keySpaces, typeOfSpace } from '#server/graph/declarations.ts';
 import type { Computation, Declarations, EntityDeclaration } from '#server/graph/declarations.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { Entity } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import {
@@ -12,6 +13,7 @@ import {
   emptyStoredSchema,
   everyAssociation,
   isRecorded,
+  restrictionsOf,
   schemaEntityId,
   storedSchemaOf,
   type StoredSchema,
@@ -46,6 +48,8 @@ interface Undeclared {
 
 /** How long the database may take until it has the entries that were committed before this node began. */
 const writtenMs = 5_000;
+/** The pause before a new leader is asked again. */
+const newLeaderMs = 50;
 
 /**
  * Keeps the cluster's record of its schemas (`stored-schema.ts`) as of the applied index, and the declarations by which a leader evaluates.
@@ -131,6 +135,12 @@ export class SchemaWatch {
     return this.#stored !== null && declaration?.formerInverses === undefined;
   }
 
+  /** Whether a single association has been a list, or may have been. */
+  wasList(type: AssociationType): boolean {
+    if (this.own.associations.get(type)?.single !== true) return false;
+    return this.#stored === null || this.#stored.associations.get(type)?.single === false;
+  }
+
   isComputed(computation: Computation): boolean {
     return isComputed(this.#declarations, computation);
   }
@@ -144,7 +154,12 @@ export class SchemaWatch {
     const hidden = this.#hidden.filter((type) => !isNewName(type)).join(', ');
     const split = this.#hidden.filter(isNewName).join(', ');
     const conflicting = [...new Set(this.#conflicting.values())].join(', ');
+    const inverses = [...new Set(restrictionsOf(this.own, this.#stored ?? emptyStoredSchema).inverses)];
     return [
+      ...inverses.map(
+        (type) =>
+          `rules that need the inverse ${type} allow nobody until it is backfilled, which begins when every node runs with this schema`,
+      ),
       ...(hidden === ''
         ? []
         : [
@@ -185,7 +200,21 @@ export class SchemaWatch {
    */
   async askNow(): Promise<void> {
     this.#ask();
-    while (this.#stored === null && this.#isAsking && !this.#hasFailed) await this.changed();
+    await this.untilKnown(Infinity);
+  }
+
+  /** Whether the record has been asked for, and is expected soon. */
+  get #isAwaited(): boolean {
+    const hasLeader = this.#options.raftStatus.now.leader !== null;
+    return this.#stored === null && this.#isAsking && hasLeader && !this.#hasFailed && !this.#isStopped;
+  }
+
+  /** Resolves when the record is known or cannot be read now, at the latest after this time. */
+  async untilKnown(withinMs: number): Promise<void> {
+    const { clock } = this.#options;
+    const deadline = clock.monotonicMs() + withinMs;
+    for (let leftMs = withinMs; this.#isAwaited && leftMs >= 1; leftMs = deadline - clock.monotonicMs())
+      await this.#changed.wait({ withinMs: Math.min(leftMs, retryMs) });
   }
 
   /** The log has jumped: the next entries do not follow those that were applied. */
@@ -204,12 +233,17 @@ export class SchemaWatch {
   /**
    * Whether a command can be evaluated now. The types that it writes must be in the record; otherwise a later schema without them could
    * leave half an edge. And no key that it is about may be changing. While the record is not known, only commands that need it wait.
+   * Those of people do, since it adds to the rules.
    */
-  isReadyFor({ operations, purges }: Command, view: GraphView): boolean {
+  isReadyFor({ operations, purges, actor }: Command, view: GraphView): boolean {
     const { declarations } = this.#options;
     const stored = this.#stored;
     if (stored === null)
-      return purges === undefined && !operations.some((operation) => needsRecord(operation, declarations));
+      return (
+        purges === undefined &&
+        actor === undefined &&
+        !operations.some((operation) => needsRecord(operation, declarations))
+      );
     if (!this.#isRecorded) return false;
     return !this.#isChanging || !operations.some((operation) => isAboutChangingKey(operation, stored, view));
   }
@@ -252,16 +286,21 @@ export class SchemaWatch {
     if (this.#stored !== null && wanted === this.#lookedFor) return;
     this.#isAsking = true;
     this.#cancel();
-    const asked = this.#stored === null ? this.#fetch() : this.#lookTwice(hidden, wanted);
+    const ask = this.#stored === null ? () => this.#fetch() : () => this.#lookTwice(hidden, wanted);
+    // If this node has just been elected, its other parts learn that next. Until then they would refuse the read, and it would wait for another leader.
+    const asked = Promise.resolve().then(ask);
     asked.then(
       () => {
         this.#isAsking = false;
         this.#hasFailed = false;
         this.#ask();
       },
-      () => {
-        this.#hasFailed = true;
-        this.#cancel = clock.after(retryMs, () => {
+      (error: unknown) => {
+        // A leader that has just been elected or replaced says nothing about the database.
+        this.#hasFailed = !(error instanceof GraphError && error.code === 'NO_LEADER');
+        if (this.#isStopped) return;
+        this.#changed.wakeAll();
+        this.#cancel = clock.after(this.#hasFailed ? retryMs : newLeaderMs, () => {
           this.#isAsking = false;
           this.#ask();
         });

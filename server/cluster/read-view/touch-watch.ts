@@ -36,9 +36,11 @@ export class TouchWatch {
   }
 
   /** See `NodeService.untilTouched`. */
-  async untilTouched({ dependencies, after, signal }: TouchOptions): Promise<boolean> {
-    if (dependencies === null ? this.#last > after : this.#touched.isTouched(dependencies, after))
+  async untilTouched({ dependencies, after, signal, isRepeated = false, onTouched }: TouchOptions): Promise<boolean> {
+    if (dependencies === null ? this.#last > after : this.#touched.isTouched(dependencies, after)) {
+      onTouched?.();
       return dependencies !== null;
-    return (await this.#signal.wait({ topics: dependencies, signal })) ?? true;
+    }
+    return (await this.#signal.wait({ topics: dependencies, signal, isRepeated, onNews: onTouched })) ?? true;
   }
 }

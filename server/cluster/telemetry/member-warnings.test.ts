@@ -18,14 +18,13 @@ test.each([
   [false, true, 'is at n2, but not at n1'],
   [true, true, null],
   [false, false, null],
-  [true, undefined, null],
 ])('functions here: %s, at the other node: %s', (own, hasFunctions, warning) => {
-  const other = { id: 'n2' as NodeId, ...(hasFunctions !== undefined && { hasFunctions }) };
+  const other = { id: 'n2' as NodeId, hasFunctions };
   const found = functionsWarning([{ id: 'n1' as NodeId, hasFunctions: own }, other]);
   expect(found).toEqual(warning === null ? null : expect.stringContaining(warning));
 });
 
-// Each node has a letter for its schema and one for its functions. A node of 0.2.1 has neither.
+// Each node has a letter for its schema and one for its functions. A node that was given no digests has neither.
 test.each([
   [['af', 'af', 'af'], []],
   [['bf', 'af', 'af'], ['the schema of n1 differs from that of n2, n3']],

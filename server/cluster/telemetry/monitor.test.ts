@@ -1,4 +1,4 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Links } from '#consensus/transport/links.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import type { NodeReport } from '../node-service.ts';
@@ -45,16 +45,6 @@ test('those who watch the cluster are notified when a node falls silent', async 
   expect(seen.at(-1)).toBe(false);
   stop();
   monitor.stop();
-});
-
-test('the report carries the flags of the modules where a leader of 0.2.1 looks for them', () => {
-  const send = vi.fn<Links['send']>();
-  const links: Partial<Links> = { send };
-  const flags = ['takesPictures'];
-  const monitor = monitorWith(new ManualClock(), { links: links as Links, members: () => [self, other], flags });
-  monitor.start();
-  monitor.stop();
-  expect(send.mock.calls).toMatchObject([[other, 'monitor', { about: 'report', takesPictures: true }]]);
 });
 
 test('what is true of the other members is known only when each has reported', () => {

@@ -2,12 +2,10 @@ import type { MemberAddress } from '#consensus/core/types.ts';
 import type { NodeId, TimeMs } from '#server/graph/identifiers.ts';
 import type { NodeCore } from '../node-core.ts';
 import type { EventHead } from '../protocol/event-protocol.ts';
-import { readReportMessage, sentReport, type ReportMessage } from '../protocol/monitor-protocol.ts';
+import { readReportMessage, type ReportMessage } from '../protocol/monitor-protocol.ts';
 import type { NodeReport, ClusterMember, ClusterState, CommitReport, DatabaseReport } from '../node-service.ts';
 
 interface MonitorOptions extends Pick<NodeCore, 'self' | 'links' | 'clock' | 'raftStatus' | 'members'> {
-  /** For mixed nodes of 0.2.1: see `ClusterModule.reportFlags`. */
-  readonly flags?: readonly string[];
   readonly report: () => NodeReport;
   /** The address of this node. */
   readonly address: MemberAddress;
@@ -223,8 +221,7 @@ export class Monitor {
     this.#lastSentVisible = text;
     this.#lastSentEvent = events.sequence;
     this.#lastSentMs = now;
-    for (const member of members())
-      if (member !== self) links.send(member, 'monitor', sentReport(message, this.#options.flags ?? []));
+    for (const member of members()) if (member !== self) links.send(member, 'monitor', message);
   }
 
   #isWatchedElsewhere(): boolean {
@@ -279,6 +276,9 @@ function placeholderReport(
     version: '',
     problems: [],
     schemaDigest: '',
+    hasFunctions: false,
+    usage: null,
+    takeover: null,
     log: [],
     links: [],
     database: null,

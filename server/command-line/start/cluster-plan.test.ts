@@ -1,8 +1,9 @@
-import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { describeNotPlanned, noteAdded, noteRemoved, planAdded, planStart } from './added-nodes.ts';
 import {
   isClusterAt,
@@ -13,8 +14,7 @@ import {
   refuseTakenPorts,
 } from './cluster-plan.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'cluster-plan-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = testFolder();
 const options = { nodes: 3, port: 4000, peerPort: 4100, dataFolder: folder, databaseUrl: null, redisUrl: null };
 
 test('nodes take consecutive ports and know each other', () => {
@@ -30,9 +30,11 @@ test('a folder may have a percent sign in its name', () => {
   expect(first?.databaseUrl).toBe(`sqlite:${join(folder, '50%25', 'graph.db')}`);
 });
 
-test('the secret is made once and is nobody else’s to read', () => {
-  expect(planCluster(options)[0]?.secret).toBe(planCluster(options)[2]?.secret);
-  expect(statSync(join(folder, 'secret')).mode & 0o077).toBe(0);
+describeOn('Unix', 'the secret of a cluster and its permissions', () => {
+  test('the secret is made once and is nobody else’s to read', () => {
+    expect(planCluster(options)[0]?.secret).toBe(planCluster(options)[2]?.secret);
+    expect(statSync(join(folder, 'secret')).mode & 0o077).toBe(0);
+  });
 });
 
 async function listen(): Promise<{ readonly port: number; readonly close: () => Promise<unknown> }> {

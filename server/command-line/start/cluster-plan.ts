@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { listenError } from '#server/config/address.ts';
-import { variablesOfSwitches, peopleSignInWith, type ModuleSwitches } from '#server/config/module-settings.ts';
+import { variablesOfSwitches, switchVariables, type ModuleSwitches } from '#server/config/module-settings.ts';
 import { defaultDatabase } from '#server/config/service-url.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { OwnSchema } from '#server/config/config.ts';
@@ -79,7 +79,7 @@ export function signingSecretOf(dataFolder: string, urls: readonly string[]): st
   const folder = resolve(dataFolder);
   if (!urls.every(isOnThisMachine) || !existsSync(join(folder, 'secret'))) return null;
   const saved = readSavedCluster(folder);
-  if (saved === null || !peopleSignInWith(saved.schemaVariables)) return null;
+  if (saved === null || saved.schemaVariables[switchVariables.accounts] !== '1') return null;
   const isOfNode = (url: string): boolean => existsSync(join(folder, `n${Number(new URL(url).port) - saved.port + 1}`));
   return urls.some(isOfNode) ? readFileSync(join(folder, 'secret'), 'utf8').trim() : null;
 }

@@ -101,12 +101,16 @@ export class SchemaFollower {
       return say(`${names} has no types any more. The nodes go on with those that they have.`);
     // Also if the functions have errors: their author needs the types to correct them.
     await this.#writeFunctionTypes(signal);
-    const { errors, findings } = await this.#check(signal);
+    const { errors, warnings, findings } = await this.#check(signal);
     if (errors.length > 0) {
       const kept = `${names} changed, but nodes cannot use it. They go on with what they have.`;
       return say([kept, ...errors].join('\n'));
     }
-    say([`${names} changed. The nodes restart one after the other.`, ...findings.map(describeFinding)].join('\n'));
+    say(
+      [`${names} changed. The nodes restart one after the other.`, ...warnings, ...findings.map(describeFinding)].join(
+        '\n',
+      ),
+    );
     await this.#updateSchema(signal);
     this.#used = null;
     this.#isRestarting = true;
@@ -144,7 +148,11 @@ export class SchemaFollower {
     const urls = this.#options.supervisor.nodes.map(({ url }) => url).join(',');
     const { text, failed } = await this.#run(['check', '--json', '--url', urls], signal);
     if (failed && !text.startsWith('{')) throw new Error(text);
-    return JSON.parse(text) as { readonly errors: readonly string[]; readonly findings: readonly SchemaFinding[] };
+    return JSON.parse(text) as {
+      readonly errors: readonly string[];
+      readonly warnings: readonly string[];
+      readonly findings: readonly SchemaFinding[];
+    };
   }
 
   /** Runs a command for these types as a process of its own: the code that reads a schema would stay in the memory of this one. */

@@ -146,6 +146,15 @@ export class NodeProcess {
     this.#child?.kill(signal);
   }
 
+  /** Kills the node. Resolves when it is gone: until then it counts as running, and holds its ports and its folder. */
+  async kill(): Promise<void> {
+    const child = this.#child;
+    if (!child) return;
+    const gone = new Promise((resolve) => child.once('exit', resolve));
+    child.kill('SIGKILL');
+    await gone;
+  }
+
   /** Asks the node to stop, and kills it if it is not gone after `timeoutMs`. Resolves when it is gone. */
   async stop(timeoutMs: number): Promise<void> {
     const child = this.#child;

@@ -2,13 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { existsSync } from 'node:fs';
 import { hash, randomBytes, randomUUID } from 'node:crypto';
-import {
-  hasBuiltInUsers,
-  peopleSignIn,
-  switchFlagsIn,
-  noPeopleMessage,
-  type SwitchName,
-} from '#server/config/module-settings.ts';
+import type { SwitchName } from '#server/config/module-settings.ts';
 import { lockFolder, lockNodeFolders, hasUnfinishedRemoval, inFolder } from '#server/node/folder-lock.ts';
 import { programFolder } from '#server/config/program-folder.ts';
 import { type Config } from '#server/config/config.ts';
@@ -44,7 +38,7 @@ export async function prepareFolder(options: PrepareOptions, say: (line: string)
   const outline = outlineCluster(options, { secret: randomUUID(), env: {} });
   const { databaseUrl, tokenRoles, jsonWebTokens, schema: ownSchema } = await checkNodes(outline, options);
   // For clients that `up` runs itself, and never written anywhere. Null: the nodes need no tokens.
-  const isOpen = tokenRoles === null && jsonWebTokens === null && !peopleSignIn(ownSchema);
+  const isOpen = tokenRoles === null && jsonWebTokens === null && !ownSchema.accounts;
   const token = isOpen ? null : randomBytes(32).toString('base64url');
   if (fresh) inFolder(dataFolder, () => refuseOtherFolder(dataFolder));
   // Held for as long as the cluster runs.
@@ -77,15 +71,13 @@ async function checkNodes([first]: readonly NodeProcessOptions[], options: Prepa
     database: options.databaseUrl ?? '',
     redis: options.redisUrl ?? '',
     schema: options.schema,
-    ...switchFlagsIn(options),
+    accounts: options.accounts,
+    social: options.social,
   };
   const env = { ...process.env, DATABASE_URL: first.databaseUrl, INSTAFACE_CLUSTER_SECRET: first.secret };
   const config = readConfig({ flags: { ...nodeFlags(first), ...given }, env });
   const needsSubject =
-    peopleSignIn(config.schema) &&
-    !hasBuiltInUsers(config.schema) &&
-    config.tokenRoles === null &&
-    config.jsonWebTokens === null;
+    config.schema.accounts && !config.schema.social && config.tokenRoles === null && config.jsonWebTokens === null;
   if (options.fresh || needsSubject) {
     // The nodes check the schema too, but after the removal. The check takes a good part of a second, so other starts leave it to the
     // nodes.
@@ -93,7 +85,9 @@ async function checkNodes([first]: readonly NodeProcessOptions[], options: Prepa
     const { declarations } = readNodeSchema(config.schema);
     // Without people or other tokens, the nodes would refuse every client and command.
     if (needsSubject && (declarations.rules?.subject ?? null) === null)
-      throw new UsageError(`${noPeopleMessage} Nothing was started.`);
+      throw new UsageError(
+        '--accounts with --no-social needs a type for people: mark the property that names them with @subject. Nothing was started.',
+      );
   }
   return config;
 }

@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { Supervisor } from './supervisor.ts';
 
 const addresses = { port: 0, peerPort: 0, peers: '', publicUrls: '', databaseUrl: '', redisUrl: null, secret: '' };
 
 test('a node that cannot start as things are is not started again: its words end the start of all', async () => {
-  const dataFolder = mkdtempSync(join(tmpdir(), 'supervisor-'));
-  onTestFinished(() => rmSync(dataFolder, { recursive: true }));
+  const dataFolder = testFolder();
   const program = join(dataFolder, 'node.mjs');
   writeFileSync(
     program,
@@ -29,8 +28,7 @@ test('a node that cannot start as things are is not started again: its words end
 });
 
 test('a node that ends by itself is reported with its last line', async () => {
-  const dataFolder = mkdtempSync(join(tmpdir(), 'supervisor-'));
-  onTestFinished(() => rmSync(dataFolder, { recursive: true }));
+  const dataFolder = testFolder();
   const program = join(dataFolder, 'node.mjs');
   writeFileSync(program, "console.error('SCHEMA_CONTRADICTION: photos.graphql:2: why'); process.exitCode = 1;");
   const said = await new Promise((say) => {

@@ -1,7 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join, relative, resolve } from 'node:path';
 import { holdWarning, isOnHold } from '#server/config/hold-file.ts';
-import { hasBuiltInUsers } from '#server/config/module-settings.ts';
 import { limitSettings } from '#server/config/number-settings.ts';
 import { machineShare } from '#server/observability/machine.ts';
 import { leftOutOf } from '#server/config/own-schema.ts';
@@ -38,7 +37,7 @@ export async function up(command: UpCommand): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const { plan, lock, token, ownSchema } = await prepareFolder(command, say);
   const { path, workingFolder } = ownSchema;
-  const hasUsers = hasBuiltInUsers(ownSchema);
+  const hasUsers = ownSchema.social;
   if (path !== null)
     say(
       `The types of ${relative(workingFolder, path)} ${hasUsers ? 'are added' : 'take the place of users and statuses'}.`,

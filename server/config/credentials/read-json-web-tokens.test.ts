@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { describeConfig, readConfig } from '../read-config.ts';
 
 const secret = 'a secret of some length, '.repeat(3);
@@ -10,8 +10,7 @@ const publicKey = { kty: 'OKP', crv: 'Ed25519', x: '11qYAYKxCrfVS_7TyWQHOg7hcvPa
 const from = { INSTAFACE_JWT_ISSUER: 'https://issuer.example', INSTAFACE_JWT_AUDIENCE: 'instaface' };
 
 function read(text: string | Buffer, variable: string, env: Readonly<Record<string, string>> = from) {
-  const folder = mkdtempSync(join(tmpdir(), 'jwt-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const file = join(folder, 'file');
   writeFileSync(file, text);
   return readConfig({ flags: { id: 'n1', host: '0.0.0.0' }, env: { ...env, [variable]: file } });

@@ -1,20 +1,14 @@
 // Goal: a secret has the same value in every encoding.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { readConfig } from '../read-config.ts';
 
 const secret = '3f9a0b1c2d4e5f60718293a4';
 
-function folder(): string {
-  const made = mkdtempSync(join(tmpdir(), 'secret-'));
-  onTestFinished(() => rmSync(made, { recursive: true }));
-  return made;
-}
-
 function read(content: string | Buffer): string {
-  const file = join(folder(), 'secret');
+  const file = join(testFolder(), 'secret');
   writeFileSync(file, content);
   return readConfig({ flags: { id: 'n1' }, env: { INSTAFACE_CLUSTER_SECRET_FILE: file } }).clusterSecret;
 }
@@ -49,7 +43,7 @@ test('secrets that are no text are told from each other', () => {
 });
 
 test('settings of a file that was saved on Windows count without the carriage return', () => {
-  const data = join(folder(), 'n1');
+  const data = join(testFolder(), 'n1');
   const env = { INSTAFACE_CLUSTER_SECRET: `${secret}\r`, INSTAFACE_DATA: `${data}\r`, INSTAFACE_TICK_MS: '30\r' };
   const settings = (): unknown => readConfig({ flags: { id: 'n1' }, env });
   expect(settings()).toMatchObject({

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { describeConfig, readConfig } from '../read-config.ts';
 
 function read(
@@ -10,8 +10,7 @@ function read(
   flags: Readonly<Record<string, string>> = {},
   env: Readonly<Record<string, string>> = {},
 ): ReturnType<typeof readConfig> {
-  const folder = mkdtempSync(join(tmpdir(), 'tokens-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, 'tokens'), text);
   return readConfig({ flags: { id: 'n1', tokenFile: join(folder, 'tokens'), ...flags }, env });
 }

@@ -1,7 +1,7 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { readConfig } from '../read-config.ts';
 import { watchCredentials } from './watch-credentials.ts';
 
@@ -10,8 +10,7 @@ const keys = (x: string): string => JSON.stringify({ keys: [{ kty: 'OKP', crv: '
 
 /** Watches two files, with fake timers. */
 function watched() {
-  const folder = mkdtempSync(join(tmpdir(), 'credentials-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const files = { tokens: join(folder, 'tokens'), keys: join(folder, 'keys') };
   writeFileSync(files.tokens, `read ${token}`);
   writeFileSync(files.keys, keys('one'));

@@ -8,7 +8,8 @@ import { filterTexts } from './filters.ts';
 import { createFieldText, inputFields, updateFieldText } from './input-fields.ts';
 import { matchingOf, matchingText } from './matching.ts';
 import type { KnownDefinitions, Extended } from './known-definitions.ts';
-import { searchFieldText } from './search-field.ts';
+import { pagingArguments } from './paging-texts.ts';
+import { searchFieldText, searchOrderText } from './search-field.ts';
 
 const keyText = `
   "Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See \`Mutation\`."
@@ -71,10 +72,7 @@ function definitionsOf(
       ${one}("An id." id: ID${keys.length === 0 ? '!' : ''} ${keys.map((key) => `"The value of \`${key}\`." ${key}: String`).join(' ')}): ${type}
       "All entities of the type ${type}, newest first. Read from the database."
       ${all}(
-        "The size of the page: 20 by default, at most 1,000."
-        first: Int
-        "The cursor after which the page starts."
-        after: String ${filters.arguments}
+        ${pagingArguments} ${filters.arguments}
       ): ${connection}
       ${searchFieldText(entity, operations, { known, filter: filters.inputs.filter })}
     }
@@ -105,7 +103,8 @@ function definitionsOf(
       "The commit that holds the change."
       commit: Commit!
     }
-    ${[...properties].map((type) => associationInputText(type, known)).join('\n')} ${filters.definitions}`,
+    ${[...properties].map((type) => associationInputText(type, known)).join('\n')} ${filters.definitions}
+    ${searchOrderText(entity, known)}`,
   );
 }
 

@@ -1,5 +1,6 @@
 import { Kind, type DefinitionNode, type FieldDefinitionNode } from 'graphql';
 import type { InterfaceTypeDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
+import { directiveOf } from '../type-nodes.ts';
 
 /** Those that every entity type has. */
 export const builtIn: ReadonlySet<string> = new Set(['Node', 'Entity']);
@@ -12,7 +13,7 @@ export function ownInterfaces(
   return new Map(interfaces.filter(({ name }) => !builtIn.has(name.value)).map((each) => [each.name.value, each]));
 }
 
-/** The interface that declares the field; null if the type itself does. */
+/** The interface that declares the association of the field; null if the type itself does. */
 export function declaringInterface(
   object: ObjectTypeDefinitionNode,
   field: FieldDefinitionNode,
@@ -21,7 +22,8 @@ export function declaringInterface(
   const interfaces = ownInterfaces(definitions);
   for (const { name } of object.interfaces ?? []) {
     const found = interfaces.get(name.value);
-    if (found?.fields?.includes(field) === true) return found;
+    if (found?.fields?.some((each) => directiveOf(each, 'association') === directiveOf(field, 'association')))
+      return found;
   }
   return null;
 }

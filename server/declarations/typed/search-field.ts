@@ -1,6 +1,7 @@
 /** The query that finds entities by words, such as `searchPhotos`. An entity type has one if it has a property with `@search`. */
-import type { FieldDefinitionNode, ObjectTypeDefinitionNode } from 'graphql';
-import { directiveOf, namedType } from '../type-nodes.ts';
+import { Kind, type FieldDefinitionNode, type ObjectTypeDefinitionNode } from 'graphql';
+import { stringCharactersMax } from '#server/graph/limits.ts';
+import { directiveOf, directiveValue, namedType } from '../type-nodes.ts';
 import { capitalized, nameFor, type EntityOperations } from './entity-operations.ts';
 import type { KnownDefinitions } from './known-definitions.ts';
 
@@ -28,6 +29,7 @@ export function searchFieldText(
   if (name === null) return '';
   const searched = (entity.fields ?? []).filter(isSearchable).map((field) => `\`${field.name.value}\``);
   const names = [searched.slice(0, -1).join(', '), searched.at(-1)].filter(Boolean).join(' and ');
+  const order = searchOrderOf(entity, known);
   return `
     """
     Entities of the type ${operations.type} that have all words of a text in ${names}, each at least by its beginning or as a part of a longer word.
@@ -44,7 +46,32 @@ export function searchFieldText(
       after: String
       "Only entities that meet all of these conditions."
       where: ${filter}
+      ${order === null ? '' : `"Another order of the results." orderBy: ${order}`}
     ): ${operations.connection}`;
+}
+
+/** The definition of the type of its `orderBy`; empty if there is none. */
+export function searchOrderText(entity: ObjectTypeDefinitionNode, known: KnownDefinitions): string {
+  const name = searchOrderOf(entity, known);
+  if (name === null) return '';
+  return `
+    "The order of the results of a search."
+    enum ${name} {
+      "The best matches first, by BM25. Those that have a word only within a longer one, or with a typing error, follow."
+      RELEVANCE
+    }`;
+}
+
+function searchOrderOf(entity: ObjectTypeDefinitionNode, known: KnownDefinitions): string | null {
+  if (!(entity.fields ?? []).filter(isSearchable).some(isRanked)) return null;
+  return nameFor(entity.name.value, 'SearchOrder', (name) => !known.has(name));
+}
+
+/** As `SearchedType.isRanked`. */
+function isRanked(field: FieldDefinitionNode): boolean {
+  const maxLength = directiveValue(directiveOf(field, 'constraint'), 'maxLength');
+  const isLong = maxLength?.kind === Kind.INT && Number(maxLength.value) > stringCharactersMax;
+  return isLong || directiveValue(directiveOf(field, 'search'), 'weight')?.kind === Kind.INT;
 }
 
 /** Other uses of the directive are schema errors, which the server reports. */

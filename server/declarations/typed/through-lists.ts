@@ -7,6 +7,7 @@ import { directiveOf, isEntityType, itemOf, locatedAt } from '../type-nodes.ts';
 import { isAbsentOr, nameFor } from './entity-operations.ts';
 import { argumentsText, inputsOf } from './filters.ts';
 import { KnownDefinitions } from './known-definitions.ts';
+import { countBeforeField } from './paging-texts.ts';
 
 /** `definitions`: all others, so that the types which are added can give way to their names. `paging`: the arguments of every list. */
 export function expandThroughLists(
@@ -49,6 +50,7 @@ function listText(type: string, known: KnownDefinitions): string {
     type ${connection} {
       "The number of entries that meet \`where\`, \`since\` and \`until\`. Null if there are more than 1,000, or if too many would have to be checked."
       totalCount: Int
+      ${countBeforeField}
       "Whether entries may be missing, because a list on the way is longer than the \`width\` of the field."
       isCut: Boolean!
       "The edges of this page."

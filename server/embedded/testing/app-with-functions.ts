@@ -1,9 +1,11 @@
 /** Small apps with functions, each in a temporary folder and in the process of the test. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished, vi } from 'vitest';
-import { start, type Graph, type StartOptions } from '../start.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { TimeLimit } from '#server/functions/time-limit.ts';
+import type { Graph, StartOptions } from '../start.ts';
+import { startPatiently } from './start-patiently.ts';
 
 export interface App {
   readonly graph: Graph;
@@ -13,8 +15,7 @@ export interface App {
 }
 
 export function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-functions-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   return folder;
 }
 
@@ -29,7 +30,11 @@ export async function appWith(
   for (const [name, text] of Object.entries({ 'instaface.graphql': schema, ...files }))
     writeFileSync(join(folder, name), text);
   const lines: string[] = [];
-  const graph = await start({ schema: join(folder, 'instaface.graphql'), log: (line) => lines.push(line), ...options });
+  const graph = await startPatiently({
+    schema: join(folder, 'instaface.graphql'),
+    log: (line) => lines.push(line),
+    ...options,
+  });
   onTestFinished(() => graph.stop());
   return { graph, lines, folder };
 }
@@ -46,8 +51,20 @@ export async function codeOf(act: Promise<unknown>): Promise<unknown> {
   );
 }
 
-/** Repeats a mutation whose functions have run out of time, as they may on a busy machine, or before their code is compiled. */
+// oxlint-disable-next-line typescript/unbound-method -- It is called with its object.
+const { untilMs } = TimeLimit.prototype;
+
+/** Until the test ends, functions get their processor time, however long they wait for a processor. They get no more than that. */
+export function countOnlyProcessorTime(): void {
+  TimeLimit.prototype.untilMs = function (this: TimeLimit) {
+    return untilMs.call(this) ?? (this.wasStarved ? performance.now() + 10 : null);
+  };
+  onTestFinished(() => void (TimeLimit.prototype.untilMs = untilMs));
+}
+
+/** Repeats a mutation whose functions need so much of their time that the other threads of the process may take the rest. */
 export async function inTime<Data>(mutate: () => Promise<Data>): Promise<Data> {
+  countOnlyProcessorTime();
   const attempt = () =>
     mutate().then(
       (data) => () => data,
@@ -56,5 +73,5 @@ export async function inTime<Data>(mutate: () => Promise<Data>): Promise<Data> {
         return () => Promise.reject(error);
       },
     );
-  return (await vi.waitFor(attempt, { timeout: 40_000, interval: 100 }))();
+  return (await vi.waitFor(attempt, { timeout: 40_000, interval: 500 }))();
 }

@@ -25,7 +25,9 @@ export function isSpreadsheetError(cell: string): boolean {
 }
 
 export function refuseSpreadsheetError(cell: string): void {
-  if (isSpreadsheetError(cell)) throw new FormatError(`${cell} is an error of a spreadsheet, not a value`);
+  // A text may begin with such a word.
+  if (isSpreadsheetError(cell) && !/\s/.test(cell))
+    throw new FormatError(`${cell} is an error of a spreadsheet, not a value`);
 }
 
 /** Whether the cell stands for a missing value if its column holds numbers. */

@@ -1,11 +1,13 @@
-import { isKept } from '#schema/exact-numbers.ts';
+import { isKept, roundedNumber } from '#schema/exact-numbers.ts';
 import { beginningOf, ordersOf, timeIn, TimesSeen, type Example } from './cell-times.ts';
 import { booleanIn, dictionaryIn, exactNumberIn, isMissing, isSurelyMissing, lookOf, numberIn } from './cell-values.ts';
 import { numberWith, refuseSpreadsheetError, withPlainDigits, type Look, type PropertyValue } from './cell-values.ts';
 import { FormatError } from './format-error.ts';
+import { LiteralText } from './quoted-cells.ts';
 
-/** The kind of a value. `texts` and `numbers` are lists with semicolons between the items. `given`: as JSON has it. */
-export type ValueKind = 'given' | 'text' | 'number' | 'boolean' | 'time' | 'dictionary' | 'texts' | 'numbers';
+/** The kind of a value. `texts` and `numbers` are lists, in JSON or with semicolons between the items. `given`: as JSON has it.
+ * `json`: a cell of a table that holds JSON, or else a text. */
+export type ValueKind = 'given' | 'json' | 'text' | 'number' | 'boolean' | 'time' | 'dictionary' | 'texts' | 'numbers';
 
 /** How a file writes its values. */
 export interface Writing {
@@ -95,11 +97,15 @@ export class Column {
   /** Throws FormatError if the value must be refused. */
   see(value: unknown, line: number): void {
     const { isDeclared = false, isTime: isOfTime = false, kind, writing } = this.form;
+    if (value instanceof LiteralText) {
+      const isText = kind === 'text' || kind === 'json' || (kind === null && /^\s*#/.test(value.text));
+      return isText ? undefined : this.see(value.text.trim(), line);
+    }
     if (writing.isTable && typeof value === 'string') refuseSpreadsheetError(value);
     if (isDeclared && kind !== 'text') this.#declaredValue(value, { isKnown: false });
     const hasTimes = isOfTime || kind === 'time';
     const text = hasTimes && typeof value === 'number' ? String(value) : value;
-    const isCertain = kind === 'given' || (kind === 'text' && !writing.isTable);
+    const isCertain = kind === 'given' || kind === 'json' || (kind === 'text' && !writing.isTable);
     if (typeof text !== 'string' || text === '' || (isCertain && !isOfTime)) return;
     if (hasTimes && this.#times.see(beginningOf(text), line) === 'date') return;
     if (writing.mayHaveEscapes && text.includes('\\') && !escaped.test(text)) this.#hasOtherBackslashes = true;
@@ -143,6 +149,10 @@ export class Column {
     if (value === null || value === undefined || value === '') return undefined;
     const text = typeof value === 'number' && (kind === 'time' || kind === 'boolean') ? String(value) : value;
     if (typeof text !== 'string') return value as PropertyValue;
+    if (kind === 'json')
+      return isSurelyMissing(text) ? undefined : (jsonIn(text, withoutApostrophe(text)) ?? undefined);
+    const list = (kind === 'texts' || kind === 'numbers') && text.startsWith('[') ? jsonIn(text, null) : null;
+    if (list !== null) return list;
     if (kind === 'texts') return text.split(';');
     if (kind === 'numbers')
       return text.split(';').map((item) => (/^-?\d+$/.test(item) && !isKept(item) ? null : numberIn(item)) ?? item);
@@ -191,6 +201,11 @@ export class Column {
   valueOf(value: unknown, habits: Habits): PropertyValue | undefined {
     const { kind, isDeclared = false, writing } = this.form;
     if (value === null || value === undefined || value === '') return undefined;
+    if (value instanceof LiteralText) {
+      if (kind === 'json') return jsonIn(value.text, withoutApostrophe(value.text)) ?? undefined;
+      const isText = (kind === 'text' || kind === null) && this.#meaning.are === 'texts';
+      return isText ? this.#textOf(value.text, habits) : this.valueOf(value.text.trim(), habits);
+    }
     if (kind === 'given') return value as PropertyValue;
     if (isDeclared && kind !== 'text') return this.#declaredValue(value, { isKnown: true });
     if (typeof value !== 'string') return kind === 'text' ? JSON.stringify(value) : (value as PropertyValue);
@@ -207,6 +222,7 @@ export class Column {
 
   /** The time of an edge as ISO 8601. Undefined: it is missing. Null: the value is no time, or not surely one. */
   timeOf(value: unknown): string | null | undefined {
+    if (value instanceof LiteralText) return this.timeOf(value.text.trim());
     const text = typeof value === 'string' ? value : JSON.stringify(value ?? '');
     return isMissing(text) || isSurelyMissing(text) ? undefined : this.#times.timeOf(beginningOf(text));
   }
@@ -282,6 +298,17 @@ export class Column {
     return withoutApostrophe(
       hasEscapes ? text.replaceAll(/\\(.)/gs, (_, sign: string) => escapes.get(sign) ?? sign) : text,
     );
+  }
+}
+
+/** `otherwise`: the result if the text is no JSON. Throws FormatError if a number in it would lose digits. */
+function jsonIn(text: string, otherwise: string | null): PropertyValue | null {
+  const rounded = roundedNumber(text);
+  if (rounded !== null) refuse(rounded);
+  try {
+    return JSON.parse(text) as PropertyValue | null;
+  } catch {
+    return otherwise;
   }
 }
 

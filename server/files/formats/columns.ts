@@ -209,7 +209,8 @@ export function columnsOf(named: NamedColumns, options: ColumnOptions): readonly
     if (role !== null && role !== 'time') return { role, title, isNumber: areNumbers(cells) };
     const isDirection =
       holds === 'edges' && plain(title) === 'type' && cells.every((cell) => gephiDirection.test(cell));
-    const isOfNoUse = isDirection || ofNoUse[holds].has(plain(title)) || /:IGNORE$/i.test(title);
+    const isDeclared = options.declared[holds === 'nodes' ? 'kinds' : 'edgeKinds']?.has(title) === true;
+    const isOfNoUse = (!isDeclared && (isDirection || ofNoUse[holds].has(plain(title)))) || /:IGNORE$/i.test(title);
     // pandas writes the numbers of the rows into a column without a name.
     if ((isOfNoUse && role === null && !keepsAll) || title === '-' || title === '') return { role: 'left out', title };
     const form = formOfProperty({ title, index, holds, titles }, options);
@@ -234,7 +235,7 @@ function formOfProperty(
   const hasKind = writing.isTable || title.startsWith(':');
   const [, written = title, type = '', list] = (hasKind ? neo4j.exec(title) : null) ?? [];
   const name = nameOfProperty({ name: writing.isTable ? withoutApostrophe(written) : written, type, index });
-  const form = declaredForm(name, { holds, titles, declared });
+  const form = declaredForm(name, { holds, titles, declared, isTable: writing.isTable });
   if (form !== null) return { title, ...form, writing };
   const { kinds = new Map() } = declared;
   // In Gephi, the label of a node is its name.
@@ -271,13 +272,19 @@ function nameOfProperty(of: { readonly name: string; readonly type: string; read
 /** The declared property or foreign key that a column with this name holds. Null: none. `titles`: those of all columns. */
 export function declaredForm(
   written: string,
-  of: { readonly holds: 'edges' | 'nodes'; readonly titles: readonly string[]; readonly declared: DeclaredColumns },
+  of: {
+    readonly holds: 'edges' | 'nodes';
+    readonly titles: readonly string[];
+    readonly declared: DeclaredColumns;
+    readonly isTable?: boolean;
+  },
 ): Pick<ColumnForm, 'name' | 'kind' | 'isDeclared'> | null {
   const { holds, titles, declared } = of;
   const kinds = (holds === 'nodes' ? declared.kinds : declared.edgeKinds) ?? new Map<string, ValueKind>();
   const name = holds === 'nodes' && roleOf(written) === 'id' ? written : declaredName(written, { titles, kinds });
   const kind = kinds.get(name);
-  if (kind !== undefined) return { name, kind, isDeclared: true };
+  // Other formats tell the kind of each value themselves.
+  if (kind !== undefined && (kind !== 'json' || of.isTable === true)) return { name, kind, isDeclared: true };
   const field = holds === 'nodes' ? declared.foreignKeys?.get(plain(written)) : undefined;
   return field === undefined ? null : { name: field, kind: 'text', isDeclared: true };
 }

@@ -30,6 +30,14 @@ export class FileValues {
     return column;
   }
 
+  /** The title of the one column with this property, unless it is the property's name. */
+  otherTitle(property: string): string | undefined {
+    const [title, ...others] = new Set(
+      this.#columns.values().flatMap(({ form }) => (form.name === property ? [form.title] : [])),
+    );
+    return others.length === 0 && title !== property ? title : undefined;
+  }
+
   /** The first reading. Records with a value that a declared type does not take are returned as unread. */
   see(records: readonly PlainRecord[]): readonly PlainRecord[] {
     this.#habits = null;

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { FormatError } from './format-error.ts';
 import { recogniseGraph } from './recognise-graph.ts';
+import { recordBytesMax } from './table-rows.ts';
 import { graphOf, linesOf } from './testing/records-of.ts';
 
 const formats: readonly (readonly [name: string, text: string, graph: readonly string[]])[] = [
@@ -354,4 +355,34 @@ test.each([
   ],
 ])('a table that was saved again with %s means the same', async (_name, text) => {
   expect(await graphOf(text)).toEqual(meant);
+});
+
+test.each([
+  ['#1 reason', 'Air, and light'],
+  ['# Walks', 'Send this:\n{"size": 1}\nand wait.'],
+  ['```js', 'Sunny\n\n#sea #sun'],
+  ['a -> b', '{"size": 1}\n% bip unweighted\n|--|--|\n(2 rows)'],
+  ['a;b;c;d;e', 'ends with {}'],
+  ['#N/A in Excel', '    indented\n'],
+  ['Diary', Array.from({ length: 1_500 }, (_, day) => `Day ${day}, camp, dry`).join('\n')],
+])('no guess touches a table with a header whose rows begin with %s', async (title, body) => {
+  const cell = /[",\n]/.test(body) ? `"${body.replaceAll('"', '""')}"` : body;
+  const slugs = ['a', 'b', 'c', 'd', 'e', 'f'];
+  const table = `title,slug,body\n${slugs.map((slug) => `${title},${slug},${cell}\n`).join('')}`;
+  expect(await graphOf(table, { key: 'slug' })).toEqual(
+    slugs.map((slug) => `${slug} title=${JSON.stringify(title)} body=${JSON.stringify(body)}`),
+  );
+});
+
+test('the lines of a broken or oversized record never become entities', async () => {
+  expect(await graphOf('id,body\na,"x\nb,a "word" here\nc,y"\nd,z\ne,"open\nf,g\n')).toEqual([
+    expect.stringMatching(/^line 2: .* not doubled: the row goes on to line 4$/),
+    'd body="z"',
+    expect.stringMatching(/^line 6: a quote is opened and never closed/),
+  ]);
+  const lines = `b,${'x'.repeat(1_021)}\n`.repeat(recordBytesMax / 1_024 - 1);
+  expect(await graphOf(`id,body\na,"${lines}"\n`)).toHaveLength(1);
+  await expect(graphOf(`id,body\na,"${lines}${'é'.repeat(512)}"\n`)).rejects.toThrow(
+    `more than ${recordBytesMax} bytes`,
+  );
 });

@@ -16,8 +16,8 @@ import { orUnread, type PlainRecord } from './graph-record.ts';
 import { type FormatOptions } from './format-options.ts';
 import { type FileValues } from './file-values.ts';
 import { refuseOtherLists } from './other-forms.ts';
-import { arrowIn, isSpace, RowSplitting, withoutDictionary, RowRecords } from './table-rows.ts';
-import type { RowForm, Row, Separator, Splitting } from './table-rows.ts';
+import { arrowIn, beginsRecord, isSpace, RowSplitting, withoutDictionary, RowRecords } from './table-rows.ts';
+import type { Lines, RowForm, Row, Separator, Splitting, TableShape } from './table-rows.ts';
 
 interface TableForm extends RowForm {
   readonly splitting: Splitting;
@@ -52,16 +52,13 @@ function isFrame(line: string): boolean {
 
 /** Recognises the form of a table by its first lines. Throws FormatError. */
 export function formOf(sample: readonly string[], options: FormatOptions, values: FileValues): TableForm {
-  const comments = sample.filter(isComment);
-  const published = publishedHeader(comments);
   const [given] = /(?<=^sep=)./i.exec(sample[0] ?? '') ?? [];
-  const lines = sample.map((line, index) =>
-    isComment(line) || isFrame(line) || (index === 0 && given !== undefined) ? '' : line,
-  );
-  const arrow = arrowIn(lines);
-  const separator = separators.find((each) => each === given) ?? separatorOf(lines, arrow);
-  const splitting = { separator, arrow };
-  const all = withRowNumbers(rowsOf(lines, splitting), options);
+  const lines = given === undefined ? sample : sample.with(0, '');
+  const stated = separators.find((each) => each === given);
+  const { splitting, comments, rows: found } = splitByHeader(lines, stated, options) ?? splitByGuess(lines, stated);
+  const { separator } = splitting;
+  const published = publishedHeader(comments);
+  const all = withRowNumbers(found, options);
   if (all.length === 0) throw new FormatError('the file holds no edges');
   const width = usualWidth(all);
   const start = startOf(all, width, options);
@@ -75,19 +72,91 @@ export function formOf(sample: readonly string[], options: FormatOptions, values
   if (options.joinsTypes !== true) refuseTypes(published, size, columns.titles);
   const { kinds } = options;
   const writing = writingOf(separator);
+  const header = named.isInFirstRow ? rows[0] : undefined;
+  const isTable = header !== undefined && splitting.arrow === null && !isSpace(separator);
   const form = {
-    splitting,
+    splitting: { ...splitting, table: isTable ? shapeOf(header, columns) : undefined },
     writing,
     holds: columns.holds,
     columns: columnsOf(columns, { values, declared: options, writing, samples }),
     partsOfName: columns.holds === 'nodes' && kinds?.has('name') === true ? partsOfName(columns.titles) : [],
-    firstLine: data[0]?.line ?? (rows.at(-1)?.line ?? 0) + 1,
-    header: named.isInFirstRow ? (rows[0]?.text ?? null) : null,
+    firstLine: header ? header.line + header.text.split('\n').length : (data[0]?.line ?? (rows.at(-1)?.line ?? 0) + 1),
+    header: header?.text ?? null,
   };
   const above = all.slice(0, all.length - rows.length).map(({ line }) => line);
   const isStated = named.isInFirstRow || published !== null;
   const doubt = isStated ? '' : doubtAbout(form, { row: rows[0] ?? noRow, columns: options.columns });
   return { ...form, description: `${describe(form, published, above)}${doubt}` };
+}
+
+/** The first lines of a file, taken apart. */
+interface SplitSample {
+  readonly splitting: Splitting;
+  readonly rows: readonly Row[];
+  readonly comments: readonly string[];
+}
+
+/** Takes the separator from a header with known names, so that the content of the cells cannot mislead. Null: there is none. */
+function splitByHeader(
+  lines: readonly string[],
+  stated: Separator | undefined,
+  options: FormatOptions,
+): SplitSample | null {
+  // Above a column of row numbers, `#` is a title.
+  const isNote = (text: string): boolean => isFrame(text) || (isComment(text) && !/^#[,;]/.test(text));
+  const candidates = [...lines.entries()].filter(([, text]) => text !== '' && !isNote(text)).slice(0, linesAboveMax);
+  for (const [nth, [index, text]] of candidates.entries()) {
+    const found = splittingOfHeader(text, stated, options);
+    if (found === null || (found.table.width === 1 && nth > 0)) continue;
+    const isLeftOut = (each: string, line: number) =>
+      line <= index + 1 ? isNote(each) : isCommentIn(found, found.table.width, each);
+    const rows = new RowSplitting(found, isLeftOut).rows(lines);
+    const own = rows.filter(({ line }) => line > index);
+    if (own[0]?.text === text && usualWidth(own) === found.table.width)
+      return { splitting: found, rows, comments: lines.slice(0, index).filter(isComment) };
+  }
+  return null;
+}
+
+function splittingOfHeader(text: string, stated: Separator | undefined, options: FormatOptions) {
+  const tried = stated === undefined ? [',' as const, ...separators] : [stated];
+  const [widest] = tried
+    .map((each) => ({
+      separator: each,
+      header: new RowSplitting({ separator: each, arrow: null }).rows([text])[0] ?? noRow,
+    }))
+    .toSorted((one, other) => cellsOf(other.header).length - cellsOf(one.header).length);
+  if (widest === undefined) return null;
+  const { separator, header } = widest;
+  const titles = cellsOf(header);
+  if (titles.length < 2 && titles[0] !== (options.id ?? options.key)) return null;
+  const named = orUnread(header, () => columnsNamedBy(titles, options));
+  if (named === null || 'cause' in named || arrowIn([text]) !== null) return null;
+  return { separator, arrow: null, table: shapeOf(header, named) };
+}
+
+function shapeOf(header: Row, { holds }: NamedColumns): TableShape {
+  const titles = cellsOf(header);
+  const quotesAll = titles.some((title) => /^\w+$/.test(title) && header.text.includes(`"${title}"`));
+  return { width: titles.length, holds, quotesAll };
+}
+
+/** Takes the separator from what most lines have in common. */
+function splitByGuess(lines: readonly string[], stated: Separator | undefined): SplitSample {
+  const arrow = arrowIn(lines.filter((line) => !isCommentOrFrame(line)));
+  const splitting = { separator: stated ?? separatorOf(lines, arrow), arrow };
+  return { splitting, rows: rowsOf(lines, splitting), comments: lines.filter(isComment) };
+}
+
+function isCommentOrFrame(line: string): boolean {
+  return isComment(line) || isFrame(line);
+}
+
+/** A sample may end within a record. But a quote that is open from the first rows on is more likely a mistake. */
+function rowsOf(lines: readonly string[], splitting: Splitting): readonly Row[] {
+  const split = new RowSplitting(splitting, isCommentOrFrame);
+  const rows = split.rows(lines);
+  return rows.length > 1 ? rows : [...rows, ...split.end()];
 }
 
 /** Spreadsheets separate cells with semicolons or tabs in languages with decimal commas. */
@@ -98,10 +167,6 @@ function writingOf(separator: Separator): Writing {
     hasGroupingDots: separator === ';' || separator === '\t',
     mayHaveEscapes: separator === '\t',
   };
-}
-
-function rowsOf(lines: readonly string[], splitting: Splitting): readonly Row[] {
-  return new RowSplitting(splitting).rows(lines);
 }
 
 /** R's `write.table` numbers the rows, and writes no title above the numbers. */
@@ -158,7 +223,7 @@ function separatorOf(lines: readonly string[], arrow: RegExp | null): Separator 
     return isEvenWithSpaces && spaced.every(({ cells }) => isWeighted(cells)) ? 'white space' : best;
   // The last values may be missing in many rows, such as weights.
   if (best === 'white space' && !isEvenWithSpaces) {
-    const filled = lines.filter((line) => line.trim() !== '');
+    const filled = lines.filter((line) => line.trim() !== '' && !isCommentOrFrame(line));
     return separators.find((separator) => filled.every((line) => line.includes(separator))) ?? best;
   }
   if (best === 'white space' && usualWidth(spaced) < 2) return 'no-break spaces';
@@ -367,22 +432,22 @@ function titlesIn(comments: readonly string[]): readonly string[] {
 }
 
 export async function* readTable(
-  lines: AsyncIterable<readonly string[]>,
+  lines: AsyncIterable<Lines>,
   form: TableForm,
   { values, keepsText }: { readonly values: FileValues; readonly keepsText: boolean },
 ): AsyncGenerator<readonly PlainRecord[]> {
   const { columns, firstLine } = form;
   const records = new RowRecords(form, values);
-  const recordOf = ({ line, text, cells }: Row): PlainRecord =>
+  const recordOf = ({ line, text, cells, values: exact }: Row): PlainRecord =>
     orUnread({ line, text }, () => {
       if (cells instanceof FormatError) throw cells;
       if (cells.length > columns.length && cells.slice(columns.length).some((cell) => cell !== ''))
         throw new FormatError(`it has ${cells.length} values where ${columns.length} are expected`);
-      return records.recordOf(cells, keepsText ? { line, text } : { line });
+      return records.recordOf(exact ?? cells, keepsText ? { line, text } : { line });
     });
   const splitting = new RowSplitting(
     form.splitting,
-    (text, line) => line < firstLine || (mayBeComment(text) && isCommentIn(form, text)),
+    (text, line) => line < firstLine || (mayBeComment(text) && isCommentIn(form.splitting, columns.length, text)),
   );
   for await (const some of lines) yield splitting.rows(some).map(recordOf);
   yield splitting.end().map(recordOf);
@@ -399,9 +464,12 @@ function mayBeComment(text: string): boolean {
 }
 
 /** Whether the line is a comment. A complete row of a table is not, even if it begins with the name of a channel such as `#general`. */
-function isCommentIn({ splitting: { separator }, columns }: TableForm, text: string): boolean {
-  if (isFrame(text)) return true;
-  if (!isComment(text)) return false;
-  const isRow = !isSpace(separator) && text.split(separator).length === columns.length;
-  return !isRow || /^\s*[#%]+\s/.test(text);
+function isCommentIn(splitting: Splitting, width: number, text: string): boolean {
+  const { separator, table } = splitting;
+  if (!isCommentOrFrame(text)) return false;
+  const isRow = table ? beginsRecord(text, splitting) : !isSpace(separator) && text.split(separator).length === width;
+  if (!isRow) return true;
+  if (isFrame(text)) return table === undefined || separator === '|' || width === 1;
+  // People comment edges out. Among entities, only the notes in a file of left-out lines are comments.
+  return (table?.holds === 'nodes' && width > 1 ? /^# line \d+: / : /^\s*[#%]+\s/).test(text);
 }

@@ -1,10 +1,10 @@
-import Papa from 'papaparse';
 import { withoutApostrophe, type Column, type Writing } from './column.ts';
 import { nameIn } from './cell-values.ts';
 import { FormatError } from './format-error.ts';
 import type { TableColumn } from './columns.ts';
 import type { Fields, PlainEdge, PlainNode } from './graph-record.ts';
 import type { FileValues } from './file-values.ts';
+import { hasNeedlessQuotes, isAmbiguous, LiteralText, RecordCells, type Cell } from './quoted-cells.ts';
 
 /** The separator between the cells of a row. `white space`: any number of spaces and tabs. `no-break spaces`: also of those. */
 export type Separator = '\t' | ';' | ',' | '|' | 'white space' | 'no-break spaces';
@@ -17,7 +17,19 @@ export interface Splitting {
   readonly separator: Separator;
   /** Finds the sign that stands between the two ends of an edge, such as ` -> `. It separates them like the separator. */
   readonly arrow: RegExp | null;
+  /** Set for a table with a header. A record of its width is then read by RFC 4180, and no guess applies to it. */
+  readonly table?: TableShape | undefined;
 }
+
+export interface TableShape {
+  readonly width: number;
+  readonly holds: 'edges' | 'nodes';
+  /** Even the header has quotes, so they do not tell a text from a missing value. */
+  readonly quotesAll: boolean;
+}
+
+/** Some lines of a file. `ends`: the characters that ended each, unless all ended with a line feed. */
+export type Lines = readonly string[] & { readonly ends?: readonly string[] };
 
 // The look-ahead comes first: looking back from every character of a long text would take minutes.
 const arrow = /(?=\s*(?:<?[-=]+>|[→↔⇒⇔⟶]))(?<=^[^\t;,|]*)\s*(?:<?[-=]+>|[→↔⇒⇔⟶])\s*/;
@@ -36,35 +48,44 @@ export function arrowIn(lines: readonly string[]): RegExp | null {
 export interface Row {
   readonly line: number;
   readonly text: string;
+  /** Without the white space around them. */
   readonly cells: readonly string[] | FormatError;
+  /** The same, with the texts that their quotes protect. Absent: the row has no quotes. */
+  readonly values?: readonly (string | LiteralText)[];
 }
 
-/** A quoted cell may contain line ends. A quote that is never closed must not take the rest of the file with it. */
-const linesPerRowMax = 100;
+/** A record may have any number of lines. This is more than the largest entity takes with all its quotes doubled. */
+export const recordBytesMax = 4 * 2 ** 20;
 const dictionaryAtEnd = /[\s,;|]*(\{(?:\s*['"].*)?\})\s*$/;
+const neverClosed = 'a quote is opened and never closed';
+
+/** A record in which a quote is open. */
+interface OpenRecord {
+  readonly cells: RecordCells;
+  readonly lines: string[];
+  bytes: number;
+}
 
 /** Splits lines into rows and cells. Quotes are read as in RFC 4180. Empty lines are left out. */
 export class RowSplitting {
-  readonly #separator: Separator;
-  readonly #arrow: RegExp | null;
+  readonly #splitting: Splitting;
   readonly #isLeftOut: (text: string, line: number) => boolean;
   #lineNumber = 0;
-  /** The lines of a row in which a quote is open. */
-  #open: string[] = [];
+  #open: OpenRecord | null = null;
 
   /** `isLeftOut`: whether to skip a line on which a row could begin, for example because it is a comment. */
-  constructor({ separator, arrow: sign }: Splitting, isLeftOut: (text: string, line: number) => boolean = () => false) {
-    this.#separator = separator;
-    this.#arrow = sign;
+  constructor(splitting: Splitting, isLeftOut: (text: string, line: number) => boolean = () => false) {
+    this.#splitting = splitting;
     this.#isLeftOut = isLeftOut;
   }
 
-  rows(lines: readonly string[]): Row[] {
-    const rows: Row[] = [];
-    for (const line of lines) {
+  /** Throws FormatError if a record of a table of entities is too large, since the next one cannot be found. */
+  rows(lines: Lines, rows: Row[] = []): Row[] {
+    for (const [index, line] of lines.entries()) {
       this.#lineNumber += 1;
-      if (this.#open.length > 0) this.#continue(line, rows);
-      else if (line !== '' && !this.#isLeftOut(line, this.#lineNumber)) this.#add(line, this.#lineNumber, rows);
+      const end = lines.ends?.[index] ?? '\n';
+      if (this.#open !== null) this.#continue(this.#open, { line, end }, rows);
+      else if (line !== '' && !this.#isLeftOut(line, this.#lineNumber)) this.#begin(line, end, rows);
     }
     return rows;
   }
@@ -72,41 +93,101 @@ export class RowSplitting {
   /** Returns the remaining rows at the end of the file, if a quote is still open there. */
   end(): Row[] {
     const rows: Row[] = [];
-    while (this.#open.length > 0) this.#giveUp(rows);
+    while (this.#open !== null) this.#giveUp(this.#open, rows);
     return rows;
   }
 
-  #continue(line: string, rows: Row[]): void {
-    this.#open.push(line);
-    const text = this.#open.join('\n');
-    const cells = line.includes('"') ? quotedCells(text, this.#separator) : null;
-    if (cells !== null) {
-      rows.push({ line: this.#lineNumber - this.#open.length + 1, text, cells });
-      this.#open = [];
-    } else if (this.#open.length === linesPerRowMax) this.#giveUp(rows);
+  /** The lines within a broken record may be those of an article, which must not become entities. */
+  get #hasLongTexts(): boolean {
+    return this.#splitting.table?.holds === 'nodes';
   }
 
-  /** The first line is wrong. The others are read as if it were not there. */
-  #giveUp(rows: Row[]): void {
-    const [first = '', ...others] = this.#open;
+  #begin(text: string, end: string, rows: Row[]): void {
+    const { separator, arrow: sign } = this.#splitting;
+    const line = this.#lineNumber;
+    const separated = sign === null ? text : text.replace(sign, isSpace(separator) ? ' ' : separator);
+    const mayEndInDictionary = text.trimEnd().endsWith('}');
+    const dictionary =
+      mayEndInDictionary && !beginsRecord(text, this.#splitting) ? dictionaryAtEnd.exec(separated) : null;
+    const before = dictionary === null ? separated : separated.slice(0, dictionary.index);
+    const record = before.includes('"') ? recordIn(before, separator, end) : null;
+    if (record?.isComplete === false) {
+      const cells = recordIn(separated, separator, end);
+      if (cells.hasStrayQuote || cells.isComplete) rows.push({ line, text, cells: new FormatError(neverClosed) });
+      else this.#open = { cells, lines: [text], bytes: Buffer.byteLength(text) };
+      return;
+    }
+    const row = record
+      ? { line, text, ...this.#cellsOf(record) }
+      : { line, text, cells: plainCells(before, separator) };
+    // The dictionary behind an edge of NetworkX is one cell, whatever it contains.
+    if (dictionary !== null) rows.push({ line, text, cells: [...row.cells, dictionary[1] ?? ''] });
+    else if (row.cells.some((cell) => cell !== '')) rows.push(row);
+  }
+
+  #continue(open: OpenRecord, { line: text, end }: Record<'line' | 'end', string>, rows: Row[]): void {
+    const { cells, lines } = open;
+    const line = this.#lineNumber - lines.length;
+    lines.push(text);
+    open.bytes += Buffer.byteLength(text) + end.length;
+    cells.add(isSpace(this.#splitting.separator) ? text.replaceAll(/\s/g, ' ') : text, end);
+    const isTooLarge = open.bytes > recordBytesMax;
+    if (isTooLarge && this.#hasLongTexts)
+      throw new FormatError(`the row has more than ${recordBytesMax} bytes, or ${neverClosed}`, line);
+    if (isTooLarge || (cells.hasStrayQuote && (cells.isComplete || !this.#hasLongTexts))) this.#giveUp(open, rows);
+    else if (cells.isComplete) {
+      rows.push({ line, text: lines.join('\n'), ...this.#cellsOf(cells) });
+      this.#open = null;
+    }
+  }
+
+  /** In a list of edges only the first line is wrong. The others are read as if it were not there. */
+  #giveUp({ lines }: OpenRecord, rows: Row[]): void {
+    const [first = '', ...others] = lines;
     const line = this.#lineNumber - others.length;
-    rows.push({ line, text: first, cells: new FormatError('a quote is opened and never closed') });
-    this.#open = [];
+    this.#open = null;
+    if (this.#hasLongTexts) {
+      const cause = `${neverClosed}, or one within it is not doubled: the row goes on to line ${this.#lineNumber}`;
+      rows.push({ line, text: lines.join('\n'), cells: new FormatError(cause) });
+      return;
+    }
+    rows.push({ line, text: first, cells: new FormatError(neverClosed) });
     this.#lineNumber = line;
-    rows.push(...this.rows(others));
+    this.rows(others, rows);
   }
 
-  #add(text: string, line: number, rows: Row[]): void {
-    const separated =
-      this.#arrow === null ? text : text.replace(this.#arrow, isSpace(this.#separator) ? ' ' : this.#separator);
-    const cells = text.includes('"') ? quotedCells(separated, this.#separator) : plainCells(separated, this.#separator);
-    if (cells === null) this.#open = [text];
-    else if (cells.some((cell) => cell !== '')) rows.push({ line, text, cells });
+  #cellsOf(record: RecordCells) {
+    const { separator, table } = this.#splitting;
+    const all = isSpace(separator) ? record.cells.filter(({ text }) => text.trim() !== '') : record.cells;
+    const quotesAll = table?.quotesAll === true || hasNeedlessQuotes(all, isSpace(separator) ? ' ' : separator);
+    // R writes quotes around every text, so that NA without quotes is a missing value.
+    const isOfR = quotesAll && all.every(({ text, isQuoted }) => isQuoted || unquotedInR.test(text.trim()));
+    const cells = all.map(({ text, isQuoted }) => (isOfR && !isQuoted && text === 'NA' ? missingCell : text.trim()));
+    const isLiteral = ({ text, isQuoted }: Cell): boolean =>
+      isQuoted && !isSpace(separator) && (quotesAll || table === undefined ? text !== text.trim() : isAmbiguous(text));
+    return {
+      cells,
+      values: all.map((cell, index) => (isLiteral(cell) ? new LiteralText(cell.text) : (cells[index] ?? ''))),
+    };
   }
 }
 
+const missingCell = String.raw`\N`;
+const unquotedInR = /^(?:NA|TRUE|FALSE|Inf|-?[\d.e+-]+)?$/;
+
+/** Whether the line is a record with the width of the header, or the first line of one. */
+export function beginsRecord(text: string, { separator, table }: Splitting): boolean {
+  if (table === undefined) return false;
+  const { cells, isComplete, hasStrayQuote } = new RecordCells(separator).add(text, '');
+  return isComplete ? cells.length === table.width : !hasStrayQuote && cells.length < table.width;
+}
+
+function recordIn(text: string, separator: Separator, end: string): RecordCells {
+  if (isSpace(separator)) return new RecordCells(' ').add(text.trim().replaceAll(/\s/g, ' '), end);
+  return new RecordCells(separator).add(text, end);
+}
+
 function plainCells(text: string, separator: Separator): readonly string[] {
-  if (text.endsWith('}') && dictionaryAtEnd.test(text)) return withDictionary(text, separator);
   if (isSpace(separator)) return text.trim().split(separator === 'white space' ? /[ \t]+/ : /\s+/);
   const cells = text.split(separator);
   for (const [index, cell] of cells.entries()) cells[index] = cell.trim();
@@ -116,40 +197,6 @@ function plainCells(text: string, separator: Separator): readonly string[] {
 /** The line without the dictionary that NetworkX writes behind an edge. */
 export function withoutDictionary(text: string): string {
   return text.endsWith('}') ? text.replace(dictionaryAtEnd, '') : text;
-}
-
-/** The dictionary behind an edge of NetworkX is one cell, whatever it contains. */
-function withDictionary(text: string, separator: Separator): readonly string[] {
-  const [whole = '', dictionary = ''] = dictionaryAtEnd.exec(text) ?? [];
-  const before = text.slice(0, -whole.length);
-  const cells = before.includes('"') ? quotedCells(before, separator) : plainCells(before, separator);
-  return [...(cells ?? [before]), dictionary];
-}
-
-/** Null: a quote is still open at the end of the text. */
-function quotedCells(text: string, separator: Separator): readonly string[] | null {
-  if (dictionaryAtEnd.test(text)) return withDictionary(text, separator);
-  const isSpaced = isSpace(separator);
-  const { data, errors } = Papa.parse<string[]>(isSpaced ? text.trim().replaceAll(/[^\S\n]/g, ' ') : text, {
-    delimiter: isSpaced ? ' ' : separator,
-    newline: '\n',
-  });
-  if (errors.some(({ code }) => code === 'MissingQuotes')) return null;
-  const isOfR = text.includes('NA') && quotesAllTexts(text, separator);
-  const cells = (data[0] ?? []).map((cell) =>
-    isOfR && cell === 'NA' && !text.includes('"NA"') ? missingCell : cell.trim(),
-  );
-  return isSpaced ? cells.filter((cell) => cell !== '') : cells;
-}
-
-const missingCell = String.raw`\N`;
-
-/** R writes quotes around every text, so that NA without quotes is a missing value. */
-function quotesAllTexts(text: string, separator: Separator): boolean {
-  const quoted = [...text.matchAll(/"(?:[^"]|"")*"/g)].map(([cell]) => cell.slice(1, -1));
-  const others = text.replaceAll(/"(?:[^"]|"")*"/g, '').split(isSpace(separator) ? /\s+/ : separator);
-  const needsNone = (cell: string): boolean => !/["\s]/.test(cell) && !cell.includes(separator);
-  return quoted.some(needsNone) && others.every((cell) => /^(?:NA|TRUE|FALSE|Inf|-?[\d.e+-]+)?$/.test(cell.trim()));
 }
 
 /** What the rows of a table hold, or the lines of JSON with the same fields. */
@@ -204,16 +251,20 @@ export class RowRecords {
   #fieldsOfNode(cells: readonly unknown[]): Fields {
     const fields = { columns: this.#columns, values: cells };
     if (this.#fullName === null) return fields;
-    const parts = this.#form.partsOfName.map((index) => textOf(cells[index])).filter((part) => part !== '');
+    const parts = this.#form.partsOfName.map((index) => cellText(cells[index])).filter((part) => part !== '');
     return { columns: [this.#fullName, ...fields.columns], values: [parts.join(' '), ...cells] };
   }
 
   #name(cells: readonly unknown[], index: number): string {
     const column = this.#form.columns[index];
-    const text = textOf(cells[index]);
-    const isNumber = column !== undefined && 'isNumber' in column && column.isNumber;
+    const cell = cells[index];
+    const text = cellText(cell);
     const { isTable } = this.#form.writing;
-    return nameIn(isTable ? withoutApostrophe(text) : text, { isNumber, isOfTable: isTable });
+    // An apostrophe says, as quotes do, that the text is meant as it stands.
+    const isLiteral = cell instanceof LiteralText || (isTable && withoutApostrophe(text) !== text);
+    if (isLiteral && text !== '') return withoutApostrophe(text).normalize('NFC');
+    const isNumber = column !== undefined && 'isNumber' in column && column.isNumber;
+    return nameIn(text, { isNumber, isOfTable: isTable });
   }
 }
 
@@ -221,7 +272,8 @@ function isEmpty(value: unknown): boolean {
   return value === undefined || value === null || value === '';
 }
 
-function textOf(value: unknown): string {
+function cellText(value: unknown): string {
   if (value === null || value === undefined) return '';
+  if (value instanceof LiteralText) return value.text.trim();
   return typeof value === 'string' ? value.trim() : JSON.stringify(value);
 }

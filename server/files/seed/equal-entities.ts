@@ -16,10 +16,10 @@ export function matchEqual(
 ): readonly (number | null)[] {
   const free = new Set(candidates.keys());
   const take = (index: number | undefined): number | null => (index !== undefined && free.delete(index) ? index : null);
-  const keyOf = (neighbours: Neighbours): string => JSON.stringify([...new Set(neighbours)].toSorted());
+  const neighboursKey = (neighbours: Neighbours): string => JSON.stringify([...new Set(neighbours)].toSorted());
   // Reversed, so that `pop` returns the oldest.
-  const same = Map.groupBy([...free].toReversed(), (index) => keyOf(candidates[index] ?? []));
-  const exact = ofFile.map((neighbours) => take(same.get(keyOf(neighbours))?.pop()));
+  const same = Map.groupBy([...free].toReversed(), (index) => neighboursKey(candidates[index] ?? []));
+  const exact = ofFile.map((neighbours) => take(same.get(neighboursKey(neighbours))?.pop()));
 
   const pairs = [...free].flatMap((index) => (candidates[index] ?? []).map((neighbour) => ({ neighbour, index })));
   const sharers = Map.groupBy(pairs, ({ neighbour }) => neighbour);

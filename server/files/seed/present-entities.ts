@@ -191,14 +191,17 @@ class KeylessFinder {
           ids.map((id, nth) => (id !== null && isOpen[nth] === true ? (this.#looksById.get(id) ?? id) : id)),
         );
       });
-      const keyOf = (entity: SeedEntity): string =>
+      const endsKey = (entity: SeedEntity): string =>
         JSON.stringify(
           endsIn(entity).map((end, nth) => {
             if (end === undefined) return null;
             return isOpen[nth] === true ? looksOf(end) : (this.#present.get(end)?.id ?? 'a new one');
           }),
         );
-      return [...Map.groupBy(some, keyOf)].map(([key, entities]) => ({ entities, candidates: byEnds.get(key) ?? [] }));
+      return [...Map.groupBy(some, endsKey)].map(([key, entities]) => ({
+        entities,
+        candidates: byEnds.get(key) ?? [],
+      }));
     });
   }
 

@@ -2,7 +2,16 @@ import { type PropertyValue } from '#server/files/formats/cell-values.ts';
 import { FormatError } from '#server/files/formats/format-error.ts';
 import { plain } from '#server/files/formats/columns.ts';
 import type { JsonObject, LocatedJson } from './located-json.ts';
-import { endsIn, groupsIn, isObject, isOfCluster, itemsIn, partsOf, SeedError, textOf } from './seed-forms.ts';
+import {
+  endsIn,
+  groupsIn,
+  isObject,
+  isOfCluster,
+  itemsIn,
+  entityParts,
+  SeedError,
+  stringOrJson,
+} from './seed-forms.ts';
 import type { SeedItem } from './seed-forms.ts';
 import { namedIn, type SeedAssociation, type SeedProperty, type SeedType } from './seed-types.ts';
 import { SeedValues } from './seed-values.ts';
@@ -98,7 +107,7 @@ export class SeedReader {
     for (const fields of items) {
       if (!isObject(fields)) this.#refuse(1, 'the list must hold objects');
       const line = lines.get(fields) ?? 1;
-      const { type: named } = partsOf(fields, () => false);
+      const { type: named } = entityParts(fields, () => false);
       const type = (named === null ? undefined : this.#typeNamed(named)) ?? ofAll;
       const advice = 'write the entities as { "TYPE": [ … ] }, add "type": "TYPE" to each, or give --type TYPE';
       this.#add(type ?? this.#refuse(line, `of which type is it? ${advice}`), { fields }, line);
@@ -106,7 +115,7 @@ export class SeedReader {
   }
 
   #add(type: SeedType, { name, fields }: SeedItem, line: number, isNested = false): SeedEntity {
-    const { id, values } = partsOf(fields, (field) => type.properties.has(field) || type.associations.has(field));
+    const { id, values } = entityParts(fields, (field) => type.properties.has(field) || type.associations.has(field));
     const properties: Values = new Map();
     const given = new Map<string, string>();
     const further: Values = new Map();
@@ -135,7 +144,7 @@ export class SeedReader {
   /** Exports repeat an entity wherever it is nested. At the top, a second one is a mistake. */
   #register(entity: SeedEntity, names: readonly string[], isNested: boolean): SeedEntity {
     const { type, properties, line } = entity;
-    const values = type.unique.flatMap((name) => properties.get(name) ?? []).map(textOf);
+    const values = type.unique.flatMap((name) => properties.get(name) ?? []).map(stringOrJson);
     const lookupKeys = [...names, ...values].map((name) => lookupKeyOf(type.type, name));
     const known = lookupKeys.map((lookupKey) => this.#named.get(lookupKey)).find((each) => each !== undefined);
     if (known !== undefined && !isNested && this.#listed.has(known))
@@ -186,7 +195,7 @@ export class SeedReader {
         if (property !== undefined) this.#setValue(properties, property, given, ofEnd);
         return property === undefined;
       });
-      const parts = partsOf(Object.fromEntries(own), () => false);
+      const parts = entityParts(Object.fromEntries(own), () => false);
       if ('$existing' in fields) {
         const to = this.#existing(this.#typeAt(association, parts.type, ofEnd), fields, ofEnd);
         join(from, { association, to, properties });

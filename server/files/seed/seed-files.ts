@@ -3,21 +3,18 @@ import type { Client } from '#server/client/client.ts';
 import type { SeedFile } from './seed-entities.ts';
 import { isObject, filesMember, SeedError } from './seed-forms.ts';
 
-/** Uploads a file to the module that stores it, and returns its address. */
-export type SendFile = (client: Client, file: Blob) => Promise<string>;
-
 const lookMsMax = 10_000;
 
 /** Sends those that the cluster lacks. So a seed that has met the limit of uploads for an hour goes on where it stopped. */
-export async function sendSeedFiles(
-  client: Client,
-  { file, value }: Pick<SeedFile, 'file' | 'value'>,
-  sendFile: SendFile,
-): Promise<void> {
+export async function sendSeedFiles(client: Client, { file, value }: Pick<SeedFile, 'file' | 'value'>): Promise<void> {
   const urls = (isObject(value) ? value[filesMember] : null) ?? {};
   for (const [address, url] of Object.entries(urls)) {
     const content = /^\w+\/[\w-]+$/.test(address) ? fileIn(url) : null;
-    if (content !== null && ((await isThere(client, address)) || (await sendFile(client, content)) === address))
+    const options = { private: /\/private-.{43}$/.test(address) };
+    if (
+      content !== null &&
+      ((await isThere(client, address)) || (await client.sendPicture(content, options)) === address)
+    )
       continue;
     throw new SeedError(
       `${file}: ${filesMember} has no data URL that fits the address ${address.slice(0, 60)}. No entity was written.`,

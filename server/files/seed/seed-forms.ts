@@ -48,7 +48,7 @@ function namedItems(group: JsonObject): readonly SeedItem[] | null {
 }
 
 /** The parts of an entity. `type` is the name of its type, if it has no property called so. */
-export function partsOf(fields: JsonObject, hasProperty: (name: string) => boolean) {
+export function entityParts(fields: JsonObject, hasProperty: (name: string) => boolean) {
   // Firestore has the lists below an entity apart from its values.
   const { __collections__: lists, ...own } = fields;
   const all = Object.entries({ ...own, ...(isObject(lists) ? lists : {}) }).filter(([name]) => !isComment(name));
@@ -56,7 +56,7 @@ export function partsOf(fields: JsonObject, hasProperty: (name: string) => boole
   const isId = (name: string): boolean => /^_?id$/.test(name);
   const first = (isIt: (name: string) => boolean): string | null => {
     const [, value = null] = all.find(([name]) => isIt(name)) ?? [];
-    return value === null ? null : textOf(plainValue(value));
+    return value === null ? null : stringOrJson(plainValue(value));
   };
   return { type: first(isType), id: first(isId), values: all.filter(([name]) => !isType(name) && !isId(name)) };
 }
@@ -66,7 +66,7 @@ export function endsIn(value: unknown, isList: boolean): readonly (string | Seed
   const given = plainValue(value);
   if (given === null) return [];
   if (Array.isArray(given)) return given.flatMap((each) => endsIn(each, false));
-  if (!isObject(given)) return [textOf(given)];
+  if (!isObject(given)) return [stringOrJson(given)];
   const members = Object.entries(given);
   // Prisma writes `{ create: [{ … }], connect: { id: 1 } }`.
   if (members.every(([name]) => name === 'create' || name === 'connect'))
@@ -77,7 +77,7 @@ export function endsIn(value: unknown, isList: boolean): readonly (string | Seed
   return namedItems(given) ?? [{ fields: given }];
 }
 
-export function textOf(value: unknown): string {
+export function stringOrJson(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
@@ -86,7 +86,7 @@ export function plainValue(value: unknown): unknown {
   if (!isObject(value)) return value;
   const { __datatype__: kind, value: inner } = value;
   if (kind === 'timestamp' && isObject(inner)) return Number(inner['_seconds']) * 1000;
-  if (kind === 'documentReference') return textOf(inner).split('/').at(-1);
+  if (kind === 'documentReference') return stringOrJson(inner).split('/').at(-1);
   const [[name, only] = [''], ...others] = Object.entries(value);
   return others.length === 0 && /^\$(?:oid|date|number\w+)$/.test(name) ? plainValue(only) : value;
 }

@@ -2,7 +2,7 @@
 import { Column, writtenByPrograms, type Habits } from '#server/files/formats/column.ts';
 import { FormatError } from '#server/files/formats/format-error.ts';
 import type { PropertyValue } from '#server/files/formats/cell-values.ts';
-import { plainValue, textOf } from './seed-forms.ts';
+import { plainValue, stringOrJson } from './seed-forms.ts';
 import type { SeedProperty } from './seed-types.ts';
 
 /** People type numbers into texts as they would into a spreadsheet. */
@@ -26,7 +26,7 @@ export class SeedValues {
     const value = plainValue(given);
     if (value === null) return () => null;
     // Unlike an empty cell, an empty text in JSON is a value.
-    if (kind === 'text') return () => textOf(value);
+    if (kind === 'text') return () => stringOrJson(value);
     const column = this.#columns.get(property) ?? new Column({ title: name, name, kind, isDeclared: true, writing });
     this.#columns.set(property, column);
     inLine({ name, line }, () => column.see(value, line));

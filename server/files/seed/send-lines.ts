@@ -64,6 +64,8 @@ export interface LineOperation {
 export interface Sending<Target extends BatchTarget = BatchTarget> {
   readonly file: string;
   readonly target: Target;
+  /** The title of the column with this property, if the file calls it differently. */
+  readonly columnTitle?: ((property: string) => string | undefined) | undefined;
   /** Called for each line that the cluster refuses, and the others are sent without it. Null: the refusal is thrown. */
   readonly onRefused: ((line: LineOperation, cause: string) => void) | null;
 }
@@ -76,10 +78,22 @@ export interface LineBatch {
   readonly throwsConflicts?: boolean;
   /** Whether each new entity comes with the associations that its type requires. Otherwise later batches add them. */
   readonly isComplete?: boolean;
+  /** Whether the lines take effect all or none. Instead of leaving one out, `sendLines` then throws BatchRefused. */
+  readonly isAtomic?: boolean;
   /** What the user can do after a refusal. */
   readonly advice?: string;
   /** The same if a key is taken already. */
   readonly adviceOnConflict?: string;
+}
+
+export class BatchRefused extends GraphError {
+  /** Undefined: the cluster has not named it. */
+  readonly line: LineOperation | undefined;
+
+  constructor({ code }: GraphError, message: string, line: LineOperation | undefined) {
+    super([{ message, extensions: { code } }]);
+    this.line = line;
+  }
 }
 
 /** Error codes that concern a single line. After other errors, such as FORBIDDEN, the next line would fail too. */
@@ -97,12 +111,10 @@ export async function sendLines(client: Client, batch: LineBatch, sending: Sendi
   } catch (error) {
     if (!(error instanceof GraphError)) throw error;
     if (error.code === 'CONFLICT' && batch.throwsConflicts === true) throw error;
-    const position = refusedPosition(error.message, lines.length);
-    const cause = error.message
-      .replace(/^operations\[\d+\](?:\.|: )/, '')
-      .replace(/^properties\./, '')
-      .replace(/^operation \d+ /, 'it ');
-    const refused = lines[position ?? -1];
+    const { operation, problem } = refusedOperation(error);
+    const column = error.field === undefined ? undefined : sending.columnTitle?.(error.field);
+    const cause = column === undefined ? problem : `${problem} (column ${JSON.stringify(column)})`;
+    const refused = lines[lines.length === 1 ? 0 : (operation ?? -1)];
     if (onRefused === null || !refusalsOfLines.has(error.code))
       throw new GraphError([
         {
@@ -110,8 +122,9 @@ export async function sendLines(client: Client, batch: LineBatch, sending: Sendi
           extensions: { code: error.code },
         },
       ]);
+    if (batch.isAtomic === true) throw new BatchRefused(error, cause, refused);
     if (refused !== undefined) onRefused(refused, cause);
-    const middle = position ?? lines.length >> 1;
+    const middle = refused === undefined ? lines.length >> 1 : lines.indexOf(refused);
     const rest = lines.slice(refused === undefined ? middle : middle + 1);
     const before = await sendLines(client, { ...batch, lines: lines.slice(0, middle) }, sending);
     const after = await sendLines(client, { ...batch, lines: rest }, sending);
@@ -132,11 +145,19 @@ function adviceOn(
   return `; ${code === 'CONFLICT' ? adviceOnConflict : advice}`;
 }
 
-/** Most refusals name the operation. Null: any of several may be meant. */
-function refusedPosition(message: string, count: number): number | null {
-  if (count === 1) return 0;
-  const [, position] = /^operations?[ [](\d+)/.exec(message) ?? [];
-  return position !== undefined && Number(position) < count ? Number(position) : null;
+/** Most refusals name the operation. Without one, any of several may be meant. */
+function refusedOperation({ errors, message, operation }: GraphError): {
+  readonly operation: number | undefined;
+  readonly problem: string;
+} {
+  const problem = errors[0]?.extensions['problem'];
+  if (typeof problem === 'string') return { operation, problem };
+  // For mixed nodes of 0.3.0: they have both only in the message.
+  const [, digits] = /^operations?[ [](\d+)/.exec(message) ?? [];
+  return {
+    operation: digits === undefined ? undefined : Number(digits),
+    problem: message.replace(/^(?:operations\[\d+\](?:\.|: ))?(?:properties\.)?/, '').replace(/^operation \d+ /, 'it '),
+  };
 }
 
 function locationOf(lines: readonly LineOperation[], refused: LineOperation | undefined): string {

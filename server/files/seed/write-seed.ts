@@ -2,8 +2,8 @@ import type { Client } from '#server/client/client.ts';
 import type { LocatedJson } from './located-json.ts';
 import { findPresent, uniqueOf, withoutGone, type PresentEntity } from './present-entities.ts';
 import { SeedReader, type SeedEntity, type SeedLink } from './seed-entities.ts';
-import { SeedError, textOf } from './seed-forms.ts';
-import { sendSeedFiles, type SendFile } from './seed-files.ts';
+import { SeedError, stringOrJson } from './seed-forms.ts';
+import { sendSeedFiles } from './seed-files.ts';
 import { askForSeedTypes } from './seed-types.ts';
 import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from './send-lines.ts';
 import type { BatchAnswer, LineBatch, LineOperation } from './send-lines.ts';
@@ -18,7 +18,6 @@ export interface Seed extends LocatedJson {
   readonly type?: string | undefined;
   readonly client: Client;
   readonly send: SendSeed;
-  readonly sendFile: SendFile;
 }
 
 export interface SeedSummary {
@@ -33,7 +32,7 @@ export interface SeedSummary {
 }
 
 /** Writes the entities of a file that the graph lacks, and gives the others the values of the file. Throws SeedError, with the line. */
-export async function writeSeed({ client, send, sendFile, ...file }: Seed): Promise<SeedSummary> {
+export async function writeSeed({ client, send, ...file }: Seed): Promise<SeedSummary> {
   const { entities, leftOut, doubts } = new SeedReader({ ...file, types: await askForSeedTypes(client) });
   const inOrder = othersFirst(await withoutGone(client, entities));
   const present = await findPresent(client, inOrder);
@@ -41,10 +40,10 @@ export async function writeSeed({ client, send, sendFile, ...file }: Seed): Prom
   if (missing !== undefined) {
     const name = missing.properties.get(uniqueOf(missing) ?? '');
     throw new SeedError(
-      `${file.file}, line ${missing.line}: neither the file nor the graph has a ${missing.type.type} ${textOf(name)}. Nothing was written.`,
+      `${file.file}, line ${missing.line}: neither the file nor the graph has a ${missing.type.type} ${stringOrJson(name)}. Nothing was written.`,
     );
   }
-  await sendSeedFiles(client, file, sendFile);
+  await sendSeedFiles(client, file);
   const writer = new SeedWriter(send, present, operationsPerBatch(await askForBatchOptions(client)));
   await writer.write(inOrder);
   const { created, commitIndex } = writer;

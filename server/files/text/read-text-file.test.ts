@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { readTextFile } from './read-text-file.ts';
 import { parseJson } from './parse-json.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'instaface-text-'));
+const folder = testFolder();
 const file = join(folder, 'settings.txt');
-afterAll(() => rmSync(folder, { recursive: true }));
 
 function read(content: string | Buffer, options = {}): string {
   writeFileSync(file, content);

@@ -14,6 +14,7 @@ const lineLengthMax = 2 ** 26;
  * and ends lines at LF, CRLF and CR. An empty line at the end is left out. Throws TextFileError, with line and column if there is one, for
  * everything else: other encodings, archives, workbooks, damaged data, files that cannot be read, and lines that are too long.
  *
+ * Lines that do not all end with LF come with the property `ends`, since a quoted cell of a table keeps its line ends.
  * A line shares the memory of the lines around it. To keep parts of a few lines, copy them.
  */
 export async function* textLines(
@@ -55,7 +56,8 @@ class LineSplitting {
     let text = `${this.#pending}${piece}`;
     this.#pending = text.endsWith('\r') ? '\r' : '';
     if (this.#pending !== '') text = text.slice(0, -1);
-    if (text.includes('\r')) text = text.replaceAll('\r\n', '\n').replaceAll('\r', '\n');
+    const ends = text.includes('\r') ? text.match(/\r\n?|\n/g) : null;
+    if (ends !== null) text = text.replaceAll('\r\n', '\n').replaceAll('\r', '\n');
     const lines = text.split('\n');
     lines[0] = `${this.#open}${lines[0] ?? ''}`;
     const long = lines.findIndex((line) => line.length > this.#lengthMax);
@@ -65,7 +67,7 @@ class LineSplitting {
     }
     this.#open = lines.pop() ?? '';
     this.#linesBefore += lines.length;
-    return lines;
+    return ends === null ? lines : Object.assign(lines, { ends });
   }
 
   /** The last line, if only the end of the file shows that it is complete. */

@@ -156,7 +156,7 @@ function kindsIn(properties: DeclaredType['properties']): ReadonlyMap<string, Va
     properties.flatMap((property): readonly (readonly [string, ValueKind])[] => {
       const kind = kindOfValue(property);
       if (property.isList) return [[property.name, kind === 'number' ? 'numbers' : 'texts']];
-      return kind === 'given' ? [] : [[property.name, kind]];
+      return [[property.name, kind === 'given' ? 'json' : kind]];
     }),
   );
 }

@@ -49,11 +49,12 @@ export class DiskMap {
     this.#database.exec('delete from map');
   }
 
-  atomically(act: () => void): void {
+  atomically<Result>(act: () => Result): Result {
     this.#database.exec('begin');
     try {
-      act();
+      const result = act();
       this.#database.exec('commit');
+      return result;
     } catch (error) {
       this.#database.exec('rollback');
       throw error;

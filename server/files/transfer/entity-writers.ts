@@ -1,15 +1,20 @@
-import { randomUUID } from 'node:crypto';
+import { hash, randomUUID } from 'node:crypto';
 import { GraphError, type Client } from '#server/client/client.ts';
-import { UsageError } from '#server/config/usage-error.ts';
-import { attachments } from '#server/modules/all-modules.ts';
 import type { ImportKinds, NamedKind } from './declared-types.ts';
-import { sendLines, type BatchAnswer, type LineOperation, type Sending } from '#server/files/seed/send-lines.ts';
+import {
+  sendLines,
+  type BatchAnswer,
+  type LineBatch,
+  type LineOperation,
+  type Sending,
+} from '#server/files/seed/send-lines.ts';
 import { batchesOf, eachInFlight, EntityWriter, keyOfContent } from './import-batches.ts';
-import type { FindEnds, ImportTarget } from './import-batches.ts';
+import type { FindEnds, ImportTarget, RecordOperation } from './import-batches.ts';
 import type { DiskMap } from './disk-map.ts';
 import { adviceOnConflict } from './export-fit.ts';
 import { chunks, lookUp, lookUpsPerRequest } from '#server/files/seed/look-up.ts';
-import type { SentRecord } from './import-records.ts';
+import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
+import { sendPictures } from './send-pictures.ts';
 
 /** An entity that a file names, with its properties there. */
 interface NamedEntity extends Pick<SentRecord, 'line' | 'text' | 'properties'> {
@@ -43,13 +48,7 @@ export class NamedEntities extends EntityWriter {
 
   async write(records: readonly SentRecord[]): Promise<FindEnds> {
     const wanted = this.#entitiesIn(records);
-    const ids = new Map<string, string>();
-    const unknown: NamedEntity[] = [];
-    for (const [key, entity] of wanted) {
-      const id = this.#young.get(key) ?? this.#old.get(key);
-      if (id === undefined) unknown.push(entity);
-      else ids.set(key, id);
-    }
+    const { ids, unknown } = this.#remembered(wanted);
     await this.#lookUp(unknown, ids);
     const missing = unknown.filter(({ key, mustExist }) => !ids.has(key) && !mustExist);
     const createdByOthers = await this.#create(missing, ids);
@@ -59,15 +58,63 @@ export class NamedEntities extends EntityWriter {
       ids,
     );
     for (const [key, id] of ids) this.#remember(key, id);
-    const { from, to } = this.#kinds;
-    return (edge) => ({
-      from: ids.get(this.#keyOf(from, edge.from)),
-      to: ids.get(this.#keyOf(edge.foreignKey?.to ?? to, edge.to)),
-    });
+    return (edge) => {
+      const { from, to } = this.keysOfEnds(edge);
+      return { from: ids.get(from), to: ids.get(to) };
+    };
+  }
+
+  keyOf({ name }: EntityRecord): string {
+    return keyWithoutSpaces(name);
+  }
+
+  keysOfEnds({ from, to, foreignKey }: AssociationRecord) {
+    return { from: keyWithoutSpaces(from), to: this.#keyOf(foreignKey?.to ?? this.#kinds.to, to) };
+  }
+
+  /** A row that is sent again finds its entity. */
+  isWritten(): boolean {
+    return false;
+  }
+
+  async find(records: readonly SentRecord[], client: Client, { isLatest }: { readonly isLatest: boolean }) {
+    const { ids, unknown } = this.#remembered(this.#entitiesIn(records));
+    await this.#lookUp(unknown, ids, isLatest ? client : undefined);
+    for (const [key, id] of ids) this.#remember(key, id);
+    return ids;
+  }
+
+  operationOf({ type, name, properties }: EntityRecord, id: string | undefined): object | null {
+    if (id === undefined)
+      return { createEntity: { type, properties: propertiesOf({ kind: this.#kinds.from, name, properties }) } };
+    return Object.keys(properties ?? {}).length === 0 ? null : { updateEntity: { id, properties } };
+  }
+
+  async commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer> {
+    const answer = await this.#send(client, lines, { again: `:${this.#run}`, isAtomic: true });
+    for (const [nth, { record, operation }] of lines.entries()) {
+      if (record.kind === 'edge') continue;
+      const id = answer.ids[nth];
+      if (id) this.#remember(this.keyOf(record), id);
+      if ('createEntity' in operation) this.created += 1;
+      else this.changed += 1;
+    }
+    return answer;
+  }
+
+  #remembered(wanted: ReadonlyMap<string, NamedEntity>) {
+    const ids = new Map<string, string>();
+    const unknown: NamedEntity[] = [];
+    for (const [key, entity] of wanted) {
+      const id = this.#young.get(key) ?? this.#old.get(key);
+      if (id === undefined) unknown.push(entity);
+      else ids.set(key, id);
+    }
+    return { ids, unknown };
   }
 
   #keyOf(kind: NamedKind, name: string): string {
-    return kind.type === this.#kinds.from.type ? keyOf(name) : `${keyOf(name)}\n${kind.type}`;
+    return kind.type === this.#kinds.from.type ? keyWithoutSpaces(name) : `${keyWithoutSpaces(name)}\n${kind.type}`;
   }
 
   /** The entities that the records hold or name, each once, with all its properties. */
@@ -175,17 +222,17 @@ export class NamedEntities extends EntityWriter {
   async #send(
     client: Client,
     lines: readonly LineOperation[],
-    { again = '', throwsConflicts = false }: { readonly again?: string; readonly throwsConflicts?: boolean },
+    { again, ...options }: { readonly again: string } & Pick<LineBatch, 'throwsConflicts' | 'isAtomic'>,
   ): Promise<BatchAnswer> {
     const keyOfLines = (sent: readonly LineOperation[]): string => `${keyOfContent(sent)}${again}`;
-    const answer = await sendLines(client, { lines, keyOf: keyOfLines, throwsConflicts }, this.#sending);
+    const answer = await sendLines(client, { ...options, lines, keyOf: keyOfLines }, this.#sending);
     this.commitIndex = Math.max(this.commitIndex, answer.index);
     return answer;
   }
 }
 
 /** The name as a key without spaces. In one file, `Ada Lovelace` and `Ada.Lovelace` are names of the same entity. */
-export function keyOf(name: string): string {
+export function keyWithoutSpaces(name: string): string {
   return /\s/.test(name) ? name.replaceAll(/\s+/g, '.') : name;
 }
 
@@ -193,7 +240,7 @@ type Name = Pick<NamedEntity, 'kind' | 'name'>;
 
 /** The handle of a user cannot have spaces. */
 function newKeyOf({ kind, name }: Name): string {
-  return kind.type === 'User' ? keyOf(name) : name.trim().replaceAll(/\s+/g, ' ');
+  return kind.type === 'User' ? keyWithoutSpaces(name) : name.trim().replaceAll(/\s+/g, ' ');
 }
 
 /** Finds the entities with these names. Earlier releases imported every key with dots in place of its spaces, so that form is tried too. */
@@ -203,11 +250,15 @@ export async function lookUpNames(client: Client, names: readonly Name[], option
     return lookUp(client, values, options);
   };
   const found = await by(newKeyOf);
-  if (names.every((each, nth) => found[nth] !== null || newKeyOf(each) === keyOf(each.name))) return found;
-  return (await by(({ name }) => keyOf(name))).map((dotted, nth) => found[nth] ?? dotted);
+  if (names.every((each, nth) => found[nth] !== null || newKeyOf(each) === keyWithoutSpaces(each.name))) return found;
+  return (await by(({ name }) => keyWithoutSpaces(name))).map((dotted, nth) => found[nth] ?? dotted);
 }
 
-function propertiesOf({ kind, name, properties }: NamedEntity): Readonly<Record<string, unknown>> {
+function propertiesOf({
+  kind,
+  name,
+  properties,
+}: Name & Pick<NamedEntity, 'properties'>): Readonly<Record<string, unknown>> {
   // A user needs a name to be shown.
   const shown = kind.type === 'User' ? { name: /^\d+$/.test(name) ? `Person ${name}` : name } : {};
   return { ...shown, ...properties, [kind.key]: newKeyOf({ kind, name }) };
@@ -242,33 +293,71 @@ export class CopiedEntities extends EntityWriter {
   }
 
   async write(records: readonly SentRecord[]): Promise<FindEnds> {
-    const lines = records.flatMap((record) => {
-      if (record.kind === 'edge' || this.#idOf(record.name) !== undefined) return [];
-      const { type, properties } = record;
-      return [{ ...record, operation: { createEntity: { type, properties } } }];
-    });
+    const lines = records.flatMap((record) =>
+      record.kind === 'edge' || this.isWritten(record)
+        ? []
+        : [{ line: record.line, text: record.text, record, operation: this.operationOf(record) }],
+    );
     const keyOf = (sent: readonly LineOperation[]): string =>
       `import:${this.#begun.digest}:${sent[0]?.line}-${sent.at(-1)?.line}`;
     const [client] = this.#sending.target.clients;
     // One by one: entities get their ids, and so their order, in the order of the commits.
-    for (const batch of batchesOf(lines, this.#sending.target)) {
-      await this.#checkBeforeFirst(client, keyOf(batch));
-      for (const { line, attachments: files = {} } of batch) await this.#sendAttachments(client, line, files);
-      const answer = await sendLines(client, { lines: batch, keyOf, adviceOnConflict }, this.#sending);
-      this.#notes.atomically(() => {
-        // Without any progress, the next import would not use these ids.
-        if (this.#notes.get('progress') === null) this.#notes.set('progress', JSON.stringify(this.#begun));
-        for (const [nth, { name }] of batch.entries()) {
-          const id = answer.ids[nth];
-          if (id) this.#notes.set(`id:${name}`, id);
-        }
-      });
-      this.commitIndex = Math.max(this.commitIndex, answer.index);
-      this.refused += answer.refused;
-      this.created += batch.length - answer.refused;
-      if (answer.isOld) this.replayed += batch.length - answer.refused;
-    }
+    for (const batch of batchesOf(lines, this.#sending.target)) await this.#send(client, batch, { keyOf });
     return ({ from, to }) => ({ from: this.#idOf(from), to: this.#idOf(to) });
+  }
+
+  keyOf({ name }: EntityRecord): string {
+    return name;
+  }
+
+  keysOfEnds({ from, to }: AssociationRecord) {
+    return { from, to };
+  }
+
+  isWritten({ name }: EntityRecord): boolean {
+    return this.#idOf(name) !== undefined;
+  }
+
+  async find(records: readonly SentRecord[]): Promise<ReadonlyMap<string, string>> {
+    const ids = new Map<string, string>();
+    for (const name of records.flatMap((record) => (record.kind === 'edge' ? [record.from, record.to] : []))) {
+      const id = this.#idOf(name);
+      if (id !== undefined) ids.set(name, id);
+    }
+    return ids;
+  }
+
+  operationOf({ type, properties }: EntityRecord): object {
+    return { createEntity: { type, properties } };
+  }
+
+  commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer> {
+    const key = `import:${this.#begun.digest}:${hash('sha256', lines.map(({ line }) => line).join(), 'base64url')}`;
+    return this.#send(client, lines, { keyOf: () => key, isAtomic: true });
+  }
+
+  async #send(
+    client: Client,
+    lines: readonly RecordOperation[],
+    options: Pick<LineBatch, 'keyOf' | 'isAtomic'>,
+  ): Promise<BatchAnswer> {
+    const entities = lines.flatMap(({ record }, nth) => (record.kind === 'node' ? [{ ...record, nth }] : []));
+    await this.#checkBeforeFirst(client, options.keyOf(lines));
+    for (const entity of entities) await sendPictures(client, this.#sending.file, entity);
+    const answer = await sendLines(client, { ...options, lines, adviceOnConflict }, this.#sending);
+    this.#notes.atomically(() => {
+      // Without any progress, the next import would not use these ids.
+      if (this.#notes.get('progress') === null) this.#notes.set('progress', JSON.stringify(this.#begun));
+      for (const { name, nth } of entities) {
+        const id = answer.ids[nth];
+        if (id) this.#notes.set(`id:${name}`, id);
+      }
+    });
+    this.commitIndex = Math.max(this.commitIndex, answer.index);
+    this.refused += answer.refused;
+    this.created += entities.length - answer.refused;
+    if (answer.isOld) this.replayed += entities.length - answer.refused;
+    return answer;
   }
 
   /** If the cluster knows the key of the first batch, the entities that it has are those of an earlier import of this file, which is repeated. */
@@ -284,18 +373,6 @@ export class CopiedEntities extends EntityWriter {
       mutationStatus.status === 'COMMITTED' ||
       (mutationStatus.status === 'REFUSED' && this.#sending.onRefused !== null);
     if (!isRepeated) await checkFit();
-  }
-
-  /** Sent again, they take no effect. */
-  async #sendAttachments(client: Client, line: number, files: Readonly<Record<string, string>>): Promise<void> {
-    for (const [address, data] of Object.entries(files)) {
-      const file = new Blob([Buffer.from(data, 'base64')], { type: 'application/octet-stream' });
-      const sent = await attachments.send(client, file);
-      if (sent !== address)
-        throw new UsageError(
-          `${this.#sending.file}, line ${line}: the file of ${address} was changed; it is ${sent} now`,
-        );
-    }
   }
 
   #idOf(name: string): string | undefined {

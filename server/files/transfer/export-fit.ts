@@ -5,7 +5,7 @@
 import { GraphError, type Client } from '#server/client/client.ts';
 import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/declared-entities.ts';
 import { DiskMap } from './disk-map.ts';
-import type { CheckedGraph, EntityRecord, ExportContent } from './import-records.ts';
+import type { AssociationRecord, CheckedGraph, EntityRecord, ExportContent } from './import-records.ts';
 import { inRequests, lookUp, type UniqueValue } from '#server/files/seed/look-up.ts';
 
 /** Not --skip-errors: entities whose keys are taken would lose their associations in the file, such as the authors of statuses. */
@@ -27,14 +27,14 @@ interface Misfit extends Pick<EntityRecord, 'line' | 'name'> {
   readonly isDouble?: boolean;
 }
 
-/** Throws GraphError with the line. Reads the file again only if the graph has entities of its types, or lacks a type. */
+/** Throws GraphError with the line. */
 export async function checkExportFits(graph: CheckedGraph, content: ExportContent, fit: Fit): Promise<void> {
   const { client, file, skipsErrors } = fit;
   const declared = await askForDeclaredTypes(client);
   const types = new Map(declared.flatMap((each) => namesOf(each, null).map((name) => [name, each] as const)));
   const associationNames = await askForAssociationNames(client, declared);
-  const refuse = ({ line, code, cause }: Omit<Misfit, 'name'>): never => {
-    const advice = code === 'CONFLICT' ? adviceOnConflict : 'start the nodes with the schema of the export';
+  const refuse = ({ line, code, cause }: Omit<Misfit, 'name'>, advice?: string): never => {
+    advice ??= code === 'CONFLICT' ? adviceOnConflict : 'start the nodes with the schema of the export';
     throw new GraphError([
       { message: `${file}, line ${line}: ${cause}. Nothing was imported; ${advice}`, extensions: { code } },
     ]);
@@ -44,6 +44,9 @@ export async function checkExportFits(graph: CheckedGraph, content: ExportConten
   for (const [type, line] of content.associationTypes)
     if (areTypesKnown && !skipsErrors && !associationNames.has(type))
       refuse({ line, code: 'BAD_INPUT', cause: `there is no association type ${type}` });
+  const second = skipsErrors ? null : await secondOfSingle(graph, content, { declared, associationNames });
+  if (second !== null)
+    refuse(second, 'declare the field as a list for the import, and make it single again afterwards');
   const used = await typesInUse(client, [
     ...new Set([...content.entityTypes].flatMap((name) => types.get(name) ?? [])),
   ]);
@@ -73,7 +76,7 @@ function namesOf({ type, renamed }: DeclaredType, property: string | null): read
 }
 
 /** The association types by every name that an operation may use for them, which may be a former one. */
-async function askForAssociationNames(
+export async function askForAssociationNames(
   client: Client,
   declared: readonly DeclaredType[],
 ): Promise<ReadonlyMap<string, string>> {
@@ -103,7 +106,7 @@ async function typesInUse(client: Client, types: readonly DeclaredType[]): Promi
   return used;
 }
 
-/** Without texts and attachments, which may be large. */
+/** Without texts and pictures, which may be large. */
 type Entity = Pick<EntityRecord, 'line' | 'name' | 'type' | 'properties'>;
 
 async function* entitiesOf(graph: CheckedGraph): AsyncGenerator<readonly Entity[]> {
@@ -177,15 +180,46 @@ async function stillThere(client: Client, entities: readonly Entity[]): Promise<
   return entities.filter((_, nth) => (nodes[nth] ?? null) !== null);
 }
 
+interface Schema {
+  readonly declared: readonly DeclaredType[];
+  readonly associationNames: ReadonlyMap<string, string>;
+}
+
+/** The first line that gives a single association a second entry. One that was a list before has kept its older entries. */
+async function secondOfSingle(graph: CheckedGraph, content: ExportContent, schema: Schema): Promise<Misfit | null> {
+  const singles = schema.declared.flatMap(({ associations }) => associations.filter(({ isList }) => !isList));
+  const singleEnds = (typeInFile: string) => {
+    const name = schema.associationNames.get(typeInFile);
+    return [singles.find(({ type }) => type === name), singles.find(({ inverse }) => inverse === name)];
+  };
+  if (!content.associationTypes.keys().some((type) => singleEnds(type).some(Boolean))) return null;
+
+  const entries = new DiskMap('');
+  const secondAmong = (edges: readonly AssociationRecord[]): Misfit | null => {
+    for (const { from, type, to, line } of edges)
+      for (const [end, single] of singleEnds(type).entries()) {
+        if (single === undefined) continue;
+        const [name, other] = end === 0 ? [from, to] : [to, from];
+        const key = `${single.type} ${name}`;
+        if ((entries.get(key) ?? other) !== other)
+          return { line, name, code: 'CONFLICT', cause: `${name} has a second ${single.field}, and can have only one` };
+        entries.set(key, other);
+      }
+    return null;
+  };
+  try {
+    for await (const records of graph.records()) {
+      const second = entries.atomically(() => secondAmong(records.filter((record) => record?.kind === 'edge')));
+      if (second !== null) return second;
+    }
+    return null;
+  } finally {
+    entries.close();
+  }
+}
+
 /** The first misfit to which a required association leads from an entity that would be created. */
-async function neededMisfit(
-  graph: CheckedGraph,
-  of: {
-    readonly declared: readonly DeclaredType[];
-    readonly associationNames: ReadonlyMap<string, string>;
-    readonly misfits: DiskMap;
-  },
-): Promise<Misfit | null> {
+async function neededMisfit(graph: CheckedGraph, of: Schema & { readonly misfits: DiskMap }): Promise<Misfit | null> {
   const required = of.declared.flatMap(({ associations }) => associations.filter(({ isRequired }) => isRequired));
   for await (const records of graph.records())
     for (const record of records) {

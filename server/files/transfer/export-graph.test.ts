@@ -1,10 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { exportGraph } from './export-graph.ts';
 
 const page = { totalCount: 0, nodes: [], edges: [], pageInfo: { hasNextPage: false, endCursor: null } };
@@ -25,8 +25,7 @@ async function nodeThatLacks(degraded: readonly string[]): Promise<string> {
 }
 
 test('an export says what nodes find wrong, such as types that it cannot see', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'export-graph-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const lacking = 'the schema lacks types of which something is stored: Photo';
   const urls = [await nodeThatLacks([lacking]), await nodeThatLacks([lacking]), await nodeThatLacks([])];
   const file = join(folder, 'graph.jsonl');

@@ -4,7 +4,7 @@ import { jsonLines, type ExportForm, GraphStage } from './export-stage.ts';
 import { allAssociations, type ListPosition } from './graph-pages.ts';
 import { hasToken, rightsAdvice } from '#server/client/command-token.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { attachments } from '#server/modules/all-modules.ts';
+import { pictureAddressesIn } from '#server/modules/pictures/exported-pictures.ts';
 import { degradedIn, healthAt } from '#server/client/node-health.ts';
 import { ExportReader, storedTypeOf, unknownRights } from './export-reader.ts';
 import type { ImportOptions } from './import-source.ts';
@@ -95,9 +95,9 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
     const { items, next, totalCount } = await reader.entities(entity.type, after);
     const kept = items.filter((item) => !isScheduledJob(item));
     stage.addEntities(kept.map(({ id, type, properties }) => ({ kind: 'entity', id, type, properties })));
-    if (stage.form.holdsAttachments)
-      for (const address of attachments.addressesIn(JSON.stringify(items)))
-        if (!stage.hasAttachment(address)) stage.addAttachment(address, await reader.attachment(address));
+    if (stage.form.holdsPictures)
+      for (const address of pictureAddressesIn(JSON.stringify(items)))
+        if (!stage.hasPicture(address)) stage.addPicture(address, await reader.picture(address));
     const lists = items.flatMap(({ id }) => entity.associations.map((each) => ({ ...each, from: id, after: null })));
     await exportLists(lists, reader, stage);
     done += items.length;
@@ -106,10 +106,14 @@ async function exportType(entity: EntityOutline, { reader, stage, onProgress }: 
   } while (after !== null);
 }
 
-/** Each cluster makes these jobs itself, from the `schedule` of its functions. An import of them would be a CONFLICT even in an empty one. */
+/**
+ * Each cluster makes these jobs itself, from the `schedule` of its functions. An import of them would be a CONFLICT even in an empty one. The job of a
+ * migration holds ids, which mean other entities there.
+ */
 function isScheduledJob({ type, properties }: Pick<EntityLine, 'type' | 'properties'>): boolean {
   const { function: name, schedule, times } = properties;
-  return builtInName(type) === 'Job' && typeof times === 'string' && schedule !== undefined && schedule === name;
+  const isOfCluster = typeof times === 'string' || (typeof name === 'string' && name.startsWith('migration '));
+  return builtInName(type) === 'Job' && isOfCluster && schedule !== undefined && schedule === name;
 }
 
 async function exportLists(positions: readonly ListPosition[], reader: ExportReader, stage: GraphStage): Promise<void> {

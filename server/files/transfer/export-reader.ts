@@ -6,6 +6,8 @@ import { askForDeclaredTypes, type DeclaredType } from '#server/files/seed/decla
 import { fittingPage } from '#server/files/seed/look-up.ts';
 import { anyRead } from './declared-types.ts';
 import { noteWaiting, retryingClient } from './wait-for-cluster.ts';
+import { fetchPicture } from '#server/modules/pictures/exported-pictures.ts';
+import { UsageError } from '#server/config/usage-error.ts';
 
 export interface ReadEntity {
   readonly type: string;
@@ -23,8 +25,7 @@ interface ReadEdge extends StoredEdge {
 const rawField = 'undeclared(all: true)';
 const entitiesPerPage = 100;
 const edgesPerPage = 100;
-const attachmentMsMax = 30_000;
-const attachmentPauseMs = 500;
+const picturePauseMs = 500;
 
 /** What the nodes store, by the names under which it is stored. */
 interface StoredTypes {
@@ -98,7 +99,8 @@ export class ExportReader implements GraphPages<ReadEdge> {
     } catch (error) {
       if (!(error instanceof GraphError && error.code === 'BAD_INPUT')) throw error;
     }
-    // For mixed nodes of 0.2.1: they lack the field. They refuse a mutation of operators to all others, even if it is skipped.
+    // For stored data of 0.2.1, which is checked or exported before an upgrade: its nodes lack the field.
+    // They refuse a mutation of operators to all others, even if it is skipped.
     try {
       await this.client.query('mutation IsOperator { __typename promoteNode(id: "") @skip(if: true) { term } }');
       return [];
@@ -178,24 +180,26 @@ export class ExportReader implements GraphPages<ReadEdge> {
     });
   }
 
-  /** An attachment in base64. Null: it is gone. Other nodes are asked while one does not answer. */
-  async attachment(address: string): Promise<string | null> {
+  /** A picture in base64. Null: it is gone. Other nodes are asked while one does not answer. */
+  async picture(address: string): Promise<string | null> {
     const { connection } = this.client;
     const beganMs = performance.now();
     for (let { origin } = connection; ; origin = connection.after(origin).origin) {
       let reason: string;
       try {
-        const response = await fetch(`${origin}/${address}`, { signal: AbortSignal.timeout(attachmentMsMax) });
+        const response = await fetchPicture(this.client, origin, address);
         if (response.ok) return Buffer.from(await response.arrayBuffer()).toString('base64');
         if (response.status === 404) return null;
+        if (response.status === 403) throw new UsageError('Only operators may export private pictures.');
         reason = `status ${response.status}`;
       } catch (error) {
+        if (error instanceof UsageError) throw error;
         reason = String(error);
       }
       const waitedMs = performance.now() - beganMs;
       if (waitedMs > this.#timeoutMs) throw new Error(`${origin}/${address} cannot be read: ${reason}`);
       noteWaiting(`${origin}: ${reason}`, waitedMs);
-      await pause(attachmentPauseMs);
+      await pause(picturePauseMs);
     }
   }
 

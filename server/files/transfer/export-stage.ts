@@ -2,7 +2,8 @@ import { open, rm } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { attachments } from '#server/modules/all-modules.ts';
+import { pictureAddressesIn } from '#server/modules/pictures/exported-pictures.ts';
+import { pictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
 import { readLine, writeLine, graphFileVersion, type AssociationLine, type EntityLine } from './graph-file.ts';
 import { DiskMap } from './disk-map.ts';
 import { cannotWrite, openExportTarget, type ExportTarget } from './export-target.ts';
@@ -54,12 +55,12 @@ export class GraphStage {
     this.entityCount += lines.length;
   }
 
-  hasAttachment(address: string): boolean {
+  hasPicture(address: string): boolean {
     return this.#parts.entities.get(address) !== null;
   }
 
-  /** `data`: the file in base64. Null: the attachment was removed after its entity was read, which has changed since. */
-  addAttachment(address: string, data: string | null): void {
+  /** `data`: the file in base64. Null: the picture was removed after its entity was read, which has changed since. */
+  addPicture(address: string, data: string | null): void {
     this.#parts.entities.set(address, data ?? '');
   }
 
@@ -88,33 +89,34 @@ export class GraphStage {
     this.#parts.entities.remove();
   }
 
-  /** Adds the attachments to the first line that refers to them. Such a line is written alone, since it may have a few megabytes. */
+  /** Adds the pictures to the first line that refers to them. Such a line is written alone, since it may have a few megabytes. */
   async #appendEntities(page: string): Promise<void> {
-    if (!this.form.holdsAttachments || attachments.addressesIn(page).size === 0)
-      return this.#append(this.form.entities(page));
+    if (!this.form.holdsPictures || pictureAddressesIn(page).size === 0) return this.#append(this.form.entities(page));
     let lines = '';
     for (const text of page.split('\n').filter((each) => each !== '')) {
       const line = readLine(text);
-      const files = line.kind === 'entity' ? this.#takeAttachments(line) : [];
+      const files = line.kind === 'entity' ? await this.#takePictures(line) : [];
       if (files.length === 0) lines += `${text}\n`;
       else {
-        await this.#append(
-          `${lines}${writeLine({ ...line, [attachments.member]: Object.fromEntries(files) } as EntityLine)}`,
-        );
+        await this.#append(`${lines}${writeLine({ ...line, pictures: Object.fromEntries(files) } as EntityLine)}`);
         lines = '';
       }
     }
     await this.#append(lines);
   }
 
-  /** The attachments that no line before this one has. */
-  #takeAttachments({ properties }: EntityLine): readonly (readonly [address: string, data: string])[] {
+  /** The small pictures that no line before this one has. A large one is written at once, in a line of its own, since lines have a limit. */
+  async #takePictures({ properties }: EntityLine): Promise<readonly (readonly [address: string, data: string])[]> {
     const { entities } = this.#parts;
-    return [...attachments.addressesIn(JSON.stringify(properties))].flatMap((address) => {
+    const small: [string, string][] = [];
+    for (const address of pictureAddressesIn(JSON.stringify(properties))) {
       const data = entities.get(address) ?? '';
-      if (data !== '') entities.set(address, '');
-      return data === '' ? [] : [[address, data] as const];
-    });
+      if (data === '') continue;
+      entities.set(address, '');
+      if (Buffer.byteLength(data, 'base64') <= pictureBytesMax) small.push([address, data]);
+      else await this.#append(writeLine({ kind: 'picture', address, data }));
+    }
+    return small;
   }
 
   /** Compresses the content if the name ends in `.gz`. Pieces of gzip in a row are valid gzip, which an import can read. */
@@ -168,8 +170,8 @@ async function openParts(parts: string, file: string) {
 
 /** How an export writes what it has read. All lines are noted before the first is written. */
 export interface ExportForm {
-  /** Whether attachments are in the lines of entities. */
-  readonly holdsAttachments: boolean;
+  /** Whether pictures are in the lines of entities. */
+  readonly holdsPictures: boolean;
   /** The name of an entity in the lines of its associations. It is kept until these are written. */
   nameOf(line: EntityLine): string;
   noteAssociation(line: AssociationLine): void;
@@ -182,7 +184,7 @@ export interface ExportForm {
 }
 
 export const jsonLines: ExportForm = {
-  holdsAttachments: true,
+  holdsPictures: true,
   nameOf: () => '',
   noteAssociation: () => {},
   begin: (of) => writeLine({ kind: 'graph', version: graphFileVersion, ...of }),

@@ -1,5 +1,7 @@
 import Papa from 'papaparse';
 import { formulaStart } from '#server/files/formats/column.ts';
+import { isAmbiguous } from '#server/files/formats/quoted-cells.ts';
+import type { DeclaredType } from '#server/files/seed/declared-entities.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import { exportWith, type ExportSummary } from './export-graph.ts';
 import type { ExportForm } from './export-stage.ts';
@@ -20,7 +22,10 @@ export async function exportTable(options: TableExportOptions): Promise<ExportSu
       const wanted = types.find((each) => each.type === type);
       if (wanted === undefined)
         throw new UsageError(`There is no entity type ${type}. ${known(types.map((each) => each.type))}`);
-      return { outline: [{ type, associations: [] }], form: csvForm('entities', new Map([[type, wanted.key]])) };
+      return {
+        outline: [{ type, associations: [] }],
+        form: csvForm('entities', new Map([[type, wanted.key]]), wanted.properties),
+      };
     }
     const owners = types.filter(({ associations }) => associations.some((each) => each.type === edge));
     const association = owners[0]?.associations.find((each) => each.type === edge);
@@ -35,7 +40,10 @@ export async function exportTable(options: TableExportOptions): Promise<ExportSu
       ...targets.map((each) => ({ type: each.type, associations: [] })),
       ...owners.map((each) => ({ type: each.type, associations })),
     ];
-    return { outline: ends, form: csvForm('associations', new Map(types.map((each) => [each.type, each.key]))) };
+    return {
+      outline: ends,
+      form: csvForm('associations', new Map(types.map((each) => [each.type, each.key])), association.properties),
+    };
   });
 }
 
@@ -50,12 +58,18 @@ const byteOrderMark = '\uFEFF';
  * Writes one table: the entities of a type, or the associations of a type. Importing the table restores them. `keys`: for each entity type,
  * the property that names its entities. Null: they are named by their ids.
  */
-function csvForm(holds: 'entities' | 'associations', keys: ReadonlyMap<string, string | null>): ExportForm {
+function csvForm(
+  holds: 'entities' | 'associations',
+  keys: ReadonlyMap<string, string | null>,
+  declared: DeclaredType['properties'],
+): ExportForm {
+  const ofJson = new Set(declared.filter(({ type }) => type === 'JSON').map(({ name }) => name));
   const titles = new Set<string>();
   const cellsOf = (properties: EntityLine['properties']): readonly unknown[] =>
     [...titles].map((name) => {
       const value = properties[name];
-      return typeof value === 'object' && value !== null ? JSON.stringify(value) : value;
+      const isJson = typeof value === 'string' ? ofJson.has(name) : typeof value === 'object' && value !== null;
+      return isJson ? JSON.stringify(value) : value;
     });
   const nameOf = ({ id, type, properties }: EntityLine): string => {
     const key = keys.get(type) ?? null;
@@ -64,7 +78,7 @@ function csvForm(holds: 'entities' | 'associations', keys: ReadonlyMap<string, s
     return typeof name === 'string' ? name : id;
   };
   return {
-    holdsAttachments: false,
+    holdsPictures: false,
     nameOf,
     noteAssociation: ({ properties }) => {
       for (const name of Object.keys(properties)) titles.add(name);
@@ -86,5 +100,6 @@ function csvForm(holds: 'entities' | 'associations', keys: ReadonlyMap<string, s
 /** Texts that a spreadsheet would take for a formula get an apostrophe before them, which an import removes again. */
 function rows(cells: readonly (readonly unknown[])[]): string {
   if (cells.length === 0) return '';
-  return `${Papa.unparse(cells as unknown[][], { escapeFormulae: formulaStart, newline: '\n' })}\n`;
+  const quotes = (value: unknown): boolean => typeof value === 'string' && isAmbiguous(value);
+  return `${Papa.unparse(cells as unknown[][], { quotes, escapeFormulae: formulaStart, newline: '\n' })}\n`;
 }

@@ -1,18 +1,17 @@
 // Goal: an import checks the whole file before it sends anything, and finds the lines to leave out. Method: dry runs (`tryImport`).
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { tryImport, type FileImportOptions } from './import-file.ts';
 import type { DryRun } from './import-records.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'graph-survey-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = testFolder();
 
 function write(name: string, content: string | Uint8Array): string {
   const file = join(folder, name);
@@ -107,14 +106,14 @@ test('a file that is missing, an archive, or cut off is named', async () => {
   );
 });
 
-test('memory does not grow with the file', async () => {
+test('memory does not grow with the file', async ({ signal }) => {
   const line = (nth: number): string => `${(nth * 48_271) % 200_003} ${nth}`;
   const file = write('large.txt', Array.from({ length: 400_000 }, (_, nth) => line(nth)).join('\n'));
   const program = `import { tryImport } from ${JSON.stringify(new URL('import-file.ts', import.meta.url).href)};
     const { associations } = await tryImport({ file: ${JSON.stringify(file)}, urls: [], onProgress: () => {} });
     console.log(associations);`;
   const args = ['--max-old-space-size=24', '--input-type=module', '--eval', program];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 50_000 });
+  const { stdout } = await promisify(execFile)(process.execPath, args, { signal });
   expect(Number(stdout)).toBeGreaterThan(399_000);
 });
 

@@ -44,6 +44,7 @@ export async function checkForeignGraph(
     ofExport: null,
     foreignKeys,
     header: graph.header,
+    columnTitle: (property) => graph.values.otherTitle(property),
     progress: { stage: 'friendships', total: found.associations + nodes + survey.loops },
     records: async function* () {
       if (foreignKeys.length === 0) return yield* readAgain();

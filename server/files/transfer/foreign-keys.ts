@@ -3,7 +3,7 @@ import type { Client } from '#server/client/client.ts';
 import { UsageError } from '#server/config/usage-error.ts';
 import type { ImportKinds } from './declared-types.ts';
 import { DiskMap } from './disk-map.ts';
-import { keyOf, lookUpNames } from './entity-writers.ts';
+import { keyWithoutSpaces, lookUpNames } from './entity-writers.ts';
 import type { AssociationRecord, CheckedGraph, EntityRecord, ImportRecord } from './import-records.ts';
 import { inRequests } from '#server/files/seed/look-up.ts';
 
@@ -16,7 +16,7 @@ export function splitForeignKeys(
   const all = Object.entries(properties ?? {});
   const associations = all.flatMap(([name, to]): readonly AssociationRecord[] => {
     const foreignKey = foreignKeys.get(name);
-    if (foreignKey === undefined) return [];
+    if (foreignKey === undefined || String(to).trim() === '') return [];
     const { type } = foreignKey;
     return [{ kind: 'edge', line, text, from, type, to: String(to), time: null, properties: null, foreignKey }];
   });
@@ -33,11 +33,13 @@ export async function checkForeignKeys(graph: CheckedGraph, client: Client, file
     for await (const records of graph.records()) {
       inFile.atomically(() => {
         for (const record of records)
-          if (record?.kind === 'node') inFile.set(`${record.type} ${keyOf(record.name)}`, '');
+          if (record?.kind === 'node') inFile.set(`${record.type} ${keyWithoutSpaces(record.name)}`, '');
       });
       yield records
         .filter(isAssociation)
-        .filter(({ foreignKey, to }) => foreignKey && inFile.get(`${foreignKey.to.type} ${keyOf(to)}`) === null);
+        .filter(
+          ({ foreignKey, to }) => foreignKey && inFile.get(`${foreignKey.to.type} ${keyWithoutSpaces(to)}`) === null,
+        );
     }
   };
   try {
@@ -62,4 +64,12 @@ function isAssociation(record: ImportRecord): record is AssociationRecord {
 export function missingEnd({ foreignKey, to }: Pick<AssociationRecord, 'foreignKey' | 'to'>): string {
   if (foreignKey === undefined) return 'one of its ends was refused';
   return `${foreignKey.field}: there is no ${foreignKey.to.type} ${to}`;
+}
+
+/** Sets a foreign key, or adds any other association. */
+export function associationOperation(edge: AssociationRecord, from: string, to: string): object {
+  const { type, time, properties, foreignKey } = edge;
+  if (foreignKey !== undefined) return foreignKey.operation(from, to);
+  const more = { ...(time === null ? {} : { time }), ...(properties === null ? {} : { properties }) };
+  return { addAssociation: { from, type, to, ...more } };
 }

@@ -1,13 +1,12 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { DiskMap } from './disk-map.ts';
 import { GraphStage } from './export-stage.ts';
 import { readLine, writeLine, type AssociationLine, type EntityLine } from './graph-file.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'graph-file-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = testFolder();
 
 const entity = (id: string): EntityLine => ({
   kind: 'entity',

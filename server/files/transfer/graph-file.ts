@@ -1,19 +1,19 @@
 /**
  * A graph as lines of JSON: a header, the entities, the associations, and at the end how many there are. Associations refer to entities by
  * the ids in the file; a cluster that imports them assigns new ids. Each association is written once, without its inverse, which the
- * cluster creates. Attachments are the files that entities refer to. Each is in the line of the first entity that does.
+ * cluster creates. A small picture is in the line of the first entity that refers to it, and a large one has its own line.
  */
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { parseJson } from '#server/files/text/parse-json.ts';
 import { TextFileError } from '#server/files/text/text-file-error.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { attachments } from '#server/modules/all-modules.ts';
 import {
   UnreadLines,
   type CheckedGraph,
   type DryRun,
   type ExportContent,
   type ImportRecord,
+  type PicturesOfLine,
 } from './import-records.ts';
 import { linesOfSource, inFile, type ImportOptions, type ImportSource } from './import-source.ts';
 import { DiskMap } from './disk-map.ts';
@@ -23,6 +23,7 @@ export const graphFileVersion = 1;
 type GraphLine =
   | { readonly kind: 'graph'; readonly version: number; readonly cluster: string; readonly index: string }
   | EntityLine
+  | { readonly kind: 'picture'; readonly address: string; readonly data: string }
   | AssociationLine
   | { readonly kind: 'end'; readonly entities: number; readonly associations: number };
 
@@ -32,7 +33,7 @@ export interface EntityLine {
   readonly type: string;
   readonly properties: Readonly<Record<string, unknown>>;
   /** The files in base64, by their addresses, which the properties contain. Missing: no entity before lacked any. */
-  readonly [attachments.member]?: Readonly<Record<string, string>>;
+  readonly pictures?: Readonly<Record<string, string>>;
 }
 
 export interface AssociationLine {
@@ -56,6 +57,7 @@ const fieldsOf: Readonly<Record<string, Readonly<Record<string, 'text' | 'number
   graph: { version: 'number', cluster: 'text', index: 'text' },
   entity: { id: 'text', type: 'text', properties: 'object' },
   association: { from: 'text', type: 'text', to: 'text', time: 'text', properties: 'object' },
+  picture: { address: 'text', data: 'text' },
   end: { entities: 'number', associations: 'number' },
 };
 
@@ -75,9 +77,9 @@ export function readLine(text: string, location = { file: 'graph', line: 1 }): G
       `${name} must be ${wanted === 'object' ? 'an' : 'a'} ${wanted}${example}, not ${shown(line[name])}`,
     );
   }
-  const files = line[attachments.member];
+  const files = line['pictures'];
   if (files !== undefined && kindOf(files) !== 'object')
-    throw new UsageError(`${attachments.member} must be an object, not ${shown(files)}`);
+    throw new UsageError(`pictures must be an object, not ${shown(files)}`);
   if (kind === 'graph' && version !== graphFileVersion)
     throw new UsageError(`the file has version ${String(version)}, this program reads ${graphFileVersion}`);
   return line as Readonly<Record<string, unknown>> & GraphLine;
@@ -107,7 +109,12 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
   /** For each entity of the file, its line. */
   const lineOf = new DiskMap('');
   const unread = new UnreadLines(options);
-  const content: NotedContent = { cluster: '', entityTypes: new Set(), associationTypes: new Map() };
+  const content: NotedContent = {
+    cluster: '',
+    entityTypes: new Set(),
+    associationTypes: new Map(),
+    pictureLines: new Set(),
+  };
   let isRight = false;
   const read = async function* (onRead?: ImportOptions['onProgress']): AsyncGenerator<readonly ImportRecord[]> {
     const reader = new ExportLines({ file, lineOf, skipErrors, isRight, content });
@@ -151,14 +158,31 @@ export async function checkExport(source: ImportSource, options: ImportOptions):
     header: null,
     progress: { stage: 'entities and associations', total: entities + associations },
     records: () => read(),
+    largePictures: () => picturesAt(content.pictureLines, source, file),
     close: () => lineOf.close(),
   };
+}
+
+async function* picturesAt(
+  lines: ReadonlySet<number>,
+  source: ImportSource,
+  file: string,
+): AsyncGenerator<PicturesOfLine> {
+  if (lines.size === 0) return;
+  let line = 0;
+  for await (const texts of linesOfSource(source, file))
+    for (const text of texts) {
+      line += 1;
+      const read = lines.has(line) ? readLine(text) : null;
+      if (read?.kind === 'picture') yield { line, pictures: { [read.address]: read.data } };
+    }
 }
 
 interface NotedContent extends ExportContent {
   cluster: string;
   readonly entityTypes: Set<string>;
   readonly associationTypes: Map<string, number>;
+  readonly pictureLines: Set<number>;
 }
 
 /** More than any schema has. A file with further names is refused for one of these. */
@@ -184,7 +208,7 @@ class ExportLines {
     this.#of = of;
   }
 
-  /** The record of the next line. Empty lines and the end have none. */
+  /** The record of the next line. Empty lines, pictures and the end have none. */
   read(text: string): readonly ImportRecord[] {
     this.#line += 1;
     if (text.trim() === '') return [];
@@ -195,10 +219,11 @@ class ExportLines {
       if (wrong !== null) return [{ ...origin, kind: 'unread', cause: wrong }];
       this.#note(line);
       if (line.kind === 'graph') return [null];
+      if (line.kind === 'picture') return [];
       if (line.kind === 'entity') {
         this.#entities += 1;
-        const { id: name, [attachments.member]: files, properties, type } = line;
-        return [{ ...origin, kind: 'node', type, name, properties, ...(files && { attachments: files }) }];
+        const { id: name, pictures: files, properties, type } = line;
+        return [{ ...origin, kind: 'node', type, name, properties, ...(files && { pictures: files }) }];
       }
       if (line.kind === 'association') {
         this.#associations += 1;
@@ -218,6 +243,7 @@ class ExportLines {
     const { content } = this.#of;
     const { entityTypes, associationTypes } = content;
     if (line.kind === 'graph') content.cluster = line.cluster;
+    else if (line.kind === 'picture') content.pictureLines.add(this.#line);
     else if (line.kind === 'entity' && entityTypes.size < typesMax) entityTypes.add(line.type);
     else if (line.kind === 'association' && associationTypes.size < typesMax && !associationTypes.has(line.type))
       associationTypes.set(line.type, this.#line);

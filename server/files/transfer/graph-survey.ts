@@ -3,7 +3,7 @@ import type { FileValues } from '#server/files/formats/file-values.ts';
 import { type Habits } from '#server/files/formats/column.ts';
 import { SumRows } from '#server/files/formats/sum-rows.ts';
 import { type ImportKinds } from './declared-types.ts';
-import { keyOf } from './entity-writers.ts';
+import { keyWithoutSpaces } from './entity-writers.ts';
 import { RepeatedItems } from './repeated-items.ts';
 
 interface SurveyOptions {
@@ -64,7 +64,7 @@ export class GraphSurvey {
       else if (record.kind === 'node') {
         this.nodes += 1;
         this.#countForeignKeys(record.fields);
-        this.#addEntity(keyOf(record.name));
+        this.#addEntity(keyWithoutSpaces(record.name));
       } else this.#options.onUnread(record);
     }
   }
@@ -78,7 +78,7 @@ export class GraphSurvey {
   }
 
   #addEdge(edge: PlainEdge): void {
-    const [from, to] = [keyOf(edge.from), keyOf(edge.to)];
+    const [from, to] = [keyWithoutSpaces(edge.from), keyWithoutSpaces(edge.to)];
     if (from === to && this.#options.isOneType) {
       this.loops += 1;
       this.#addEntity(from);
@@ -118,7 +118,7 @@ export class GraphSurvey {
     const others = this.#edgeRecords - 1 + this.loops;
     const mayBeCounts = others > 0 && numberOf(to) === others && this.#highest <= numberOf(from);
     if (mayBeCounts && this.#entities.count() <= numberOf(from)) this.countsLine = line;
-    else if (this.#first !== null) this.#count(keyOf(from), keyOf(to), 0);
+    else if (this.#first !== null) this.#count(keyWithoutSpaces(from), keyWithoutSpaces(to), 0);
     this.entities = this.#entities.count();
     this.edges = this.#edges.count();
     this.repeated = this.#edgeRecords - this.edges - (this.countsLine === null ? 0 : 1);
@@ -130,7 +130,7 @@ export class GraphSurvey {
   }
 
   isLoop({ from, to }: Pick<EdgeRecord, 'from' | 'to'>): boolean {
-    return this.#options.isOneType && keyOf(from) === keyOf(to);
+    return this.#options.isOneType && keyWithoutSpaces(from) === keyWithoutSpaces(to);
   }
 
   close(): void {

@@ -1,16 +1,27 @@
 import { createHash } from 'node:crypto';
 import type { Client } from '#server/client/client.ts';
-import type { AssociationRecord, SentRecord } from './import-records.ts';
+import type { AssociationRecord, EntityRecord, SentRecord } from './import-records.ts';
 import { retryingClient } from './wait-for-cluster.ts';
 import { askForDeclaredTypes } from '#server/files/seed/declared-entities.ts';
 import { askForBatchOptions, bytesPerBatch, operationsPerBatch } from '#server/files/seed/send-lines.ts';
-import type { BatchTarget, LineOperation } from '#server/files/seed/send-lines.ts';
-import { anyRead } from './declared-types.ts';
+import type { BatchAnswer, BatchTarget, LineOperation } from '#server/files/seed/send-lines.ts';
+import { anyRead, type ImportKinds } from './declared-types.ts';
+import type { DiskMap } from './disk-map.ts';
+import type { EdgeImportOptions, ImportSource } from './import-source.ts';
 
 /** How many batches are sent in parallel: enough that a node parses one while the leader evaluates another. */
 const batchesInFlight = 4;
 
 export type ImportTarget = Awaited<ReturnType<typeof openTarget>>;
+
+export interface GraphImport {
+  readonly source: ImportSource;
+  readonly options: EdgeImportOptions;
+  readonly target: ImportTarget;
+  readonly notes: DiskMap;
+  /** Null: the file is an export, which names its types itself. */
+  readonly kinds: ImportKinds | null;
+}
 
 interface Begun {
   readonly cluster: { readonly id: string; readonly leader: { readonly publicUrl: string } | null };
@@ -50,26 +61,49 @@ export function keyOfContent(lines: readonly LineOperation[]): string {
   return `import:${createHash('sha256').update(JSON.stringify(operations)).digest('base64url')}`;
 }
 
+type Weighed = Pick<AssociationRecord, 'line' | 'foreignKey'>;
+
+/** For the leader, a foreign key is two operations: it changes the entity, and sets the association. */
+export function operationsIn(records: readonly Weighed[]): number {
+  return records.length + records.filter(({ foreignKey }) => foreignKey !== undefined).length;
+}
+
 /** The lines in batches that a node takes: of so many operations and bytes at most. */
-export function batchesOf<Line extends LineOperation>(
+export function batchesOf<Line extends LineOperation & Weighed>(
   lines: readonly Line[],
   target: BatchTarget,
 ): readonly (readonly Line[])[] {
-  const batches: Line[][] = [];
-  let batch: Line[] = [];
-  let bytes = 0;
-  for (const line of lines) {
+  return [...inBatches(lines, target, (line) => ({ operations: operationsIn([line]), content: line.operation }))];
+}
+
+/** The same for items of several operations, which stay together. */
+export function* inBatches<Item>(
+  items: Iterable<Item>,
+  target: BatchTarget,
+  sizeOf: (item: Item) => { readonly operations: number; readonly content: object },
+): Generator<readonly Item[]> {
+  let batch: Item[] = [];
+  let [count, bytes] = [0, 0];
+  for (const item of items) {
+    const { operations, content } = sizeOf(item);
     // A character has up to three bytes.
-    const size = JSON.stringify(line.operation).length * 3;
-    if (batch.length === 0 || batch.length === operationsPerBatch(target) || bytes + size > bytesPerBatch) {
-      batches.push((batch = []));
-      bytes = 0;
+    const size = JSON.stringify(content).length * 3;
+    if (count > 0 && (count + operations > operationsPerBatch(target) || bytes + size > bytesPerBatch)) {
+      yield batch;
+      [batch, count, bytes] = [[], 0, 0];
     }
-    batch.push(line);
+    batch.push(item);
+    count += operations;
     bytes += size;
   }
-  return batches;
+  if (count > 0) yield batch;
 }
+
+export interface RecordOperation extends LineOperation {
+  readonly record: SentRecord;
+}
+
+export type EntityKeys = Pick<EntityWriter, 'keyOf' | 'keysOfEnds'>;
 
 /** The ids of the entities that an association joins. Undefined: the cluster refused that entity. */
 export type FindEnds = (edge: AssociationRecord) => Readonly<Record<'from' | 'to', string | undefined>>;
@@ -85,6 +119,21 @@ export abstract class EntityWriter {
   commitIndex = 0;
   /** Writes the entities that these records hold or name. */
   abstract write(records: readonly SentRecord[]): Promise<FindEnds>;
+  /** A text that only this entity of the file has. */
+  abstract keyOf(entity: EntityRecord): string;
+  abstract keysOfEnds(edge: AssociationRecord): Readonly<Record<'from' | 'to', string>>;
+  /** Whether this import wrote it before an interruption, and must not write it again. */
+  abstract isWritten(entity: EntityRecord): boolean;
+  /** The ids of the existing entities that these records hold or name, by their keys. */
+  abstract find(
+    records: readonly SentRecord[],
+    client: Client,
+    options: { readonly isLatest: boolean },
+  ): Promise<ReadonlyMap<string, string>>;
+  /** Creates the entity, or changes the one with this id. Null: there is nothing to change. */
+  abstract operationOf(entity: EntityRecord, id: string | undefined): object | null;
+  /** Sends entities together with associations, all or none. */
+  abstract commit(lines: readonly RecordOperation[], client: Client): Promise<BatchAnswer>;
 }
 
 /** Runs `work` over the batches, one at a time for each client. After a failure, the other clients send the rest before it is thrown. */

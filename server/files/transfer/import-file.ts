@@ -8,8 +8,9 @@ import { friends, kindsOf, type ImportKinds } from './declared-types.ts';
 import { checkExport } from './graph-file.ts';
 import { checkForeignGraph, ExportFound, recogniseForeign } from './foreign-graph.ts';
 import { checkForeignKeys } from './foreign-keys.ts';
-import { openTarget } from './import-batches.ts';
-import { GraphSender, type GraphImport } from './send-graph.ts';
+import { openTarget, type GraphImport } from './import-batches.ts';
+import { GraphSender } from './send-graph.ts';
+import { sendPictures } from './send-pictures.ts';
 
 /** `edges`: a list of edges or another graph of other programs. `jsonl`: a graph that `export` wrote. */
 export type FileFormat = 'edges' | 'jsonl';
@@ -59,6 +60,7 @@ async function importFrom(of: GraphImport, startedAt: number): Promise<ImportSum
     for (const doubt of graph.found.doubts) options.onNotice?.(`${options.file}, ${doubt}`);
     if (graph.foreignKeys.length > 0 && options.skipErrors !== true)
       await checkForeignKeys(graph, target.clients[0], options.file);
+    for await (const line of graph.largePictures?.() ?? []) await sendPictures(target.clients[0], options.file, line);
     const sender = new GraphSender(graph, of);
     await sender.send().catch((error: unknown) => {
       if (graph.ofExport !== null && of.notes.get('progress') !== null) options.onNotice?.(unfinished);

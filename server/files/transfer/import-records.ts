@@ -10,7 +10,7 @@ export interface EntityRecord extends Omit<NodeRecord, 'properties'> {
   readonly type: string;
   readonly properties: Properties;
   /** Files that the cluster must have before the entity (`EntityLine`). */
-  readonly attachments?: Readonly<Record<string, string>>;
+  readonly pictures?: Readonly<Record<string, string>>;
 }
 
 export interface AssociationRecord extends Omit<EdgeRecord, 'properties'> {
@@ -58,12 +58,22 @@ export interface CheckedGraph {
   readonly foreignKeys: readonly string[];
   /** The line that names the columns. */
   readonly header: string | null;
+  /** The title of the column with this property, if the file calls it differently. */
+  readonly columnTitle?: (property: string) => string | undefined;
   /** What a progress bar shows, and how many records will be sent. */
   readonly progress: { readonly stage: string; readonly total: number };
   /** Reads the file again, to send it. Each reading yields the same records. */
   readonly records: () => AsyncIterable<readonly ImportRecord[]>;
+  /** Reads the pictures that have their own lines in an export. */
+  readonly largePictures?: () => AsyncIterable<PicturesOfLine>;
   /** Removes what the first reading has noted in temporary files. */
   readonly close: () => void;
+}
+
+export interface PicturesOfLine {
+  readonly line: number;
+  /** The files in base64, by their addresses. */
+  readonly pictures?: Readonly<Record<string, string>>;
 }
 
 const unreadShown = 10;

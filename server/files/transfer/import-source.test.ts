@@ -1,18 +1,13 @@
 import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { openSource, type ImportSource } from './import-source.ts';
 
-function folder(): string {
-  const made = mkdtempSync(join(tmpdir(), 'import-source-'));
-  onTestFinished(() => rmSync(made, { recursive: true }));
-  return made;
-}
-
 test('a file is read where it is, and its notes lie beside it', async () => {
-  const file = join(folder(), 'graph.jsonl');
+  const file = join(testFolder(), 'graph.jsonl');
   writeFileSync(file, 'graph');
   const { path, notes, remove } = await openSource(file);
   expect({ path, notes }).toEqual({ path: file, notes: `${file}.progress` });
@@ -20,26 +15,28 @@ test('a file is read where it is, and its notes lie beside it', async () => {
   expect(existsSync(file)).toBe(true);
 });
 
-test('what comes out of a pipe can be read as often as it is needed, and its notes are found again', async () => {
-  const pipe = join(folder(), 'pipe');
-  execFileSync('mkfifo', [pipe]);
-  const openPipe = async (): Promise<ImportSource> => {
-    const writer = spawn('bash', ['-c', 'echo graph > "$0"', pipe], { stdio: 'ignore' });
-    onTestFinished(() => void writer.kill());
-    return openSource(pipe);
-  };
-  const { path, notes, remove } = await openPipe();
-  for (const _ of [1, 2]) expect(readFileSync(path, 'utf8')).toBe('graph\n');
-  writeFileSync(notes, 'so far');
-  remove();
-  expect(existsSync(path)).toBe(false);
-  const again = await openPipe();
-  expect(readFileSync(again.notes, 'utf8')).toBe('so far');
-  rmSync(notes);
-  again.remove();
-  expect([path, notes, again.path].filter((each) => existsSync(each))).toEqual([]);
+describeOn('Unix', 'an import from a named pipe', () => {
+  test('what comes out of a pipe can be read as often as it is needed, and its notes are found again', async () => {
+    const pipe = join(testFolder(), 'pipe');
+    execFileSync('mkfifo', [pipe]);
+    const openPipe = async (): Promise<ImportSource> => {
+      const writer = spawn('bash', ['-c', 'echo graph > "$0"', pipe], { stdio: 'ignore' });
+      onTestFinished(() => void writer.kill());
+      return openSource(pipe);
+    };
+    const { path, notes, remove } = await openPipe();
+    for (const _ of [1, 2]) expect(readFileSync(path, 'utf8')).toBe('graph\n');
+    writeFileSync(notes, 'so far');
+    remove();
+    expect(existsSync(path)).toBe(false);
+    const again = await openPipe();
+    expect(readFileSync(again.notes, 'utf8')).toBe('so far');
+    rmSync(notes);
+    again.remove();
+    expect([path, notes, again.path].filter((each) => existsSync(each))).toEqual([]);
+  });
 });
 
 test('a file that is not there is named', async () => {
-  await expect(openSource(join(folder(), 'missing'))).rejects.toThrow(/missing cannot be read: ENOENT/);
+  await expect(openSource(join(testFolder(), 'missing'))).rejects.toThrow(/missing cannot be read: ENOENT/);
 });

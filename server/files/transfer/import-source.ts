@@ -20,6 +20,8 @@ export interface ImportOptions {
   readonly onNotice?: (text: string) => void;
   /** Leaves out what cannot be read, or what the cluster refuses, and writes it to a file. */
   readonly skipErrors?: boolean;
+  /** Sends all entities before their associations, although rules may show too much in between. */
+  readonly allowExposure?: boolean;
 }
 
 export interface EdgeImportOptions extends ImportOptions, Pick<FormatOptions, 'from' | 'to' | 'id' | 'columns'> {

@@ -1,8 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readdirSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { RepeatedItems } from './repeated-items.ts';
 
 function newItems(): RepeatedItems {
@@ -33,8 +32,7 @@ test('the first of equal items counts, whenever it is added', () => {
 });
 
 test('a process that ends without closing them leaves no files', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'repeated-items-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const program = `import { readdirSync } from 'node:fs';
     import { RepeatedItems } from ${JSON.stringify(new URL('repeated-items.ts', import.meta.url).href)};
     const items = new RepeatedItems();

@@ -4,7 +4,6 @@ import { SeedError } from '#server/files/seed/seed-forms.ts';
 import { sendLines, type LineOperation } from '#server/files/seed/send-lines.ts';
 import { writeSeed, type SeedSummary } from '#server/files/seed/write-seed.ts';
 import { UsageError } from '#server/config/usage-error.ts';
-import { sendFile } from '#server/modules/all-modules.ts';
 import { asFile } from './import-source.ts';
 import { keyOfContent, openTarget } from './import-batches.ts';
 
@@ -29,7 +28,6 @@ export async function seedGraph({ file, urls, type }: SeedOptions): Promise<Seed
       file,
       type,
       client,
-      sendFile,
       send: (batch) => sendLines(client, { ...batch, keyOf }, sending),
     });
   } catch (error) {

@@ -3,15 +3,16 @@ import { UsageError } from '#server/config/usage-error.ts';
 import type { AssociationRecord, CheckedGraph, SentRecord } from './import-records.ts';
 import { LeftOutLines } from './left-out-lines.ts';
 import { untilDatabaseFollows } from './wait-for-cluster.ts';
-import type { EdgeImportOptions, ImportSource } from './import-source.ts';
 import { CopiedEntities, NamedEntities } from './entity-writers.ts';
-import type { ImportKinds } from './declared-types.ts';
-import type { DiskMap } from './disk-map.ts';
 import { checkExportFits } from './export-fit.ts';
-import { missingEnd } from './foreign-keys.ts';
-import { sendLines, type LineOperation, type Sending } from '#server/files/seed/send-lines.ts';
-import { batchesOf, eachInFlight, keyOfContent } from './import-batches.ts';
-import type { EntityWriter, FindEnds, ImportTarget } from './import-batches.ts';
+import { associationOperation, missingEnd } from './foreign-keys.ts';
+import { hidingPathsOf, type HidingPaths } from './groups/hiding-paths.ts';
+import { inGroups } from './groups/order-groups.ts';
+import { GroupSender, recordsOf, sizeOf } from './groups/send-groups.ts';
+import type { StagedGraph } from './groups/staged-graph.ts';
+import { sendLines, type BatchAnswer, type LineOperation, type Sending } from '#server/files/seed/send-lines.ts';
+import { batchesOf, eachInFlight, inBatches, keyOfContent } from './import-batches.ts';
+import type { EntityWriter, FindEnds, GraphImport, ImportTarget } from './import-batches.ts';
 
 /** Saved in the notes: what is imported into which cluster, and how many records of the file are done. */
 interface Progress {
@@ -22,24 +23,17 @@ interface Progress {
   readonly commitIndex: number;
 }
 
+type Records = ReturnType<CheckedGraph['records']>;
+
 /** The number of records in a step. The progress is noted after each step. */
 const recordsPerStep = 10_000;
 /** A step ends earlier if its records have long texts, because all of them are in memory. */
 const charactersPerStep = 2 ** 22;
 
-export interface GraphImport {
-  readonly source: ImportSource;
-  readonly options: EdgeImportOptions;
-  readonly target: ImportTarget;
-  readonly notes: DiskMap;
-  /** Null: the file is an export, which names its types itself. */
-  readonly kinds: ImportKinds | null;
-}
-
 /**
  * Sends the records of a file, step by step: first the entities of a step, then its associations, which may still be in flight when the next
  * step begins. The progress is noted when all of a step is acknowledged. An import that was interrupted goes on there. Batches that it sends
- * again have the same idempotency keys, and take no effect.
+ * again have the same idempotency keys, and take no effect. Records that belong into one commit are sent before all others, in groups.
  */
 export class GraphSender {
   readonly #graph: CheckedGraph;
@@ -69,6 +63,7 @@ export class GraphSender {
     // Triggers would see half of a graph, such as a review whose loan comes later in the file.
     const isSkipping = kinds === null && target.functions !== undefined;
     this.#sending = {
+      columnTitle: graph.columnTitle,
       file: options.file,
       target: isSkipping ? { ...target, functions: 'skipped' } : target,
       onRefused: options.skipErrors === true ? onRefused : null,
@@ -102,8 +97,45 @@ export class GraphSender {
   }
 
   async #sendAll(): Promise<void> {
+    const hiding = await hidingPathsOf(this.#graph, this.#of);
+    if (hiding === null) return this.#sendSteps(this.#graph.records(), 0);
+    const { staged, rest } = await inGroups(this.#graph, { hiding, keys: this.entities, sending: this.#sending });
+    try {
+      await this.#sendSteps(rest, await this.#sendGroups(staged, hiding));
+    } finally {
+      staged.close();
+    }
+  }
+
+  /** Returns the number of their records. */
+  async #sendGroups(staged: StagedGraph, hiding: HidingPaths): Promise<number> {
+    const { target } = this.#sending;
+    const sender = new GroupSender({
+      writer: this.entities,
+      hiding,
+      notes: this.#of.notes,
+      onLeftOut: (record, cause) => this.#leaveOut(record, cause),
+      onSent: (count, answer) => this.#countAssociations(count, answer),
+    });
+    const clients = this.#graph.ofExport !== null || staged.hasInnerEdges() ? [target.clients[0]] : target.clients;
+    const batches = inBatches(staged.groups(), target, sizeOf);
+    for (let seen = 0; ;) {
+      const step = clients.map(() => batches.next()).flatMap(({ done, value }) => (done ? [] : [value]));
+      const count = step.flat().flatMap(recordsOf).length;
+      if (count === 0) return seen;
+      seen += count;
+      if (seen <= this.#begun.records) continue;
+      await untilDatabaseFollows(target.clients[0], this.commitIndex);
+      await eachInFlight(clients, step, (groups, client) => sender.send(groups, client));
+      this.#sent += count;
+      this.#note(seen);
+    }
+  }
+
+  /** `before`: the number of records that come before these. */
+  async #sendSteps(all: Records, before: number): Promise<void> {
     const { target } = this.#of;
-    for await (const { records, seen } of this.#steps()) {
+    for await (const { records, seen } of this.#steps(all, before)) {
       await untilDatabaseFollows(target.clients[0], this.commitIndex);
       const endsOf = await this.entities.write(records);
       const lines = records.flatMap((record) => (record.kind === 'edge' ? this.#lineOf(record, endsOf(record)) : []));
@@ -120,11 +152,14 @@ export class GraphSender {
   }
 
   /** `seen`: how many records of the file there are up to the end of the step. */
-  async *#steps(): AsyncGenerator<{ readonly records: readonly SentRecord[]; readonly seen: number }> {
+  async *#steps(
+    all: Records,
+    before: number,
+  ): AsyncGenerator<{ readonly records: readonly SentRecord[]; readonly seen: number }> {
     let step: SentRecord[] = [];
     let characters = 0;
-    let seen = 0;
-    for await (const some of this.#graph.records()) {
+    let seen = before;
+    for await (const some of all) {
       for (const record of some) {
         const isFull = step.length === recordsPerStep || characters >= charactersPerStep;
         // If entities come first, as in an export, they are noted before their associations are sent.
@@ -152,32 +187,35 @@ export class GraphSender {
   }
 
   #lineOf(edge: AssociationRecord, { from, to }: ReturnType<FindEnds>): readonly LineOperation[] {
-    const { type, time, properties } = edge;
-    if (from !== undefined && to !== undefined) {
-      if (edge.foreignKey !== undefined) return [{ ...edge, operation: edge.foreignKey.operation(from, to) }];
-      const more = { ...(time === null ? {} : { time }), ...(properties === null ? {} : { properties }) };
-      return [{ ...edge, operation: { addAssociation: { from, type, to, ...more } } }];
-    }
-    const cause = missingEnd(from === undefined ? { to: edge.to } : edge);
-    const { file, onRefused } = this.#sending;
-    // An earlier import left the entity out, and this one may not leave out anything.
-    if (onRefused === null)
-      throw new UsageError(`${file}, line ${edge.line}: ${cause}; --skip-errors goes on without such lines`);
-    onRefused({ ...edge, operation: {} }, cause);
-    this.refused += 1;
+    if (from !== undefined && to !== undefined) return [{ ...edge, operation: associationOperation(edge, from, to) }];
+    this.#leaveOut(edge, missingEnd(from === undefined ? { to: edge.to } : edge));
     return [];
+  }
+
+  #leaveOut(record: SentRecord, cause: string): void {
+    const { file, onRefused } = this.#sending;
+    // An earlier import left an entity out, and this one may not leave out anything.
+    if (onRefused === null)
+      throw new UsageError(`${file}, line ${record.line}: ${cause}; --skip-errors goes on without such lines`);
+    this.leftOut.add(record, cause);
+    if (record.kind === 'edge') this.refused += 1;
+    else this.entities.refused += 1;
   }
 
   async #sendAssociations(lines: readonly LineOperation[], client: Client): Promise<void> {
     // Foreign keys replace what others may have changed since an earlier import, like the other values of their rows.
     const again = this.#graph.foreignKeys.length === 0 ? '' : `:${this.#of.target.startIndex}`;
     const answer = await sendLines(client, { lines, keyOf: (sent) => `${keyOfContent(sent)}${again}` }, this.#sending);
-    this.#commitIndex = Math.max(this.#commitIndex, answer.index);
-    this.associations += lines.length;
-    this.refused += answer.refused;
-    if (answer.isOld) this.replayed += lines.length - answer.refused;
+    this.#countAssociations(lines.length, answer);
     this.#sent += lines.length;
     this.#showProgress();
+  }
+
+  #countAssociations(count: number, { index, refused, isOld }: BatchAnswer): void {
+    this.#commitIndex = Math.max(this.#commitIndex, index);
+    this.associations += count;
+    this.refused += refused;
+    if (isOld) this.replayed += count - refused;
   }
 
   #showProgress(): void {

@@ -1,4 +1,5 @@
 import { GraphError } from '#server/graph/errors.ts';
+import { askingField } from './asking-field.ts';
 import { allOf, handled, type MaybePromise } from './maybe-promise.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from './time-slices.ts';
 
@@ -85,9 +86,10 @@ export class LongWork {
   #later<Value>(work: () => MaybePromise<Value>): Promise<Value> {
     if (this.#tooLong !== null) throw this.#tooLong;
     const { promise, resolve, reject } = Promise.withResolvers<Value>();
+    const field = askingField.getStore();
     this.#tasks.push(() => {
       try {
-        resolve(work());
+        resolve(askingField.run(field, work));
       } catch (error) {
         reject(error);
       }

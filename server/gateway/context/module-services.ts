@@ -3,6 +3,7 @@ import type { BroadcastChannel } from 'node:worker_threads';
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Session } from '#server/graph/evaluation/command.ts';
+import type { Log } from '#server/observability/logger.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import type { KnownClient } from '../http/client.ts';
 import type { RateLimit } from '../http/rate-limit.ts';
@@ -22,6 +23,7 @@ export interface Delivery {
 export interface ModuleHost {
   /** Returns at once. The delivery is stored nowhere, so it is lost if this node ends. */
   readonly deliver: (delivery: Delivery) => void;
+  readonly log: Log;
   readonly service: NodeService;
   readonly declarations: Declarations;
   readonly config: GatewayConfig;

@@ -1,19 +1,29 @@
 import type { GraphQLResolveInfo, ResponsePath } from 'graphql';
+import type { ClientRole } from '#server/config/config.ts';
 import type { Computation, Declarations, PropertyDeclaration } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import { isCreation, type Command, type Operation, type Session } from '#server/graph/evaluation/command.ts';
-import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import type { Association } from '#server/graph/entity.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { Rule } from '#server/graph/rules/access-rules.ts';
+import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { toStoredNames } from '#server/graph/schema-names.ts';
 import type { MutationAnswer, MutationRequest, NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Actor } from '../rules/actors.ts';
-import { VisibleGraph, visibleGraph } from '../rules/visible-graph.ts';
+import { RecordingGraph } from '../rules/recording-graph.ts';
+import { VisibleGraph } from '../rules/visible-graph.ts';
+import type { OnVerdicts } from '../rules/verdicts.ts';
 import { VisibleChanges } from '../rules/visible-changes.ts';
 import { OwnRights } from '../rules/own-rights.ts';
+import { admitCaller } from '../rules/admit-caller.ts';
+import type { AsyncFunctions } from './async-functions.ts';
+import type { Caller } from './caller.ts';
 import { sessionsOf, type ModuleService, type SessionCheck } from './module-services.ts';
 import { readAtOneIndex } from './read-at-one-index.ts';
 import type { GraphReader, Reader } from './reader.ts';
-import type { MaybePromise } from './maybe-promise.ts';
+import type { RulesInForce } from './rules-in-force.ts';
+import { andThen, type MaybePromise } from './maybe-promise.ts';
 
 /** An outcome that must be the same in every run. */
 export type Settled =
@@ -22,15 +32,21 @@ export type Settled =
 
 /** What resolvers may need to know of a request. */
 export interface RequestDetails {
+  readonly client?: string;
+  readonly atLeast?: LogIndex;
+  /** A function of the app has sent it, so its document is trusted. */
+  readonly isOfFunction?: true;
   /** The key of the client's address (`clientAt`), and the header `Origin` of its request. */
   readonly address?: string;
   readonly origin?: string | undefined;
+  readonly role?: ClientRole;
   /** The subject of its token. Null: it has none. */
   readonly subject?: string | null;
   /** Undefined: it has not signed in. */
   readonly session?: Session | undefined;
   /** The client, as the rules of the schema see it. Undefined: no rules bind the client. */
   readonly actor?: Actor | undefined;
+  readonly onVerdicts?: OnVerdicts | undefined;
   /** The owner of the client's idempotency keys. Without one, all such clients share their keys. */
   readonly owner?: string | null;
   /** The commit from which a subscription without the argument `fromCommit` begins. Null: the next one. */
@@ -49,7 +65,10 @@ export interface RequestDetails {
 interface ContextOptions {
   readonly service: NodeService;
   readonly declarations: Declarations;
+  /** Default: the rules of the declarations. */
+  readonly rules?: RulesInForce;
   readonly moduleServices: readonly ModuleService[];
+  readonly asyncFunctions?: AsyncFunctions | undefined;
   readonly reader: Reader;
   readonly session: ReadSession | null;
   readonly readDeadlineMs: number;
@@ -57,6 +76,8 @@ interface ContextOptions {
   /** The idempotency key of a mutation whose input has none. Null: the node makes one. */
   readonly keyOf?: ((responseKey: string | number) => string) | null;
 }
+
+const anybody: Actor = { subject: null, cacheScope: '' };
 
 /**
  * The context that all resolvers of one operation share, in all of its runs.
@@ -66,42 +87,78 @@ interface ContextOptions {
  */
 export class OperationContext {
   readonly declarations: Declarations;
-  /** The graph as the client sees it. Only `readAs` changes it. */
+  /** The graph as the client sees it. Only `readAs` and `followRules` change it. */
   reader: GraphReader;
   readonly #options: ContextOptions;
   readonly #settled: Map<string, Settled>;
   /** The fields that were marked with `markPartial`. Null: none. */
   #partial: Set<string> | null = null;
   #latestCommit = 0 as LogIndex;
+  #isForOneClient = false;
+  #outdatedAtMs: number | undefined;
   #rights: OwnRights | undefined;
+  /** The declarations with the rules that are in force. */
+  #inForce: Declarations;
+  /** As whom the client reads. Undefined: as an operator. */
+  #actor: Actor | undefined;
 
   constructor(options: ContextOptions) {
-    const { declarations, reader, request } = options;
-    const { actor, settled = new Map() } = request;
+    const { declarations, rules, request } = options;
+    const { actor, role = 'operate', settled = new Map() } = request;
     this.#options = options;
     this.declarations = declarations;
-    this.reader = actor === undefined ? reader : this.#seenBy(actor);
+    this.#inForce = rules?.now() ?? declarations;
+    // Former rules apply even if the schema has none any more.
+    this.#actor = actor ?? (role === 'operate' || declarations.rules !== undefined ? undefined : anybody);
+    this.reader = this.#seenBy(this.#actor);
     this.#settled = settled;
   }
 
-  #seenBy(actor: Actor): GraphReader {
-    const { declarations, reader, service } = this.#options;
-    return visibleGraph({ actor, reader, declarations, isPaired: (type) => service.isPaired(type) });
+  /** False: the rules have changed since the present run began. */
+  get hasPresentRules(): boolean {
+    return this.#inForce === (this.#options.rules?.now() ?? this.declarations);
+  }
+
+  /** Call it before each run, which may read at a later index than the one before. */
+  followRules(): void {
+    if (this.hasPresentRules) return;
+    this.#inForce = this.#options.rules?.now() ?? this.declarations;
+    this.reader = this.#seenBy(this.#actor);
+  }
+
+  #seenBy(actor: Actor | undefined): GraphReader {
+    const { reader, request, service } = this.#options;
+    if (actor === undefined || !rightsOf(this.#inForce).hidesAny) return reader;
+    return new RecordingGraph({ actor, reader, declarations: this.#inForce, history: service }, request.onVerdicts);
   }
 
   /** From now on, the operation reads what this person may read: its client has signed in as them. */
   readAs({ name, person }: { readonly name: string; readonly person: EntityId }): void {
-    this.reader = this.#seenBy({ subject: name, person, cacheScope: '' });
+    this.#actor = { subject: name, person, cacheScope: '' };
+    this.reader = this.#seenBy(this.#actor);
   }
 
-  /** The whole graph, whatever the client may read. Nothing from it may be shown, except the long text of a visible property. */
+  /** The whole graph, whatever the client may read. Nothing from it may be shown, except the long text or picture of a visible property. */
   get unfiltered(): Reader {
     return this.#options.reader;
   }
 
   /** Whether a rule for reading at an entity gives the client its right. */
   allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
-    return !(this.reader instanceof VisibleGraph) || this.reader.allows(rule, id);
+    return !(this.reader instanceof VisibleGraph) || this.reader.allows(this.#options.rules?.of(rule) ?? rule, id);
+  }
+
+  /** The conditions of the client, as they must be decided on the whole graph. */
+  asSeen(where: Conditions): MaybePromise<Conditions> {
+    return this.reader instanceof VisibleGraph ? this.reader.asSeen(where) : where;
+  }
+
+  /** The edge of a single association. If that has been a list, an older edge does not take the place of a hidden one. */
+  onlyEdge(from: EntityId, type: string, reader = this.reader): MaybePromise<Association | null> {
+    if (!this.wasList(type)) return andThen(reader.list(from, type, 1), ({ edges }) => edges[0] ?? null);
+    return andThen(this.unfiltered.list(from, type, 1), ({ edges: [newest] }) =>
+      newest === undefined ? null : reader.association(from, type, newest.to),
+    );
   }
 
   /** False: rules hide some entities from the client. */
@@ -110,7 +167,7 @@ export class OperationContext {
   }
 
   /** Whether rules bind the client. What a node says about its work depends on hidden data, so it is not for such clients. */
-  get isBound(): boolean {
+  get isRestricted(): boolean {
     return this.#options.request.actor !== undefined;
   }
 
@@ -128,17 +185,81 @@ export class OperationContext {
     return this.#outsideGraph.moduleServices.find((each): each is Service => each instanceof kind) ?? null;
   }
 
+  get asyncFunctions(): AsyncFunctions {
+    const { asyncFunctions } = this.#outsideGraph;
+    if (asyncFunctions === undefined) throw new GraphError('FUNCTION_FAILED', 'this node runs no functions');
+    return asyncFunctions;
+  }
+
+  /** The client as the caller of an async field, such as `Query.weather`. Rejects if it may not call it. */
+  admitCaller(field: string): Promise<Caller> {
+    const options = this.#outsideGraph;
+    const {
+      actor,
+      address = '',
+      client = '',
+      owner = null,
+      requestId,
+      role = null,
+      session,
+      subject = null,
+    } = options.request;
+    const atLeast = Math.max(
+      options.request.atLeast ?? 0,
+      options.session?.index() ?? 0,
+      this.#latestCommit,
+    ) as LogIndex;
+    const caller = { actor, address, atLeast, client, owner, requestId, role, session, subject };
+    return admitCaller({ ...options, sessions: this.sessions }, caller, field);
+  }
+
   /** Null: nobody signs in here. */
   get sessions(): SessionCheck | null {
     return sessionsOf(this.#outsideGraph.moduleServices);
+  }
+
+  /** The type of an entity that was removed after this commit. Undefined: it was not, or the node no longer holds these entries. */
+  typeOfRemoved(id: EntityId, after: LogIndex): EntityType | undefined {
+    const effects = this.#options.session?.effectsAfter({ kind: 'entity', id }, after);
+    return effects?.find((effect) => effect.kind === 'entity-removed')?.type;
   }
 
   get request(): RequestDetails {
     return this.#outsideGraph.request;
   }
 
+  /** Who has sent the operation. That stays the same for a live query, which so needs no polling. */
+  get client(): Pick<Actor, 'person' | 'subject'> {
+    const { session, subject = null } = this.#forThisClient.request;
+    return this.#actor ?? { subject, ...(session && { person: session.person }) };
+  }
+
+  /** Whether the answer depends on who the client is. It is then not cached, since other clients may have the same cache scope. */
+  get isForOneClient(): boolean {
+    return this.#isForOneClient;
+  }
+
+  get #forThisClient(): ContextOptions {
+    this.#isForOneClient = true;
+    this.#options.reader.dropPart();
+    return this.#options;
+  }
+
+  /** The time at which the present period of this length ends. The answer is not cached, and a live query is answered again then. */
+  endOfPeriod(periodMs: number): number {
+    const endMs = (Math.floor(Date.now() / periodMs) + 1) * periodMs;
+    this.#outdatedAtMs = Math.min(endMs, this.#outdatedAtMs ?? endMs);
+    this.#options.reader.dropPart();
+    return endMs;
+  }
+
+  /** Undefined: the answer does not depend on the time. */
+  get outdatedAtMs(): number | undefined {
+    return this.#outdatedAtMs;
+  }
+
   get owner(): string | null {
-    return this.#outsideGraph.request.owner ?? null;
+    return keyOwnerOf(this.#outsideGraph.request);
   }
 
   get fromCommit(): LogIndex | null {
@@ -155,6 +276,11 @@ export class OperationContext {
    */
   isPaired(type: string): boolean {
     return this.#options.service.isPaired(type);
+  }
+
+  /** Whether a single association has been a list. The same caution applies. */
+  wasList(type: string): boolean {
+    return this.#options.service.wasList(type);
   }
 
   /** Whether every entity has its value of a computed property. Until then reading it fails, and answers with errors are not cached. */
@@ -196,16 +322,17 @@ export class OperationContext {
     return value;
   }
 
-  /** What the client may do. Clients with the same answers otherwise may have other rights, so these are outside the graph. */
+  /** What the client may do. Clients with the same answers otherwise may have other rights. */
   get rights(): OwnRights {
-    const { reader, request } = this.#outsideGraph;
-    return (this.#rights ??= new OwnRights(reader, this.declarations, request.actor));
+    const { reader } = this.#forThisClient;
+    return (this.#rights ??= new OwnRights(reader, this.#inForce, this.#actor));
   }
 
   /** Decides which changes the client receives; null: all of them. */
   visibleChanges(): VisibleChanges | null {
-    const { actor } = this.#options.request;
-    return this.seesAll || actor === undefined ? null : new VisibleChanges(this.service, this.declarations, actor);
+    this.followRules();
+    const actor = this.#actor;
+    return this.seesAll || actor === undefined ? null : new VisibleChanges(this.service, this.#inForce, actor);
   }
 
   /** Marks a field whose list may be incomplete, since finding all items would take too long. */
@@ -249,8 +376,9 @@ export class OperationContext {
     command: Command,
     idempotencyKey: string | null | undefined,
   ): Promise<MutationAnswer> {
-    const { service, request, session, reader } = this.#options;
-    const { actor, owner = null, requestId, traceparent = null } = request;
+    for (const module of this.declarations.modules ?? []) module.checkMutation?.(command.operations);
+    const { service, request } = this.#options;
+    const { actor, requestId, traceparent = null } = request;
     const subject = command.actor === undefined ? actor?.subject : command.actor;
     const signedIn = command.actor === undefined && request.session !== undefined && { session: request.session };
     const mutation: MutationRequest = {
@@ -260,25 +388,33 @@ export class OperationContext {
         ...signedIn,
       },
       idempotencyKey: this.idempotencyKeyOf({ path }, idempotencyKey),
-      client: owner,
+      client: keyOwnerOf(request),
       requestId,
       traceparent,
     };
     const answer = await (request.aroundMutation?.(mutation, (sent) => service.mutate(sent)) ??
       service.mutate(mutation));
-    const { index } = answer.commit;
+    // Usually the commit is applied already, and there is nothing to wait for.
+    const including = this.include(answer.commit.index);
+    if (including !== undefined) await including;
+    return answer;
+  }
+
+  /** All that the operation reads from now on includes this commit, and gets the whole time of a read. */
+  include(index: LogIndex): Promise<void> | undefined {
+    const { session, reader } = this.#options;
     this.#latestCommit = Math.max(this.#latestCommit, index) as LogIndex;
-    try {
-      // Usually the commit is applied already, and there is nothing to wait for.
-      const advancing = session?.advance(index) ?? null;
-      if (advancing !== null) await advancing;
-    } catch (error) {
+    return session?.advance(index)?.catch((error: unknown) => {
       // The client still learns of the commit, and only look-ups fail.
       if (!(error instanceof GraphError)) throw error;
       reader.fail(error);
-    }
-    return answer;
+    });
   }
+}
+
+/** The owner of a request's idempotency keys. A key without one belongs to all clients, so visitors need one too. */
+function keyOwnerOf({ actor, owner }: RequestDetails): string | null {
+  return owner ?? (actor === undefined ? null : 'visitors');
 }
 
 function pathText(path: ResponsePath): string {

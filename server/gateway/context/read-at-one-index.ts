@@ -21,9 +21,11 @@ export function readAtOneIndex<Value>(
     reader.beginRun({ memoryOnly: false });
     const outcome = orElse(() => andThen(read(reader), (value): { value: Value } | null => ({ value })), nullIfBusy);
     return andThen(outcome, (made) =>
-      andThen(session.endRun(), (isWhole) => (isWhole && made !== null ? made.value : run(runs + 1))),
+      andThen(session.endRun(), (isWhole) => (isWhole && made !== null ? made.value : runAgain(runs + 1))),
     );
   };
+  // A run may end without waiting for a value that it has missed, as when another part of a condition decides it.
+  const runAgain = (runs: number): Promise<Value> => reader.untilFilled().then(() => run(runs));
   let value: MaybePromise<Value> | undefined;
   try {
     value = run(0);

@@ -4,7 +4,7 @@ import type { ListPrefix, StoreQuery, StoreResult, CacheKey } from '#server/grap
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { dependencyOnKey, dependenciesOfQuery, type Dependency } from '#server/graph/dependencies.ts';
+import { dependencyOnKey, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import { LongWork } from './long-work.ts';
 import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
@@ -15,6 +15,15 @@ const lookupsPerRunMax = 100_000;
 
 /** Thrown by a look-up in a run that reads only memory. Created once, because creating an error with its stack is expensive. */
 export const missed = new Error('not in memory');
+
+interface RunOptions {
+  /** A miss throws instead of starting a fill. */
+  readonly memoryOnly: boolean;
+  /** A small fill waits while this holds, to take further misses along. */
+  readonly isFindingMore?: () => boolean;
+  /** Called for each look-up that goes to a fill. */
+  readonly onMiss?: (need: Need) => void;
+}
 
 /**
  * The look-ups of one operation. A cache hit is returned without a promise. The misses of one level are loaded together, in one fill. A
@@ -28,6 +37,7 @@ export class Reader {
   #failure: GraphError | null = null;
   #memoryOnly = false;
   #isFindingMore: (() => boolean) | undefined;
+  #onMiss: RunOptions['onMiss'];
   /** The look-ups that wait for the next fill to begin. */
   #unsent = 0;
   /** The last look-up that went to a fill. */
@@ -39,7 +49,8 @@ export class Reader {
   #run = 0;
   /** Null: dependencies are not recorded (`noteDependencies`). */
   #dependencies: ReadDependencies | null = null;
-  #isInPart = false;
+  /** Null: no part of the answer is being read. */
+  #part: Part | null = null;
   /** Null: no resolver has needed it. */
   #work: LongWork | null = null;
 
@@ -48,14 +59,8 @@ export class Reader {
     this.#session = session;
   }
 
-  /** `memoryOnly`: a miss throws instead of starting a fill. `isFindingMore`: a small fill waits while this holds, to take further misses along. */
-  beginRun({
-    memoryOnly,
-    isFindingMore,
-  }: {
-    readonly memoryOnly: boolean;
-    readonly isFindingMore?: () => boolean;
-  }): void {
+  beginRun({ memoryOnly, isFindingMore, onMiss }: RunOptions): void {
+    this.#onMiss = onMiss;
     this.#memoryOnly = memoryOnly;
     this.#isFindingMore = isFindingMore;
     this.#lookups = 0;
@@ -87,6 +92,11 @@ export class Reader {
     }));
   }
 
+  /** How many the present run has made. */
+  get lookups(): number {
+    return this.#lookups;
+  }
+
   /** Counts other work against the limit on look-ups. A negative number gives back look-ups that will be repeated. */
   charge(lookups: number): void {
     if ((this.#lookups += lookups) > lookupsPerRunMax) throw this.#tooMany();
@@ -105,39 +115,50 @@ export class Reader {
     return this.#dependencies?.all ?? null;
   }
 
-  /** Reads a part of the answer. Also returns the dependencies of that part, as `dependencies` does for the whole. */
+  /** Reads a part of the answer, which is in no other one. Also returns its dependencies. Null: it must not be cached. */
   readPart<Value>(read: () => Value): { readonly value: Value; readonly dependencies: ReadonlySet<Dependency> | null } {
-    const [whole, wasInPart] = [this.#dependencies, this.#isInPart];
-    const part = (this.#dependencies = new ReadDependencies());
-    this.#isInPart = true;
+    const part: Part = { own: new ReadDependencies(), whole: this.#dependencies, isDropped: false };
+    this.#enter(part);
     try {
-      return { value: read(), dependencies: part.all };
+      return { value: read(), dependencies: part.isDropped ? null : part.own.all };
     } finally {
-      this.#dependencies = whole;
-      this.#isInPart = wasInPart;
-      whole?.addAll(part.all);
+      this.#leave(part);
+      part.whole?.addAll(part.own.all);
     }
   }
 
   get isInPart(): boolean {
-    return this.#isInPart;
+    return this.#part !== null;
   }
 
-  /** Like `readPart`, for look-ups that this run has made and counted already. */
-  readAgain<Value>(read: () => Value): {
-    readonly value: Value;
-    readonly dependencies: ReadonlySet<Dependency> | null;
-  } {
-    const counted = this.#lookups;
-    this.#lookups = 0;
+  /** Reads something on which only the whole answer depends. */
+  outsidePart<Value>(read: () => Value): Value {
+    const part = this.#part;
+    if (part === null) return read();
+    this.#leave(part);
     try {
-      return this.readPart(read);
+      return read();
     } finally {
-      this.#lookups = counted;
+      this.#enter(part);
     }
   }
 
-  /** Notes what a cached part, or a value that was computed before, was read from. Null: that is not known. */
+  /** Keeps the present part from being cached. Clients share parts, so call this when you read something about the client. */
+  dropPart(): void {
+    if (this.#part !== null) this.#part.isDropped = true;
+  }
+
+  #enter(part: Part): void {
+    this.#part = part;
+    this.#dependencies = part.own;
+  }
+
+  #leave({ whole }: Part): void {
+    this.#part = null;
+    this.#dependencies = whole;
+  }
+
+  /** Notes what a cached part was read from. Null: that is not known. */
   noteRead(dependencies: Iterable<Dependency> | null): void {
     this.#dependencies?.addAll(dependencies);
   }
@@ -179,7 +200,18 @@ export class Reader {
   }
 
   query(query: StoreQuery): MaybePromise<StoreResult> {
-    return this.#look((session) => session.query(query), { query });
+    return this.#look((session) => session.query(query, this.#onDependencies), { query });
+  }
+
+  /** Undefined: no index in memory has the result now. The database is not asked. */
+  queryIfIndexed(query: StoreQuery): StoreResult | undefined {
+    if (this.#failure !== null) throw this.#failure;
+    this.#hasLooked = true;
+    return this.#session?.queryIfIndexed(query, this.#onDependencies);
+  }
+
+  get #onDependencies(): OnDependencies | undefined {
+    return this.#dependencies === null ? undefined : (dependencies) => this.noteRead(dependencies);
   }
 
   #look<Value>(find: (session: ReadSession) => Value | undefined, need: Need): MaybePromise<Value> {
@@ -190,10 +222,20 @@ export class Reader {
     this.#hasLooked = true;
     this.charge(1);
     if (this.#failures.size > 0 && this.#failures.has(needText(need))) throw this.#failures.get(needText(need));
-    this.#dependencies?.add(need);
+    if ('key' in need) this.#dependencies?.add(need.key);
     const found = find(session);
     if (found !== undefined) return this.#search === null ? found : this.#search.onFound(found);
     if (this.#memoryOnly) throw missed;
+    return this.#load(session, find, need);
+  }
+
+  /** Apart from `#look`, where its closures would take memory at every hit. */
+  #load<Value>(
+    session: ReadSession,
+    find: (session: ReadSession) => Value | undefined,
+    need: Need,
+  ): MaybePromise<Value> {
+    this.#onMiss?.(need);
     this.#search?.onMissed();
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
       cacheKeyFn: needText,
@@ -345,13 +387,20 @@ function endless(): Promise<never> {
 }
 
 /** A look-up. The cache answers keys, and the database answers queries. */
-type Need = { readonly key: CacheKey } | { readonly query: StoreQuery };
+export type Need = { readonly key: CacheKey } | { readonly query: StoreQuery };
 
 /**
  * The maximum number of dependencies to record. An answer with more changes too often, and is too expensive to check. A path may reach 10,000
  * entities, and reads about three values of each: the entity, its list, and an association for a rule.
  */
 const dependenciesMax = 32_768;
+
+interface Part {
+  readonly own: ReadDependencies;
+  /** Those of the whole answer. */
+  readonly whole: ReadDependencies | null;
+  isDropped: boolean;
+}
 
 /** The dependencies that one run of an operation has read. */
 class ReadDependencies {
@@ -373,15 +422,8 @@ class ReadDependencies {
     else if (!this.#isLost) for (const dependency of dependencies) this.#dependencies.add(dependency);
   }
 
-  add(need: Need): void {
+  add(key: CacheKey): void {
     if (this.#isLost || this.#dependencies.size > dependenciesMax) return;
-    if ('query' in need) {
-      const dependencies = dependenciesOfQuery(need.query);
-      if (dependencies === null) return this.giveUp();
-      for (const dependency of dependencies) this.#dependencies.add(dependency);
-      return;
-    }
-    const { key } = need;
     // An entry that touches an edge also touches its list, so the list is enough. Searches often read a whole list first, and then
     // thousands of its edges.
     const isWithinList =

@@ -44,6 +44,7 @@ interface RootField {
   readonly responseKey: string;
   readonly role: ClientRole;
   readonly readsGraph: boolean;
+  readonly isAsync: boolean;
   /** `__typename`, or a field of introspection. */
   readonly isMeta: boolean;
 }
@@ -52,6 +53,8 @@ export class CompiledOperation {
   readonly document: CompiledDocument;
   readonly definition: OperationDefinitionNode;
   readonly rootFields: readonly RootField[];
+  /** The response keys of its async fields. */
+  readonly asyncFields: ReadonlySet<string>;
   readonly neededRole: ClientRole;
   /** False if no root field reads the graph. Such an operation needs no read session, so the cluster can be watched whatever has failed. */
   readonly readsGraph: boolean;
@@ -66,15 +69,17 @@ export class CompiledOperation {
     this.document = document;
     this.definition = definition;
     const fields = schema.getRootType(definition.operation)?.getFields() ?? {};
+    const usualRole = definition.operation === OperationTypeNode.MUTATION ? 'write' : 'read';
     this.rootFields = [...rootFields(definition.selectionSet, node)].map((field) => {
       // `executableSchema` has put our resolvers there.
       const { resolve, subscribe = resolve } = fields[field.name.value] ?? {};
-      const { role = 'write', readsGraph = true } = (subscribe ?? {}) as FieldTraits;
+      const { role = usualRole, readsGraph = true, isAsync = false } = (subscribe ?? {}) as FieldTraits;
       const isMeta = field.name.value.startsWith('__');
-      return { responseKey: responseKeyOf(field), role, readsGraph: readsGraph && !isMeta, isMeta };
+      return { responseKey: responseKeyOf(field), role, readsGraph: readsGraph && !isMeta, isAsync, isMeta };
     });
+    this.asyncFields = new Set(this.rootFields.flatMap(({ isAsync, responseKey }) => (isAsync ? responseKey : [])));
     const needs = (role: ClientRole): boolean => this.rootFields.some((field) => field.role === role);
-    this.neededRole = (definition.operation === OperationTypeNode.MUTATION && clientRoles.findLast(needs)) || 'read';
+    this.neededRole = clientRoles.findLast(needs) ?? 'read';
     this.readsGraph = this.rootFields.some(({ readsGraph }) => readsGraph);
     this.cost = estimateCost({ schema, document: node, operation: definition });
     this.program = compileOperation(schema, node, definition);

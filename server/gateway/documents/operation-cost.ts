@@ -29,6 +29,8 @@ import { fragmentOf } from './root-fields.ts';
 const listLengthAssumed = 10;
 /** Arguments that determine the length of a list, by their value or by their number of items. */
 const lengthArguments: ReadonlySet<string> = new Set(['first', 'last', 'count', 'ids']);
+/** The length of an argument without a value. */
+const notGiven = -1;
 
 type Variables = Readonly<Record<string, unknown>>;
 type Estimate = number | ((variables: Variables) => number);
@@ -90,12 +92,20 @@ function ofField(scope: Scope, node: FieldNode, typeName: string, pageLength: Es
   return isList ? times(asked ?? pageLength ?? listLengthAssumed, each) : each;
 }
 
-/** The requested length of a list; null if no argument determines it. */
-function lengthOf({ operation }: Scope, node: FieldNode, field: GraphQLField<unknown, unknown>): Estimate | null {
-  const argument = field.args.find(({ name }) => lengthArguments.has(name));
-  if (argument === undefined) return null;
-  const value = node.arguments?.find(({ name }) => name.value === argument.name)?.value;
-  if (value?.kind !== Kind.VARIABLE) return literalLength(value);
+/** The requested length of a list; null if no argument determines it. Of `first` and `last`, the larger one is read. */
+function lengthOf(scope: Scope, node: FieldNode, field: GraphQLField<unknown, unknown>): Estimate | null {
+  if (!field.args.some(({ name }) => lengthArguments.has(name))) return null;
+  const values = (node.arguments ?? []).filter(({ name }) => lengthArguments.has(name.value)).map(({ value }) => value);
+  const lengths = values.map((value) => argumentLength(scope, value));
+  const longest = (variables: Variables): number => {
+    const length = lengths.reduce<number>((most, each) => Math.max(most, valueOf(each, variables)), notGiven);
+    return length === notGiven ? listLengthDefault : length;
+  };
+  return lengths.every((each) => typeof each === 'number') ? longest({}) : longest;
+}
+
+function argumentLength({ operation }: Scope, value: ValueNode): Estimate {
+  if (value.kind !== Kind.VARIABLE) return literalLength(value);
   const name = value.name.value;
   const declared = operation.variableDefinitions?.find(({ variable }) => variable.name.value === name);
   const fallback = literalLength(declared?.defaultValue);
@@ -105,14 +115,14 @@ function lengthOf({ operation }: Scope, node: FieldNode, field: GraphQLField<unk
 function literalLength(value: ValueNode | undefined): number {
   if (value?.kind === Kind.INT) return Math.max(0, Number(value.value));
   if (value?.kind === Kind.LIST) return value.values.length;
-  return value?.kind === Kind.STRING ? 1 : listLengthDefault;
+  return value?.kind === Kind.STRING ? 1 : notGiven;
 }
 
 /** An invalid length is rejected during execution. A variable's default applies only if the variable is missing, not if it is null. */
 function valueLength(value: unknown, fallback: number): number {
   if (typeof value === 'number') return Math.max(0, value);
   if (Array.isArray(value)) return value.length;
-  return value === null ? listLengthDefault : fallback;
+  return value === null ? notGiven : fallback;
 }
 
 function plus(a: Estimate, b: Estimate): Estimate {

@@ -2,6 +2,7 @@
 // of them wrong, and random variables for the arguments of every root field.
 import * as fc from 'fast-check';
 import {
+  buildSchema,
   type FieldNode,
   getArgumentValues,
   getNamedType,
@@ -130,6 +131,23 @@ test('input objects that are written in the document are read as by graphql-js',
     fc.assert(property, { numRuns: 30 });
   }
   expect(compared).toBeGreaterThan(300);
+});
+
+test('lists and constants that are written in the document are read as by graphql-js', () => {
+  const own = buildSchema(`enum Kind { A } input Item { id: ID! kind: Kind = A on: Boolean numbers: [Int] }
+    type Query { field(items: [Item!], first: Int): Int }`);
+  const field = own.getQueryType()?.getFields()['field'];
+  if (field === undefined) throw new Error('the schema has this field');
+  const members = ['kind: A', 'kind: null', 'on: false', 'numbers: 0', 'numbers: [0, $n]', 'numbers: [null]'];
+  const items = [...members.map((member) => `[{ id: $id, ${member} }]`), '[]', '{ id: 7 }', '[$item, { id: 7 }]'];
+  for (const written of items)
+    for (const given of [{ id: 'a', n: 0, item: { id: 'b' } }, { id: 'a', n: null, item: null }, { id: 'a' }, {}]) {
+      const { definitions } = parse(`{ field(items: ${written}, first: 0) }`);
+      const node = (definitions[0] as OperationDefinitionNode).selectionSet.selections[0] as FieldNode;
+      expect(resultOf(() => compileArguments(field, node)(given))).toEqual(
+        resultOf(() => getArgumentValues(field, node, given)),
+      );
+    }
 });
 
 function resultOf(read: () => unknown): unknown {

@@ -26,7 +26,7 @@ import {
   type GraphQLArgument,
   type GraphQLInputField,
   type ObjectFieldNode,
-  type ObjectValueNode,
+  type ValueNode,
   type VariableDefinitionNode,
 } from 'graphql';
 import { oncePer } from '#server/graph/once-per.ts';
@@ -154,7 +154,7 @@ export function compileArguments(
 }
 
 /**
- * Compiles the arguments of a field, or an input object that is written in the document, if its members are variables or such objects. Null:
+ * Compiles the arguments of a field, or an input object that is written in the document, if its members are variables or what `compileValue` takes. Null:
  * it has others, which are rare. The returned function gives null where graphql-js has to decide.
  */
 function compileMembers(
@@ -165,7 +165,7 @@ function compileMembers(
   const members = declared.map(({ name, type, defaultValue }) => {
     const value = given.get(name);
     const variable = value?.kind === Kind.VARIABLE ? value.name.value : null;
-    const read = value?.kind === Kind.OBJECT ? compileObject(type, value) : null;
+    const read = value === undefined ? null : compileValue(type, value);
     const isPlain = isOrdinary(name) && (value === undefined || variable !== null || read !== null);
     return { name, variable, read, isPlain, defaultValue, isRequired: isNonNullType(type) };
   });
@@ -183,9 +183,27 @@ function compileMembers(
   };
 }
 
-function compileObject(type: GraphQLInputType, { fields }: ObjectValueNode): ReturnType<typeof compileMembers> {
+/** The same for an object, a list or a simple constant. */
+function compileValue(type: GraphQLInputType, node: ValueNode): ((variables: Inputs) => unknown) | null {
   const named = isNonNullType(type) ? type.ofType : type;
-  return isInputObjectType(named) && !named.isOneOf ? compileMembers(Object.values(named.getFields()), fields) : null;
+  if (node.kind === Kind.OBJECT && isInputObjectType(named))
+    return named.isOneOf ? null : compileMembers(Object.values(named.getFields()), node.fields);
+  if (node.kind === Kind.LIST && isListType(named)) return compileItems(named.ofType, node.values);
+  const constant = isEnumType(named) || isSpecifiedScalarType(getNamedType(named)) ? valueFromAST(node, type) : null;
+  return constant === undefined || typeof constant === 'object' ? null : () => constant;
+}
+
+function compileItems(type: GraphQLInputType, nodes: readonly ValueNode[]): ReturnType<typeof compileValue> {
+  const items = nodes.map((node) => {
+    if (node.kind !== Kind.VARIABLE) return compileValue(type, node);
+    const name = node.name.value;
+    return isOrdinary(name) ? (variables: Inputs) => variables[name] : null;
+  });
+  if (!items.every((read) => read !== null)) return null;
+  return (variables) => {
+    const values = items.map((read) => read(variables) ?? null);
+    return values.includes(null) ? null : values;
+  };
 }
 
 /** Reads the members of an object. `known`: how many of the slots it has. */

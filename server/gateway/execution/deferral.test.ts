@@ -87,7 +87,7 @@ test('random queries in parts are the answer in one piece', async () => {
       expect(parts.map(({ hasNext }) => hasNext)).toEqual([true, false]);
       deferred += 1;
     }),
-    { numRuns: 300 },
+    { numRuns: 350 },
   );
   expect(deferred).toBeGreaterThan(100);
 });

@@ -43,14 +43,14 @@ export function answerInParts(
   const { operation } = request;
   if (!operation.document.mayDefer || operation.type !== OperationTypeNode.QUERY) return null;
   const labels = labelsIn(request);
-  return labels.size === 0 ? null : partsOf(request, labels, execute);
+  return labels.size === 0 ? null : incrementalResults(request, labels, execute);
 }
 
 /**
  * Yields the answer without the deferred fragments first, then the fragments. They come from a second answer, to the whole query at one log
  * index. If that answer contradicts what was sent first, the deferred part fails with BUSY, so a client never sees data of two log indexes.
  */
-async function* partsOf(
+async function* incrementalResults(
   request: OperationRequest,
   labels: Labels,
   execute: (request: OperationRequest) => MaybePromise<ExecutionResult>,
@@ -181,7 +181,7 @@ function partsIn(
     if (!isObject(value)) return;
     for (const selection of set.selections) {
       if (selection.kind === Kind.FIELD) {
-        const key = keyOf(selection);
+        const key = aliasOrName(selection);
         if (selection.selectionSet !== undefined) visit(selection.selectionSet, value[key], [...path, key]);
         continue;
       }
@@ -206,7 +206,7 @@ function selected(document: DocumentNode, sets: readonly SelectionSetNode[], val
         collect(setOf(document, selection));
         continue;
       }
-      const key = keyOf(selection);
+      const key = aliasOrName(selection);
       asked.set(key, [...(asked.get(key) ?? []), ...(selection.selectionSet ? [selection.selectionSet] : [])]);
     }
   };
@@ -222,7 +222,7 @@ function setOf(document: DocumentNode, fragment: Fragment): SelectionSetNode {
   return found.selectionSet;
 }
 
-function keyOf({ alias, name }: FieldNode): string {
+function aliasOrName({ alias, name }: FieldNode): string {
   return (alias ?? name).value;
 }
 

@@ -18,7 +18,7 @@ test('docs/errors.md explains every code, in this order', () => {
 });
 
 test('every code of the catalogue is answered somewhere', () => {
-  const sources = sourcesOf('{gateway,graph,cluster}');
+  const sources = sourcesOf('{gateway,graph,cluster,modules}');
   expect(sources.length).toBeGreaterThan(100_000);
   expect(errorCodes.filter((code) => !sources.includes(`'${code}'`))).toEqual([]);
 });

@@ -9,6 +9,7 @@ import { entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import type { GatewayModule } from '../gateway-module.ts';
 import { throughEdgeResolvers } from '../paths/through-list.ts';
 import { resolversOf } from '../resolvers/all-resolvers.ts';
+import { knowingCaller } from '../resolvers/caller-in-where.ts';
 import type { FieldResolvers, StreamEvent, ResolverMap } from '../resolvers/resolver.ts';
 import { edgePropertyResolvers, entityResolvers, schemaDiffers } from '../resolvers/entity-fields.ts';
 import { connectionResolvers, edgeResolvers } from '../resolvers/connections.ts';
@@ -43,15 +44,16 @@ export function executableSchema(options: {
     if (isScalarType(type))
       Object.assign(type, scalars[type.name] ?? referenceScalar(builtInName(type.name), references));
     if (isAbstractType(type))
-      type.resolveType = (value: Typed) => typeNameOf(value, entityTypeName(declarations, value.type), type, schema);
+      type.resolveType = (value: Typed) =>
+        value.__typename ?? typeNameOf(value, entityTypeName(declarations, value.type), type, schema);
     if (isObjectType(type)) addResolvers(type, declarations, resolvers[type.name] ?? {});
   }
   for (const [type, fields] of Object.entries(resolvers)) checkNames(schema, type, Object.keys(fields));
   return schema;
 }
 
-/** An entity or an event. */
-type Typed = Pick<Entity, 'type'> & Partial<Pick<Entity, 'id'>>;
+/** An entity or an event. An object that a function has returned has `__typename` instead. */
+type Typed = Pick<Entity, 'type'> & Partial<Pick<Entity, 'id'>> & { readonly __typename?: string };
 
 /**
  * The type name of a value of an interface or a union, which is an entity or an event. This node's schema may lack the type while the nodes
@@ -89,11 +91,15 @@ function addResolvers(type: GraphQLObjectType, declarations: Declarations, own: 
               : edgeResolvers
             : {};
   for (const field of Object.values(fields)) {
-    const resolver = own[field.name] ?? derived[field.name];
+    // A field may have the name of a member of every object, such as `constructor`.
+    const resolver = [own, derived].find((each) => Object.hasOwn(each, field.name))?.[field.name];
     if (resolver !== undefined && type.name === 'Subscription') {
       field.subscribe = resolver;
       field.resolve = (event: StreamEvent<unknown>) => event.value;
-    } else if (resolver !== undefined) field.resolve = resolver;
+    } else if (resolver !== undefined) {
+      const isFiltered = !resolver.callsFunction && field.args.some(({ name }) => name === 'where');
+      field.resolve = isFiltered ? knowingCaller(resolver) : resolver;
+    }
   }
 }
 

@@ -5,6 +5,7 @@ import { createClient, type Client } from 'graphql-ws';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { GraphError } from '#server/graph/errors.ts';
+import { JsonText } from './answer-parts.ts';
 import { gatewayConfig, serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
 
 let gateway: ServedGateway;
@@ -51,24 +52,25 @@ test('the whole answer comes at once, then after each commit that changed it, an
   const ada = await create('ada');
   const { answers, stop } = follow('query @live(throttle: 10) { user(handle: "ada") { name friends { totalCount } } }');
   const answer = (name: string, totalCount: number): unknown => ({ user: { name, friends: { totalCount } } });
-  await vi.waitFor(() => expect(answers).toEqual([answer('ada', 0)]));
+  await expect.poll(() => answers).toEqual([answer('ada', 0)]);
   const bob = await create('bob');
   await rename(bob, 'Robert');
   await rename(ada, 'Ada');
-  await vi.waitFor(() => expect(answers).toEqual([answer('ada', 0), answer('Ada', 0)]));
+  await expect.poll(() => answers).toEqual([answer('ada', 0), answer('Ada', 0)]);
   await write(`befriend(input: { user: "${ada}", friend: "${bob}" }) { commit { index } }`);
-  await vi.waitFor(() => expect(answers).toEqual([answer('ada', 0), answer('Ada', 0), answer('Ada', 1)]));
+  await expect.poll(() => answers).toEqual([answer('ada', 0), answer('Ada', 0), answer('Ada', 1)]);
+  expect(gateway.counted.polls).toBe(0);
   await stop();
-  await vi.waitFor(() => expect(gateway.service.followers).toBe(0));
+  await expect.poll(() => gateway.service.followers).toBe(0);
 });
 
 test('a request makes a query live that has no @live, and nothing else', async () => {
   const live = { instaface: { live: true } };
   const ada = await create('ada');
   const { answers } = follow('{ user(handle: "ada") { name } }', live);
-  await vi.waitFor(() => expect(answers).toEqual([{ user: { name: 'ada' } }]));
+  await expect.poll(() => answers).toEqual([{ user: { name: 'ada' } }]);
   await rename(ada, 'Ada');
-  await vi.waitFor(() => expect(answers).toEqual([{ user: { name: 'ada' } }, { user: { name: 'Ada' } }]));
+  await expect.poll(() => answers).toEqual([{ user: { name: 'ada' } }, { user: { name: 'Ada' } }]);
   const once = [
     'query @live(if: false) { user(handle: "ada") { name } }',
     `mutation { updateUser(input: { id: "${ada}", name: "Ada" }) { user { name } } }`,
@@ -84,20 +86,21 @@ test('a request makes a query live that has no @live, and nothing else', async (
 
 test('a key that nobody has yet wakes whoever waits for it', async () => {
   const { answers } = follow('query @live { user(handle: "eve") { name } }');
-  await vi.waitFor(() => expect(answers).toEqual([{ user: null }]));
+  await expect.poll(() => answers).toEqual([{ user: null }]);
   await create('eve');
-  await vi.waitFor(() => expect(answers).toEqual([{ user: null }, { user: { name: 'eve' } }]));
+  await expect.poll(() => answers).toEqual([{ user: null }, { user: { name: 'eve' } }]);
 });
 
 test('commits in quick succession are answered together, and the last answer is the present one', async () => {
   const ada = await create('ada');
   const { answers } = follow('query @live(throttle: 60000) { user(handle: "ada") { name } }');
-  await vi.waitFor(() => expect(answers).toHaveLength(1));
+  await expect.poll(() => answers).toHaveLength(1);
+  const startMs = performance.now();
   const quick = follow('query @live(throttle: 200) { user(handle: "ada") { name } }');
-  await vi.waitFor(() => expect(quick.answers).toHaveLength(1));
+  await expect.poll(() => quick.answers).toHaveLength(1);
   for (let nth = 1; nth <= 40; nth++) await rename(ada, `Ada ${nth}`);
-  await vi.waitFor(() => expect(quick.answers.at(-1)).toEqual({ user: { name: 'Ada 40' } }));
-  expect(quick.answers.length).toBeLessThan(20);
+  await expect.poll(() => quick.answers.at(-1)).toEqual({ user: { name: 'Ada 40' } });
+  expect(quick.answers.length).toBeLessThan(2 + (performance.now() - startMs) / 200);
   expect(answers).toHaveLength(1);
 });
 
@@ -111,22 +114,38 @@ test('it works over server-sent events, and over other routes the query is answe
   await rename(ada, 'Ada');
   expect((await results.next()).value).toMatchObject({ data: { user: { name: 'Ada' } } });
   await results.return?.();
-  await vi.waitFor(() => expect(gateway.service.followers).toBe(0));
+  await expect.poll(() => gateway.service.followers).toBe(0);
   for (const accept of ['application/json', '*/*', 'application/graphql-response+json, multipart/mixed'])
     expect((await gateway.post(query, {}, { accept })).json().data).toEqual({ user: { name: 'Ada' } });
+});
+
+test('those who hold the same query share its run, and get its text without anybody parsing it', async () => {
+  const ada = await create('ada');
+  const query = 'query @live { user(handle: "ada") { name } }';
+  const events = createEvents({ url: `${gateway.url}/graphql`, singleConnection: false });
+  onTestFinished(() => events.dispose());
+  const parse = vi.spyOn(JsonText.prototype, 'toJSON');
+  onTestFinished(() => parse.mockRestore());
+  const holders = [client.iterate({ query }), client.iterate({ query }), events.iterate({ query })];
+  for (const results of holders) await results.next();
+  await rename(ada, 'Ädä 🌊');
+  const answers = await Promise.all(holders.map(async (results) => (await results.next()).value));
+  expect(answers.map(({ data }) => data)).toEqual(holders.map(() => ({ user: { name: 'Ädä 🌊' } })));
+  expect(answers.filter(({ extensions }) => extensions.instaface.runs > 0)).toHaveLength(1);
+  expect(parse).not.toHaveBeenCalled();
 });
 
 test('a failure that passes is not reported, and the query goes on after it', async () => {
   const ada = await create('ada');
   const { answers } = follow('query @live { user(handle: "ada") { name } }');
-  await vi.waitFor(() => expect(answers).toHaveLength(1));
+  await expect.poll(() => answers).toHaveLength(1);
   gateway.service.failing.openRead = new GraphError('NO_LEADER', 'an election is under way');
   await rename(ada, 'Ada').catch(() => undefined);
   const { opened } = gateway.service;
   const before = opened.length;
-  await vi.waitFor(() => expect(opened.length).toBeGreaterThan(before));
+  await expect.poll(() => opened.length).toBeGreaterThan(before);
   delete gateway.service.failing.openRead;
-  await vi.waitFor(() => expect(answers).toEqual([{ user: { name: 'ada' } }, { user: { name: 'Ada' } }]));
+  await expect.poll(() => answers).toEqual([{ user: { name: 'ada' } }, { user: { name: 'Ada' } }]);
 });
 
 test('a query whose dependencies are not watched polls once a second, and runs only if one was touched', async () => {
@@ -135,13 +154,13 @@ test('a query whose dependencies are not watched polls once a second, and runs o
   const untilTouched = vi.spyOn(service, 'untilTouched').mockResolvedValueOnce(false);
   const startMs = performance.now();
   const { answers } = follow('query @live { user(handle: "ada") { name } }');
-  await vi.waitFor(() => expect(answers).toHaveLength(1));
+  await expect.poll(() => answers).toHaveLength(1);
   const runs = service.opened.length;
-  await vi.waitFor(() => expect(untilTouched).toHaveBeenCalledTimes(2), 10_000);
+  await expect.poll(() => untilTouched).toHaveBeenCalledTimes(2);
   expect(performance.now() - startMs).toBeGreaterThan(990);
   expect([gateway.counted.polls, service.opened.length]).toEqual([1, runs]);
   await rename(ada, 'Ada');
-  await vi.waitFor(() => expect(answers).toEqual([{ user: { name: 'ada' } }, { user: { name: 'Ada' } }]));
+  await expect.poll(() => answers).toEqual([{ user: { name: 'ada' } }, { user: { name: 'Ada' } }]);
 });
 
 test('what cannot be followed is refused with the reason', async () => {

@@ -7,8 +7,10 @@ import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
+import { JsonText, dataJson } from './answer-parts.ts';
 import { badRequest } from './client-errors.ts';
-import { directiveValues, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
+import { LiveSharing, type Holders } from './live-sharing.ts';
+import { directiveValues, type LiveProgress, type OperationRequest, type WhatWasRead } from './operation-plan.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
 
 /** Temporary errors. They end without an action of the client, for example when a new leader is elected. */
@@ -26,12 +28,14 @@ const retryMs = 500;
 const hiddenFailuresMax = 10;
 /** If the dependencies of an answer are not watched, any commit wakes the query. It then polls: it looks for changes at most once in this time. */
 const pollMs = 1_000;
+const shortAnswerLength = 16_384;
 
 interface LiveQueryOptions extends LiveOptions {
   readonly service: Pick<NodeService, 'untilTouched'>;
   readonly counters: Pick<GatewayCounters, 'liveQueryPolled'>;
   readonly execute: (request: OperationRequest) => MaybePromise<ExecutionResult>;
   readonly request: OperationRequest;
+  readonly holders: Holders;
 }
 
 /**
@@ -40,13 +44,23 @@ interface LiveQueryOptions extends LiveOptions {
  */
 export function liveStream(options: LiveQueryOptions): ResultStream<ExecutionResult> {
   const ended = endedWith(options.request.signal);
-  const query = new LiveQuery(options, ended);
-  return new ResultStream(ended, () => query.next());
+  const sharing = new LiveSharing(options.request, options.holders);
+  const query = new LiveQuery(options, ended, sharing);
+  const stream = new ResultStream(ended, () => query.next());
+  const { liveQueries } = options.request;
+  liveQueries?.add(query);
+  stream.onEnd(() => {
+    sharing.leave();
+    liveQueries?.delete(query);
+  });
+  return stream;
 }
 
-class LiveQuery {
+class LiveQuery implements LiveProgress {
+  shownIndex = 0;
   readonly #options: LiveQueryOptions;
   readonly #ended: AbortController;
+  readonly #sharing: LiveSharing;
   /** The dependencies of the last answer. Null: the query has not been executed yet. */
   #read: WhatWasRead | null = null;
   /** The digest of the last answer that the client got. */
@@ -54,16 +68,17 @@ class LiveQuery {
   #madeAtMs = 0;
   #failures = 0;
 
-  constructor(options: LiveQueryOptions, ended: AbortController) {
+  constructor(options: LiveQueryOptions, ended: AbortController, sharing: LiveSharing) {
     this.#options = options;
     this.#ended = ended;
+    this.#sharing = sharing;
   }
 
   /** The next answer; null: the stream has ended. */
   async next(): Promise<ExecutionResult | null> {
     const { signal } = this.#ended;
     while (!signal.aborted) {
-      if (this.#read !== null) await this.#untilChanged(this.#read);
+      if (this.#read !== null) await this.#untilOutdated(this.#read);
       if (signal.aborted) break;
       const result = await this.#answer();
       if (result === null || signal.aborted) continue;
@@ -74,13 +89,28 @@ class LiveQuery {
     return null;
   }
 
-  async #untilChanged({ dependencies, trueSince: after }: WhatWasRead): Promise<void> {
-    const { signal } = this.#ended;
+  #untilOutdated(read: WhatWasRead): Promise<void> {
+    if (read.outdatedAtMs === undefined) return this.#untilChanged(read, this.#ended.signal);
+    const outdated = endedWith(this.#ended.signal);
+    const timer = setTimeout(() => outdated.abort(), Math.max(0, read.outdatedAtMs - Date.now()));
+    return this.#untilChanged(read, outdated.signal).finally(() => {
+      clearTimeout(timer);
+      outdated.abort();
+    });
+  }
+
+  async #untilChanged({ dependencies, trueSince: after }: WhatWasRead, signal: AbortSignal): Promise<void> {
     if (this.#failures > 0) return this.#pause(retryMs);
     const { service, counters, throttleMs: restMs } = this.#options;
+    // The client has taken the last answer, or had it already.
+    const onTouched = (): void => void (this.shownIndex = after);
+    const untilTouched = (): Promise<boolean> => {
+      this.shownIndex = Infinity;
+      return service.untilTouched({ dependencies, after, signal, isRepeated: true, onTouched }).finally(onTouched);
+    };
     for (let polledAtMs = this.#madeAtMs; !signal.aborted; polledAtMs = performance.now()) {
       // It takes milliseconds to begin a wait for thousands of dependencies, and many queries may do so at once.
-      if (await inSlice(() => service.untilTouched({ dependencies, after, signal }))) break;
+      if (await inSlice(untilTouched)) break;
       counters.liveQueryPolled();
       await this.#pause(polledAtMs + pollMs - performance.now());
       if (dependencies === null) break;
@@ -91,14 +121,12 @@ class LiveQuery {
   /** Null: the client has this answer already, or a failure is likely to pass. */
   async #answer(): Promise<ExecutionResult | null> {
     this.#madeAtMs = performance.now();
-    const { execute, request } = this.#options;
-    let read: WhatWasRead = { dependencies: null, trueSince: 0 as LogIndex };
-    const result = await execute({ ...request, onRead: (what) => void (read = what) });
+    this.#read = { dependencies: null, trueSince: 0 as LogIndex };
+    const result = await this.#options.execute(this.#sharing.nextRequest((read) => void (this.#read = read)));
     const hasFailed = result.errors?.some(({ extensions }) => passing.has(extensions['code'])) ?? false;
     this.#failures = hasFailed ? this.#failures + 1 : 0;
-    this.#read = read;
     if (hasFailed && this.#failures < hiddenFailuresMax) return null;
-    const digest = await inSlice(() => hash('sha1', JSON.stringify([result.data, result.errors])));
+    const digest = await digestOf(result);
     if (digest === this.#sentDigest) return null;
     this.#sentDigest = digest;
     return result;
@@ -108,6 +136,12 @@ class LiveQuery {
     // It ends early, without an error, if the stream ends.
     if (ms > 0) await pause(ms, undefined, { signal: this.#ended.signal }).catch(() => undefined);
   }
+}
+
+/** A short answer does not wait for a time slice, in which it would come after the runs of all other holders. */
+function digestOf({ data = null, errors }: ExecutionResult): MaybePromise<string> {
+  const digest = (): string => hash('sha1', dataJson(data) + (errors === undefined ? '' : JSON.stringify(errors)));
+  return data instanceof JsonText && data.text.length <= shortAnswerLength ? digest() : inSlice(digest);
 }
 
 /** The allowed values of `throttle`, in milliseconds. */
@@ -136,7 +170,9 @@ export function liveOptionsOf(request: OperationRequest): LiveOptions | null {
     throw badRequest(
       `\`throttle\` must be between ${throttleMs.min} and ${throttleMs.max} milliseconds, not ${throttle}`,
     );
-  const outside = request.operation.rootFields.find(({ isMeta, readsGraph }) => !readsGraph && !isMeta)?.responseKey;
+  const outside = request.operation.rootFields.find(
+    ({ isAsync, isMeta, readsGraph }) => isAsync || (!readsGraph && !isMeta),
+  )?.responseKey;
   if (outside !== undefined)
     throw badRequest(
       `\`${outside}\` is not in the graph, so a live query cannot follow it: ask for it in another query`,

@@ -37,7 +37,16 @@ type Takes = 'one' | 'parts' | 'stream';
 
 type EngineOptions = Pick<
   GatewayOptions,
-  'service' | 'typeDefs' | 'declarations' | 'modules' | 'config' | 'log' | 'counters' | 'tracing' | 'thread'
+  | 'service'
+  | 'typeDefs'
+  | 'declarations'
+  | 'modules'
+  | 'config'
+  | 'log'
+  | 'counters'
+  | 'tracing'
+  | 'thread'
+  | 'asyncFunctions'
 >;
 
 /** Executes the operations of all protocols. */
@@ -49,6 +58,7 @@ export class OperationEngine {
   readonly #responseCache: ResponseCache;
   readonly #actors: Actors;
   readonly #streams = new Set<ResultStream<ExecutionResult>>();
+  readonly #liveHolders = new Map<ResponseCacheKey, number>();
   readonly #subscribed: OpenLimit;
   #clusterId: string | null = null;
 
@@ -79,7 +89,9 @@ export class OperationEngine {
       service,
       declarations,
       moduleServices,
+      asyncFunctions: options.asyncFunctions,
       readDeadlineMs: timings.readDeadlineMs,
+      slowOperationMs: timings.slowOperationMs,
       costMax: limits.operationCostMax,
       log,
       counters,
@@ -111,7 +123,7 @@ export class OperationEngine {
   prepare(sent: SentOperation, from: RequestOrigin): OperationRequest | RequestErrorResult {
     try {
       const { operationName, variables } = checkedMembers(sent);
-      const text = this.#trusted.textOf(sent, from.role);
+      const text = this.#trusted.textOf(sent, from.isOfFunction ? 'operate' : from.role);
       if (text === undefined) throw badRequest('the request has no document: send `query` or `documentId`');
       const document = this.#documents.compile(text);
       if (!(document instanceof CompiledDocument)) return this.refused(document);
@@ -146,7 +158,7 @@ export class OperationEngine {
     }
     const live = takes === 'stream' ? this.#live(request) : null;
     if (live !== null) return live;
-    const parts = takes === 'one' ? null : answerInParts(request, (part) => this.#execute(part));
+    const parts = takes === 'one' ? null : answerInParts(request, (part) => this.#execute({ ...part, asText: false }));
     return parts ?? this.#execute(request);
   }
 
@@ -181,7 +193,14 @@ export class OperationEngine {
       planOperation(request, config.limits.operationCostMax);
       if (!this.#subscribed.take(request.client)) return this.#tooMany();
       request.subscriptions?.add(request);
-      const stream = liveStream({ ...live, service, counters, execute: (again) => this.#execute(again), request });
+      const stream = liveStream({
+        ...live,
+        service,
+        counters,
+        holders: this.#liveHolders,
+        execute: (again) => this.#execute(again),
+        request,
+      });
       return this.#opened(stream, request);
     } catch (error) {
       return this.refused(error);

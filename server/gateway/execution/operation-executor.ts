@@ -4,20 +4,24 @@ import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import type { Log } from '#server/observability/logger.ts';
+import type { AsyncFunctions } from '../context/async-functions.ts';
 import type { ModuleService } from '../context/module-services.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import { OperationContext } from '../context/operation-context.ts';
 import { runsMax } from '../context/read-at-one-index.ts';
 import { Reader } from '../context/reader.ts';
+import { RulesInForce } from '../context/rules-in-force.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { StreamEvent } from '../resolvers/resolver.ts';
 import { AnswerParts, JsonText } from './answer-parts.ts';
 import { asRequestError, clientError, fittingErrors } from './client-errors.ts';
+import { FieldMisses } from './field-misses.ts';
 import { planOperation, keysFromHeader, type OperationPlan, type OperationRequest } from './operation-plan.ts';
 import type { StartedProgram } from './operation-program.ts';
 import { oversized, type ProgramResult } from './program-run.ts';
-import { cachedReportText, reportOf } from './response-report.ts';
+import { cachedReportText, reportOf, type ResponseReport } from './response-report.ts';
+import { SlowOperations } from './slow-operations.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
 import { cacheKeyFor, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
 
@@ -41,6 +45,8 @@ interface Execution extends Begun {
   readonly program: StartedProgram;
   readonly parts: AnswerParts | null;
   runs: number;
+  /** Null: everything was in memory so far. */
+  misses: FieldMisses | null;
 }
 
 /** The result of an operation that was not executed. */
@@ -58,7 +64,10 @@ interface ExecutorOptions {
   readonly service: NodeService;
   readonly declarations: Declarations;
   readonly moduleServices: readonly ModuleService[];
+  readonly asyncFunctions?: AsyncFunctions | undefined;
   readonly readDeadlineMs: number;
+  /** Operations that take so long are logged. Default: none is. */
+  readonly slowOperationMs?: number;
   /** The maximum cost of one operation, in objects that its answer may hold. */
   readonly costMax: number;
   readonly log: Log;
@@ -72,9 +81,13 @@ interface ExecutorOptions {
  */
 export class OperationExecutor {
   readonly #options: ExecutorOptions;
+  readonly #rules: RulesInForce;
+  readonly #slow: SlowOperations;
 
   constructor(options: ExecutorOptions) {
     this.#options = options;
+    this.#slow = new SlowOperations(options.log, options.slowOperationMs ?? 0);
+    this.#rules = new RulesInForce({ ...options, onChange: () => options.responseCache.clear() });
   }
 
   /** Never rejects and never throws: errors are in the result, in the form that clients see. `rootValue`: the event of a subscription. */
@@ -87,7 +100,7 @@ export class OperationExecutor {
     try {
       const plan = planOperation(request, this.#options.costMax);
       const { operation } = request;
-      const session = this.#open(operation.readsGraph, plan);
+      const session = andThen(this.#open(operation.readsGraph, plan), (open) => this.#withRules(request, open));
       // For an event of a subscription, the session must include the commit that the event is about.
       const isEvent = operation.type === OperationTypeNode.SUBSCRIPTION && plan.atLeast > 0;
       const opened = isEvent ? andThen(session, (open) => advanced(open, plan.atLeast)) : session;
@@ -113,7 +126,9 @@ export class OperationExecutor {
       planOperation(request, costMax);
       const { errors } = request.operation.program.variables(request.variableValues);
       if (errors !== undefined) return refused(errors);
-      const parts = { ...this.#options, reader: new Reader(null), session: null };
+      const failure = request.operation.readsGraph && this.#lacksRules(request) ? await this.#rules.load() : null;
+      if (failure !== null) return refused(failure);
+      const parts = { ...this.#options, rules: this.#rules, reader: new Reader(null), session: null };
       const source = await createSourceEventStream({
         schema: document.schema,
         document: document.node,
@@ -147,6 +162,8 @@ export class OperationExecutor {
   cachedResponse(cacheKey: ResponseCacheKey, atLeast: LogIndex): ResponseText | null {
     const startedMs = performance.now();
     const { responseCache, counters, service, costMax } = this.#options;
+    // This empties the cache if the rules have changed.
+    this.#rules.now();
     const answer = responseCache.find(cacheKey);
     // A LINEARIZABLE read always waits.
     if (answer === undefined || answer.consistency === 'LINEARIZABLE') return null;
@@ -164,7 +181,7 @@ export class OperationExecutor {
       service,
       session?.index() ?? service.raftStatus().appliedIndex,
       totalMs,
-      answer.isBound,
+      answer.isRestricted,
     );
     counters.operation('query', totalMs);
     const extensions = `{"instaface":${report},"cost":{"estimated":${answer.cost},"max":${costMax}}}`;
@@ -189,14 +206,29 @@ export class OperationExecutor {
     }
   }
 
+  #lacksRules({ actor, role }: OperationRequest): boolean {
+    return !this.#rules.isKnown() && (actor !== undefined || role !== 'operate');
+  }
+
+  /** Waits until the rules for the client are known. If they cannot be read, every look-up fails. */
+  #withRules(request: OperationRequest, opened: Opened): MaybePromise<Opened> {
+    if (opened.session === null || !this.#lacksRules(request)) return opened;
+    return this.#rules.load().then((failure) => {
+      if (failure === null) return opened;
+      opened.session?.close();
+      return { session: null, failure };
+    });
+  }
+
   #begin(begun: Begun, { session, failure }: Opened, rootValue: unknown): MaybePromise<ExecutionResult> {
     const { request } = begun;
     const { operation, variableValues, idempotencyKey = null } = request;
     const { service, declarations, moduleServices, readDeadlineMs, responseCache } = this.#options;
-    const requested = failure === null ? cacheKeyFor(request) : null;
+    const requested = failure === null ? cacheKeyFor(request, session) : null;
     const cached = requested === null ? null : this.#fromCache(requested, begun, session);
     if (cached !== null) return cached;
-    const cacheKey = requested !== null && responseCache.isRequestedAgain(requested) ? requested : null;
+    const isRepeated = requested !== null && responseCache.isRequestedAgain(requested);
+    const cacheKey = isRepeated && responseCache.benefitOf(operation).admits() ? requested : null;
     const reader = new Reader(session);
     if (cacheKey !== null || request.onRead !== undefined) reader.noteDependencies();
     if (failure !== null) reader.fail(failure);
@@ -204,7 +236,9 @@ export class OperationExecutor {
     const context = new OperationContext({
       service,
       declarations,
+      rules: this.#rules,
       moduleServices,
+      asyncFunctions: this.#options.asyncFunctions,
       readDeadlineMs,
       reader,
       session,
@@ -214,40 +248,28 @@ export class OperationExecutor {
     let result: MaybePromise<ExecutionResult>;
     try {
       const isWhole = request.asText === true && operation.type === OperationTypeNode.QUERY;
-      const cacheScope = request.actor?.cacheScope ?? '';
-      const parts =
-        isWhole && session !== null ? new AnswerParts({ responseCache, reader, session, context, cacheScope }) : null;
+      const parts = isWhole && session !== null ? new AnswerParts({ responseCache, reader, session, context }) : null;
       const program = operation.program.start({ rootValue, context, variableValues, parts });
       if (!('run' in program)) result = this.refused(program);
       else {
-        const execution: Execution = { ...begun, session, cacheKey, reader, context, program, parts, runs: 0 };
-        const isMutation = operation.type === OperationTypeNode.MUTATION;
-        result = isMutation
-          ? andThen(
-              inSlice(() => program.act()),
-              () => this.#run(execution),
-            )
-          : this.#run(execution);
+        const execution: Execution = {
+          ...begun,
+          session,
+          cacheKey,
+          reader,
+          context,
+          program,
+          parts,
+          runs: 0,
+          misses: null,
+        };
+        result = this.#actAndRun(execution);
       }
     } catch (error) {
       session?.close();
       throw error;
     }
-    if (!isPromise(result)) {
-      session?.close();
-      return result;
-    }
-    // Like `finally`, which would create four promises.
-    return result.then(
-      (value) => {
-        session?.close();
-        return value;
-      },
-      (error: unknown) => {
-        session?.close();
-        throw error;
-      },
-    );
+    return closedAfter(result, session);
   }
 
   /** The cached response, if it is still true. */
@@ -259,20 +281,41 @@ export class OperationExecutor {
     const { responseCache, counters, service, costMax } = this.#options;
     const answer = responseCache.find(cacheKey);
     if (answer === undefined || !responseCache.isTrueAt(cacheKey, answer, session)) return null;
-    request.onRead?.({ dependencies: answer.dependencies, trueSince: session?.index() ?? none });
+    request.onRead?.({
+      dependencies: this.#rules.isWaiting ? null : answer.dependencies,
+      trueSince: session?.index() ?? none,
+    });
     session?.close();
     const totalMs = performance.now() - startedMs;
     counters.operation(request.operation.type, totalMs);
-    const { isBound } = answer;
-    const report = reportOf({ service, session, latestCommit: 0 as LogIndex, runs: 0, partial: [], totalMs, isBound });
+    const { isRestricted } = answer;
+    const report = reportOf({
+      service,
+      session,
+      latestCommit: 0 as LogIndex,
+      runs: 0,
+      partial: [],
+      totalMs,
+      isRestricted,
+    });
     const text = new JsonText(Buffer.from(answer.data, 'latin1').toString());
     return {
       data: request.asText === true ? text : text.toJSON(),
       extensions: {
-        instaface: { ...report, cacheHits: isBound ? 0 : 1 },
+        instaface: { ...report, cacheHits: isRestricted ? 0 : 1 },
         cost: { estimated: plan.cost, max: costMax },
       },
     };
+  }
+
+  /** Mutations and async fields take effect before the first run, so that no run waits for them at an old log index. */
+  #actAndRun(execution: Execution): MaybePromise<ExecutionResult> {
+    const { program, request } = execution;
+    const { asyncFields, type } = request.operation;
+    const isMutation = type === OperationTypeNode.MUTATION;
+    if (!isMutation && asyncFields.size === 0) return this.#run(execution);
+    const acted = inSlice(() => (isMutation ? program.act() : program.actTogether(asyncFields)));
+    return andThen(acted, () => this.#run(execution));
   }
 
   #run(execution: Execution): MaybePromise<ExecutionResult> {
@@ -283,6 +326,7 @@ export class OperationExecutor {
     execution.runs++;
     const { program, reader } = execution;
     reader.beginRun({ memoryOnly: true });
+    execution.context.followRules();
     const end = (result: ProgramResult | null): MaybePromise<ExecutionResult> =>
       result === null ? this.#load(execution) : this.#endRun(execution, result);
     const failed = (error: unknown): MaybePromise<ExecutionResult> => {
@@ -302,7 +346,8 @@ export class OperationExecutor {
   /** Loads what is missing in memory, and runs the operation again. */
   async #load(execution: Execution): Promise<ExecutionResult> {
     const { program, reader } = execution;
-    reader.beginRun({ memoryOnly: false, isFindingMore: () => program.isFindingMore });
+    const { note: onMiss } = (execution.misses ??= new FieldMisses());
+    reader.beginRun({ memoryOnly: false, isFindingMore: () => program.isFindingMore, onMiss });
     await program.search(mayGiveUp(execution) ? reader.untilGivenUp() : null);
     return this.#endRun(execution, null);
   }
@@ -349,7 +394,7 @@ export class OperationExecutor {
   }
 
   #finish(execution: Execution, result: ProgramResult): ExecutionResult {
-    const { counters, log, service, costMax } = this.#options;
+    const { counters, log, costMax } = this.#options;
     const { failure, dependencies } = execution.reader;
     const { requestId, operation } = execution.request;
     const isRefused = isTooLarge(execution);
@@ -357,9 +402,11 @@ export class OperationExecutor {
       ? [clientError(failure, log)]
       : fittingErrors(result.errors.map((error) => clientError(error, log, requestId)));
     const errorsLeftOut = isRefused ? 0 : result.errorsLeftOut + result.errors.length - errors.length;
-    const { session, runs, startedMs, context, plan } = execution;
+    const { session, runs, startedMs, plan } = execution;
     execution.request.onRead?.({
-      dependencies: dependencies && [...dependencies],
+      outdatedAtMs: execution.context.outdatedAtMs,
+      // A rule that waits for a backfill changes without a change of what was read.
+      dependencies: this.#rules.isWaiting ? null : dependencies && [...dependencies],
       trueSince: session?.index() ?? none,
     });
     const totalMs = performance.now() - startedMs;
@@ -367,17 +414,7 @@ export class OperationExecutor {
     counters.runs(runs);
     for (const error of errors) counters.error(String(error.extensions['code']));
     const extensions = {
-      instaface: reportOf({
-        service,
-        session,
-        latestCommit: context.latestCommit,
-        eventCommit: operation.type === OperationTypeNode.SUBSCRIPTION ? plan.atLeast : none,
-        runs,
-        partial: context.partial,
-        errorsLeftOut,
-        totalMs,
-        isBound: context.isBound,
-      }),
+      instaface: this.#report(execution, totalMs, errorsLeftOut),
       cost: { estimated: plan.cost, max: costMax },
     };
     if (isRefused) return { errors, data: null, extensions };
@@ -391,9 +428,23 @@ export class OperationExecutor {
     return { data: parts === null ? data : new JsonText(text), extensions };
   }
 
-  #cache({ request, cacheKey, plan, session, reader, context, parts }: Execution, data: string): void {
+  /** What the client may learn of the execution. If that was slow, all of it is also logged. */
+  #report(execution: Execution, totalMs: number, errorsLeftOut: number): ResponseReport {
+    const { service } = this.#options;
+    const { request, session, runs, context, plan } = execution;
+    const { latestCommit, partial, isRestricted } = context;
+    const eventCommit = request.operation.type === OperationTypeNode.SUBSCRIPTION ? plan.atLeast : none;
+    const facts = { service, session, latestCommit, eventCommit, runs, partial, errorsLeftOut, totalMs, isRestricted };
+    if (this.#slow.isSlow(totalMs))
+      this.#slow.write(request, withMisses(reportOf({ ...facts, isRestricted: false }), execution));
+    return request.role === 'operate' && !isRestricted ? withMisses(reportOf(facts), execution) : reportOf(facts);
+  }
+
+  #cache({ request, cacheKey: before, plan, session, reader, context, parts }: Execution, data: string): void {
     const { dependencies } = reader;
-    if (cacheKey === null || dependencies === null || context.partial.length > 0) return;
+    const cacheKey = before !== null && request.cacheKeyAt !== undefined ? request.cacheKeyAt(session) : before;
+    if (cacheKey === null || dependencies === null || context.isForOneClient) return;
+    if (context.partial.length > 0 || !context.hasPresentRules || context.outdatedAtMs !== undefined) return;
     // An answer of cached parts is made quickly, and takes the memory of many of them. So it must be asked for more often once memory is scarce.
     const { responseCache } = this.#options;
     if (parts?.isUsed === true && responseCache.isCrowded && !responseCache.isRequestedAgain(`${cacheKey} of parts`))
@@ -402,7 +453,8 @@ export class OperationExecutor {
       readsGraph: request.operation.readsGraph,
       consistency: plan.consistency,
       cost: plan.cost,
-      isBound: context.isBound,
+      isRestricted: context.isRestricted,
+      benefit: responseCache.benefitOf(request.operation),
       data,
       dependencies,
       trueSince: session?.index() ?? none,
@@ -416,6 +468,32 @@ export class OperationExecutor {
     for (const { extensions } of refusals) counters.error(String(extensions['code']));
     return { errors: refusals.map(asRequestError) };
   }
+}
+
+function closedAfter(
+  result: MaybePromise<ExecutionResult>,
+  session: ReadSession | null,
+): MaybePromise<ExecutionResult> {
+  if (!isPromise(result)) {
+    session?.close();
+    return result;
+  }
+  // Like `finally`, which would create four promises.
+  return result.then(
+    (value) => {
+      session?.close();
+      return value;
+    },
+    (error: unknown) => {
+      session?.close();
+      throw error;
+    },
+  );
+}
+
+function withMisses(report: ResponseReport, { misses, request, session }: Execution): ResponseReport {
+  const listed = session && misses?.list(request.operation.document.node, session, report.role);
+  return listed?.length ? { ...report, misses: listed } : report;
 }
 
 /** Whether a query exceeds a limit. It then gets this one error. A mutation still tells of its commits. */

@@ -9,7 +9,11 @@ import type { RequestDetails } from '../context/operation-context.ts';
 import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { checkCost } from '../documents/operation-cost.ts';
 import { checkRole } from '../rules/roles.ts';
-import type { ResponseCacheKey } from './response-cache.ts';
+import { requestError } from './client-errors.ts';
+import type { CacheKeyAt, ResponseCacheKey } from './response-cache.ts';
+
+/** An operation counts once in the rate of its client, however many functions it calls. */
+const asyncFieldsMax = 8;
 
 /** An operation that a client has sent, or that is executed for an event of a subscription. */
 export interface OperationRequest extends RequestDetails {
@@ -26,8 +30,12 @@ export interface OperationRequest extends RequestDetails {
   readonly role: ClientRole;
   /** The open subscriptions of its connection. The engine adds and removes them. */
   readonly subscriptions?: Set<OperationRequest> | undefined;
-  /** The key of its cached response, made from the request as sent. Undefined: unknown. Null: the request is too long. */
+  /** The live queries of its connection. Each adds and removes itself. */
+  readonly liveQueries?: Set<LiveProgress> | undefined;
+  /** The key of its cached response, made from the request as sent. Undefined: unknown. Null: it is not cached. */
   readonly cacheKey?: ResponseCacheKey | null | undefined;
+  /** Instead of `cacheKey`. It is asked before the execution to find a response, and again after `onRead` to cache one. */
+  readonly cacheKeyAt?: CacheKeyAt | undefined;
   /** The data is sent as JSON, and nothing else is done with it: it may be a `JsonText`. */
   readonly asText?: boolean;
   /**
@@ -39,8 +47,16 @@ export interface OperationRequest extends RequestDetails {
   readonly onRead?: (read: WhatWasRead) => void;
 }
 
+/** How far a live query has followed the log. */
+export interface LiveProgress {
+  /** The last answer that was sent includes all commits up to this index. Infinity: all that this thread has applied. */
+  readonly shownIndex: number;
+}
+
 /** The dependencies that an answer was read from. The answer stays true until an entry after `trueSince` touches one of them. */
 export interface WhatWasRead {
+  /** When the answer changes without a commit, by the wall clock. Undefined: never. */
+  readonly outdatedAtMs?: number | undefined;
   /** Null: the answer may change without an entry touching its dependencies, or there are too many dependencies. */
   readonly dependencies: readonly Dependency[] | null;
   readonly trueSince: LogIndex;
@@ -58,6 +74,8 @@ export interface OperationPlan {
 export function planOperation(request: OperationRequest, costMax: number): OperationPlan {
   const { operation, variableValues } = request;
   checkRole(operation.neededRole, request.role);
+  if (operation.asyncFields.size > asyncFieldsMax)
+    throw requestError('LIMIT_EXCEEDED', `an operation may have at most ${asyncFieldsMax} async fields`);
   const cost = operation.cost(variableValues);
   checkCost(cost, costMax);
   // A mutation is sent without waiting. Its later reads include its commit.

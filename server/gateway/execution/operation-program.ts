@@ -39,6 +39,8 @@ import {
 } from 'graphql';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import { heapBytes } from '#server/graph/heap-bytes.ts';
+import { oncePer } from '#server/graph/once-per.ts';
+import { askingField } from '../context/asking-field.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
@@ -55,7 +57,7 @@ import {
   Paused,
   SearchRun,
 } from './program-run.ts';
-import type { CachedParts, ProgramResult, ProgramRun, RunParts } from './program-run.ts';
+import type { CachedParts, Complete, ProgramResult, ProgramRun, RunParts } from './program-run.ts';
 
 export interface OperationProgram {
   /** Checks their size before anything else. */
@@ -70,8 +72,6 @@ export interface ProgramInput {
   readonly variableValues: Readonly<Record<string, unknown>> | null | undefined;
   readonly parts: CachedParts | null;
 }
-
-type Complete = (value: unknown, run: ProgramRun) => unknown;
 
 interface Step {
   readonly responseName: string;
@@ -149,6 +149,27 @@ function conditionsIn(document: DocumentNode): readonly string[] {
 
 /** Numbers the selection sets whose parts are cached. */
 let lastSelection = 0;
+/** Parts are not cached if the JSON of their variables is longer. */
+const partVariablesLengthMax = 128;
+
+/** A selection set has one number for each set of values of these variables. Null: its parts are not cached. */
+function selectionsBy(names: readonly string[]): (variables: Inputs) => number | null {
+  if (names.length === 0) {
+    const selection = (lastSelection += 1);
+    return () => selection;
+  }
+  const selections = new Map<string, number | null>();
+  return oncePer((variables: Inputs) => {
+    const text = JSON.stringify(Object.fromEntries(names.map((name) => [name, variables[name]])));
+    if (text.length > partVariablesLengthMax) return null;
+    const known = selections.get(text);
+    if (known === undefined && selections.size === variantsMax) selections.clear();
+    // Values that differ in each request, such as the id of the client, get no number.
+    const selection = known === undefined ? null : (known ?? (lastSelection += 1));
+    selections.set(text, selection);
+    return selection;
+  });
+}
 
 const nothing = {};
 
@@ -176,6 +197,13 @@ export class StartedProgram {
         if (isRequired) return;
       }
     }
+  }
+
+  /** Executes these root fields of a query, all at once. `run` reads their results and failures. */
+  async actTogether(responseNames: ReadonlySet<string>): Promise<void> {
+    const run = new AnswerRun(this.#parts, () => undefined);
+    const steps = this.#selected.steps.filter(({ responseName }) => responseNames.has(responseName));
+    await Promise.allSettled(steps.map(async ({ read }) => read(this.#source, run)));
   }
 
   /**
@@ -219,11 +247,17 @@ export class StartedProgram {
   }
 }
 
-function answerOf(
-  { steps, bytes, hasProto }: Selected,
-  source: unknown,
-  run: ProgramRun,
-): Readonly<Record<string, unknown>> {
+/** The same steps, with which each miss can be traced to its field. */
+const tracedSteps = oncePer(({ steps }: Selected) =>
+  steps.map((step): Step => ({
+    ...step,
+    read: (source, run) => askingField.run(step.nodes[0], step.read, source, run),
+  })),
+);
+
+function answerOf(selected: Selected, source: unknown, run: ProgramRun): Readonly<Record<string, unknown>> {
+  const { bytes, hasProto } = selected;
+  const steps = run instanceof SearchRun ? tracedSteps(selected) : selected.steps;
   const answer = (hasProto ? Object.create(null) : {}) as Record<string, unknown>;
   const { unfinished } = run;
   if ((run.bytes += bytes) > answerBytesMax) throw oversized;
@@ -421,7 +455,7 @@ class Compiler {
     if (isListType(type)) {
       const item = this.#item(type.ofType, selectionSets, this.#complete(type.ofType, selectionSets, site));
       return checked(
-        listOf(item, {
+        listCompleter(item, {
           isRequired: isNonNullType(type.ofType),
           nodes: site.nodes,
           weight: Math.min(1, selectionSets.length),
@@ -433,34 +467,37 @@ class Compiler {
     return checked(this.#abstract(type, selectionSets));
   }
 
-  /** Entities with lists of their own are parts of many answers (`answer-parts.ts`), if they are the same whatever the variables are. */
+  /** Entities with lists of their own are parts of many answers (`answer-parts.ts`). */
   #item(type: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], complete: Complete): Complete {
     const named = getNamedType(type);
     const isEntity = isCompositeType(named) && !isUnionType(named) && named.getFields()['version'] !== undefined;
-    if (!isEntity || !this.#hasLists(selectionSets)) return complete;
-    const selection = (lastSelection += 1);
-    return (value, run) =>
-      run.parts !== null && typeof (value as Partial<Entity> | null)?.id === 'number'
-        ? run.parts.complete(selection, value as Entity, run, () => complete(value, run))
-        : complete(value, run);
+    const variables = isEntity ? this.#variablesOfPart(selectionSets) : null;
+    if (variables === null) return complete;
+    const selectionOf = selectionsBy(variables);
+    return (value, run) => {
+      if (run.parts === null || typeof (value as Partial<Entity> | null)?.id !== 'number') return complete(value, run);
+      const selection = selectionOf(run.variables);
+      return selection === null ? complete(value, run) : run.parts.complete(selection, value as Entity, run, complete);
+    };
   }
 
-  /** Whether an object within the selection sets is selected. False if they hold variables. */
-  #hasLists(selectionSets: readonly SelectionSetNode[]): boolean {
+  /** The names of the variables in the selection sets. Null: they select no object. */
+  #variablesOfPart(selectionSets: readonly SelectionSetNode[]): readonly string[] | null {
     const sets = [...selectionSets];
-    let [hasLists, hasVariables] = [false, false];
+    let hasLists = false;
+    const variables = new Set<string>();
     const seen = new Set<string>();
     for (const set of sets)
       visit(set, {
         [Kind.FIELD]: ({ selectionSet }) => void (hasLists ||= selectionSet !== undefined),
-        [Kind.VARIABLE]: () => void (hasVariables = true),
+        [Kind.VARIABLE]: ({ name }) => void variables.add(name.value),
         [Kind.FRAGMENT_SPREAD]: ({ name: { value: name } }) => {
           const fragment = seen.has(name) ? undefined : fragmentOf(this.#document, name);
           seen.add(name);
           if (fragment !== undefined) sets.push(fragment.selectionSet);
         },
       });
-    return hasLists && !hasVariables;
+    return hasLists ? [...variables] : null;
   }
 
   #object(type: GraphQLObjectType, selectionSets: readonly SelectionSetNode[]): Complete {
@@ -537,7 +574,7 @@ function checked(complete: Complete): Complete {
   return whenThere;
 }
 
-function listOf(complete: Complete, item: Pick<Step, 'isRequired' | 'nodes' | 'weight'>): Complete {
+function listCompleter(complete: Complete, item: Pick<Step, 'isRequired' | 'nodes' | 'weight'>): Complete {
   const { isRequired, weight } = item;
   return (value, run) => {
     const values = value as readonly unknown[];

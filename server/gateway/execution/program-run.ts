@@ -48,10 +48,13 @@ interface Postponed extends Unfinished {
   readonly complete: () => void;
 }
 
+/** Makes what the answer shows of a value. */
+export type Complete = (value: unknown, run: ProgramRun) => unknown;
+
 /** Parts of the answer that may be cached (`AnswerParts`). */
 export interface CachedParts {
   /** `selection`: identifies the selection set. `complete`: makes the part if it is not cached. */
-  complete(selection: number, entity: Entity, run: ProgramRun, complete: () => unknown): unknown;
+  complete(selection: number, entity: Entity, run: ProgramRun, complete: Complete): unknown;
 }
 
 export interface RunParts {

@@ -23,8 +23,8 @@ class Forgetful extends ResponseCache {
 
 /** The same for the parts of answers. */
 class ForgetfulOfParts extends ResponseCache {
-  override setPart(...[key, part]: Parameters<ResponseCache['setPart']>): void {
-    super.setPart(key, { ...part, dependencies: part.dependencies.slice(1) });
+  override setPart(...[part]: Parameters<ResponseCache['setPart']>): void {
+    super.setPart({ ...part, dependencies: part.dependencies.slice(1) });
   }
 }
 
@@ -37,16 +37,15 @@ test.each([2 ** 24, 2 ** 18])(
     expect(node.again).toBeGreaterThan(200);
     expect(cache.stats().outdated).toBeGreaterThan(50);
   },
-  120_000,
 );
 
 test.each([Forgetful, ForgetfulOfParts])(
   'the comparison finds a node that forgets a dependency: %o',
   async (Forgetting) => {
     const node = new AnswerComparison(new TestGateway().node, new Forgetting(2 ** 24));
-    expect(await compareWhileChanging([node], { ...options, draw: drawer(seed) })).not.toEqual([]);
+    // The seed is fixed, since some seeds hardly ever change what was forgotten.
+    expect(await compareWhileChanging([node], { ...options, draw: drawer(3) })).not.toEqual([]);
   },
-  120_000,
 );
 
 stopClock();
@@ -108,12 +107,31 @@ test('a part is made around a cached part whose values are no longer in memory',
   // Parts belong to a compiled document, which is cached when its text comes again.
   await gateway.data(query);
   // At first only the inner part is cached. Then that of Bob is, which holds it.
-  const askedAgain = vi.spyOn(gateway.responseCache, 'isRequestedAgain');
-  askedAgain.mockImplementation((key) => key.endsWith(` ${decodeGlobalId(cyd).id}`));
+  const askedAgain = vi.spyOn(gateway.responseCache, 'isPartRequestedAgain');
+  vi.spyOn(gateway.responseCache, 'isRequestedAgain').mockReturnValue(false);
+  askedAgain.mockImplementation(({ id }) => id === decodeGlobalId(cyd).id);
   const first = await gateway.data(query);
-  askedAgain.mockImplementation((key) => key.endsWith(` ${decodeGlobalId(bob).id}`));
+  askedAgain.mockImplementation(({ id }) => id === decodeGlobalId(bob).id);
   gateway.node.forget();
   await gateway.data('{ user(handle: "bob") { friends { nodes { name } } } }');
   expect([await gateway.data(query), await gateway.data(query)]).toEqual([first, first]);
   expect(gateway.responseCache.stats().answers).toBe(2);
+});
+
+test('responses that are always outdated before their use are seldom cached, until that changes', async () => {
+  const gateway = new TestGateway();
+  const ada = await gateway.user('ada');
+  const query = '{ user(handle: "ada") { statuses { totalCount } } }';
+  const cachedOf = async (times: number, asks: number): Promise<number> => {
+    const before = gateway.responseCache.stats().outdated;
+    for (let time = 0; time < times; time++) {
+      await gateway.status(ada, 'Hello');
+      for (let ask = 0; ask < asks; ask++) await gateway.data(query);
+    }
+    return gateway.responseCache.stats().outdated - before;
+  };
+  await cachedOf(70, 1);
+  expect(await cachedOf(32, 1)).toBe(2);
+  await cachedOf(1, 32);
+  expect(await cachedOf(8, 1)).toBe(8);
 });

@@ -3,13 +3,15 @@ import { OperationTypeNode } from 'graphql';
 import { LRUCache } from 'lru-cache';
 import type { Consistency, ReadSession } from '#server/cluster/node-service.ts';
 import type { ClientRole } from '#server/config/config.ts';
-import type { LogIndex } from '#server/graph/identifiers.ts';
-import { hashOfText } from '#server/graph/mix.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { hashOfText, mix } from '#server/graph/mix.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { Dependency } from '#server/graph/dependencies.ts';
 import type { ResponseCacheStats } from '#server/observability/metrics.ts';
 import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { SeenRequests } from '../documents/seen-requests.ts';
 import type { Actor } from '../rules/actors.ts';
+import type { Decision } from '../rules/recording-graph.ts';
 
 /** Responses to longer requests are not cached: making the key takes time even if the cache has nothing. */
 const requestBytesMax = 16_384;
@@ -22,6 +24,9 @@ const forms = { body: 'b', url: 'u', operation: 'o' } as const;
  * same answer at the same log index. A digest takes less memory than the request, and is found faster.
  */
 export type ResponseCacheKey = string;
+
+/** A key that depends on the log index. Null: the response is not cached. */
+export type CacheKeyAt = (session: ReadSession | null) => ResponseCacheKey | null;
 
 /** Everything about a client that an answer may depend on: its role, and its subject if the rules of the schema hide something. */
 export interface CacheScope {
@@ -48,12 +53,15 @@ export function cacheKeyFor(
     readonly operation: CompiledOperation;
     readonly variableValues?: Readonly<Record<string, unknown>> | null | undefined;
     readonly cacheKey?: ResponseCacheKey | null | undefined;
+    readonly cacheKeyAt?: CacheKeyAt | undefined;
     readonly settled?: unknown;
   },
+  session: ReadSession | null = null,
 ): ResponseCacheKey | null {
   const { document, definition, type } = request.operation;
   // The parts of an answer (`@defer`) share what was settled, such as random numbers.
   if (type !== OperationTypeNode.QUERY || request.settled !== undefined) return null;
+  if (request.cacheKeyAt !== undefined) return request.cacheKeyAt(session);
   // The bytes of a request do not say whether its client takes an answer in parts.
   if (request.cacheKey !== undefined && !document.mayDefer) return request.cacheKey;
   if (document.text.length > requestBytesMax) return null;
@@ -79,7 +87,37 @@ interface CachedResponse extends CachedText {
   /** The estimated cost of the operation, which answers report. */
   readonly cost: number;
   /** Whether rules bind its clients. That follows from their role, which is a part of the cache key. */
-  readonly isBound: boolean;
+  readonly isRestricted: boolean;
+  /** That of its operation. */
+  readonly benefit: CacheBenefit;
+}
+
+export interface PartKey {
+  /** Identifies the selection set. */
+  readonly selection: number;
+  readonly id: EntityId;
+  /** The properties of the entity that are hidden from the client. Null: no rules hide anything from it. */
+  readonly unreadable: string | null;
+}
+
+export interface CachedPart extends CachedText, PartKey {
+  /** It is true for the clients that agree with all of them. */
+  readonly decisions: readonly Decision[];
+  /** It was true from this index up to `trueSince`. */
+  readonly madeAt: LogIndex;
+  /** How many clients in a row did not agree. */
+  disagreements: number;
+}
+
+/** A number is found much faster than a new text. Parts with the same one replace each other. */
+function hashOfPart({ selection, id, unreadable }: PartKey): number {
+  const seed = mix(selection) ^ (unreadable === null ? 0 : hashOfText(unreadable));
+  return mix(mix(seed ^ id) ^ (id / 2 ** 32));
+}
+
+function bytesOf(cached: CachedResponse | CachedPart, key: string | number): number {
+  const more = 'decisions' in cached ? cached.decisions.reduce((sum, { bytes }) => sum + bytes, 0) : String(key).length;
+  return bytesOfEach + cached.data.length + 8 * cached.dependencies.length + more;
 }
 
 /** The memory of an answer without its texts and dependencies. */
@@ -92,8 +130,9 @@ const largestShare = 1 / 64;
  * touches one of its dependencies (`server/graph/dependencies.ts`). So it is the same as if the query were executed now.
  */
 export class ResponseCache {
+  readonly benefitOf = oncePer((_operation: CompiledOperation) => new CacheBenefit());
   /** Null: there is no memory for any. */
-  readonly #entries: LRUCache<string, CachedText> | null;
+  readonly #entries: LRUCache<string | number, CachedResponse | CachedPart> | null;
   readonly #seen = new SeenRequests();
   #hits = 0;
   #outdated = 0;
@@ -107,8 +146,7 @@ export class ResponseCache {
         : new LRUCache({
             maxSize,
             maxEntrySize: Math.ceil(maxSize * largestShare),
-            sizeCalculation: ({ data, dependencies }, key) =>
-              bytesOfEach + key.length + data.length + 8 * dependencies.length,
+            sizeCalculation: bytesOf,
             disposeAfter: (_answer, _key, reason) => void (this.#crowdedOut += Number(reason === 'evict')),
           });
   }
@@ -137,8 +175,16 @@ export class ResponseCache {
     this.#entries?.set(cacheKey, { ...answer, data, dependencies: [...answer.dependencies] });
   }
 
-  setPart(key: string, part: CachedText): void {
-    this.#entries?.set(key, part);
+  clear(): void {
+    this.#entries?.clear();
+  }
+
+  isPartRequestedAgain(key: PartKey): boolean {
+    return this.#entries !== null && this.#seen.ask(hashOfPart(key));
+  }
+
+  setPart(part: CachedPart): void {
+    this.#entries?.set(hashOfPart(part), part);
   }
 
   /** An answer that may still be true. */
@@ -147,9 +193,13 @@ export class ResponseCache {
   }
 
   /** A part that is true in the present run of the session. */
-  findPart(key: string, session: ReadSession): CachedText | null {
-    const part = this.#entries?.get(key);
-    return part !== undefined && this.#isUntouched(key, part, session) ? part : null;
+  findPart(key: PartKey, session: ReadSession): CachedPart | null {
+    const slot = hashOfPart(key);
+    const part = this.#entries?.get(slot);
+    if (part === undefined || !('decisions' in part)) return null;
+    if (part.id !== key.id || part.selection !== key.selection || part.unreadable !== key.unreadable) return null;
+    const index = session.index();
+    return index >= part.madeAt && (index <= part.trueSince || this.#isUntouched(slot, part, session)) ? part : null;
   }
 
   /**
@@ -159,13 +209,17 @@ export class ResponseCache {
   isTrueAt(cacheKey: ResponseCacheKey, answer: CachedResponse, session: ReadSession | null): boolean {
     if (session !== null) {
       session.beginRun();
-      if (!this.#isUntouched(cacheKey, answer, session)) return false;
+      if (!this.#isUntouched(cacheKey, answer, session)) {
+        answer.benefit.onOutdated();
+        return false;
+      }
     }
+    answer.benefit.onHit();
     this.#hits += 1;
     return true;
   }
 
-  #isUntouched(key: string, cached: CachedText, session: ReadSession): boolean {
+  #isUntouched(key: string | number, cached: CachedText, session: ReadSession): boolean {
     const [index, since] = [session.index(), cached.trueSince];
     if (since === index) return true;
     if (since > index || session.isTouched(cached.dependencies, since)) {
@@ -175,5 +229,34 @@ export class ResponseCache {
     }
     cached.trueSince = index;
     return true;
+  }
+}
+
+/** A hit saves about as much as it costs to cache so many responses. */
+const responsesPerHit = 8;
+/** With so many more outdated responses than its hits have paid for, an operation is seldom cached. */
+const wastedMax = 64;
+/** One of so many is still cached then, which shows when it pays again. */
+const sampleEvery = 16;
+
+/**
+ * Whether it pays to cache the responses of one operation. It does not for a busy page under rules: each person has their own response, which
+ * is outdated before they ask again.
+ */
+class CacheBenefit {
+  #wasted = 0;
+  #skipped = 0;
+
+  onHit(): void {
+    this.#wasted = Math.max(0, this.#wasted - responsesPerHit);
+  }
+
+  onOutdated(): void {
+    this.#wasted = Math.min(2 * wastedMax, this.#wasted + 1);
+  }
+
+  /** Call it once for each response that could be cached. */
+  admits(): boolean {
+    return this.#wasted < wastedMax || ++this.#skipped % sampleEvery === 0;
   }
 }

@@ -1,5 +1,6 @@
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { NodeRole, NodeService, ReadSession } from '#server/cluster/node-service.ts';
+import type { FieldMiss } from './field-misses.ts';
 
 /** The content of `extensions.instaface` in a response. */
 export interface ResponseReport {
@@ -19,6 +20,8 @@ export interface ResponseReport {
   readonly leaderFetches: number;
   readonly databaseFetches: number;
   readonly runs: number;
+  /** For operators: the fields that asked the leader or the database. Left out if there are none. */
+  readonly misses?: readonly FieldMiss[];
   /** Fields whose lists may be incomplete, since finding all items would take too long. Left out if there are none. */
   readonly partial?: readonly string[];
   /** How many errors the answer does not list, since there are too many. Left out if it lists all. */
@@ -49,7 +52,7 @@ export function reportOf(options: {
   readonly errorsLeftOut?: number;
   readonly totalMs: number;
   /** Whether rules bind the client. */
-  readonly isBound: boolean;
+  readonly isRestricted: boolean;
 }): ResponseReport {
   const { service, session, latestCommit, eventCommit = 0, runs, partial, errorsLeftOut = 0, totalMs } = options;
   const { role, term, appliedIndex, leaderHeardMs } = service.raftStatus();
@@ -76,7 +79,7 @@ export function reportOf(options: {
       fetch: rounded(fetchMs),
       execute: rounded(Math.max(0, totalMs - waitMs - fetchMs)),
     },
-    ...(options.isBound ? hiddenStats : {}),
+    ...(options.isRestricted ? hiddenStats : {}),
   };
 }
 
@@ -84,10 +87,15 @@ export function reportOf(options: {
  * The report on a cached response, as JSON. It has the fields of `reportOf`. The whole answer counts as one cache hit, and nothing
  * was run. Writing the text directly takes a fraction of the time.
  */
-export function cachedReportText(service: NodeService, index: LogIndex, totalMs: number, isBound: boolean): string {
+export function cachedReportText(
+  service: NodeService,
+  index: LogIndex,
+  totalMs: number,
+  isRestricted: boolean,
+): string {
   const { role, term, leaderHeardMs } = service.raftStatus();
   const head = `{"node":${JSON.stringify(service.nodeId)},"role":"${role}","term":${term},"index":"${index}","leaderHeardMs":${leaderHeardMs},`;
-  if (isBound) return head + hiddenStatsText;
+  if (isRestricted) return head + hiddenStatsText;
   const ms = rounded(totalMs);
   return (
     `${head}"cacheHits":1,"cacheMisses":0,"leaderFetches":0,"databaseFetches":0,"runs":0,` +

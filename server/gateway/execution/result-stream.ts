@@ -29,6 +29,12 @@ export class ResultStream<Result> implements AsyncGenerator<Result, void, void> 
     else signal.addEventListener('abort', listener, { once: true });
   }
 
+  /** The same stream with other results. */
+  map<Other>(change: (result: Result) => Other): ResultStream<Other> {
+    const make = () => this.#make().then((result) => (result === null ? null : change(result)));
+    return new ResultStream(this.#ended, make, this.#release);
+  }
+
   async next(): Promise<IteratorResult<Result, void>> {
     const value = this.#ended.signal.aborted ? null : await this.#make();
     return value === null ? this.return() : { done: false, value };

@@ -45,3 +45,8 @@ test.each([
 ])('a time that is stored as %s is written in UTC', (stored, written) => {
   expect(scalars['DateTime']?.serialize?.(stored)).toBe(written);
 });
+
+test('a time of any year is written as `toISOString` does it', () => {
+  for (let ms = -62_135_596_800_000; ms < 260e12; ms += 314_159_265_359)
+    expect(scalars['DateTime']?.serialize?.(ms)).toBe(new Date(ms).toISOString());
+});

@@ -8,7 +8,7 @@ type Scalar = Partial<Pick<GraphQLScalarType, 'serialize' | 'parseValue' | 'pars
 /** How the schema's own scalars are read and written. Internally, times are milliseconds; log indexes and sequences are whole numbers. */
 export const scalars: Readonly<Record<string, Scalar>> = {
   DateTime: {
-    serialize: (value) => (typeof value === 'number' ? new Date(value).toISOString() : inUtc(value)),
+    serialize: (value) => (typeof value === 'number' ? timeText(value) : inUtc(value)),
     parseValue: parseDateTime,
     parseLiteral: (node) => withLocation(node, () => parseDateTime(node.kind === Kind.STRING ? node.value : undefined)),
   },
@@ -74,7 +74,8 @@ function isDateTime(text: string): boolean {
 export function referenceScalar(name: string, ofModules: ReadonlyMap<string, ReferenceScalar>): Scalar | undefined {
   const reference = ofModules.get(name);
   if (reference === undefined) return undefined;
-  const parseValue = (value: unknown): unknown => {
+  const parseValue = (input: unknown): unknown => {
+    const value = reference.stored?.(input) ?? input;
     if (reference.isValid(value)) return value;
     throw new GraphQLError(`${name} must be ${reference.wanted}, not ${shown(value)}`);
   };
@@ -138,4 +139,16 @@ export function shown(value: unknown): string {
   let values = 0;
   const text = JSON.stringify(value, (_name, each: unknown) => (++values > 60 ? undefined : each)) ?? 'nothing';
   return text.length > 60 ? `${text.slice(0, 60)}…` : text;
+}
+
+const twoDigits = Array.from({ length: 100 }, (_, number) => String(number).padStart(2, '0'));
+
+/** The same as `toISOString`, which is slow enough to matter in an answer with many times. */
+function timeText(ms: number): string {
+  const date = new Date(ms);
+  const year = date.getUTCFullYear();
+  if (!(year >= 1_000 && year <= 9_999)) return date.toISOString();
+  const day = `${year}-${twoDigits[date.getUTCMonth() + 1]}-${twoDigits[date.getUTCDate()]}`;
+  const time = `${twoDigits[date.getUTCHours()]}:${twoDigits[date.getUTCMinutes()]}:${twoDigits[date.getUTCSeconds()]}`;
+  return `${day}T${time}.${String(date.getUTCMilliseconds()).padStart(3, '0')}Z`;
 }

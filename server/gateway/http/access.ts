@@ -192,6 +192,6 @@ function visitor(address: string | undefined): Client {
   return { ...everyone(address), role: 'read', problem: null };
 }
 
-function stranger(address: string | undefined, problem: TokenProblem | GraphError): Client {
+export function stranger(address: string | undefined, problem: TokenProblem | GraphError): Client {
   return { name: clientAt(address), owner: null, subject: null, role: null, problem, expiresAtMs: null };
 }

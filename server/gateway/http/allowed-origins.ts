@@ -68,7 +68,8 @@ export class AllowedOrigins {
 
   #urls(): readonly URL[] {
     const members = this.#service.clusterState().members.map((member) => member.report.publicUrl);
-    const texts = new Set([this.#config.publicUrl, ...this.#config.publicUrls.values(), ...members]);
+    const { publicUrl, publicUrls, siteUrl = publicUrl } = this.#config;
+    const texts = new Set([publicUrl, siteUrl, ...publicUrls.values(), ...members]);
     return [...texts].flatMap((text) => (URL.canParse(text) ? [new URL(text)] : []));
   }
 }

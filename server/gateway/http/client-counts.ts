@@ -12,7 +12,7 @@ export interface ClientCounts {
   readonly seed: number;
   /** When the allowance of each client will be full again. */
   readonly fullAtMs: Float64Array;
-  /** The same for the limits of modules. Each has its own table: their times lie minutes ahead, and would lock out whoever shares a slot. */
+  /** The same for the limits on sign-ups and pictures. Each has its own table: their times lie minutes ahead, and would lock out whoever shares a slot. */
   readonly ofModules: readonly Float64Array[];
   /** Connections and subscriptions of each client. Each gateway writes only its own row. */
   readonly connections: readonly Int32Array[];

@@ -6,7 +6,7 @@ import type { ResponseText } from '../execution/operation-executor.ts';
 import { cacheKeyOf, type CacheScope, type ResponseCacheKey } from '../execution/response-cache.ts';
 import { isPromise, type MaybePromise, andThen } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
-import { textOf } from '../execution/answer-parts.ts';
+import { dataJson } from '../execution/answer-parts.ts';
 import type { OperationEngine, SentOperation, RequestOrigin } from '../execution/operation-engine.ts';
 import type { OperationRequest } from '../execution/operation-plan.ts';
 import { eventStream, namesOneOf, takesOneOf, wholeAnswerType, memoized } from './accepted-types.ts';
@@ -40,7 +40,7 @@ interface GraphqlRouteOptions {
 }
 
 /**
- * Answers operations over HTTP. Yoga serves them (`yoga-server.ts`), except for those that take the short way: POST requests in JSON that are
+ * Answers operations over HTTP. Yoga serves them (`yoga-server.ts`), except for those that take the fast path: POST requests in JSON that are
  * answered with one JSON result, and GET requests whose response is cached. These are nearly all, and through Yoga they take three times as long.
  */
 export class GraphqlRoute {
@@ -94,7 +94,7 @@ export class GraphqlRoute {
     }
     if (response.writableEnded) return;
     if (result.errors !== undefined) return this.#writeErrors(exchange, asked, { result, type });
-    const [data, extensions] = [textOf(result.data ?? null), JSON.stringify(result.extensions)];
+    const [data, extensions] = [dataJson(result.data ?? null), JSON.stringify(result.extensions)];
     await nextStage;
     return this.#write(exchange, asked, { data, extensions, type, encoding: 'utf8' });
   }
@@ -117,7 +117,7 @@ export class GraphqlRoute {
       if (takes === 'one') return this.#answerOnce(exchange, asked, prepared);
       // The answer to a mutation must arrive even if the mutation ends its own session.
       const held = prepared.operation.type === OperationTypeNode.MUTATION ? {} : this.#hold(response, asked);
-      return engine.answer({ ...prepared, asText: false, ...held }, takes);
+      return engine.answer({ ...prepared, asText: true, ...held }, takes);
     };
     response.setHeaders(new Map(Object.entries({ ...commonHeaders, 'x-request-id': requestId })));
     watchPace(response);

@@ -3,7 +3,7 @@
  * nothing reaches the graph.
  */
 import { connect } from 'node:net';
-import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { gatewayConfig, serveGateway, type Answer, type ServedGateway } from '../testing/served-gateway.ts';
 
 const bodyBytesMax = 1024 * 1024;
@@ -12,16 +12,21 @@ const limits = { ...gatewayConfig.limits, requestBodyBytesMax: bodyBytesMax };
 const routes = ['application/json', 'application/json, text/html;q=0.1'];
 
 let gateway: ServedGateway;
+/** For requests that never end. On a busy machine, its timeouts would also end others. */
+let impatient: ServedGateway;
 beforeAll(async () => {
-  gateway = await serveGateway(
+  gateway = await serveGateway({ limits });
+  impatient = await serveGateway(
     { limits },
     { requestTimeout: 2_000, headersTimeout: 1_000, connectionsCheckingInterval: 50 },
   );
 });
-afterAll(() => gateway.close());
+afterAll(() => Promise.all([gateway.close(), impatient.close()]));
 afterEach(() => {
-  expect(gateway.service.state.appliedIndex).toBe(0);
-  expect(gateway.log.lines.filter(({ level }) => level === 'error')).toEqual([]);
+  for (const { service, log } of [gateway, impatient]) {
+    expect(service.state.appliedIndex).toBe(0);
+    expect(log.lines.filter(({ level }) => level === 'error')).toEqual([]);
+  }
 });
 
 const create = (name: string, more = ''): string =>
@@ -190,7 +195,7 @@ describe('hostile bodies', () => {
     for (const head of ['Content-Length: 100', 'Transfer-Encoding: chunked']) {
       const socket = connect(gateway.port, '127.0.0.1');
       socket.write(`POST /graphql HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n${head}\r\n\r\n`);
-      await vi.waitFor(() => expect(socket.bytesWritten).toBeGreaterThan(50));
+      await expect.poll(() => socket.bytesWritten).toBeGreaterThan(50);
       socket.destroy();
     }
     expect((await post('{"query":"{ __typename }"}')).status).toBe(200);
@@ -235,7 +240,7 @@ function codesOf(answer: Answer): readonly unknown[] {
 function rawAnswer(start: string, more: () => Iterable<Buffer> = () => []): Promise<string> {
   return new Promise((resolve) => {
     const parts: Buffer[] = [];
-    const socket = connect(gateway.port, '127.0.0.1');
+    const socket = connect(impatient.port, '127.0.0.1');
     socket.on('data', (part) => parts.push(part));
     socket.on('error', () => {});
     socket.on('close', () => resolve(Buffer.concat(parts).toString('latin1')));

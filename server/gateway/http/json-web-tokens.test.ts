@@ -168,6 +168,7 @@ async function connect(gateway: ServedGateway, token: string) {
     headers: { 'content-type': 'application/json', accept: 'text/event-stream', authorization: `Bearer ${token}` },
     body: JSON.stringify({ query: 'subscription { cluster { id } }' }),
   });
+  if (stream.status === 401) return null;
   expect(stream.status).toBe(200);
   return {
     socket,
@@ -195,11 +196,14 @@ test('a token that expires ends its WebSocket, and its server-sent events', asyn
 test('a client whose token expires goes on with the next one', async () => {
   const gateway = await serve(byKeys);
   const sent: string[] = [];
+  /** The token of each answer. */
+  const answered: unknown[] = [];
   const client = createClient({
     url: `ws://127.0.0.1:${gateway.port}/graphql`,
     webSocketImpl: WebSocket,
     connectionParams: async () => {
-      const exp = sent.length === 0 ? Math.floor(Date.now() / 1_000) + 2 : '1h';
+      // On a slow machine, a short-lived token may expire before its first answer.
+      const exp = answered.length === 0 ? Math.floor(Date.now() / 1_000) + 2 * (sent.length + 1) : '1h';
       const token = await sign(pair.privateKey, { exp });
       sent.push(token);
       return { Authorization: `Bearer ${token}` };
@@ -207,12 +211,12 @@ test('a client whose token expires goes on with the next one', async () => {
     retryWait: () => Promise.resolve(),
   });
   onTestFinished(() => void client.dispose());
-  let answers = 0;
-  const next = (): void => void (answers += 1);
+  const next = (): void => void answered.push(sent.at(-1));
   const quiet = (): void => undefined;
   client.subscribe({ query: 'subscription { cluster { id } }' }, { next, error: quiet, complete: quiet });
   // Each connection begins with the present state.
-  await expect.poll(() => [sent.length, answers], { timeout: 30_000 }).toEqual([2, 2]);
+  await expect.poll(() => answered, { timeout: 30_000 }).toHaveLength(2);
+  expect(answered).toEqual(sent.slice(-2));
 });
 
 test('other keys count from one moment on, also for what was connected by those before', async () => {

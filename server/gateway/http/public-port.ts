@@ -43,7 +43,11 @@ export class PublicPort {
       answers.set(request.socket, response);
       this.#handlers.onRequest({ request, response });
     });
-    this.server.on('clientError', (error, socket) => endUnreadable(error, socket, answers.get(socket)));
+    this.server.on('clientError', (error: Error & { readonly code?: string }, socket) => {
+      const answer = answers.get(socket);
+      const hasMoreTime = answer !== undefined && slowBodies.has(answer.req) && !answer.req.complete;
+      if (error.code !== 'ERR_HTTP_REQUEST_TIMEOUT' || !hasMoreTime) endUnreadable(error, socket, answer);
+    });
     this.server.on('upgrade', (request, socket, head) => {
       if (request.headers.upgrade?.toLowerCase() === 'websocket') this.#handlers.onUpgrade(request, socket, head);
       else readAgainWithoutOffer(this.server, { request, socket, head });
@@ -190,4 +194,14 @@ export function endSocket(socket: Duplex, status: string): void {
 export function replyJson(exchange: Exchange, status: number, value: unknown): void {
   const headers = { 'content-type': 'application/json; charset=utf-8', 'cache-control': 'no-store' };
   reply(exchange, { status, headers, body: `${JSON.stringify(value)}\n` });
+}
+
+const slowBodies = new WeakSet<IncomingMessage>();
+
+/** Gives the rest of a request's body this time, instead of `requestTimeout`. */
+export function allowSlowBody(request: IncomingMessage, msMax: number): void {
+  if (request.complete) return;
+  slowBodies.add(request);
+  const timer = setTimeout(() => request.destroy(), msMax).unref();
+  request.once('close', () => clearTimeout(timer));
 }

@@ -9,6 +9,7 @@ import { RateLimit } from './rate-limit.ts';
 import { newClientCounts } from './client-counts.ts';
 import { clientAt } from './client-addresses.ts';
 import { OpenLimit } from './open-limit.ts';
+import { stopClock } from '../testing/stopped-clock.ts';
 
 /** A rate limit whose clock moves only when the test moves it. */
 function limitAt(operationsPerSecondMax: number) {
@@ -75,6 +76,8 @@ const tokens = { one: '1'.repeat(20), other: '2'.repeat(20) };
 /** One operation per 1,000 seconds, so that the result is the same on the slowest machine. */
 const operationsPerSecondMax = 0.001;
 const retryAfterSeconds = 1_000;
+// Otherwise a second of that wait may pass between two requests.
+stopClock();
 
 async function limitedGateway(config: Partial<GatewayConfig> = {}): Promise<ServedGateway> {
   const limits = { ...gatewayConfig.limits, operationsPerSecondMax, subscriptionsPerConnectionMax: 100 };

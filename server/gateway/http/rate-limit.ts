@@ -51,7 +51,7 @@ export class RateLimit {
     const fullAtMs = Math.max(times[slot] ?? 0, nowMs) + ms;
     const overMs = fullAtMs - nowMs - Math.max(this.#burstMs, ms);
     // Less than a millisecond is ignored: it comes from rounding errors.
-    if (overMs >= 1) return Math.ceil(overMs / 1_000);
+    if (overMs >= 1) return Math.ceil(Math.floor(overMs) / 1_000);
     times[slot] = fullAtMs;
     return 0;
   }

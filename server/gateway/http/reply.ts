@@ -111,11 +111,11 @@ export function refuseEncoding(exchange: Exchange, encoding: string): void {
  * Answers the preflight request of an allowed origin. Client libraries add various headers, so all requested headers are allowed. Some
  * libraries also send cookies, which are ignored here.
  */
-export function replyPreflight(exchange: Exchange): void {
+export function replyPreflight(exchange: Exchange, methods = 'GET, POST'): void {
   const asked = exchange.request.headers['access-control-request-headers'] ?? '';
   const isList = /^[\w-]+(?: *, *[\w-]+)*$/.test(asked) && asked.length <= headerNamesCharactersMax;
   const headers = {
-    'access-control-allow-methods': 'GET, POST',
+    'access-control-allow-methods': methods,
     'access-control-allow-headers': isList
       ? asked
       : 'content-type, accept, authorization, idempotency-key, instaface-at-least, x-request-id, traceparent, tracestate',

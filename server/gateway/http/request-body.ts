@@ -2,6 +2,7 @@ import type { MaybePromise } from '../context/maybe-promise.ts';
 import { refuseLarge, type Exchange } from './reply.ts';
 import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
+import { finished } from 'node:stream/promises';
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { jsonTextError } from '../documents/input-limits.ts';
 import { badRequest } from '../execution/client-errors.ts';
@@ -42,9 +43,17 @@ function bodyInParts(exchange: Exchange, bytesMax: number): Promise<Buffer | nul
   });
 }
 
+const dropMsMax = 30_000;
+
+/** Call it before refusing an upload. A client that is still sending would see a broken connection instead of the refusal. */
+export async function dropBody({ request }: Exchange): Promise<void> {
+  if (!request.complete)
+    await finished(request.resume(), { signal: AbortSignal.timeout(dropMsMax) }).catch(() => undefined);
+}
+
 /** Reads the operation from the body of a POST request. Throws GraphQLError. */
 export function operationInBody({ headers }: IncomingMessage, body: Buffer): SentOperation {
-  const text = textOf(body);
+  const text = bodyText(body);
   if (/^application\/graphql *(;|$)/i.test(headers['content-type'] ?? '')) return { query: text };
   const sent = parsed(text);
   if (Array.isArray(sent))
@@ -57,7 +66,7 @@ export function operationInBody({ headers }: IncomingMessage, body: Buffer): Sen
  * Text that is not UTF-8 is rejected, because a decoder would insert replacement characters. Whole numbers that are too long are rejected,
  * because JSON.parse would round them. Otherwise the graph would store values that the client did not send.
  */
-function textOf(body: Buffer): string {
+function bodyText(body: Buffer): string {
   if (!isUtf8(body)) throw badRequest('the body is not UTF-8');
   const text = body.toString('utf8');
   const tooLarge = jsonTextError(text);

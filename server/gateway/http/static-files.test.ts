@@ -1,11 +1,11 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
 import { StaticFiles } from './static-files.ts';
 
@@ -52,7 +52,7 @@ test('a script comes as its client can read it, and a cache between them tells t
 });
 
 test('a page names the files of the client from its own address, so a proxy may serve it below a path', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'web-'));
+  const folder = testFolder();
   writeFileSync(join(folder, 'index.html'), '<link rel="icon" href="./icon.svg">');
   const files = new StaticFiles(folder);
   const server = createServer(
@@ -62,7 +62,6 @@ test('a page names the files of the client from its own address, so a proxy may 
   await once(server, 'listening');
   onTestFinished(() => {
     server.close();
-    rmSync(folder, { recursive: true });
   });
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const tags = new Set<string | null>();

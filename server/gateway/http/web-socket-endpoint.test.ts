@@ -34,7 +34,7 @@ describe('over WebSocket', () => {
     });
     expect(gateway.service.followers).toBe(1);
     await events.return?.();
-    await vi.waitFor(() => expect(gateway.service.followers).toBe(0));
+    await expect.poll(() => gateway.service.followers).toBe(0);
   });
 
   test('the acknowledgement and each pong tell how well the node follows the cluster, unless the ping had a payload', async () => {
@@ -157,7 +157,7 @@ describe('over WebSocket', () => {
       const socket = open();
       await once(socket, 'open');
       return socket;
-    });
+    }, 10_000);
     for (const socket of [...sockets, again]) socket.terminate();
   });
 
@@ -184,11 +184,11 @@ describe('over WebSocket', () => {
     };
     const overWebSocket = [1, 2, 3].map(() => client.iterate({ query }));
     for (const events of overWebSocket) void events.next();
-    await vi.waitFor(() => expect(gateway.service.followers).toBe(3));
+    await expect.poll(() => gateway.service.followers).toBe(3);
     expect([await stream(), await stream()].join()).not.toContain('LIMIT_EXCEEDED');
     expect(await stream()).toContain('LIMIT_EXCEEDED');
     await overWebSocket[0]?.return?.();
-    await vi.waitFor(() => expect(gateway.service.followers).toBe(4));
+    await expect.poll(() => gateway.service.followers).toBe(4);
     expect(await stream()).not.toContain('LIMIT_EXCEEDED');
   });
 
@@ -225,7 +225,7 @@ describe('over WebSocket', () => {
     const closed = new Promise<unknown>((resolve) => client.on('closed', resolve));
     const events = client.iterate({ query: 'subscription { statusPosted { kind } }' });
     const waiting = events.next().catch(() => null);
-    await vi.waitFor(() => expect(gateway.service.followers).toBe(1));
+    await expect.poll(() => gateway.service.followers).toBe(1);
     await gateway.close();
     expect(await closed).toMatchObject({ code: 1001 });
     await waiting;
@@ -270,7 +270,7 @@ describe('over server-sent events', () => {
     expect(text).toContain('event: next\ndata: {"data":{"entityChanged":{"kind":"ADDED"}}');
     expect(gateway.service.followers).toBe(1);
     leaving.abort();
-    await vi.waitFor(() => expect(gateway.service.followers).toBe(0));
+    await expect.poll(() => gateway.service.followers).toBe(0);
   });
 
   test('a subscription from before what the node remembers gets HISTORY_GONE, and completed', async () => {
@@ -308,11 +308,11 @@ describe('over server-sent events', () => {
       const events = createEvents({ url: `${gateway.url}/graphql`, singleConnection: false, retryAttempts: 1, retry });
       const [complete, error] = [vi.fn<() => void>(), vi.fn<() => void>()];
       events.subscribe({ query }, { next: () => {}, complete, error });
-      await vi.waitFor(() => expect(gateway.service.followers).toBe(1));
+      await expect.poll(() => gateway.service.followers).toBe(1);
       await gateway.close();
       expect(gateway.service.followers).toBe(0);
       // No other node takes over in this test, so the one retry fails.
-      await vi.waitFor(() => expect(error).toHaveBeenCalled());
+      await expect.poll(() => error).toHaveBeenCalled();
       expect([retry.mock.calls.length, complete.mock.calls.length]).toEqual([1, 0]);
     },
   );
@@ -323,7 +323,7 @@ test('a client that sends half a request holds nothing up', async () => {
   socket.write(
     'POST /graphql HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 100\r\n\r\n{"query"',
   );
-  await vi.waitFor(async () => expect((await gateway.post('{ __typename }')).status).toBe(200));
+  await expect.poll(async () => (await gateway.post('{ __typename }')).status).toBe(200);
   const closed = new Promise((resolve) => socket.once('close', resolve));
   const started = performance.now();
   await gateway.close();

@@ -9,7 +9,13 @@ import type {
   GraphQLErrorExtensions,
   GraphQLFormattedError,
 } from 'graphql';
-import { GRAPHQL_TRANSPORT_WS_PROTOCOL, handleProtocols, makeServer, type Server } from 'graphql-ws';
+import {
+  GRAPHQL_TRANSPORT_WS_PROTOCOL,
+  handleProtocols,
+  makeServer,
+  type ExecutionResult as SentResult,
+  type Server,
+} from 'graphql-ws';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { roundedNumber } from '#schema/exact-numbers.ts';
 import { assert, type GraphError } from '#server/graph/errors.ts';
@@ -18,7 +24,7 @@ import { jsonTextError } from '../documents/input-limits.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationEngine, SentOperation } from '../execution/operation-engine.ts';
 import type { RequestErrorResult } from '../execution/operation-executor.ts';
-import type { OperationRequest } from '../execution/operation-plan.ts';
+import type { LiveProgress, OperationRequest } from '../execution/operation-plan.ts';
 import type { Results } from '../execution/result-stream.ts';
 import { bearerToken, type Access, type Held } from './access.ts';
 import type { KnownClient } from './client.ts';
@@ -27,6 +33,7 @@ import { clientAt } from './client-addresses.ts';
 import { OpenLimit } from './open-limit.ts';
 import { takenBytes, type Consumer, type SlowConsumers } from './slow-consumers.ts';
 import { optionsIn } from './request-options.ts';
+import { resultText } from './result-text.ts';
 import { endSocket } from './public-port.ts';
 import { tokenProblems, type TokenProblem } from './reply.ts';
 
@@ -66,6 +73,7 @@ export interface WebSocketOptions {
 }
 
 interface Extra {
+  readonly socket: WebSocket;
   /** Null until the client has identified itself. */
   client: KnownClient | null;
   /** Assigns the connection to a client. Returns false if the connection is closed, for example because the client has too many. */
@@ -83,6 +91,7 @@ interface Extra {
   /** Aborted when the connection is closed. */
   readonly signal: AbortSignal;
   readonly subscriptions: Set<OperationRequest>;
+  readonly liveQueries: Set<LiveProgress>;
   /**
    * The error message if the current message contains a whole number that JSON.parse would round. The protocol library passes an operation
    * on in the same tick of the event loop in which it arrived, so this value belongs to it.
@@ -151,8 +160,7 @@ export class WebSocketEndpoint {
       },
       execute: (args) => this.#answer(args),
       subscribe: (args) => this.#answer(args),
-      onNext: (_context, _id, _payload, _args, result) =>
-        ({ ...result, ...(result.errors && { errors: result.errors.map(withoutHttp) }) }) as FormattedExecutionResult,
+      onNext: ({ extra }, id, _payload, _args, result) => payloadOf(result, id, extra.socket),
       onError: (_context, _id, _payload, errors) => errors.map(withoutHttp),
     });
   }
@@ -207,7 +215,7 @@ export class WebSocketEndpoint {
   #prepare(sent: SentOperation, extra: Extra, client: KnownClient): ExecutionArgs | readonly GraphQLError[] {
     const { engine, nextRequestId } = this.#options;
     const { name, owner, role, session, subject } = client;
-    const { address, beforeResult, origin, signal, subscriptions } = extra;
+    const { address, beforeResult, liveQueries, origin, signal, subscriptions } = extra;
     let prepared: OperationRequest | RequestErrorResult;
     try {
       prepared = engine.prepare(sent, {
@@ -223,7 +231,9 @@ export class WebSocketEndpoint {
         requestId: nextRequestId(),
         signal,
         subscriptions,
+        liveQueries,
         beforeResult,
+        asText: true,
       });
     } catch (error) {
       prepared = engine.refused(error);
@@ -248,9 +258,11 @@ export class WebSocketEndpoint {
     let holder = clientAt(address);
     const extra: Extra = {
       ...from,
+      socket,
       client: null,
       signal: left.signal,
       subscriptions: new Set(),
+      liveQueries: new Set(),
       roundedNumber: null,
       mutations: new Set(),
       beforeResult: () => token.beforeResult(),
@@ -272,7 +284,7 @@ export class WebSocketEndpoint {
     };
     const transport = transportOf(socket, extra, log);
     // A subscription on a node that is cut off from the cluster is silent, as if nothing happened. The pong shows the difference.
-    const onPing = (payload: unknown = { instaface: engine.standing() }): Promise<void> =>
+    const onPing = (payload: unknown = pongOf(engine, extra)): Promise<void> =>
       transport.send(JSON.stringify({ type: 'pong', payload })) as Promise<void>;
     const closed = this.#protocol.opened({ ...transport, onPing }, extra);
     const stopPinging = keepAlive(socket);
@@ -289,6 +301,14 @@ export class WebSocketEndpoint {
       );
     });
   }
+}
+
+/** A commit that leaves an answer as it is sends nothing. `shown` tells the client that no answer is still to come for it. */
+function pongOf(engine: OperationEngine, { liveQueries }: Extra): object {
+  const standing = engine.standing();
+  if (liveQueries.size === 0) return { instaface: standing };
+  const shown = liveQueries.values().reduce((least, each) => Math.min(least, each.shownIndex), Number(standing.index));
+  return { instaface: { ...standing, shown: String(shown) } };
 }
 
 /** Closes a connection when its token is no longer valid. */
@@ -347,11 +367,23 @@ function track(execution: Promise<unknown>, running: Set<Promise<unknown>>): voi
   void execution.finally(() => running.delete(execution));
 }
 
+/** How the message of an empty result ends. Such a message is dropped. */
+const emptyResult = '"type":"next","payload":{}}';
+
+/** What the protocol library sends for a result. It takes no JSON text, so that is sent from here, and the library gets an empty result. */
+async function payloadOf(result: SentResult, id: string, socket: WebSocket): Promise<FormattedExecutionResult> {
+  const text = resultText(result);
+  if (text === null)
+    return { ...result, ...(result.errors && { errors: result.errors.map(withoutHttp) }) } as FormattedExecutionResult;
+  await send(socket, `{"id":${JSON.stringify(id)},"type":"next","payload":${text}}`);
+  return {};
+}
+
 /** A connection as the protocol library sees it. */
 function transportOf(socket: WebSocket, extra: Extra, log: Log): Parameters<Server<Extra>['opened']>[0] {
   return {
     protocol: socket.protocol,
-    send: (text) => send(socket, text),
+    send: (text) => (text.endsWith(emptyResult) ? undefined : send(socket, text)),
     close: (code, reason) => socket.close(code, reason),
     onMessage: (take) => {
       socket.on('message', (data) => {

@@ -4,7 +4,7 @@ import { roundedNumber } from '#schema/exact-numbers.ts';
 import { assert } from '#server/graph/errors.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
-import { textOf } from '../execution/answer-parts.ts';
+import { dataJson } from '../execution/answer-parts.ts';
 import { badRequest, isForClients } from '../execution/client-errors.ts';
 import type { OperationEngine, SentOperation } from '../execution/operation-engine.ts';
 import type { RequestErrorResult } from '../execution/operation-executor.ts';
@@ -14,6 +14,7 @@ import { eventStream, wholeAnswerType } from './accepted-types.ts';
 import { tagAnswer } from './entity-tags.ts';
 import type { Exchange } from './reply.ts';
 import { operationInBody } from './request-body.ts';
+import { resultText } from './result-text.ts';
 
 /** What the gateway adds to a request that Yoga serves. */
 interface YogaContext {
@@ -75,9 +76,11 @@ function useEngine(engine: OperationEngine): YogaPlugin {
     async () => {
       assert(prepared !== undefined, 'Yoga executes an operation only after `onParams`');
       const result = await execute(prepared);
+      if (!(Symbol.asyncIterator in result)) return withText(result);
+      if (!(result instanceof ResultStream)) return result;
       // Yoga would write a live query in parts if the client takes that, too.
-      if (result instanceof ResultStream) request.headers.set('accept', eventStream);
-      return result;
+      request.headers.set('accept', eventStream);
+      return result.map(withText);
     };
   return {
     async onParams({ params, setParams, context }) {
@@ -100,6 +103,12 @@ function useEngine(engine: OperationEngine): YogaPlugin {
   };
 }
 
+/** Yoga writes a result with its `stringify`, if it has one. */
+function withText(result: ExecutionResult): ExecutionResult & { readonly stringify?: () => string } {
+  const text = resultText(result);
+  return text === null ? result : { ...result, stringify: () => text };
+}
+
 /** Runs a step in a time slice. If it throws, Yoga answers with the error in the form that clients see. */
 async function orRefusal<Value>(engine: OperationEngine, step: () => Value): Promise<Value> {
   try {
@@ -116,7 +125,7 @@ const useEntityTags: YogaPlugin = {
     const { exchange, body } = hook.serverContext;
     const type = wholeAnswerType(exchange.request.headers.accept);
     if (body !== null || type === null || !('data' in result) || result.errors !== undefined) return;
-    const data = textOf(result.data);
+    const data = dataJson(result.data);
     hook.setResult({ stringify: () => `{"data":${data},"extensions":${JSON.stringify(result.extensions)}}` });
     if (tagAnswer(exchange, type, data) === 'known')
       hook.setResultProcessor(

@@ -8,6 +8,9 @@ import type { AssociationStep } from '#server/graph/through-fields.ts';
 /** The association of a last step. The path `self` has none: its type is empty. */
 export type Position = Pick<Association, 'time' | 'to' | 'from' | 'type'>;
 
+/** `values`: by which the list is sorted. Absent: it is newest first. */
+export type Sorted<Item> = Item & { readonly values?: readonly (string | number)[] };
+
 /** The ways that lead to an entity. */
 export interface Ways {
   /** The index of the path in its field. */

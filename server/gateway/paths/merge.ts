@@ -4,6 +4,7 @@
  *
  * Rules are checked only for the entries that reach the page, so their cost does not grow with the number of lists.
  */
+import { bound } from '#server/graph/bound.ts';
 import type { ListPrefix } from '#server/graph/cache-key.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
@@ -15,7 +16,7 @@ import { compareEntries, distinct, entryOf, firstOf, type Entry, type List, type
 import { growth, type Ends, type Walk } from './walk.ts';
 
 /** After so many hidden entries, the rest of a list is read under the rules, which can skip long runs of them. */
-const hiddenMax = 16;
+const hiddenMax = bound(16, { small: 1 });
 /** The time of the head of an empty list. */
 const noHead = Number.NEGATIVE_INFINITY;
 
@@ -124,10 +125,18 @@ export class Merge {
 
   #readMore(progress: Progress, count: number): MaybePromise<void> {
     const { from, step } = progress.list;
-    progress.length = progress.length === 0 ? Math.ceil(count / this.#lists.length) : growth * progress.length;
+    progress.length = this.#nextLength(progress, count);
     if (progress.length > prefixLengthMax) return this.#readPage(progress, count);
     const prefix = this.#readerOf(progress).list(from, step.type, progress.length);
     return andThen(prefix, (known) => this.#take(progress, known));
+  }
+
+  #nextLength({ length, last }: Progress, count: number): number {
+    if (length === 0) return Math.ceil(count / this.#lists.length);
+    const { start } = this.#range;
+    // Within the range, no list can have more than `count` of the next entries.
+    const isInRange = last !== null && (start === null || last.time < start.time);
+    return isInRange ? Math.min(growth * length, length + Math.max(count, length >> 1)) : growth * length;
   }
 
   /** Far from its head, a list is read page by page, and what lies before the range is skipped. */

@@ -146,7 +146,7 @@ class Trial {
 }
 
 const named = '{ ... on Entity { ... on Person { name } ... on Post { name } } }';
-const selection = `{ totalCount isCut pageInfo { hasNextPage endCursor } edges { node ${named} from ${named} time path pathCount distance } }`;
+const selection = `{ totalCount isCut pageInfo { hasNextPage endCursor hasPreviousPage startCursor } edges { node ${named} from ${named} time path pathCount distance } }`;
 
 /** Returns how many edges were compared. */
 async function checkPages(trial: Trial, name: string): Promise<number> {
@@ -156,14 +156,16 @@ async function checkPages(trial: Trial, name: string): Promise<number> {
   graph.subject = [owner, trial.next([owner], 'followedby')[0], undefined][draw(3)];
   const { text, isSorted, keeps, compare } = trial.question(field.item);
   const first = trial.one([1, 2, 3, 7]);
-  const query = `query ($after: String) { person(name: "${owner}") { list: ${name}(first: ${first} after: $after ${text}) ${selection} } }`;
+  const isBackwards = draw(2) === 0;
+  const paging = isBackwards ? `last: ${first} before: $after` : `first: ${first} after: $after`;
+  const query = `query ($after: String) { person(name: "${owner}") { list: ${name}(${paging} ${text}) ${selection} } }`;
   let [after, last, compared]: [unknown, Arrival | undefined, number] = [null, undefined, 0];
   for (let pages = 0; pages < 12; pages++) {
     const reference = trial.reference();
     // Without repeats, a position is that of an end, whichever association leads there.
     const positionOf = (each: Arrival): Arrival => (field.repeats ? each : { ...each, from: '', type: '' });
     const inOrder = (left: Arrival, right: Arrival): number =>
-      compare(left, right) || reference.newestFirst(positionOf(left), positionOf(right));
+      (isBackwards ? -1 : 1) * (compare(left, right) || reference.newestFirst(positionOf(left), positionOf(right)));
     const all = reference.list(field, owner, !isSorted).filter(keeps).sort(inOrder);
     const rest = all.filter((each) => last === undefined || inOrder(each, last) > 0);
     const edges = rest.slice(0, first).map(({ node, from, time, path, pathCount, distance }) => {
@@ -175,8 +177,8 @@ async function checkPages(trial: Trial, name: string): Promise<number> {
     const about = `${String(graph.subject)} asks ${query} after ${JSON.stringify(last)} of ${JSON.stringify(trial.fields)}`;
     expect(list, about).toMatchObject({
       totalCount: all.length,
-      edges,
-      pageInfo: { hasNextPage: rest.length > first },
+      edges: isBackwards ? edges.toReversed() : edges,
+      pageInfo: { [isBackwards ? 'hasPreviousPage' : 'hasNextPage']: rest.length > first },
     });
     // A long list whose entries are all excepted need not be reported.
     const exceptsSome = Object.values(trial.fields).some(({ except }) =>
@@ -185,7 +187,7 @@ async function checkPages(trial: Trial, name: string): Promise<number> {
     if (!reference.hasCut || !exceptsSome) expect(at(list, 'isCut'), about).toBe(reference.hasCut);
     compared += edges.length;
     if (rest.length <= first) break;
-    [after, last] = [at(list, 'pageInfo', 'endCursor'), rest[first - 1]];
+    [after, last] = [at(list, 'pageInfo', isBackwards ? 'startCursor' : 'endCursor'), rest[first - 1]];
     if (draw(3) === 0) await trial.grow(2, 2 * timesMax);
   }
   return compared;

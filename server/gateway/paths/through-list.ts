@@ -1,35 +1,39 @@
 /** The connection of a field with `@through`: its arguments, cursors, pages and count. */
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
-import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { decodeCursor, decodeIndexCursor, encodeCursor, encodeIndexCursor } from '#server/graph/opaque-text.ts';
 import type { Conditions, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
 import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
 import { compareValues, indexedValue } from '#server/graph/query/scan.ts';
-import { conditionsOf, ordersIn } from '#server/graph/query/where.ts';
+import { conditionsOf, ordersIn, type Filterable } from '#server/graph/query/where.ts';
 import { edgeOrders, type ThroughField } from '#server/graph/through-fields.ts';
 import { operatorName } from '#schema/logical-operators.ts';
 import { andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { pageLength } from '../resolvers/arguments.ts';
-import { Connection, edgeResolvers, type ConnectionArguments, type Edge } from '../resolvers/connections.ts';
+import type { GraphReader } from '../context/reader.ts';
+import { edgeResolvers, type ConnectionArguments, type Edge } from '../resolvers/connections.ts';
 import { filterableOf, type SchemaOfList } from '../resolvers/filterable.ts';
-import type { ListArguments } from '../resolvers/filtered-list.ts';
+import { ofAnotherOrder, type ListArguments } from '../resolvers/filtered-list.ts';
 import type { Page } from '../resolvers/pages.ts';
+import type { TwoWayList } from '../resolvers/paging.ts';
 import type { FieldResolvers } from '../resolvers/resolver.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
-import { VisibleConditions } from './visible-conditions.ts';
-import { compareEntries, firstOf, positionAfter, type Entry, type Position, type Ways } from './entries.ts';
+import { ScannedReader } from '../rules/scanned-reader.ts';
+import { BackwardMerge } from './backward-merge.ts';
+import { firstOf, positionAfter, type Entry, type Position, type Sorted, type Ways } from './entries.ts';
+import { IndexedEntries } from './indexed-entries.ts';
 import { Merge } from './merge.ts';
 import { growth, Walk } from './walk.ts';
 
 /** How many entries are checked against `except` and `where`, for one page or count. */
 const checkedMax = 10_000;
 const countMax = 1_000;
+const hiddenInRowMax = 16;
 
-export interface ThroughEdge extends Edge, Position {
+export interface ThroughEdge extends Edge, Sorted<Position> {
   readonly path: string;
   readonly ways: () => MaybePromise<Ways>;
 }
@@ -41,13 +45,26 @@ export const throughEdgeResolvers: FieldResolvers = {
   distance: (edge: ThroughEdge) => andThen(edge.ways(), ({ distance }) => distance),
 };
 
-/** `values`: by which the list is sorted. Absent: it is newest first. */
-type Sorted<Item> = Item & { readonly values?: readonly (string | number)[] };
-
 /** The entries of a list in their order, a portion at a time. See `Merge`. */
 interface Source {
   readonly mayOverlap: boolean;
   next(count: number): Waiting<readonly Sorted<Entry>[] | null>;
+}
+
+interface SortedProgress {
+  /** -1: the list is read backwards. */
+  readonly sign: 1 | -1;
+  rest: readonly Sorted<Entry>[];
+  /** The last entry that was returned. */
+  last: Sorted<Position> | null;
+}
+
+interface IndexedProgress {
+  readonly indexed: IndexedEntries;
+  /** The last entry that was read. It may be hidden. */
+  last: Sorted<Position> | null;
+  /** Null: the indexes have not failed. */
+  lists: Source | null;
 }
 
 /** They are sorted by like properties, under names that no property can have. */
@@ -56,7 +73,15 @@ const edgeProperties = edgeOrders.map((field) => {
   return { field, property: property satisfies PropertyDeclaration };
 });
 
-export class ThroughList {
+const withEdgeOrders = oncePer((own: Filterable['properties']): Filterable['properties'] => {
+  const properties = new Map(own);
+  const isTaken = (name: string): boolean => own.get(name)?.property.isIndexed === true;
+  for (const { field, property } of edgeProperties)
+    properties.set(operatorName(field, isTaken), { property, isOfAssociation: false });
+  return properties;
+});
+
+export class ThroughList implements TwoWayList<ThroughEdge, Sorted<Position>> {
   readonly #context: OperationContext;
   readonly #walk: Walk;
   readonly #args: ConnectionArguments;
@@ -78,48 +103,50 @@ export class ThroughList {
     if (!args.where && !args.orderBy && !args.thenBy) return;
     const type = field.itemType;
     const asked = filterableOf(context, schema, { type, association: null });
-    const properties = new Map(asked.properties);
-    const isTaken = (name: string): boolean => asked.properties.get(name)?.property.isIndexed === true;
-    for (const { field: name, property } of edgeProperties)
-      properties.set(operatorName(name, isTaken), { property, isOfAssociation: false });
+    const properties = withEdgeOrders(asked.properties);
     const where = (this.#where = conditionsOf(asked, args.where ?? {}, sortForm));
     const orders = [args.orderBy ?? {}, ...(args.thenBy ?? [])];
     const order = (this.#orders = ordersIn({ ...asked, properties }, orders, sortForm));
     const touched = touchedBy({ kind: 'indexed', type, within: null, where, order, after: null, length: 0 });
-    const keys = new Set(touched.flatMap((each) => (each.kind === 'property' && !each.isAway ? each.property : [])));
+    const keys = new Set(
+      touched.flatMap((each) => (each.kind === 'property' && !each.isOfAssociated ? each.property : [])),
+    );
     this.#properties = [...asked.properties.values()].flatMap(({ property }) =>
       keys.has(valueForm(property).key) || keys.has(sortForm(property).key) ? property.name : [],
     );
   }
 
-  connection(): Connection<ThroughEdge> {
-    const first = pageLength(this.#args.first);
-    const after = typeof this.#args.after === 'string' ? this.#decode(this.#args.after) : null;
-    return new Connection({
-      page: () => this.page(first, after),
-      count: () =>
-        andThen(perform(this.#find(countMax + 1, null)), ({ found, stoppedAt }) =>
-          found.length > countMax || stoppedAt !== null ? null : found.length,
-        ),
-      cursor: ({ cursor }) => cursor?.() ?? '',
-    });
+  readonly cursor = ({ cursor }: ThroughEdge): string => cursor?.() ?? '';
+
+  readonly count = (): MaybePromise<number | null> =>
+    andThen(perform(this.#find(countMax + 1, this.#after(null))), ({ found, stoppedAt }) =>
+      found.length > countMax || stoppedAt !== null ? null : found.length,
+    );
+
+  forwards(length: number, after: Sorted<Position> | null): MaybePromise<Page<ThroughEdge>> {
+    return this.#page(length, this.#after(after), after !== null || typeof this.#args.until === 'number');
   }
 
-  page(first: number, after: Sorted<Position> | null): MaybePromise<Page<ThroughEdge>> {
+  backwards(length: number, before: Sorted<Position> | null): MaybePromise<Page<ThroughEdge>> {
+    const source = this.#orders.length === 0 ? this.#oldestFirst(before) : this.#inOrder(before, -1);
+    return this.#page(length, source, before !== null);
+  }
+
+  #page(first: number, source: Waiting<Source>, hasPreviousPage: boolean): MaybePromise<Page<ThroughEdge>> {
     const walk = this.#walk;
-    return andThen(perform(this.#find(first + 1, after)), ({ found, stoppedAt, mayOverlap }) => {
+    return andThen(perform(this.#find(first + 1, source)), ({ found, stoppedAt, mayOverlap }) => {
       const edgeOf = (entry: Sorted<Entry>): ThroughEdge => {
-        const { time, to, from, type, properties } = entry;
+        const { time, to, from, type, properties, values = [] } = entry;
         const path = walk.field.paths[entry.path]?.text ?? '';
         let ways: MaybePromise<Ways> | undefined = mayOverlap ? undefined : entry;
         const waysOf = () => (ways ??= perform(walk.withAllWays(entry)));
-        return { time, to, from, type, properties, path, ways: waysOf, cursor: () => this.#encode(entry) };
+        return { time, to, from, type, properties, values, path, ways: waysOf, cursor: () => this.#encode(entry) };
       };
       const isFull = found.length > first;
       return {
         edges: found.slice(0, first).map(edgeOf),
         hasNextPage: isFull || stoppedAt !== null,
-        hasPreviousPage: after !== null || typeof this.#args.until === 'number',
+        hasPreviousPage,
         isCut: walk.isCut,
         ...(!isFull && stoppedAt !== null && { lastChecked: edgeOf(stoppedAt) }),
       };
@@ -127,17 +154,22 @@ export class ThroughList {
   }
 
   /** At least `wanted` entries of the list, or all. `stoppedAt`: the last one that was checked, if `checkedMax` has ended the search. */
-  *#find(wanted: number, after: Sorted<Position> | null) {
-    const source = yield* this.#orders.length === 0 ? this.#newestFirst(after) : this.#inOrder(after);
-    const conditions = new VisibleConditions(this.#context.declarations, this.#walk.reader, this.#walk.work);
+  *#find(wanted: number, opening: Waiting<Source>) {
+    const source = yield* opening;
+    const scanned = new ScannedReader(this.#context.unfiltered, this.#context.declarations);
+    const where = this.#where.length === 0 ? [] : yield* waitFor(this.#context.asSeen(this.#where));
+    const meets = (entity: Entity): MaybePromise<boolean> => scanned.meets(entity, where);
     const { mayOverlap } = source;
     const found: Sorted<Entry>[] = [];
     let last: Sorted<Entry> | null = null;
-    for (let factor = 1, left = checkedMax; found.length < wanted; factor *= growth) {
+    for (let round = 0, left = checkedMax; found.length < wanted; round++) {
+      // Further entries probably match as often as the first ones did.
+      const perMatch = found.length === 0 ? Infinity : Math.ceil((checkedMax - left) / found.length);
+      const factor = Math.min(growth ** round, Math.max(2 ** round, perMatch));
       const entries = yield* source.next(Math.min(factor * (wanted - found.length), checkedMax));
       if (entries === null) break;
       const checked = entries.slice(0, left);
-      found.push(...(yield* this.#matching(yield* waitFor(this.#walk.kept(checked)), conditions)));
+      found.push(...(yield* this.#matching(yield* waitFor(this.#walk.kept(checked)), meets)));
       last = checked.at(-1) ?? last;
       left -= entries.length;
       if (left < 0) return { found, stoppedAt: last, mayOverlap };
@@ -146,15 +178,49 @@ export class ThroughList {
   }
 
   /** As in other lists, an entity is left out if the client may not read a value by which it would be found or sorted. */
-  *#matching<Item extends Entry>(entries: readonly Item[], conditions: VisibleConditions): Waiting<readonly Item[]> {
+  *#matching<Item extends Entry>(
+    entries: readonly Item[],
+    meets: (entity: Entity) => MaybePromise<boolean>,
+  ): Waiting<readonly Item[]> {
     if (this.#where.length === 0 && this.#properties.length === 0) return entries;
     const { reader, work } = this.#walk;
     const matches = (entity: VisibleEntity | null): MaybePromise<boolean> =>
-      entity !== null &&
-      !this.#properties.some((name) => entity.unreadable?.has(name)) &&
-      conditions.meets({ entity, edge: null }, this.#where);
+      entity !== null && !this.#properties.some((name) => entity.unreadable?.has(name)) && meets(entity);
     const areMet = yield* waitFor(work.map(entries, ({ to }) => andThen(reader.entity(to), matches)));
     return entries.filter((_, index) => areMet[index]);
+  }
+
+  *#after(after: Sorted<Position> | null): Waiting<Source> {
+    return (yield* this.#fromIndexes(after)) ?? (yield* this.#fromLists(after));
+  }
+
+  /** Null: the lists must be read. They also take over if the indexes fail later. */
+  *#fromIndexes(after: Sorted<Position> | null): Waiting<Source | null> {
+    if (this.#orders.some(edgeFieldOf)) return null;
+    const { since = null, until = null } = this.#args;
+    const wanted = { where: this.#where, orders: this.#orders, since, until };
+    const indexed = yield* IndexedEntries.of(this.#walk, this.#context.unfiltered, wanted);
+    const progress: IndexedProgress | null = indexed && { indexed, last: after, lists: null };
+    return progress && { mayOverlap: false, next: (count) => this.#nextIndexed(progress, count) };
+  }
+
+  *#nextIndexed(progress: IndexedProgress, count: number): Waiting<readonly Sorted<Entry>[] | null> {
+    const heads = progress.lists === null ? yield* progress.indexed.after(progress.last, count) : null;
+    if (heads === null) return yield* (progress.lists ??= yield* this.#fromLists(progress.last)).next(count);
+    const all = yield* waitFor(this.#withValues(heads, this.#context.unfiltered));
+    const entries = all.toSorted((left, right) => this.compare(left, right)).slice(0, count);
+    if (entries.length === 0) return null;
+    progress.last = entries.at(-1) ?? null;
+    const visible = yield* waitFor(this.#walk.visible(entries));
+    // The lists know how to skip many hidden entries.
+    if (visible.length === 0 && entries.length >= hiddenInRowMax)
+      progress.lists = yield* this.#fromLists(progress.last);
+    // An entry may become a cursor even if it fails a condition, so none with a hidden value is returned.
+    return yield* this.#matching(visible, () => true);
+  }
+
+  #fromLists(after: Sorted<Position> | null): Waiting<Source> {
+    return this.#orders.length === 0 ? this.#newestFirst(after) : this.#inOrder(after, 1);
   }
 
   *#newestFirst(after: Position | null): Waiting<Source> {
@@ -163,29 +229,38 @@ export class ThroughList {
     return new Merge(this.#walk, yield* waitFor(this.#walk.ends()), { start, since });
   }
 
-  *#inOrder(after: Sorted<Position> | null): Waiting<Source> {
-    const { work } = this.#walk;
-    const compare = (left: Sorted<Position>, right: Sorted<Position>): number => this.#compare(left, right);
-    let rest = yield* waitFor((this.#sorted ??= perform(this.#withValues())));
-    let last = after;
-    return {
-      mayOverlap: false,
-      *next(count) {
-        rest = rest.filter((entry) => last === null || compare(entry, last) > 0);
-        const entries = yield* waitFor(work.finish(firstOf(rest, count, compare)));
-        last = entries.at(-1) ?? null;
-        return last === null ? null : entries;
-      },
-    };
+  *#oldestFirst(start: Position | null): Waiting<Source> {
+    const { since = null, until = null } = this.#args;
+    return new BackwardMerge(this.#walk, yield* waitFor(this.#walk.ends()), { start, since }, until);
+  }
+
+  *#inOrder(after: Sorted<Position> | null, sign: 1 | -1): Waiting<Source> {
+    const progress = { rest: yield* waitFor((this.#sorted ??= perform(this.#allWithValues()))), last: after, sign };
+    // A generator function that is made here would keep the whole operation in memory until a full garbage collection.
+    return { mayOverlap: false, next: (count) => this.#nextInOrder(progress, count) };
+  }
+
+  *#nextInOrder(progress: SortedProgress, count: number): Waiting<readonly Sorted<Entry>[] | null> {
+    const compare = (left: Sorted<Position>, right: Sorted<Position>): number =>
+      progress.sign * this.compare(left, right);
+    const { rest, last } = progress;
+    if (last !== null) progress.rest = rest.filter((entry) => compare(entry, last) > 0);
+    const entries = yield* waitFor(this.#walk.work.finish(firstOf(progress.rest, count, compare)));
+    progress.last = entries.at(-1) ?? null;
+    return progress.last === null ? null : entries;
   }
 
   /** All entries between `since` and `until`, with the values by which they are sorted. */
-  *#withValues(): Waiting<readonly Sorted<Entry>[]> {
-    const { reader, work } = this.#walk;
+  *#allWithValues(): Waiting<readonly Sorted<Entry>[]> {
     const { since, until } = this.#args;
     const entries = (yield* this.#walk.all()).filter(
       ({ time }) => time >= (since ?? time) && time < (until ?? time + 1),
     );
+    return yield* waitFor(this.#withValues(entries, this.#walk.reader));
+  }
+
+  #withValues(entries: readonly Entry[], reader: GraphReader): MaybePromise<readonly Sorted<Entry>[]> {
+    if (this.#orders.length === 0) return entries;
     const fields = this.#orders.map(edgeFieldOf);
     const withValues = (entry: Entry, entity: Entity | null): Sorted<Entry> => ({
       ...entry,
@@ -196,21 +271,19 @@ export class ThroughList {
       }),
     });
     const needsEntity = fields.includes(undefined);
-    return yield* waitFor(
-      work.map(entries, (entry) =>
-        andThen(needsEntity ? reader.entity(entry.to) : null, (entity) => withValues(entry, entity)),
-      ),
+    return this.#walk.work.map(entries, (entry) =>
+      andThen(needsEntity ? reader.entity(entry.to) : null, (entity) => withValues(entry, entity)),
     );
   }
 
   /** Entries with the same values are newest first. */
-  #compare(left: Sorted<Position>, right: Sorted<Position>): number {
+  compare(left: Sorted<Position>, right: Sorted<Position>): number {
     for (let index = 0; index < this.#orders.length; index++) {
       const [one = '', other = ''] = [left.values?.[index], right.values?.[index]];
       const order = typeof one === 'number' ? one - Number(other) : compareValues(one, String(other));
       if (order !== 0) return this.#orders[index]?.isDescending === true ? -order : order;
     }
-    return compareEntries(left, right);
+    return this.#walk.compare(left, right);
   }
 
   /** Names the order in a cursor. Null: the time and the end are enough, so the cursor is that of a list of associations. */
@@ -230,7 +303,7 @@ export class ThroughList {
     });
   }
 
-  #decode(cursor: string): Sorted<Position> {
+  positionOf(cursor: string, argument: string): Sorted<Position> {
     const kind = this.#cursorKind();
     if (kind === null) {
       const { time, to } = decodeCursor(cursor);
@@ -246,7 +319,7 @@ export class ThroughList {
     );
     if (order === kind && type !== undefined && isValid)
       return { time: Number(time), to: id, from: Number(from) as EntityId, type, values };
-    throw new GraphError('BAD_INPUT', 'after is a cursor of a list with another order: begin with the first page');
+    throw ofAnotherOrder(argument);
   }
 }
 

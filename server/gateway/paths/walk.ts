@@ -1,7 +1,9 @@
 /** Follows the paths of a field with `@through` from one entity. It goes level by level, so that the cache misses of a level are one fill. */
+import { bound } from '#server/graph/bound.ts';
 import type { Association } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
+import { comparePositions } from '#server/graph/opaque-text.ts';
 import { widthMax } from '#server/graph/through-fields.ts';
 import type {
   AssociationStep,
@@ -16,12 +18,12 @@ import type { OperationContext } from '../context/operation-context.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { VisibleGraph } from '../rules/visible-graph.ts';
 import { compareEntries, distinct, entryOf, firstOf, joined, positionAfter } from './entries.ts';
-import type { Entry, List } from './entries.ts';
+import type { Entry, List, Position } from './entries.ts';
 
 /** If more is needed of a list, so many times as much is read. */
 export const growth = 4;
 /** Of many lists that are all needed, this many edges are read first. Most lists are short, and a fill is limited by the edges that it asks for. */
-const headLength = 16;
+const headLength = bound(16, { small: 1 });
 /** Reading this many edges counts as one look-up. */
 const edgesPerLookup = 8;
 
@@ -96,6 +98,11 @@ export class Walk {
     });
   }
 
+  /** Newest first. Without `repeats`, a position is that of an end, whichever association leads there. */
+  compare(left: Position, right: Position): number {
+    return this.field.repeats ? compareEntries(left, right) : comparePositions(left, right);
+  }
+
   /** Whether entries of different lists may have to become one. */
   mayOverlap({ lists, entries }: Ends): boolean {
     const first = lists[0]?.step;
@@ -151,7 +158,8 @@ export class Walk {
       return { lists: [], entries: lists.flat() };
     }
     const owners = step.isRepeated ? yield* this.#closure(before, step) : before;
-    return { lists: owners.map((owner) => listAt(owner, step, path)), entries: [] };
+    const lists = owners.map((owner) => listAt(owner, step, path));
+    return this.#context.wasList(step.type) ? { lists: [], entries: yield* this.#read(lists) } : { lists, entries: [] };
   }
 
   /** The entities that these steps lead to, each once. */
@@ -178,6 +186,10 @@ export class Walk {
       const longer: List[] = [];
       length = Math.max(growth * length, headLength, Math.ceil((widthMax + 1) / open.length));
       const read = (list: List): MaybePromise<void> => {
+        if (this.#context.wasList(list.step.type))
+          return andThen(this.#context.onlyEdge(list.from, list.step.type, this.reader), (edge) => {
+            if (edge !== null) entries.push(entryOf(edge, list));
+          });
         const width = this.#widthOf(list.step);
         const prefix = this.reader.list(list.from, list.step.type, Math.min(length, width + 1));
         return andThen(prefix, ({ edges, complete }) => {
@@ -266,9 +278,14 @@ export class Walk {
     return steps[0]?.type === entry.type ? traceBack(entry.from, 1) : traceBack(entry.to, 0);
   }
 
-  /** Associations from before a change of the schema may lack their inverse. */
+  /** Associations from before a change of the schema may lack their inverse, or have several. */
   #singleInverse({ type, singleInverse }: AssociationStep): string | null {
-    return singleInverse !== null && this.#context.isPaired(type) ? singleInverse : null;
+    return singleInverse !== null &&
+      this.#context.isPaired(type) &&
+      !this.#context.wasList(type) &&
+      !this.#context.wasList(singleInverse)
+      ? singleInverse
+      : null;
   }
 }
 

@@ -6,6 +6,7 @@ import { changeResolvers } from './changes.ts';
 import { clusterResolvers } from './cluster.ts';
 import { declaredResolvers } from './declared.ts';
 import { functionCalls } from './function-calls.ts';
+import { migrationResolvers } from './migrations.ts';
 import { mutationResolvers } from './mutations.ts';
 import { purgeResolvers } from './purge.ts';
 import { queryResolvers } from './queries.ts';
@@ -28,9 +29,14 @@ const ofEngine = [
  */
 export function resolversOf(typeDefs: DocumentNode, modules: readonly GatewayModule[]): ResolverMap {
   const known = new KnownDefinitions(typeDefs.definitions);
-  const written = joined(...ofEngine, purgeResolvers(known), ...modules.map(({ resolvers = {} }) => resolvers));
+  const written = joined(
+    ...ofEngine,
+    purgeResolvers(known),
+    migrationResolvers(known),
+    ...modules.map(({ resolvers = {} }) => resolvers),
+  );
   const own = joined(typedResolvers(known), byPresentName(typeDefs, written));
   const derived = modules.map((module) => module.derivedResolvers?.(known, own['Mutation'] ?? {}) ?? {});
   const all = joined(...derived.map((resolvers) => byPresentName(typeDefs, resolvers)), own);
-  return joined(all, { Mutation: functionCalls(known, all['Mutation'] ?? {}) });
+  return joined(all, functionCalls(known, all));
 }

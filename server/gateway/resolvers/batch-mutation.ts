@@ -1,9 +1,10 @@
 import type { BatchInput, BatchOperation } from '#schema/generated/server.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { Operation } from '#server/graph/evaluation/command.ts';
-import { inOperation } from '#server/graph/evaluation/operation-prefix.ts';
+import type { Operation, OperationOf } from '#server/graph/evaluation/command.ts';
+import { errorOfBatch, inOperation } from '#server/graph/evaluation/operation-prefix.ts';
 import { operationsMax } from '#server/graph/limits.ts';
+import { undeclaredLongNames } from '#server/graph/long-texts.ts';
 import { idOfType } from './arguments.ts';
 import { graphMutation, createdIds } from './graph-mutation.ts';
 import type { Resolver } from './resolver.ts';
@@ -71,9 +72,12 @@ function batchOperations(
   }
   if (operation.createEntity) {
     const created = createEntity(operation.createEntity, declarations);
-    return [allowIncomplete === true ? { ...created, isIncomplete: true } : created];
+    return [allowIncomplete === true ? imported({ ...created, isIncomplete: true }, declarations) : created];
   }
-  if (operation.updateEntity) return [updateEntity(operation.updateEntity)];
+  if (operation.updateEntity) {
+    const updated = updateEntity(operation.updateEntity);
+    return [allowIncomplete === true ? imported(updated, declarations) : updated];
+  }
   if (operation.deleteEntity) return [deleteEntity(operation.deleteEntity)];
   if (operation.addAssociation) {
     const added = addAssociation(operation.addAssociation, declarations);
@@ -90,13 +94,21 @@ function batchOperations(
   throw new GraphError('BAD_INPUT', 'an operation of a batch must be exactly one of its fields');
 }
 
+/** The operation of an import, which may have long texts of properties that are no longer declared. */
+function imported(operation: OperationOf<'create-entity' | 'update-entity'>, { entities }: Declarations): Operation {
+  const declaration = entities.get(
+    operation.kind === 'create-entity' ? operation.type : (operation.expectedType ?? ''),
+  );
+  const longTexts = declaration === undefined ? [] : undeclaredLongNames(declaration, operation.properties);
+  return longTexts.length === 0 ? operation : { ...operation, longTexts };
+}
+
 /** Converts an operation of a batch. An error names the operation that caused it. */
 function operationAt(position: number, convert: () => readonly Operation[]): readonly Operation[] {
   try {
     return convert();
   } catch (error) {
-    if (error instanceof GraphError)
-      throw new GraphError(error.code, inOperation(position, error.message), error.details);
+    if (error instanceof GraphError) throw errorOfBatch(inOperation(position, error), () => position);
     throw error;
   }
 }

@@ -5,8 +5,7 @@ import type {
   SubscriptionEntityChangedArgs,
 } from '#schema/generated/server.ts';
 import type { ChangeEvent, Commit } from '#server/cluster/node-service.ts';
-import { computationsOf } from '#server/graph/computed/progress.ts';
-import { typesIn, type Declarations } from '#server/graph/declarations.ts';
+import { typesIn } from '#server/graph/declarations.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import { decodeGlobalId, encodeGlobalId } from '#server/graph/opaque-text.ts';
@@ -14,7 +13,6 @@ import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { associationTypeName } from '#server/graph/schema-names.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import type { VisibleChanges } from '../rules/visible-changes.ts';
 import { boundedList, declaredAssociation, declaredEntity } from './arguments.ts';
 import { StreamEnd, type ResolverMap, type StreamEvent } from './resolver.ts';
 
@@ -83,14 +81,17 @@ export const changeResolvers: ResolverMap = {
  */
 export function idAtEnd(
   context: OperationContext,
-  end: { readonly id: EntityId; readonly types: string; readonly removed?: ReadonlyMap<EntityId, EntityType> },
+  end: { readonly id: EntityId; readonly types: string } & Partial<Pick<AssociationChange, 'removed' | 'commit'>>,
 ): MaybePromise<string> {
-  const { id, types, removed } = end;
+  const { id, types, removed, commit } = end;
   const [first = types, ...others] = typesIn(types);
   const known = others.length === 0 ? first : removed?.get(id);
   if (known !== undefined) return encodeGlobalId(known, id);
-  // If the entity has been removed since, the type does not matter: no id finds it.
-  return andThen(context.reader.entity(id), (entity) => encodeGlobalId(entity?.type ?? first, id));
+  // The entity may have been hidden or removed since. Subscribers who get the change still need the id by which they know it.
+  const reader = commit === undefined ? context.reader : context.unfiltered;
+  return andThen(reader.entity(id), (entity) =>
+    encodeGlobalId(entity?.type ?? (commit && context.typeOfRemoved(id, commit.index)) ?? first, id),
+  );
 }
 
 /** The changes of all entities for which `isWanted` holds. */
@@ -121,23 +122,13 @@ function follow<Followed extends EntityChange | AssociationChange>(
   const first = args.fromCommit ?? context.fromCommit;
   const fromCommit = first === null ? null : (Math.max(1, first) as LogIndex);
   const changes = context.service.changes({ fromCommit, topics: wanted.topics, signal: context.signal });
-  const read: typeof wanted.read = (effect, commit, effects) =>
-    isOfCredentials(effect, commit, context.declarations) ? null : wanted.read(effect, commit, effects);
-  return chosen(changes, { ...wanted, read }, context.visibleChanges());
-}
-
-/** Whether only the credentials of a person have changed, as when they sign in. The entity then keeps its version, as it does for a computed value. */
-function isOfCredentials(effect: Effect, { index }: Commit, declarations: Declarations): boolean {
-  if (effect.kind !== 'entity-put' || effect.entity.version === index || effect.entity.deletingKey !== null)
-    return false;
-  const { type } = effect.entity;
-  return type === declarations.rules?.subject?.type && !computationsOf(declarations).some((each) => each.type === type);
+  return chosen(changes, wanted, context);
 }
 
 async function* chosen<Followed extends EntityChange | AssociationChange>(
   changes: AsyncIterable<ChangeEvent>,
   { read, isWanted }: Wanted<Followed>,
-  visible: VisibleChanges | null,
+  context: Pick<OperationContext, 'visibleChanges'>,
 ): AsyncGenerator<StreamEvent<Followed>> {
   for await (const event of changes) {
     if (event.kind === 'gone')
@@ -146,6 +137,7 @@ async function* chosen<Followed extends EntityChange | AssociationChange>(
         `changes from commit ${event.index} on are no longer available: read the data again and subscribe from there`,
       );
     const { commit, effects } = event;
+    const visible = context.visibleChanges();
     for (const effect of effects) {
       const value = read(effect, commit, effects);
       if (value === null || !isWanted(value)) continue;

@@ -66,13 +66,13 @@ export const clusterResolvers: ResolverMap = {
     cluster: withTraits({ readsGraph: false }, (_, _args, context) => states(context)),
     clusterEvents: withTraits(
       { readsGraph: false },
-      (_, { after, kinds }: SubscriptionClusterEventsArgs, { service, signal, isBound }) => {
-        const isShown = (kind: string): boolean => !isBound || kind !== 'CACHE';
+      (_, { after, kinds }: SubscriptionClusterEventsArgs, { service, signal, isRestricted }) => {
+        const isShown = (kind: string): boolean => !isRestricted || kind !== 'CACHE';
         const positions = after ? boundedList(after, 'after') : null;
         return shownEvents(
           service.clusterEvents({
             after: positions?.map((position) => ({ ...position, source: position.source as NodeId })) ?? null,
-            kinds: kinds || isBound ? new Set((kinds ?? clusterEventKinds).filter(isShown)) : null,
+            kinds: kinds || isRestricted ? new Set((kinds ?? clusterEventKinds).filter(isShown)) : null,
             signal,
           }),
         );
@@ -86,8 +86,8 @@ export const clusterResolvers: ResolverMap = {
       members.flatMap(({ report }) => report.links.map((link) => ({ from: report.id, ...link }))),
   },
   ClusterNode: {
-    cache: ({ cache }: NodeReport, _args, { isBound }) => (isBound ? hiddenCache : cache),
-    usage: ({ usage }: NodeReport, _args, { isBound }) => (isBound ? null : usage),
+    cache: ({ cache }: NodeReport, _args, { isRestricted }) => (isRestricted ? hiddenCache : cache),
+    usage: ({ usage }: NodeReport, _args, { isRestricted }) => (isRestricted ? null : usage),
     uptimeSeconds: ({ uptimeSeconds }: NodeReport) => Math.floor(uptimeSeconds),
     log: ({ log }: NodeReport, { last }: ClusterNodeLogArgs) => {
       if (last < 0 || last > logEntriesMax)
@@ -97,9 +97,9 @@ export const clusterResolvers: ResolverMap = {
   },
   /** The log names all entities: also those that rules hide from the client, and the people who sign in. */
   LogEntry: {
-    summary: ({ kind, summary, mutations }: LogEntryReport, _args, { isBound }) =>
-      isBound && kind === 'MUTATIONS' ? `${mutations} ${mutations === 1 ? 'mutation' : 'mutations'}` : summary,
-    entityIds: ({ entityIds }: LogEntryReport, _args, { isBound }) => (isBound ? [] : entityIds),
+    summary: ({ kind, summary, mutations }: LogEntryReport, _args, { isRestricted }) =>
+      isRestricted && kind === 'MUTATIONS' ? `${mutations} ${mutations === 1 ? 'mutation' : 'mutations'}` : summary,
+    entityIds: ({ entityIds }: LogEntryReport, _args, { isRestricted }) => (isRestricted ? [] : entityIds),
   },
   CacheStats: {
     hitRate: ({ hits, misses }: CacheReport) => (hits + misses === 0 ? 0 : hits / (hits + misses)),

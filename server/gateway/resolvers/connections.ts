@@ -1,13 +1,16 @@
 /** Connections and edges as in the Relay specification, for lists of any kind, and the pages of these lists. */
-import { idsIn, type StoreResult } from '#server/graph/cache-key.ts';
+import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import type { Entity, ListPosition, Properties } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
-import { encodeCursor } from '#server/graph/opaque-text.ts';
+import { comparePositions, decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { mapKeepingErrors } from '../context/reader.ts';
-import { cursorOf, pageLength } from './arguments.ts';
-import { readPage, type Page } from './pages.ts';
+import { answered } from '../rules/visible-queries.ts';
+import { pageLength } from './arguments.ts';
+import { readPage, readPageBackwards, type Page } from './pages.ts';
+import { countBefore, pageReader, type PagingArguments, type TwoWayList } from './paging.ts';
 import type { FieldResolvers } from './resolver.ts';
 
 /** An edge of a list, as clients see it. An Association is one. */
@@ -20,8 +23,9 @@ export interface Edge extends ListPosition {
 interface ConnectionOptions<Item> {
   readonly page: () => MaybePromise<Page<Item>>;
   /** Null: too many to be counted. */
-  readonly count?: () => MaybePromise<number | null>;
-  readonly cursor?: (edge: Item) => string;
+  readonly count?: (() => MaybePromise<number | null>) | undefined;
+  readonly countBefore?: (cursor: string | null, max: number) => MaybePromise<number | null>;
+  readonly cursor?: ((edge: Item) => string) | undefined;
 }
 
 /** A list, of which one page is requested. The page and the total count are read only if they are selected. */
@@ -41,13 +45,32 @@ export class Connection<Item extends ListPosition = Edge> {
     return this.#options.count?.() ?? null;
   }
 
+  countBefore(cursor: string | null, max: number): MaybePromise<number | null> {
+    if (this.#options.countBefore !== undefined) return this.#options.countBefore(cursor, pageLength(max, 'max'));
+    throw new GraphError('BAD_INPUT', 'a search has no countBefore: ask for its totalCount');
+  }
+
   cursor(edge: Item | undefined): string | null {
     return edge === undefined ? null : (this.#options.cursor ?? encodeCursor)(edge);
   }
 }
 
+export function twoWayConnection<Item extends ListPosition, Position>(
+  list: TwoWayList<Item, Position> & Pick<ConnectionOptions<Item>, 'count' | 'cursor'>,
+  args: PagingArguments,
+): Connection<Item> {
+  return new Connection({
+    page: pageReader(list, args),
+    count: list.count,
+    countBefore: (cursor, max) => countBefore(list, cursor, max),
+    cursor: list.cursor,
+  });
+}
+
 export const connectionResolvers: FieldResolvers = {
   totalCount: (connection: Connection) => connection.count(),
+  countBefore: (connection: Connection, args: { readonly cursor?: string | null; readonly max: number }) =>
+    connection.countBefore(args.cursor ?? null, args.max),
   isCut: (connection: Connection) => andThen(connection.page(), ({ isCut = false }) => isCut),
   edges: (connection: Connection) => andThen(connection.page(), ({ edges }) => edges),
   nodes: (connection: Connection, _args, { reader }) =>
@@ -55,7 +78,7 @@ export const connectionResolvers: FieldResolvers = {
   pageInfo: (connection: Connection) =>
     andThen(connection.page(), ({ edges, ...page }) => ({
       ...page,
-      startCursor: connection.cursor(edges[0]),
+      startCursor: connection.cursor(page.firstChecked ?? edges[0]),
       endCursor: connection.cursor(page.lastChecked ?? edges.at(-1)),
     })),
 };
@@ -65,45 +88,58 @@ export const edgeResolvers: FieldResolvers = {
   node: ({ to }: Edge, _args, { reader }) => reader.entity(to),
 };
 
-export interface ConnectionArguments {
-  readonly first?: number | null;
-  readonly after?: string | null;
+export interface ConnectionArguments extends PagingArguments {
   readonly since?: number | null;
   readonly until?: number | null;
 }
 
 export function associationConnection(
   { reader }: OperationContext,
-  list: { readonly from: EntityId; readonly type: string },
-  { first, after, since = null, until = null }: ConnectionArguments,
+  { from, type }: { readonly from: EntityId; readonly type: string },
+  args: ConnectionArguments,
 ): Connection {
-  const request = { ...list, first: pageLength(first), after: cursorOf(after), since, until };
-  return new Connection<Edge>({
-    page: () => readPage(reader, request),
-    count: () => reader.count(list.from, list.type),
-  });
+  const { since = null, until = null } = args;
+  return twoWayConnection<Edge, ListPosition>(
+    {
+      positionOf: decodeCursor,
+      compare: comparePositions,
+      forwards: (first, after) => readPage(reader, { from, type, first, after, since, until }),
+      backwards: (first, after) => readPageBackwards(reader, { from, type, first, after, since, until }),
+      count: () => reader.count(from, type),
+    },
+    args,
+  );
 }
 
 /** All entities of a type, newest first. */
-export function allOfType(
-  context: OperationContext,
-  type: string,
-  args: { readonly first?: number | null; readonly after?: string | null },
-): Connection {
+export function allOfType(context: OperationContext, type: string, args: PagingArguments): Connection {
   const { reader } = context;
-  const first = pageLength(args.first);
-  const before = cursorOf(args.after)?.to ?? null;
-  return new Connection({
-    page: () =>
-      andThen(reader.query({ kind: 'entities-of-type', type, before, length: first + 1 }), (result) =>
-        andThen(entitiesOf(context, idsIn(result)), (entities) => ({
-          edges: entities.slice(0, first).flatMap((entity) => (entity === null ? [] : [edgeTo(entity)])),
-          hasNextPage: entities.length > first || isPartial(result),
-          hasPreviousPage: before !== null,
-        })),
-      ),
-    count: () => andThen(reader.query({ kind: 'count-of-type', type }), numberIn),
-  });
+  const read = (query: StoreQuery, length: number, hasPreviousPage: boolean): MaybePromise<Page<Edge>> =>
+    andThen(reader.query(query), (result) =>
+      andThen(entitiesOf(context, idsIn(answered(result))), (entities) => ({
+        edges: entities.slice(0, length).flatMap((entity) => (entity === null ? [] : [edgeTo(entity)])),
+        hasNextPage: entities.length > length || isPartial(result),
+        hasPreviousPage,
+      })),
+    );
+  return twoWayConnection<Edge, EntityId>(
+    {
+      positionOf: (cursor) => decodeCursor(cursor).to,
+      compare: ({ to }, id) => id - to,
+      forwards: (length, id) =>
+        read({ kind: 'entities-of-type', type, before: id, length: length + 1 }, length, id !== null),
+      backwards: (length, id) => {
+        const all = { kind: 'indexed', type, within: null, where: [], order: null, isOldestFirst: true } as const;
+        return read(
+          { ...all, after: id === null ? null : { value: null, id }, length: length + 1 },
+          length,
+          id !== null,
+        );
+      },
+      count: () => andThen(reader.query({ kind: 'count-of-type', type }), numberIn),
+    },
+    args,
+  );
 }
 
 /** The edge of an entity that is not listed by associations. */

@@ -27,7 +27,7 @@ import type { OperationContext } from '../context/operation-context.ts';
 import { ThroughList } from '../paths/through-list.ts';
 import type { VisibleEntity } from '../rules/read-authorizer.ts';
 import { aggregateOfList } from './aggregates.ts';
-import { associationConnection, type ConnectionArguments } from './connections.ts';
+import { associationConnection, twoWayConnection, type ConnectionArguments } from './connections.ts';
 import { filteredAssociations, type ListArguments } from './filtered-list.ts';
 import type { FieldResolvers, Resolver } from './resolver.ts';
 
@@ -70,7 +70,7 @@ export function entityResolvers(
   }
   for (const [name, field] of declarations.through?.get(declaration.type) ?? [])
     resolvers[name] = (start: Entity, args: ConnectionArguments & ListArguments, context, info) =>
-      new ThroughList(context, { field, start }, args, info).connection();
+      twoWayConnection(new ThroughList(context, { field, start }, args, info), args);
   for (const field of type.fields ?? []) {
     const holder = directiveText(directiveOf(field, 'propertiesOf'), 'association');
     if (holder !== null) resolvers[field.name.value] = propertiesOfOnly(storedAssociation(holder, declarations));
@@ -140,7 +140,9 @@ function storedValue(property: PropertyDeclaration, type: string): (holder: Hold
   return (holder) => {
     const value = read(holder);
     if (isTextReference(value)) return value;
-    const strange = [value].flat().find((item) => item !== null && !values.some((allowed) => allowed === item));
+    const strange = (Array.isArray(value) ? value : [value]).find(
+      (item) => item !== null && !values.some((allowed) => allowed === item),
+    );
     if (strange === undefined) return shownValue(property, value);
     const message = `${shown} of this ${type} is ${JSON.stringify(strange)}, which its enum does not declare (any more)`;
     throw schemaDiffers(holder, message);
@@ -196,16 +198,14 @@ function storedAssociation(name: string, { associations }: Declarations): string
 
 /** Resolves to the properties of a single association. */
 function propertiesOfOnly(type: string): Resolver {
-  return ({ id }: Entity, _args, { reader }) =>
-    andThen(reader.list(id, type, 1), ({ edges }) => edges[0]?.properties ?? null);
+  return ({ id }: Entity, _args, context) => andThen(context.onlyEdge(id, type), (edge) => edge?.properties ?? null);
 }
 
 /** Resolves a single association to the entity at its other end. `required`: the name of a field that cannot be null. */
 function onlyAssociation(type: string, required: string | null): Resolver {
   return (entity: Entity, _args, context) =>
-    andThen(context.reader.list(entity.id, type, 1), ({ edges }) => {
-      const edge = edges[0];
-      if (edge !== undefined) return context.reader.entity(edge.to);
+    andThen(context.onlyEdge(entity.id, type), (edge) => {
+      if (edge !== null) return context.reader.entity(edge.to);
       if (required === null) return null;
       if (!context.seesAll) throw new GraphError('NOT_FOUND', `there is no ${required} that you may read`);
       return missingAssociation(entityTypeName(context.declarations, entity.type), entity, required);

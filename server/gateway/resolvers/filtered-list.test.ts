@@ -175,9 +175,40 @@ test('the list of an album has the same conditions and orders', async () => {
   expect(await inAlbum('orderBy: { url: ASC }, first: 1')).toMatchObject({
     pictures: { totalCount: 3, nodes: [{ url: 'a' }] },
   });
-  const both =
-    '{ album(name: "sea") { pictures(orderBy: { url: ASC }, since: "2026-01-01T00:00:00Z") { totalCount } } }';
-  expect(await gateway.errors(both)).toEqual(['BAD_INPUT album.pictures']);
+});
+
+describe.each([
+  ['an operator', undefined, 'abcde'],
+  ['a visitor', null, 'abde'],
+])('since and until, for %s', (_who, subject, visible) => {
+  const shelves = schemaWith(`
+    type Shelf @entity(key: "name") { name: String! books: [Book!]! @association(type: "holds") }
+    type Book @entity @access(read: ["everybody"], where: { title: { in: ["a", "b", "d", "e"] } }) { title: String! @index }`);
+  const day = (nth: number): string => `"2020-01-0${nth}T00:00:00Z"`;
+
+  test.each([
+    [`since: ${day(2)}, orderBy: { title: ASC }`, 'bcde'],
+    [`until: ${day(4)}, orderBy: { title: DESC }`, 'cba'],
+    [`since: ${day(1)}, until: ${day(5)}, where: { title: { gt: "a" } }`, 'dcb'],
+    [`since: ${day(2)}, until: ${day(2)}, orderBy: { title: ASC }`, ''],
+  ])('narrow the page and the count of books(%s)', async (args, titles) => {
+    const own = new TestGateway(shelves);
+    const create = async (field: string): Promise<string> =>
+      textAt(await own.data(`mutation { made: ${field} }`), 'made', 'it', 'id');
+    const shelf = await create('createShelf(input: { name: "top" }) { it: shelf { id } }');
+    for (const [nth, title] of 'abcde'.split('').entries()) {
+      const book = await create(`createBook(input: { title: "${title}" }) { it: book { id } }`);
+      const input = `{ from: "${shelf}", type: "holds", to: "${book}", time: ${day(nth + 1)} }`;
+      await own.data(`mutation { addAssociation(input: ${input}) { commit { index } } }`);
+    }
+    own.subject = subject;
+    const nodes = titles.split('').flatMap((title) => (visible.includes(title) ? { title } : []));
+    expect(
+      await own.data(`{ shelf(name: "top") { books(first: 2, ${args}) { totalCount nodes { title } } } }`),
+    ).toEqual({
+      shelf: { books: { totalCount: nodes.length, nodes: nodes.slice(0, 2) } },
+    });
+  });
 });
 
 test('conditions that cannot be meant are refused', async () => {
@@ -323,4 +354,29 @@ test('types may have the names that the inputs of other lists would get', async 
     products: { nodes: [{ name: 'Lens' }] },
     productOrders: { totalCount: 1 },
   });
+});
+
+test('a count with conditions checks no rule for its entities if their owner decides for all', async () => {
+  const own = new TestGateway(
+    schemaWith(`
+      type Box @entity(key: "name") { name: String! isOpen: Boolean! @index toys: [Toy!]! @association(type: "has", inverse: "in") }
+      type Toy @entity @access(read: ["everybody"], where: { box: { isOpen: { eq: true } } }) {
+        size: Int! @index
+        box: Box! @association(type: "in", inverse: "has")
+      }`),
+  );
+  for (const name of ['open', 'shut']) {
+    const made = await own.data(
+      `mutation { createBox(input: { name: "${name}", isOpen: ${name === 'open'} }) { box { id } } }`,
+    );
+    const box = textAt(made, 'createBox', 'box', 'id');
+    for (const size of [1, 2])
+      await own.data(`mutation { createToy(input: { size: ${size}, box: "${box}" }) { toy { id } } }`);
+  }
+  own.subject = null;
+  const countIn = (name: string) =>
+    own.data(`{ box(name: "${name}") { toys(where: { size: { eq: 2 } }) { totalCount } } }`);
+  expect(await countIn('open')).toEqual({ box: { toys: { totalCount: 1 } } });
+  expect(own.node.state.fills.flatMap(({ queries }) => queries)).toMatchObject([{ where: [{ property: 'size' }] }]);
+  expect(await countIn('shut')).toEqual({ box: { toys: { totalCount: 0 } } });
 });

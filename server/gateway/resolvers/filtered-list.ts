@@ -1,10 +1,18 @@
 /** Lists with `where`, `orderBy` and `thenBy`: conditions on their entities, and the properties by which they are sorted. */
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
-import { decodeIndexCursor, encodeCursor, encodeIndexCursor, type IndexCursor } from '#server/graph/opaque-text.ts';
+import {
+  decodeCursor,
+  decodeIndexCursor,
+  encodeCursor,
+  encodeIndexCursor,
+  type IndexCursor,
+} from '#server/graph/opaque-text.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Condition, Conditions, IndexedList, IndexOrder } from '#server/graph/query/indexed-query.ts';
+import { hasAscendingIds, reversed, type IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { compareValues } from '#server/graph/query/scan.ts';
 import { extended } from '#server/graph/payload/large-properties.ts';
 import { sortForm, valueForm, valueOfEntity } from '#server/graph/query/property-indexes.ts';
 import { propertyName, valueIn } from '#server/graph/schema-names.ts';
@@ -13,13 +21,14 @@ import type { OrderBy, Where } from '#server/graph/query/where.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
-import { cursorOf, declaredAssociation, declaredEntity, pageLength } from './arguments.ts';
-import { allOfType, Connection, edgeTo, entitiesOf, isPartial, numberIn, type Edge } from './connections.ts';
+import { declaredAssociation, declaredEntity } from './arguments.ts';
+import { allOfType, edgeTo, entitiesOf, isPartial, numberIn, twoWayConnection } from './connections.ts';
+import type { Connection, Edge } from './connections.ts';
 import { filterableOf, type SchemaOfList } from './filterable.ts';
+import type { Page } from './pages.ts';
+import type { PagingArguments, TwoWayList } from './paging.ts';
 
-export interface ListArguments {
-  readonly first?: number | null;
-  readonly after?: string | null;
+export interface ListArguments extends PagingArguments {
   readonly where?: Where | null;
   readonly orderBy?: OrderBy | null;
   readonly thenBy?: readonly OrderBy[] | null;
@@ -29,6 +38,8 @@ interface List {
   readonly type: string;
   readonly within: IndexedList | null;
   readonly asked: Filterable;
+  /** The condition of `since` and `until`, if one of them is given. */
+  readonly inTime: Conditions;
 }
 
 /** What the database is asked for. */
@@ -52,7 +63,7 @@ export function listOfType(
 ): Connection {
   const declaration = declaredEntity(context.declarations, name);
   const { type } = declaration;
-  const list = { type, within: null, asked: filterableOf(context, schema, { type, association: null }) };
+  const list = { type, within: null, asked: filterableOf(context, schema, { type, association: null }), inTime: [] };
   return indexedList(context, args, list, edgeTo) ?? allOfType(context, type, args);
 }
 
@@ -67,86 +78,151 @@ export function filteredAssociations(
   const declaration = declaredAssociation(context.declarations, association);
   const { toType: type } = declaration;
   const asked = filterableOf(context, schema, { type, association: declaration });
-  const list = { type, within: { from, association }, asked };
-  const found = indexedList(context, args, list, ({ id }) => context.reader.association(from, association, id));
-  if (found !== null && (typeof args.since === 'number' || typeof args.until === 'number'))
-    throw new GraphError('BAD_INPUT', 'since and until do not work together with where and orderBy');
-  return found;
+  const { since = null, until = null } = args;
+  const inTime: Conditions = since === null && until === null ? [] : [{ kind: 'time', since, until }];
+  const list = { type, within: { from, association }, asked, inTime };
+  return indexedList(context, args, list, ({ id }) => context.reader.association(from, association, id));
 }
 
-function wantedOf({ where, orderBy, thenBy }: ListArguments, { asked }: List, formOf: FormOf): Wanted {
+function wantedOf({ where, orderBy, thenBy }: ListArguments, { asked, inTime }: List, formOf: FormOf): Wanted {
   return {
-    where: conditionsOf(asked, where ?? {}, formOf),
+    where: [...inTime, ...conditionsOf(asked, where ?? {}, formOf)],
     orders: ordersIn(asked, [orderBy ?? {}, ...(thenBy ?? [])], formOf),
     formOf,
   };
 }
 
-/** Null: there are neither conditions nor an order. `edgeOf`: null if the entity has left the list in the meantime. */
-function indexedList(
-  context: OperationContext,
-  args: ListArguments,
-  list: List,
-  edgeOf: (entity: Entity) => MaybePromise<Edge | null>,
-): Connection | null {
-  const { type, within, asked } = list;
+/** Null: the entity has left the list in the meantime. */
+type EdgeOf = (entity: Entity) => MaybePromise<Edge | null>;
+
+/** Null: there are neither conditions nor an order. */
+function indexedList(context: OperationContext, args: ListArguments, list: List, edgeOf: EdgeOf): Connection | null {
   const sorted = wantedOf(args, list, sortForm);
-  if (sorted.where.length === 0 && sorted.orders.length === 0) return null;
-  const first = pageLength(args.first);
-  const after = positionOf(args.after, sorted.orders);
+  if (sorted.where.length === list.inTime.length && sorted.orders.length === 0) return null;
+  return twoWayConnection(new FilteredList(context, args, list, { sorted, edgeOf }), args);
+}
+
+class FilteredList implements TwoWayList<Edge, IndexCursor> {
+  readonly #context: OperationContext;
+  readonly #args: ListArguments;
+  readonly #list: List;
+  readonly #sorted: Wanted;
+  readonly #edgeOf: EdgeOf;
+
+  constructor(
+    context: OperationContext,
+    args: ListArguments,
+    list: List,
+    { sorted, edgeOf }: { readonly sorted: Wanted; readonly edgeOf: EdgeOf },
+  ) {
+    this.#context = context;
+    this.#args = args;
+    this.#list = list;
+    this.#sorted = sorted;
+    this.#edgeOf = edgeOf;
+  }
+
+  readonly cursor = ({ cursor }: Edge): string => cursor?.() ?? '';
+
+  positionOf(cursor: string, argument: string): IndexCursor {
+    const { orders } = this.#sorted;
+    if (orders.length === 0) return { value: null, id: decodeCursor(cursor).to };
+    const position = decodeIndexCursor(cursor);
+    const isOfThisOrder = position.order === undefined ? orders.length === 1 : position.order === orderKey(orders);
+    if (isOfThisOrder && [position.value].flat().length === orders.length) return position;
+    throw ofAnotherOrder(argument);
+  }
+
+  compare(edge: Edge, position: IndexCursor): number {
+    const { orders } = this.#sorted;
+    if (orders.length === 0) return position.id - edge.to;
+    const own = decodeIndexCursor(this.cursor(edge));
+    if (own.order !== position.order) throw ofAnotherOrder('the end of the page');
+    const [values, others] = [[own.value].flat(), [position.value].flat()];
+    for (const [nth, { isDescending }] of orders.entries()) {
+      const order = compareValues(values[nth] ?? '', others[nth] ?? '');
+      if (order !== 0) return isDescending ? -order : order;
+    }
+    return hasAscendingIds({ order: orders }) ? own.id - position.id : position.id - own.id;
+  }
+
+  forwards(length: number, after: IndexCursor | null): MaybePromise<Page<Edge>> {
+    return this.#page(length, after, (wanted) => this.#query(wanted, after, length + 1));
+  }
+
+  backwards(length: number, before: IndexCursor | null): MaybePromise<Page<Edge>> {
+    return this.#page(length, before, (wanted) => reversed(this.#query(wanted, before, length + 1)));
+  }
+
+  readonly count = (): MaybePromise<number | null> => {
+    const { declarations, reader } = this.#context;
+    const { type, within } = this.#list;
+    const countedBy = (wanted: Wanted): Conditions =>
+      rightsOf(declarations).guardsOf(this.#query(wanted, null, 0)).length > 0 ? readable(wanted) : wanted.where;
+    if (countedBy(this.#sorted).length === 0 && within !== null) return reader.count(within.from, within.association);
+    const countOf = (wanted: Wanted): StoreQuery => {
+      const where = countedBy(wanted);
+      return where.length === 0 ? { kind: 'count-of-type', type } : { kind: 'count-indexed', type, within, where };
+    };
+    return andThen(this.#ask(countOf, null), ({ result }) => (result.kind === 'too-many' ? null : numberIn(result)));
+  };
+
+  #query({ where, orders }: Wanted, start: IndexCursor | null, length: number): IndexedQuery {
+    const { type, within } = this.#list;
+    const order = orders.length > 1 ? orders : (orders[0] ?? null);
+    return {
+      kind: 'indexed',
+      type,
+      within,
+      where,
+      order,
+      after: start && { value: start.value, id: start.id },
+      length,
+    };
+  }
+
+  #page(length: number, start: IndexCursor | null, queryOf: (wanted: Wanted) => StoreQuery): MaybePromise<Page<Edge>> {
+    return andThen(this.#ask(queryOf, start), ({ result, wanted }) => {
+      if (result.kind === 'too-many') throw tooMany(result.checked, wanted.where);
+      return andThen(entitiesOf(this.#context, idsIn(result)), (entities) =>
+        andThen(this.#edgesOf(entities.slice(0, length), wanted), (edges) => ({
+          edges,
+          hasNextPage: entities.length > length || isPartial(result),
+          hasPreviousPage: start !== null,
+        })),
+      );
+    });
+  }
+
   /**
    * For stored data of 0.1.0: it sorts texts and enums by their values. So does this list while the index of their order is not built, and for a
    * cursor from before that.
    */
-  const byValue = wantedOf(args, list, valueForm);
-  const isOther = orderKey(byValue.orders) !== orderKey(sorted.orders);
-  const begin = isOther && after !== null && after.order === undefined ? byValue : sorted;
-  const ask = (queryOf: (wanted: Wanted) => StoreQuery, wanted = begin): MaybePromise<Answer> =>
-    andThen(context.reader.query(queryOf(wanted)), (result) =>
-      result.kind === 'index-missing' && wanted === sorted && after?.order === undefined
-        ? ask(queryOf, byValue)
-        : { result: available(result, asked), wanted },
-    );
-  const edgesOf = (entities: readonly (Entity | null)[], wanted: Wanted): MaybePromise<readonly Edge[]> => {
-    const cursorAt = cursorsOf(asked, wanted);
-    const present = entities.slice(0, first).filter((entity) => entity !== null);
-    return andThen(allOf(present.map(edgeOf)), (edges) =>
-      edges.flatMap((edge, position) => {
-        const entity = present[position];
-        return edge === null || entity === undefined ? [] : [extended(edge, { cursor: () => cursorAt(entity, edge) })];
-      }),
-    );
-  };
-  const pageOf = ({ where, orders }: Wanted): StoreQuery => {
-    const position = after && { value: after.value, id: after.id };
-    const order = orders.length > 1 ? orders : (orders[0] ?? null);
-    return { kind: 'indexed', type, within, where, order, after: position, length: first + 1 };
-  };
-  return new Connection<Edge>({
-    page: () =>
-      andThen(ask(pageOf), ({ result, wanted }) => {
-        if (result.kind === 'too-many') throw tooMany(result.checked, wanted.where);
-        return andThen(entitiesOf(context, idsIn(result)), (entities) =>
-          andThen(edgesOf(entities, wanted), (edges) => ({
-            edges,
-            hasNextPage: entities.length > first || isPartial(result),
-            hasPreviousPage: after !== null,
-          })),
-        );
-      }),
-    count: () => {
-      const countedBy = (wanted: Wanted): Conditions =>
-        rightsOf(context.declarations).guardsOf(pageOf(wanted)).length > 0 ? readable(wanted) : wanted.where;
-      if (countedBy(sorted).length === 0 && within !== null)
-        return context.reader.count(within.from, within.association);
-      const countOf = (wanted: Wanted): StoreQuery => {
-        const where = countedBy(wanted);
-        return where.length === 0 ? { kind: 'count-of-type', type } : { kind: 'count-indexed', type, within, where };
-      };
-      return andThen(ask(countOf), ({ result }) => (result.kind === 'too-many' ? null : numberIn(result)));
-    },
-    cursor: ({ cursor }) => cursor?.() ?? '',
-  });
+  #ask(queryOf: (wanted: Wanted) => StoreQuery, start: IndexCursor | null): MaybePromise<Answer> {
+    const sorted = this.#sorted;
+    const byValue = (): Wanted => wantedOf(this.#args, this.#list, valueForm);
+    const ask = (wanted: Wanted): MaybePromise<Answer> =>
+      andThen(this.#context.reader.query(queryOf(wanted)), (result) =>
+        result.kind === 'index-missing' && wanted === sorted && start?.order === undefined
+          ? ask(byValue())
+          : { result: available(result, this.#list.asked), wanted },
+      );
+    const isByValue =
+      start !== null && start.order === undefined && orderKey(byValue().orders) !== orderKey(sorted.orders);
+    return ask(isByValue ? byValue() : sorted);
+  }
+
+  #edgesOf(entities: readonly (Entity | null)[], wanted: Wanted): MaybePromise<readonly Edge[]> {
+    const { asked } = this.#list;
+    let cursorAt: ReturnType<typeof cursorsOf> | undefined;
+    const withCursor = (entity: Entity): MaybePromise<Edge | null> =>
+      andThen(
+        this.#edgeOf(entity),
+        (edge) => edge && extended(edge, { cursor: () => (cursorAt ??= cursorsOf(asked, wanted))(entity, edge) }),
+      );
+    const edges = allOf(entities.map((entity) => entity && withCursor(entity)));
+    return andThen(edges, (all) => all.filter((edge) => edge !== null));
+  }
 }
 
 /** A sorted list lacks entities whose value the client may not read. These conditions hold for all others. */
@@ -211,6 +287,7 @@ function reasonsOf(condition: Conditions[number]): readonly string[] {
         ? ['no index finds what a text contains, but @search finds its words and their parts']
         : [];
     case 'ids':
+    case 'time':
     case 'type':
       return [];
     case 'any':
@@ -224,14 +301,6 @@ function reasonsOf(condition: Conditions[number]): readonly string[] {
   }
 }
 
-function positionOf(after: string | null | undefined, orders: readonly IndexOrder[]): IndexCursor | null {
-  if (orders.length === 0) {
-    const position = cursorOf(after);
-    return position && { value: null, id: position.to };
-  }
-  if (typeof after !== 'string') return null;
-  const position = decodeIndexCursor(after);
-  const isOfThisOrder = position.order === undefined ? orders.length === 1 : position.order === orderKey(orders);
-  if (isOfThisOrder && [position.value].flat().length === orders.length) return position;
-  throw new GraphError('BAD_INPUT', 'after is a cursor of a list with another order: begin with the first page');
+export function ofAnotherOrder(argument: string): GraphError {
+  return new GraphError('BAD_INPUT', `${argument} is a cursor of a list with another order: begin with the first page`);
 }

@@ -1,6 +1,6 @@
 import { GraphError } from '#server/graph/errors.ts';
 import { withoutImports, type EntityReference, type Operation } from '#server/graph/evaluation/command.ts';
-import { renumbered } from '#server/graph/evaluation/operation-prefix.ts';
+import { errorOfBatch, errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { encodeGlobalId } from '#server/graph/opaque-text.ts';
 import type { OperationResult } from '#server/graph/payload/log-payload.ts';
@@ -11,13 +11,12 @@ export function graphMutation(read: ReadInput): Resolver {
   const resolver: Resolver = (_, { input }: { readonly input: Parameters<ReadInput>[0] }, context, info) =>
     context.once(info, async () => {
       const { payload, clientPosition, ...asked } = read(input, context.declarations);
-      const command = context.isBound && context.declarations.rules?.subject ? withoutImports(asked) : asked;
+      const command = context.isRestricted && context.declarations.rules?.subject ? withoutImports(asked) : asked;
       try {
-        for (const module of context.declarations.modules ?? []) module.checkMutation?.(command.operations);
         const { commit, results } = await context.mutate(info, command, input.idempotencyKey);
         return { ...payload(results), commit };
       } catch (error) {
-        throw error instanceof GraphError ? renumbered(error, clientPosition) : error;
+        throw clientPosition === undefined ? errorOfInput(error) : errorOfBatch(error, clientPosition);
       }
     });
   return withTraits({ readInput: read }, resolver);

@@ -2,6 +2,7 @@
 import { Kind, visit } from 'graphql';
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { isOutdated } from '#server/graph/evaluation/changed-matches.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
@@ -11,6 +12,7 @@ import { conditionsOf, type Where } from '#server/graph/query/where.ts';
 import type { Commit } from '#server/cluster/node-service.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { declaredEntity } from './arguments.ts';
+import { withCaller } from './caller-in-where.ts';
 import { entitiesOf } from './connections.ts';
 import { filterableOf } from './filterable.ts';
 import { listOfType } from './filtered-list.ts';
@@ -46,17 +48,21 @@ export function matchingMutation(
   return (_, { input }: { readonly input: Input }, context, info) =>
     context.once(info, async (): Promise<Matches> => {
       const { declarations } = context;
-      const { where, set = {} } = input;
+      const { set = {} } = input;
       const { type } = declaredEntity(declarations, name);
       refuseMissingVariables(info);
       const asked = filterableOf(context, info, { type, association: null });
-      const conditions = conditionsOf(asked, where, sortForm, { isStrict: true });
       // The example also shows mistakes in the input if no entity is found.
       const perEntity = operationsFor({ id: 1 as EntityId, type, version: 0 as LogIndex }, set, declarations).length;
-      const intent = JSON.parse(JSON.stringify([mutation, where, set])) as JsonValue;
+      const intent = JSON.parse(JSON.stringify([mutation, input.where, set])) as JsonValue;
       const idempotencyKey = context.idempotencyKeyOf(info, input.idempotencyKey);
       for (let attempt = 1; ; attempt++) {
-        const { value: found, index } = await context.readLatest((latest) => find(latest, { name, where, info }));
+        const { value, index } = await context.readLatest(async (latest) => {
+          const where = await withCaller(input.where, latest);
+          const conditions = conditionsOf(asked, where, sortForm, { isStrict: true });
+          return { conditions, found: await find(latest, { name, where, info }) };
+        });
+        const { conditions, found } = value;
         if (found.length === 0) return earlier(context, idempotencyKey, perEntity);
         const operations = found.flatMap((entity) => operationsFor(entity, set, declarations));
         const matches = { type, where: conditions, asOfIndex: index, ids: found.map(({ id }) => id) };
@@ -64,7 +70,7 @@ export function matchingMutation(
           const { commit, results } = await context.mutate(info, { operations, intent, matches }, idempotencyKey);
           return { count: results.length / perEntity, commit };
         } catch (error) {
-          if (!isOutdated(error) || attempt === attemptsMax) throw error;
+          if (!isOutdated(error) || attempt === attemptsMax) throw errorOfInput(error);
         }
       }
     });

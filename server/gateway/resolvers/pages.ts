@@ -1,7 +1,8 @@
-import type { ListPrefix } from '#server/graph/cache-key.ts';
+import type { ListPrefix, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, TimeMs } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
+import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
 
@@ -12,7 +13,9 @@ export interface Page<Item> {
   /** Entries may be missing, because a list on a path was too long. */
   readonly isCut?: boolean;
   /** If the search for the edges was given up: the next page begins after this one. */
-  readonly lastChecked?: Item;
+  readonly lastChecked?: Item | undefined;
+  /** The same for a search backwards: the previous page ends before this one. */
+  readonly firstChecked?: Item | undefined;
 }
 
 /** The longest prefix, from the head of a list, that is cached to answer a page. */
@@ -42,6 +45,20 @@ export function readPage(reader: GraphReader, request: PageRequest): MaybePromis
   const needed = request.first + 1;
   const length = start === null ? needed : Math.min(growth * needed, Math.max(needed, prefixLengthMax));
   return pageWithin(reader, { ...request, start }, length);
+}
+
+/** Reads a page of the reversed list: `after` leaves the newer edges. The cached prefix answers if it can reach down to where the page begins. */
+export function readPageBackwards(reader: GraphReader, request: PageRequest): MaybePromise<Page<Association>> {
+  const { from, type, first, after, since = null, until = null } = request;
+  const query = { kind: 'page', from, type, after, since, until, length: first + 1, isOldestFirst: true } as const;
+  const isPastStart = (edge: Association | undefined): boolean =>
+    edge !== undefined && ((after !== null && comparePositions(edge, after) >= 0) || edge.time < (since ?? edge.time));
+  const within = (length: number): MaybePromise<StoreResult> =>
+    andThen(reader.list(from, type, length), ({ edges, complete }) => {
+      if (complete || isPastStart(edges.at(-1))) return pageOfList(edges, query);
+      return length < prefixLengthMax ? within(Math.min(growth * length, prefixLengthMax)) : reader.query(query);
+    });
+  return andThen(within(first + 1), (result) => pageIn(result, first, after !== null));
 }
 
 type StartedRequest = PageRequest & { readonly start: ListPosition | null };
@@ -102,11 +119,13 @@ function cut(prefix: ListPrefix, offset: number, { first, since = null }: PageRe
 
 function pageOfStore(reader: GraphReader, request: StartedRequest): MaybePromise<Page<Association>> {
   const { from, type, first, after, since = null, until = null, start } = request;
-  return andThen(reader.query({ kind: 'page', from, type, after, since, until, length: first + 1 }), (result) => {
-    const { edges, complete } = result.kind === 'page' ? result : { edges: [], complete: true };
-    // A page from the database is brought up to date with newer entries of the log, which may remove edges. It is then shorter than
-    // requested, but not the last one.
-    const hasNextPage = edges.length > first || !complete;
-    return { edges: edges.slice(0, first), hasNextPage, hasPreviousPage: start !== null };
-  });
+  const found = reader.query({ kind: 'page', from, type, after, since, until, length: first + 1 });
+  return andThen(found, (result) => pageIn(result, first, start !== null));
+}
+
+function pageIn(result: StoreResult, first: number, hasPreviousPage: boolean): Page<Association> {
+  const { edges, complete } = result.kind === 'page' ? result : { edges: [], complete: true };
+  // A page from the database is brought up to date with newer entries of the log, which may remove edges. It is then shorter than
+  // requested, but not the last one.
+  return { edges: edges.slice(0, first), hasNextPage: edges.length > first || !complete, hasPreviousPage };
 }

@@ -5,6 +5,7 @@ import type { KnownDefinitions } from '#server/declarations/typed/known-definiti
 import { idsIn } from '#server/graph/cache-key.ts';
 import { inverseTypes } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
 import type { Operation } from '#server/graph/evaluation/command.ts';
 import { operationsMax } from '#server/graph/limits.ts';
 import { associationName, typeNamed } from '#server/graph/schema-names.ts';
@@ -28,11 +29,11 @@ const purgeType: Resolver = (_, { type, first = 1 }: MutationPurgeTypeArgs, cont
     const { value: operations } = await context.readLatest((latest) => nextPage(latest, type, first));
     if (operations === null) return { count: 0 };
     if (operations.length === 0) throw new GraphError('BUSY', `earlier deletions of ${type} are under way: try again`);
-    const { results } = await context.mutate(
-      info,
-      { operations, purges: type, intent: ['purgeType', type, first] },
-      null,
-    );
+    const { results } = await context
+      .mutate(info, { operations, purges: type, intent: ['purgeType', type, first] }, null)
+      .catch((error: unknown) => {
+        throw errorOfInput(error);
+      });
     // Another purge may have been faster, and 0 would say that nothing is left.
     return { count: results.filter(({ changed }) => changed).length || results.length };
   });
@@ -57,7 +58,7 @@ function pagesOf({ declarations, service }: OperationContext, type: string): Nex
   );
 }
 
-/** A node that lacks a file by mistake must not delete what the others serve. For mixed nodes of 0.2.1: they report no digest, and cannot purge. */
+/** A node that lacks a file by mistake must not delete what the others serve. */
 function refuseOtherSchemas({ service }: OperationContext): void {
   const digests = new Set(service.clusterState().members.map(({ report }) => report.appDigests?.schema));
   if (digests.size > 1)

@@ -7,17 +7,18 @@ import type {
   QueryNodeArgs,
   QueryNodesArgs,
 } from '#schema/generated/server.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
+import type { Association, Entity, ListPosition } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
-import { comparePositions, decodeGlobalId } from '#server/graph/opaque-text.ts';
+import { comparePositions, decodeCursor, decodeGlobalId } from '#server/graph/opaque-text.ts';
+import { orderOfPage } from '#server/graph/query/page-of-list.ts';
 import { associationTypeName, toSchemaNames, typeNamed } from '#server/graph/schema-names.ts';
 import { andThen, allOf, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { mapKeepingErrors } from '../context/reader.ts';
-import { boundedList, cursorOf, declaredAssociation, declaredEntity, idOfType, pageLength } from './arguments.ts';
-import { allOfType, associationConnection, Connection, type Edge } from './connections.ts';
+import { boundedList, declaredAssociation, declaredEntity, idOfType } from './arguments.ts';
+import { allOfType, associationConnection, twoWayConnection, type Connection, type Edge } from './connections.ts';
 import { mutationOutcome } from './mutations.ts';
 import { withTraits, type FieldResolvers, type ResolverMap } from './resolver.ts';
 
@@ -89,23 +90,28 @@ function chosenAssociations(
   args: QueryAssociationsArgs,
 ): Connection {
   const { from, type, ids } = chosen;
-  const first = pageLength(args.first);
-  const after = cursorOf(args.after);
   const { since = null, until = null } = args;
-  return new Connection<Edge>({
-    page: () =>
-      andThen(allOf(ids.map((to) => reader.association(from, type, to))), (found) => {
-        const all = found
-          .filter((edge) => edge !== null)
-          .filter(({ time }) => (since === null || time >= since) && (until === null || time < until))
-          .sort(comparePositions);
-        const rest = all.filter((edge) => after === null || comparePositions(edge, after) > 0);
-        return {
-          edges: rest.slice(0, first),
-          hasNextPage: rest.length > first,
-          hasPreviousPage: rest.length < all.length,
-        };
-      }),
-    count: () => reader.count(from, type),
-  });
+  const inOrder = (compare: typeof comparePositions) => (length: number, after: ListPosition | null) =>
+    andThen(allOf(ids.map((to) => reader.association(from, type, to))), (found) => {
+      const all = found
+        .filter((edge) => edge !== null)
+        .filter(({ time }) => (since === null || time >= since) && (until === null || time < until))
+        .sort(compare);
+      const rest = all.filter((edge) => after === null || compare(edge, after) > 0);
+      return {
+        edges: rest.slice(0, length),
+        hasNextPage: rest.length > length,
+        hasPreviousPage: rest.length < all.length,
+      };
+    });
+  return twoWayConnection<Edge, ListPosition>(
+    {
+      positionOf: decodeCursor,
+      compare: comparePositions,
+      forwards: inOrder(comparePositions),
+      backwards: inOrder(orderOfPage({ isOldestFirst: true })),
+      count: () => reader.count(from, type),
+    },
+    args,
+  );
 }

@@ -24,17 +24,19 @@ export type Resolver = {
 
 /** What the gateway must know of a field before it runs. */
 export interface FieldTraits {
-  /** The role that a mutation needs. Default: `write`. */
+  /** The role that a root field needs. Default: `write` for a mutation, otherwise `read`. */
   readonly role?: ClientRole;
   /** False: the root field needs no read session, so it is answered whatever has failed. */
   readonly readsGraph?: boolean;
   /** For a mutation of the graph: turns its input into operations. The functions of an app call it too. */
   readonly readInput?: ReadInput;
-  /** A function of the app answers the mutation. */
+  /** A function of the app answers the field. */
   readonly callsFunction?: true;
+  /** The root field waits for work outside the graph (`context.once`). That is done before the first run of a query, which cannot be live. */
+  readonly isAsync?: true;
 }
 
-/** The traits of a mutation that changes the cluster rather than the graph. */
+/** The traits of an operator's field that is about the cluster or the schema, and not the graph. */
 export const forOperators: FieldTraits = { role: 'operate', readsGraph: false };
 
 export function withTraits(traits: FieldTraits, resolver: Resolver): Resolver {
@@ -42,7 +44,7 @@ export function withTraits(traits: FieldTraits, resolver: Resolver): Resolver {
 }
 
 /** The content of a mutation: the operations of its command, and the fields of its payload except `commit`. */
-export interface GraphMutation extends Pick<Command, 'skipsFunctions' | 'needsUpgrade'> {
+export interface GraphMutation extends Pick<Command, 'skipsFunctions'> {
   /** For a client that has sent the operations as a list: the position in it of each of the `operations`. Errors refer to them by it. */
   readonly clientPosition?: (operation: number) => number;
   readonly operations: readonly Operation[];

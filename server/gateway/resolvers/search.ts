@@ -1,8 +1,11 @@
 /** Finding entities by the words of their properties. */
 import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import { GraphError } from '#server/graph/errors.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { sortForm } from '#server/graph/query/property-indexes.ts';
+import { decodeRankCursor, encodeRankCursor, otherCursor, type RankPosition } from '#server/graph/query/relevance.ts';
+import { partBeginning, queryWords } from '#server/graph/query/search-words.ts';
 import { conditionsOf, type Filterable, type Where } from '#server/graph/query/where.ts';
 import {
   decodeFindCursor,
@@ -25,6 +28,7 @@ interface SearchArguments {
   readonly first?: number | null;
   readonly after?: string | null;
   readonly where?: Where | null;
+  readonly orderBy?: 'RELEVANCE' | null;
 }
 
 /** What is searched for. */
@@ -42,7 +46,7 @@ interface WantedPage extends Sought {
 }
 
 interface FoundPage {
-  readonly places: readonly FindPosition[];
+  readonly places: readonly (FindPosition | RankPosition)[];
   readonly isPartial: boolean;
 }
 
@@ -57,10 +61,11 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
       const where = conditionsOf(asked, args.where ?? {}, sortForm);
       const sought = { type, text: args.text, where, asked, ofPosts: hasPosts(context.declarations, type) };
       const first = pageLength(args.first);
-      const after = typeof args.after === 'string' ? decodeFindCursor(args.after) : null;
+      const after = args.after ?? null;
+      const read = (args.orderBy === 'RELEVANCE' ? byRelevance : byWords)(context, sought, after);
       return new Connection<Edge>({
         page: () =>
-          andThen(findPage(context, { ...sought, after, length: first + 1 }), (found) => {
+          andThen(read(first + 1), (found) => {
             if (found.isPartial) context.markPartial(field);
             return pageOf(context, found, { first, hasPreviousPage: after !== null });
           }),
@@ -69,6 +74,40 @@ export function searchQuery(name: string, field: string | null): FieldResolvers 
       });
     },
   };
+}
+
+type ReadPage = (length: number) => MaybePromise<FoundPage>;
+
+function byWords(context: OperationContext, sought: Sought, cursor: string | null): ReadPage {
+  const after = cursor === null ? null : decodeFindCursor(cursor);
+  return (length) => findPage(context, { ...sought, after, length });
+}
+
+/** Relevance orders the stages `words` and `beginnings`. The other stages follow as in every search. */
+function byRelevance(context: OperationContext, sought: Sought, cursor: string | null): ReadPage {
+  const after = cursor === null ? null : decodeRankCursor(cursor, queryWords(sought.text, sought).length);
+  if (cursor !== null && after === null) {
+    if (!['parts', 'near'].includes(decodeFindCursor(cursor).stage)) throw otherCursor();
+    return byWords(context, sought, cursor);
+  }
+  return (length) =>
+    andThen(askIndex(context, sought, { kind: 'rank', after, length }), (result) => {
+      const places = result.kind === 'ranked' ? result.places : [];
+      if (places.length === length) return { places, isPartial: false };
+      const rest = { ...sought, after: beforeParts(sought), length: length - places.length };
+      const read = () => (rest.after === null ? find(context, rest, true) : findPage(context, rest));
+      return andThen(places.length === 0 ? read() : orPartial(read), (later) => ({
+        places: [...places, ...later.places],
+        isPartial: later.isPartial,
+      }));
+    });
+}
+
+/** The position at which the stage `parts` begins. Null: the search has no such stage. */
+function beforeParts(sought: Sought): FindPosition | null {
+  const parts = sought.ofPosts === true ? [] : queryWords(sought.text, sought).map(partBeginning);
+  const word = parts.find((part) => part !== null);
+  return word === undefined ? null : { stage: 'parts', by: parts.indexOf(word), word, id: 0 as EntityId };
 }
 
 function pageOf(
@@ -82,11 +121,15 @@ function pageOf(
     // An entity may be gone by now.
     edges: shown.flatMap((position, nth) => {
       const entity = entities[nth];
-      return entity ? [{ ...edgeTo(entity), cursor: () => encodeFindCursor(position) }] : [];
+      return entity ? [{ ...edgeTo(entity), cursor: () => cursorOf(position) }] : [];
     }),
     hasNextPage: places.length > first || (isPartial && places.length > 0),
     hasPreviousPage,
   }));
+}
+
+function cursorOf(position: FindPosition | RankPosition): string {
+  return 'score' in position ? encodeRankCursor(position) : encodeFindCursor(position);
 }
 
 /** Null if there are too many to be counted. */
@@ -123,8 +166,11 @@ export function findNear(
   { isAlone }: { readonly isAlone: boolean },
 ): MaybePromise<FoundPage> {
   const near = (): MaybePromise<FoundPage> => find(context, wanted, true);
-  if (isAlone) return near();
-  return orElse(near, (error) => {
+  return isAlone ? near() : orPartial(near);
+}
+
+function orPartial(read: () => MaybePromise<FoundPage>): MaybePromise<FoundPage> {
+  return orElse(read, (error) => {
     if (error instanceof GraphError && error.code === 'LIMIT_EXCEEDED') return { places: [], isPartial: true };
     throw error;
   });
@@ -139,6 +185,7 @@ function find(context: OperationContext, wanted: WantedPage, isNear: boolean): M
 }
 
 type Asked =
+  | { readonly kind: 'rank'; readonly after: RankPosition | null; readonly length: number }
   | { readonly kind: 'count-found'; readonly isNear: boolean }
   | { readonly kind: 'find'; readonly isNear: boolean; readonly after: FindPosition | null; readonly length: number };
 

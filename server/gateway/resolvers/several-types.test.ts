@@ -185,6 +185,17 @@ describe('an association with a union or an interface', () => {
     await gateway.data(`mutation { deleteComment(input: { id: "${comment}" }) { deletedId } }`);
     expect((await removed).value).toMatchObject({ data: { associationsChanged: { kind: 'REMOVED', ...change } } });
   });
+
+  test('is replayed with the id of an end that a later commit has deleted', async () => {
+    const seen = await create('Photo', `{ url: "gone", owner: "${club}" }`);
+    const like = await create('Like', `{ subject: "${photo}", seen: ["${seen}"] }`);
+    await gateway.data(`mutation { deletePhoto(input: { id: "${seen}" }) { deletedId } }`);
+    const stream = await gateway.subscribe(
+      `subscription { associationsChanged(from: ["${like}"], types: ["sees"], fromCommit: "1") { kind to } }`,
+    );
+    const { value } = await stream[Symbol.asyncIterator]().next();
+    expect(value).toMatchObject({ data: { associationsChanged: { kind: 'ADDED', to: seen } } });
+  });
 });
 
 test('rules hold for each of the types, and lead through their interface', async () => {

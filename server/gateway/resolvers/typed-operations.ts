@@ -101,7 +101,7 @@ function typedOperations(
     return [
       { kind: 'put-entity', type: declaration.type, properties },
       ...fields.flatMap((field) => {
-        const value = input[field.name];
+        const value = givenFor(field, input);
         const isList = field.kind === 'association' && field.isList;
         return (isList ? additions : changes)(ids.created, field, value, { declarations, ids });
       }),
@@ -114,7 +114,7 @@ function typedOperations(
       const properties = givenProperties(declaration, fields, input);
       return [
         { kind: 'create-entity', type: declaration.type, properties },
-        ...fields.flatMap((field) => additions(ids.created, field, input[field.name], { declarations, ids })),
+        ...fields.flatMap((field) => additions(ids.created, field, givenFor(field, input), { declarations, ids })),
       ];
     },
     [update]: (input: TypedInput & Target, declarations, ids) => {
@@ -168,7 +168,7 @@ function changesOf(
   const properties = givenProperties(declaredEntity(reading.declarations, type), fields, input);
   return [
     { kind: 'update-entity', id, expectedType: type, properties, ifVersion },
-    ...fields.flatMap((field) => changes(id, field, input[field.name], reading)),
+    ...fields.flatMap((field) => changes(id, field, givenFor(field, input), reading)),
   ];
 }
 
@@ -198,8 +198,10 @@ function givenProperties(
   fields: readonly InputField[],
   input: TypedInput,
 ): PropertyChanges {
-  const given = fields.flatMap((field) => (field.kind === 'property' ? [[field.property, input[field.name]]] : []));
-  return propertiesOf(storedValues(Object.fromEntries(given) as Values, properties), input.properties);
+  const given: Record<string, unknown> = {};
+  for (const field of fields)
+    if (field.kind === 'property' && Object.hasOwn(input, field.name)) given[field.property] = input[field.name];
+  return propertiesOf(storedValues(given, properties), input.properties);
 }
 
 type Values = Readonly<Record<string, unknown>>;
@@ -207,6 +209,7 @@ type Values = Readonly<Record<string, unknown>>;
 function storedValues(values: Values, declared: ReadonlyMap<string, PropertyDeclaration>): Values {
   const byName = shownProperties(declared);
   const isTime = (name: string): boolean => byName.get(name)?.kind === 'DateTime';
+  if (!Object.keys(values).some(isTime)) return values;
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => [name, isTime(name) ? storedTime(value) : value]),
   );
@@ -279,4 +282,9 @@ function endsOf(
     const stored = properties === undefined ? {} : storedValues(values, properties.properties);
     return { to: ids.read(String(id), toType, name, declarations), properties: propertiesOf(stored, null) };
   });
+}
+
+/** A field may have the name of a member of every object, such as `constructor`. */
+function givenFor({ name }: InputField, input: TypedInput): TypedInput[string] {
+  return Object.hasOwn(input, name) ? input[name] : undefined;
 }

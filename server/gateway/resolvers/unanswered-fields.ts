@@ -1,6 +1,16 @@
-import { GraphQLError, Kind, type DocumentNode, type FieldDefinitionNode } from 'graphql';
-import { directiveOf } from '#server/declarations/type-nodes.ts';
-import type { ResolverMap } from './resolver.ts';
+import {
+  GraphQLError,
+  Kind,
+  type DocumentNode,
+  type FieldDefinitionNode,
+  type ObjectTypeDefinitionNode,
+} from 'graphql';
+import { accessOf, directiveOf } from '#server/declarations/type-nodes.ts';
+import { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
+import { connectionResolvers } from './connections.ts';
+import { isAsync } from './function-calls.ts';
+import { computedTypeIn } from './function-results.ts';
+import type { FieldResolvers, ResolverMap } from './resolver.ts';
 
 const rootTypes: ReadonlySet<string> = new Set(['Query', 'Mutation', 'Subscription']);
 
@@ -14,13 +24,20 @@ export function unansweredFields(
     if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION) return [];
     const type = definition.name.value;
     const isRoot = rootTypes.has(type);
+    const isConnection = ['edges', 'pageInfo'].every((name) =>
+      definition.fields?.some((field) => field.name.value === name),
+    );
     const needsCode = (field: FieldDefinitionNode): boolean =>
       isRoot ||
       ((field.arguments ?? []).length > 0 &&
+        !(isConnection && Object.hasOwn(connectionResolvers, field.name.value)) &&
         ['association', 'aggregateOf', 'through'].every((name) => directiveOf(field, name) === undefined));
     const misplaced = (definition.fields ?? [])
       .filter((field) => directiveOf(field, 'visitors') && !resolvers[type]?.[field.name.value]?.callsFunction)
-      .map((field) => new GraphQLError('@visitors must be at a mutation that a function answers', { nodes: field }));
+      .map(
+        (field) =>
+          new GraphQLError('@visitors must be at a mutation or a query that a function answers', { nodes: field }),
+      );
     return (definition.fields ?? [])
       .filter((field) => {
         const resolver = resolvers[type]?.[field.name.value];
@@ -28,14 +45,44 @@ export function unansweredFields(
       })
       .map((field) => {
         const advice =
-          type === 'Mutation'
+          type === 'Mutation' || directiveOf(field, 'async')
             ? `export a function ${field.name.value} from instaface.functions.ts, beside the schema`
             : isRoot
-              ? 'types of your own are read through the queries that they bring with them'
+              ? 'types of your own are read through the queries that they bring with them, and a query that a function answers needs @async'
               : 'leave its arguments out, or declare it with @association';
         const message = `${type}.${field.name.value} is neither a property nor an association, and no code answers it: ${advice}`;
         return new GraphQLError(message, { nodes: field });
       })
-      .concat(misplaced);
+      .concat(
+        misplaced,
+        asyncErrors(definition, typeDefs, resolvers),
+        isRoot ? misplacedRules(definition.fields ?? [], resolvers[type] ?? {}) : [],
+      );
+  });
+}
+
+/** A rule at a built-in mutation would not hold for a `batch` that does the same. */
+function misplacedRules(fields: readonly FieldDefinitionNode[], resolvers: FieldResolvers): readonly GraphQLError[] {
+  return fields
+    .filter((field) => accessOf(field).length > 0 && !resolvers[field.name.value]?.callsFunction)
+    .map(
+      (field) =>
+        new GraphQLError(`no function answers ${field.name.value}: state the rule at its type`, { nodes: field }),
+    );
+}
+
+function asyncErrors(
+  { name, fields = [] }: ObjectTypeDefinitionNode,
+  typeDefs: DocumentNode,
+  resolvers: ResolverMap,
+): readonly GraphQLError[] {
+  return fields.filter(isAsync).flatMap((field) => {
+    if (!resolvers[name.value]?.[field.name.value]?.callsFunction)
+      return new GraphQLError("@async must be at one of the app's own fields of Query or Mutation", { nodes: field });
+    const computed = computedTypeIn(field, new KnownDefinitions(typeDefs.definitions), resolvers);
+    if (computed === null) return [];
+    return new GraphQLError(`a function cannot return ${computed}: use entities, lists and plain types of your own`, {
+      nodes: field,
+    });
   });
 }

@@ -31,6 +31,7 @@ export const undeclaredResolvers: ResolverMap = {
     },
   },
   Undeclared: {
+    guards: (_, _args, { service }) => service.storedSchema()?.guards ?? [],
     entityTypes: ({ entities }: WantedTypes) => entities,
     associationTypes: (wanted: WantedTypes, _args, { declarations }) => associationTypesOf(wanted, declarations),
     entities: ({ entities }: WantedTypes, args: UndeclaredEntitiesArgs, context) => {

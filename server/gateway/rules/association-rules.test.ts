@@ -50,7 +50,7 @@ test('the type of an association is changed only by those who may remove the one
   expect(await changeType('members', 'guests')).toEqual(forbidden);
 });
 
-test('the leader requires the associations of a new entity, also if a node of version 0.2.1 says that a person imports', async () => {
+test('the leader requires the associations of a new entity, also if a node without a @subject says that a person imports', async () => {
   const gateway = new TestGateway(served);
   await gateway.data('mutation { createPerson(input: { login: "ada" }) { person { id } } }');
   const operations = [{ kind: 'create-entity', type: 'Match', properties: {}, isIncomplete: true }] as const;

@@ -1,10 +1,11 @@
 /** Fills a page from a list of which some entries are hidden. */
-import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { bound } from '#server/graph/bound.ts';
+import { waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 
 /** The most entries of a list that are checked one by one. */
-export const checkedMax = 10_000;
+export const checkedMax = bound(10_000, { small: 8 });
 /** In shorter lists, the database is not asked for the visible entries. */
-export const longList = 1_000;
+export const longList = bound(1_000, { small: 1 });
 /** If hidden entries leave a page incomplete, more is read: at most this many times as much. */
 const growthMax = 4;
 /** If fewer than one in so many entries are visible, the database finds them. */
@@ -27,21 +28,22 @@ interface Source<Item> {
 }
 
 /** At least `wanted` visible entries, unless the list ends or too many were checked. */
-export function firstVisible<Item>(wanted: number, source: Source<Item>, length = wanted): MaybePromise<Head<Item>> {
+export function* firstVisible<Item>(wanted: number, source: Source<Item>): Waiting<Head<Item>> {
   const { read, visible, allVisible, lengthMax = checkedMax } = source;
-  return andThen(read(length), (head) => {
+  for (let length = wanted; ;) {
+    const head = yield* waitFor(read(length));
     // More than requested is dropped, because checking it would take time.
     const isAll = head.isAll && head.items.length <= length;
-    return andThen(visible(head.items.length <= length ? head.items : head.items.slice(0, length)), (items) => {
-      if (isAll || items.length >= wanted) return { items, isAll };
-      const isLast = length >= lengthMax;
-      const isSparse = isLast || items.length * sparseness < length;
-      return andThen(isSparse && allVisible !== undefined ? allVisible() : null, (all): MaybePromise<Head<Item>> => {
-        if (all !== null) return { items: all, isAll: true };
-        if (isLast || (isSparse && allVisible === undefined)) return { items, isAll: false };
-        const expected = Math.ceil(((wanted - items.length) * length) / Math.max(items.length, 1)) + 1;
-        return firstVisible(wanted, source, Math.min(lengthMax, growthMax * length, length + expected));
-      });
-    });
-  });
+    const items = yield* waitFor(visible(head.items.length <= length ? head.items : head.items.slice(0, length)));
+    if (isAll || items.length >= wanted) return { items, isAll };
+
+    const isLast = length >= lengthMax;
+    if (isLast || items.length * sparseness < length) {
+      const all = allVisible === undefined ? null : yield* waitFor(allVisible());
+      if (all !== null) return { items: all, isAll: true };
+      if (isLast || allVisible === undefined) return { items, isAll: false };
+    }
+    const expected = Math.ceil(((wanted - items.length) * length) / Math.max(items.length, 1)) + 1;
+    length = Math.min(lengthMax, growthMax * length, length + expected);
+  }
 }

@@ -93,7 +93,7 @@ test('who may read them learns of them', async () => {
     if (answers.some((answer) => answer.includes('"ID"') || answer.includes(secret))) shown++;
   }
   expect(shown).toBeGreaterThan(15);
-}, 60_000);
+});
 
 test('a search finds and counts only what one may read', async () => {
   const found = async (subject: string) => {

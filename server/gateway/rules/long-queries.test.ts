@@ -41,7 +41,7 @@ beforeAll(async () => {
     await gateway.data(batch, { operations });
   }
   gateway.subject = 'ada';
-}, 60_000);
+});
 
 /** The result, and the longest time between two rounds of the event loop. Each look-up and each reading of the clock takes `stepMs`. */
 async function timed(query: string, stepMs = 0.01) {
@@ -112,7 +112,7 @@ test('a query that is within the limit on look-ups is so with an empty cache too
   onTestFinished(() => void (gateway.node.state.known = null));
   const { found } = await timed(`{ found: notes { totalCount } ${pages(90)} }`, 0.001);
   expect(found).toEqual({ totalCount: notes });
-}, 60_000);
+});
 
 test('a query fails beyond the limits on look-ups and on time', async () => {
   const many = await timed(`{ ${pages(99)} }`, 0.001);
@@ -121,4 +121,4 @@ test('a query fails beyond the limits on look-ups and on time', async () => {
   const slow = await timed(`{ ${pages(2)} }`, 1);
   expect(slow.found).toMatchObject([{ message: expect.stringContaining(`more than ${longWorkMsMax} ms`) }]);
   expect(slow.totalMs).toBeLessThan(2 * longWorkMsMax);
-}, 60_000);
+});

@@ -74,7 +74,7 @@ beforeAll(async () => {
     ]).flat();
     await gateway.data(batch, { input: { operations } });
   }
-}, 60_000);
+});
 
 const names = (text: string): string => `{ found: ${text} { totalCount nodes { name } pageInfo { hasNextPage } } }`;
 const found = (totalCount: number, ...listed: readonly string[]) => ({

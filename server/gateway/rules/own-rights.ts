@@ -10,17 +10,19 @@ import {
   type Declarations,
 } from '#server/graph/declarations.ts';
 import { noRule, type AccessRules, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { anyChange, ruleOfAction } from '#server/graph/rules/actions.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
 import type { Actor } from './actors.ts';
-import { ReadAuthorizer, type UnfilteredReader } from './read-authorizer.ts';
+import { ReadAuthorizer, unknownHistory } from './read-authorizer.ts';
+import type { UnfilteredReader } from './scanned-reader.ts';
 
 export class OwnRights {
   readonly #declarations: Declarations;
   /** Null: no rules bind the client. */
-  readonly #bound: {
+  readonly #restriction: {
     readonly rules: AccessRules;
     readonly actor: Actor;
     readonly authorizer: ReadAuthorizer;
@@ -29,10 +31,10 @@ export class OwnRights {
   constructor(reader: UnfilteredReader, declarations: Declarations, actor: Actor | undefined) {
     const { rules } = declarations;
     this.#declarations = declarations;
-    this.#bound =
+    this.#restriction =
       rules === undefined || actor === undefined
         ? null
-        : { rules, actor, authorizer: new ReadAuthorizer({ reader, declarations, actor, isPaired: () => false }) };
+        : { rules, actor, authorizer: new ReadAuthorizer({ reader, declarations, actor, history: unknownHistory }) };
   }
 
   /** Whether no rule can hide an entity of the type from it, or a property or an association of one. */
@@ -41,41 +43,46 @@ export class OwnRights {
     const areOpen = associationsFrom(this.#declarations, type).every(
       (each) => rights.listOf(each.type).ofEdges === null,
     );
-    return this.#bound === null || (rights.isOpen(type) && rights.guardedOf(type) === undefined && areOpen);
+    return this.#restriction === null || (rights.isOpen(type) && rights.guardedOf(type) === undefined && areOpen);
   }
 
   /** Whether it may create some entities of the type. */
   mayCreate(type: EntityType): MaybePromise<boolean> {
-    if (this.#bound === null) return true;
-    const { rules, actor, authorizer } = this.#bound;
+    if (this.#restriction === null) return true;
+    const { rules, actor, authorizer } = this.#restriction;
     const { subject } = rules;
     if (rules.types.get(type)?.create.grants?.length === 0) return false;
     if (subject === null) return true;
-    return andThen(authorizer.subject(), (own) => {
+    return andThen(authorizer.conditions(), (conditions) => {
       // Clients create the entity for themselves first, and none for others.
-      if (own === null) return type === subject.type && actor.subject !== null;
+      if (conditions.subject === null) return type === subject.type && actor.subject !== null;
+      const needed = [ruleOfAction(rules, anyChange), rules.types.get(type)?.create ?? noRule];
+      if (!needed.every((rule) => conditions.allowsSomewhere(rule))) return false;
       const property = this.#declarations.entities.get(type)?.properties.get(subject.property);
       return type !== subject.type || property?.required !== true;
     });
   }
 
   may(act: 'update' | 'delete', { id, type }: Entity): MaybePromise<boolean> {
-    return this.#allows(this.#bound?.rules.types.get(type)?.[act] ?? noRule, id);
+    return this.#allows(this.#restriction?.rules.types.get(type)?.[act] ?? noRule, id);
   }
 
   #allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
-    if (this.#bound === null) return true;
-    const { rules, authorizer } = this.#bound;
+    if (this.#restriction === null) return true;
+    const { rules, authorizer } = this.#restriction;
     return andThen(
-      authorizer.subject(),
-      (own) => (own !== null || rules.subject === null) && authorizer.allows(rule, id),
+      authorizer.conditions(),
+      (conditions) =>
+        (conditions.subject !== null || rules.subject === null) &&
+        conditions.allowsSomewhere(ruleOfAction(rules, anyChange)) &&
+        authorizer.allows(rule, id),
     );
   }
 
   /** Whether it may add or remove some associations that start at the entity. */
   mayChange(act: 'add' | 'remove', association: AssociationType, from: Entity): MaybePromise<boolean> {
-    if (this.#bound === null) return true;
-    const { rules } = this.#bound;
+    if (this.#restriction === null) return true;
+    const { rules } = this.#restriction;
     const declaration = declaredAssociation(this.#declarations, association);
     const inverse = declaredInverse(this.#declarations, declaration);
     const isStatedBack = !rules.associations.has(association) && inverse !== null;

@@ -1,23 +1,22 @@
-import type { ListPrefix } from '#server/graph/cache-key.ts';
+import { bound } from '#server/graph/bound.ts';
+import type { NodeService } from '#server/cluster/node-service.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
-import { isOpen, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { isForAll, isOpen, nobody, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
+import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '#server/graph/rules/callers.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
-import { holdsAny, isAllowed, subjectEntity, type RuleView } from '#server/graph/rules/access-paths.ts';
-import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { unparsedProperties, withoutProperties } from '#server/graph/payload/large-properties.ts';
-import { propertyName } from '#server/graph/schema-names.ts';
-import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
-import type { GraphReader, Reader } from '../context/reader.ts';
-import { RunMemo, type MemoReader } from '../context/run-memo.ts';
+import type { Entity } from '#server/graph/entity.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import { deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
+import { dependsOnAbsence } from '#server/graph/rules/excluding-types.ts';
+import { oncePer } from '#server/graph/once-per.ts';
+import { namedIds, not } from '#server/graph/rules/logic.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import { allOf, andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import { RunMemo } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
-import {
-  rightsOf,
-  type EdgeClause,
-  type EdgeRule,
-  type GuardedProperty,
-  type ReadRights,
-} from '#server/graph/rules/read-rights.ts';
+import { falseIfUnknown } from './past-reader.ts';
+import { ScannedReader, type RuleReader, type UnfilteredReader } from './scanned-reader.ts';
+import { rightsOf, type EdgeRule, type ReadRights } from '#server/graph/rules/read-rights.ts';
 
 /** An entity as a client sees it. */
 export interface VisibleEntity extends Entity {
@@ -25,76 +24,64 @@ export interface VisibleEntity extends Entity {
   readonly unreadable?: ReadonlySet<string>;
 }
 
-export interface AuthorizerOptions<Read extends UnfilteredReader = UnfilteredReader> {
+export interface AuthorizerOptions<Read extends RuleReader = UnfilteredReader> {
   readonly reader: Read;
   readonly declarations: Declarations;
   readonly actor: Actor;
-  /** Whether every association of a type has its inverse. Those from before a change of the schema may lack it. */
-  readonly isPaired: (type: AssociationType) => boolean;
+  readonly history: SchemaHistory;
 }
 
+/** What earlier schemas have left in the graph. It decides whether an association can be read from its other end. */
+export type SchemaHistory = Pick<NodeService, 'isPaired' | 'wasList'>;
+
+/** With this, every path is followed from its start. */
+export const unknownHistory: SchemaHistory = { isPaired: () => false, wasList: () => true };
+
 /** The most associations by which a denial is decided from the end of the client. */
-const ownEdgesMax = 200;
+const ownEdgesMax = bound(200, { small: 1 });
 
-/** Decides what rules allow a client. It decides on each entity once in each run of an operation. */
+/** Which entities of a list the client may read, as far as its owner shows. With `some`, each must be checked. */
+export type Share = 'all' | 'some' | 'none';
+
+export type Authorizer = Pick<ReadAuthorizer, keyof ReadAuthorizer>;
+
+/** Decides what rules allow a client. Nothing else in a `VisibleGraph` knows who the client is. */
 export class ReadAuthorizer {
-  readonly #options: AuthorizerOptions;
+  readonly #options: AuthorizerOptions<RuleReader>;
   readonly #rights: ReadRights;
-  readonly #known: KnownValues;
-  readonly #decisions: RunMemo<EntityId, boolean>;
-  readonly #readable: RunMemo<EntityId, VisibleEntity>;
-  readonly #subject: RunMemo<null, EntityId | null>;
+  readonly #scanned: ScannedReader;
+  readonly #conditions: RunMemo<null, RuleConditions>;
   readonly #inForce: RunMemo<Rule, Rule>;
+  readonly #ofRules: RunMemo<Rule, Conditions>;
 
-  constructor(options: AuthorizerOptions) {
+  constructor(options: AuthorizerOptions<RuleReader>) {
     const { reader, declarations } = options;
     this.#options = options;
     this.#rights = rightsOf(declarations);
-    this.#known = new KnownValues(reader, declarations);
-    this.#decisions = new RunMemo(reader);
-    this.#readable = new RunMemo(reader);
-    this.#subject = new RunMemo(reader);
+    this.#scanned = new ScannedReader(reader, declarations);
+    this.#conditions = new RunMemo(reader);
     this.#inForce = new RunMemo(reader);
-  }
-
-  /** Undefined: it has not been decided yet. */
-  known(id: EntityId): MaybePromise<boolean> | undefined {
-    return this.#decisions.known(id);
-  }
-
-  mayRead({ id, type }: Entity): MaybePromise<boolean> {
-    const rule = this.#rights.ruleOf(type);
-    return isOpen(rule) || this.#decisions.get(id, () => this.allows(rule, id));
-  }
-
-  /** Records that the client may read where some edges lead, without checking each. `read`: repeats the look-ups that have shown this. */
-  allow(edges: readonly Association[], read: () => MaybePromise<boolean>): void {
-    const allowed = { value: true, read, dependencies: undefined };
-    for (const { to } of edges) this.#decisions.set(to, allowed);
-  }
-
-  /** The entity without the properties that the client may not read. */
-  readable(entity: Entity): MaybePromise<VisibleEntity> {
-    const guarded = this.#rights.guardedOf(entity.type);
-    if (guarded === undefined) return entity;
-    return this.#readable.get(entity.id, () =>
-      andThen(allOf(guarded.map(({ rule }) => this.allows(rule, entity.id))), (isAllowed) =>
-        without(
-          entity,
-          guarded.filter((_, position) => isAllowed[position] === false),
-        ),
-      ),
-    );
+    this.#ofRules = new RunMemo(reader);
   }
 
   /** Whether the rule at an entity gives the client its right. */
-  allows(stated: Rule, from: EntityId): MaybePromise<boolean> {
-    return andThen(this.inForce(stated), (rule) => {
-      if (isOpen(rule)) return true;
-      return andThen(this.subject(), (subject) =>
-        this.#known.decide((view) => isAllowed(view, rule, { subject, from }), true),
-      );
-    });
+  allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
+    return isOpen(rule) || andThen(this.#conditionsOf(rule), (where) => this.#scanned.holdsFor(id, where));
+  }
+
+  /** The only entities at which the rule can give the client its right. Null: it does not name them. */
+  namedBy(rule: Rule): MaybePromise<readonly EntityId[] | null> {
+    return rule.grants === null ? null : andThen(this.#conditionsOf(rule), namedIds);
+  }
+
+  /** Met by the entities at which the rule gives the client its right. */
+  #conditionsOf(stated: Rule): MaybePromise<Conditions> {
+    return this.#ofRules.get(stated, () => perform(this.#translate(stated)));
+  }
+
+  *#translate(stated: Rule): Waiting<Conditions> {
+    const rule = yield* waitFor(this.inForce(stated));
+    return (yield* waitFor(this.conditions())).ofRule(rule);
   }
 
   /** Whether the client may read all entities of these types. */
@@ -111,138 +98,133 @@ export class ReadAuthorizer {
     );
   }
 
+  shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
+    return perform(this.#shareOf(from, type));
+  }
+
+  *#shareOf(from: EntityId, type: AssociationType): Waiting<Share> {
+    const { toType, ofOwner, pastOwner, ofAny } = this.#rights.listOf(type);
+    const rule = yield* waitFor(this.inForce(this.#rights.ruleOf(toType)));
+    if (isOpen(rule)) return 'all';
+    // During a deletion, the owner does not show which of its entities will go.
+    if (ofOwner !== null && rule.isAdapted !== true && this.#leadsBack(type)) {
+      const others = rule.denials.length === 0 ? noRule : yield* waitFor(this.inForce(pastOwner));
+      if (isOpen(others) && (yield* waitFor(this.allows(ofOwner, from)))) return 'all';
+    }
+    if (!(yield* waitFor(this.maySeeSome(toType)))) return 'none';
+    // The owner may hide every entry, as somebody who has blocked the client hides their posts.
+    return !this.#leadsBack(type) || (yield* waitFor(this.allows(ofAny, from))) ? 'some' : 'none';
+  }
+
+  /** Whether the inverse leads from each entity of such a list back to its owner. */
+  #leadsBack(type: AssociationType): boolean {
+    const { history } = this.#options;
+    const { inverse } = this.#rights.listOf(type);
+    return inverse !== null && history.isPaired(type) && !history.wasList(inverse);
+  }
+
   /** What the rule of a list's associations asks of each listed entity, when the part about the owner of the list is decided. */
-  ofListed(from: EntityId, { grants, denials }: EdgeRule): MaybePromise<Rule> {
-    const rest = (clauses: readonly EdgeClause[], subject: EntityId | null, ifUnknown: boolean) => {
-      const each = clauses.map((clause) =>
-        this.#known.decide((view) => holdsAny(view, [clause.from], { subject, from }), ifUnknown),
-      );
-      return andThen(allOf(each), (holds) => clauses.flatMap(({ to }, position) => (holds[position] ? to : [])));
-    };
-    const isForAll = ({ steps, where }: Clause): boolean => steps === null && where.length === 0;
-    return andThen(this.subject(), (subject) =>
-      andThen(
-        allOf([rest(grants ?? [], subject, true), rest(denials, subject, false)]),
-        ([granted = [], denied = []]) => {
-          if (denied.some(isForAll)) return { grants: [], denials: [] };
-          return { grants: grants === null || granted.some(isForAll) ? null : granted, denials: denied };
-        },
-      ),
-    );
+  ofListed(from: EntityId, type: AssociationType): MaybePromise<Rule> {
+    return andThen(this.conditions(), (conditions) => {
+      const rule = conditions.edgeRuleOf(type);
+      return ofAnyOwner(rule) ?? perform(this.#decidedAt(from, rule, conditions));
+    });
+  }
+
+  /** A grant is kept if it is known to hold at the owner. A denial is kept unless it is known to fail there. */
+  *#decidedAt(owner: EntityId, rule: EdgeRule, conditions: RuleConditions): Waiting<Rule> {
+    const holding = (rule.grants ?? []).map(({ from }) => this.#scanned.holdsFor(owner, conditions.ofClause(from)));
+    const failing = rule.denials.map(({ from }) => this.#scanned.holdsFor(owner, not(conditions.ofClause(from))));
+    const [holds = [], fails = []] = yield* waitFor(allOf([allOf(holding), allOf(failing)]));
+    return leftToListed(rule, holds, fails);
   }
 
   /**
    * The rule as it applies to this client. Most people are blocked by nobody, or by a few. So the last step of a denial is read once from the end of
    * the client, and a denial that leads to it from nowhere is left out.
    */
-  inForce(rule: Rule): MaybePromise<Rule> {
-    if (rule.denials.length === 0) return rule;
-    return this.#inForce.get(rule, () => {
-      const denials = andThen(this.subject(), (subject) =>
-        allOf(rule.denials.map((each) => this.#shortened(each, subject))),
-      );
-      return andThen(denials, (all) => ({ grants: rule.grants, denials: all.filter((each) => each !== null) }));
-    });
+  inForce(stated: Rule): MaybePromise<Rule> {
+    if (stated.denials.length === 0 && (stated.isAdapted === true || !dependsOnAbsence(stated))) return stated;
+    return this.#inForce.get(stated, () => perform(this.#adapt(stated)));
+  }
+
+  *#adapt(stated: Rule): Waiting<Rule> {
+    const conditions = yield* waitFor(this.conditions());
+    const rule = conditions.inForce(stated);
+    const concerning = rule.denials.filter((each) => conditions.concernsClient(each));
+    const denials = yield* waitFor(allOf(concerning.map((each) => this.#shortened(each, conditions.subject))));
+    return { ...rule, denials: denials.filter((each) => each !== null) };
   }
 
   #shortened(denial: Clause, subject: EntityId | null): MaybePromise<Clause | null> {
-    const { reader, declarations, isPaired } = this.#options;
+    const { reader, declarations, history } = this.#options;
     const { steps } = denial;
     if (steps === null) return denial;
     if (subject === null) return null;
     const { type = '', inverse = null, fromType = '' } = declarations.associations.get(steps.at(-1)?.type ?? '') ?? {};
     // The way back must find all entities that lead to the client, and none of other types.
-    if (inverse === null || !isPaired(type) || !isPaired(inverse) || !declarations.entities.has(fromType))
-      return denial;
+    const isMirrored =
+      inverse !== null && history.isPaired(type) && history.isPaired(inverse) && !history.wasList(type);
+    if (!isMirrored || !declarations.entities.has(fromType)) return denial;
     return andThen(reader.list(subject, inverse, ownEdgesMax + 1), ({ edges }) => {
       if (edges.length > ownEdgesMax) return denial;
       return edges.length === 0 ? null : { ...denial, steps: steps.slice(0, -1), ends: edges.map(({ to }) => to) };
     });
   }
 
-  /** The rules as conditions for the database. */
+  /** The conditions of the client, as they hold in the graph that it sees. */
+  asSeen(where: Conditions): MaybePromise<Conditions> {
+    return andThen(this.conditions(), (conditions) => conditions.asSeen(where));
+  }
+
+  /** What the rules mean for this client. */
   conditions(): MaybePromise<RuleConditions> {
-    const { declarations, isPaired } = this.#options;
-    return andThen(this.subject(), (subject) => new RuleConditions(declarations, subject, isPaired));
+    return this.#conditions.get(null, () => perform(this.#findConditions()));
+  }
+
+  *#findConditions(): Waiting<RuleConditions> {
+    const { declarations, history, reader } = this.#options;
+    const deletion = watchesDeletions(declarations) ? reader.unique(deletionUnderWay.type, deletionUnderWay.key) : null;
+    const [subject = null, deleted] = yield* waitFor(allOf([this.#findSubject(), deletion]));
+    const isDeleting = deleted !== null;
+    const callers = yield* this.#callersMetBy(subject, isDeleting);
+    const isPaired = (type: AssociationType): boolean => history.isPaired(type);
+    return new RuleConditions(declarations, { subject, callers, isDeleting, isPaired });
+  }
+
+  *#callersMetBy(subject: EntityId | null, isDeleting: boolean): Waiting<MetCallers> {
+    const { declarations, reader } = this.#options;
+    if (subject === null || callersOf(declarations).length === 0) return noCallers;
+    // One that is unknown must not hide what other rules decide.
+    const isProven = (proof: Conditions) => orElse(() => this.#scanned.holdsFor(subject, proof), falseIfUnknown);
+    const person = yield* waitFor(reader.entity(subject));
+    const areProven = yield* waitFor(allOf(proofsFor(declarations, person, isDeleting).map(isProven)));
+    return metCallers(declarations, areProven);
   }
 
   /** The entity that the client acts as; null: there is none. */
   subject(): MaybePromise<EntityId | null> {
+    return andThen(this.conditions(), ({ subject }) => subject);
+  }
+
+  #findSubject(): MaybePromise<EntityId | null> {
     const { actor, declarations } = this.#options;
     const property = declarations.rules?.subject ?? null;
     if (property === null) return null;
-    if (actor.person !== undefined) return actor.person;
-    return this.#subject.get(null, () =>
-      this.#known.decide((view) => subjectEntity(view, property, actor.subject), null),
-    );
+    return this.#scanned.personOf(actor, property);
   }
 }
 
-function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEntity {
-  if (hidden.length === 0) return entity;
-  const unreadable = new Set(hidden.map(({ property }) => property.name));
-  // A value may also be stored under the present name of the property, or follow from an accumulator.
-  const names = new Set(
-    hidden.flatMap(({ property }) => [property.name, propertyName(property), property.computed?.key]),
-  );
-  const shown = (): Entity['properties'] =>
-    Object.fromEntries(Object.entries(entity.properties).filter(([name]) => !names.has(name)));
-  if (unparsedProperties(entity) === undefined) return { ...entity, properties: shown(), unreadable };
-  // Large properties are parsed only when they are read, and are not kept.
-  return Object.defineProperty({ ...withoutProperties(entity), unreadable }, 'properties', { get: shown });
+/** `holds`: for each grant, whether it holds at the owner of the list. `fails`: for each denial, whether it fails there. */
+function leftToListed({ grants, denials }: EdgeRule, holds: readonly boolean[], fails: readonly boolean[]): Rule {
+  const granted = grants?.filter((_, position) => holds[position]).map(({ to }) => to);
+  const denied = denials.filter((_, position) => !fails[position]).map(({ to }) => to);
+  if (denied.some(isForAll)) return nobody;
+  return { grants: granted === undefined || granted.some(isForAll) ? null : granted, denials: denied, isAdapted: true };
 }
 
-/** Reads the whole graph, including hidden entities. */
-export type UnfilteredReader = GraphReader & MemoReader & Pick<Reader, 'work' | 'charge'>;
-
-/** The values that the reader has in memory. Rules are evaluated on them, and missing values are loaded. */
-class KnownValues implements RuleView {
-  readonly declarations: Declarations;
-  readonly #reader: UnfilteredReader;
-  /** Of the present attempt at a decision. */
-  #loading: Promise<unknown>[] = [];
-  #lookups = 0;
-
-  constructor(reader: UnfilteredReader, declarations: Declarations) {
-    this.declarations = declarations;
-    this.#reader = reader;
-  }
-
-  entity(id: EntityId): Entity | null | undefined {
-    return this.#inMemory(this.#reader.entity(id));
-  }
-
-  unique(type: EntityType, key: string): EntityId | null | undefined {
-    return this.#inMemory(this.#reader.unique(type, key));
-  }
-
-  association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
-    return this.#inMemory(this.#reader.association(from, type, to));
-  }
-
-  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
-    return this.#inMemory(this.#reader.list(from, type, length));
-  }
-
-  /** Calls `attempt`, and again after each load, until all values that it needs are in memory. `ifUnknown`: the decision if it depends on `lostProperties`. */
-  decide<Decision>(attempt: (view: RuleView) => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
-    return this.#reader.work.step(() => {
-      this.#lookups = 0;
-      const decision = attempt(this);
-      const loading = this.#loading;
-      if (loading.length > 0) this.#loading = [];
-      if (decision !== undefined) return decision;
-      if (loading.length === 0) return ifUnknown;
-      // The next attempt repeats them. A query that is within the limit with a full cache must also be with an empty one.
-      this.#reader.charge(-this.#lookups);
-      return andThen(allOf(loading), () => this.decide(attempt, ifUnknown));
-    });
-  }
-
-  #inMemory<Value>(value: MaybePromise<Value>): Value | undefined {
-    this.#lookups += 1;
-    if (!isPromise(value)) return value;
-    this.#loading.push(value);
-    return undefined;
-  }
-}
+/** What a rule asks of the listed entities. Null: that depends on the owner of the list. */
+const ofAnyOwner = oncePer((rule: EdgeRule): Rule | null => {
+  const holds = [...(rule.grants ?? []), ...rule.denials].map(({ from }) => isForAll(from));
+  return holds.includes(false) ? null : leftToListed(rule, holds, []);
+});

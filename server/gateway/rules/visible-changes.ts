@@ -1,25 +1,17 @@
 /** Decides which changes of the graph a subscriber receives, if rules hide some entities from it. */
-import { withChanges, type CacheKey, type ListPrefix } from '#server/graph/cache-key.ts';
+import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
-import { GraphError } from '#server/graph/errors.ts';
-import {
-  createdIn,
-  type AssociationType,
-  type EntityId,
-  type LogIndex,
-  type TimeMs,
-} from '#server/graph/identifiers.ts';
-import { listLengthMax } from '#server/graph/limits.ts';
-import type { Effect } from '#server/graph/payload/log-payload.ts';
-import { lostProperties } from '#server/graph/query/scan.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
 import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import type { NodeService, ReadSession } from '#server/cluster/node-service.ts';
 import { readAtOneIndex } from '../context/read-at-one-index.ts';
-import { Reader } from '../context/reader.ts';
-import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import type { Reader } from '../context/reader.ts';
+import { allOf } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { Actor } from './actors.ts';
+import { falseIfUnknown, PastReader } from './past-reader.ts';
+import { ReadAuthorizer, unknownHistory, type AuthorizerOptions } from './read-authorizer.ts';
 import { VisibleGraph } from './visible-graph.ts';
 
 /** As queries have by default. */
@@ -43,7 +35,7 @@ export class VisibleChanges {
   }
 
   /**
-   * Whether the subscriber can see the changed entities; for a removal, whether it could see them before the commit. Rejects with a
+   * Whether the subscriber could see what has changed at its commit, and can see it now; for a removal, whether it could before. Rejects with a
    * GraphError if this cannot be decided: HISTORY_GONE, or a passing one, after which the subscriber can continue from this commit.
    */
   async isVisible(change: ChangeToCheck, commit: LogIndex): Promise<boolean> {
@@ -72,95 +64,36 @@ export class VisibleChanges {
     { about, isRemoval }: ChangeToCheck,
     commit: LogIndex,
   ): Promise<boolean> {
-    const visible = new VisibleGraph({
-      reader: isRemoval ? new PastReader(session, (commit - 1) as LogIndex) : reader,
-      declarations: this.#declarations,
-      actor: this.#actor,
-      isPaired: () => false,
-    });
-    if ('id' in about) return (await visible.entity(about.id)) !== null;
-    const ends = await allOf([visible.entity(about.from), visible.entity(about.to)]);
-    return !ends.includes(null) && visible.allowsEdge(about);
+    const now = { reader, declarations: this.#declarations, actor: this.#actor, history: unknownHistory };
+    const wasVisibleAt = async (index: number): Promise<boolean> => {
+      // The subscriber is the entity that its token stands for now.
+      const person = await new ReadAuthorizer(now).subject();
+      const actor = { ...this.#actor, ...(person === null ? { subject: null } : { person }) };
+      const past = new PastReader(session, index as LogIndex);
+      const wasVisible = await sees({ ...now, actor, reader: past }, about).catch(falseIfUnknown);
+      await past.untilFilled();
+      return wasVisible;
+    };
+    if (isRemoval) {
+      // A large deletion may have removed what gave the right to read in an earlier commit.
+      const begunAt = session.deletionBegunAt(commit);
+      return (begunAt !== null && (await wasVisibleAt(begunAt - 1))) || wasVisibleAt(commit - 1);
+    }
+    if (!(await sees(now, about))) return false;
+    // The last change tells no more than a query does.
+    return session.effectsAfter(cacheKeyOfChange(about), commit)?.length === 0 || wasVisibleAt(commit);
   }
 }
 
-/**
- * The graph at an earlier index, as far as rules read it: which entities and associations there were. It undoes the effects of all later
- * entries. Properties and keys are those of the present, so the subscriber is the entity that its token stands for now.
- */
-class PastReader extends Reader {
-  readonly #session: ReadSession;
-  readonly #index: LogIndex;
-
-  constructor(session: ReadSession, index: LogIndex) {
-    super(session);
-    this.#session = session;
-    this.#index = index;
-  }
-
-  override entity(id: EntityId): MaybePromise<Entity | null> {
-    if (createdIn(id) > this.#index) return null;
-    return andThen(super.entity(id), (entity) => {
-      if (entity !== null) return entity;
-      const last = this.#effectsOn({ kind: 'entity', id }).at(-1);
-      return last?.kind === 'entity-removed' ? bareEntity(last) : null;
-    });
-  }
-
-  override association(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
-    const before = edgesBefore(this.#effectsOn({ kind: 'association', from, type, to })).get(to);
-    return before === undefined ? super.association(from, type, to) : before;
-  }
-
-  /** The times of removed associations are not known, so these come last. */
-  override list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
-    const before = edgesBefore(this.#effectsOn({ kind: 'list', from, type, length }));
-    const now = super.list(from, type, length + Math.min(before.size + 1, listLengthMax));
-    return andThen(now, (prefix) => withChanges(prefix, before));
-  }
-
-  #effectsOn(key: CacheKey): readonly Effect[] {
-    // A large deletion removes the associations that gave the right to read in earlier commits, so these count as they were before it began.
-    const marked = 'from' in key ? this.#session.markedAt(key.from) : null;
-    const effects = this.#session.effectsAfter(
-      key,
-      marked !== null && marked <= this.#index ? ((marked - 1) as LogIndex) : this.#index,
-    );
-    if (effects !== undefined) return effects;
-    throw new GraphError(
-      'HISTORY_GONE',
-      `changes from commit ${this.#index + 1} on are no longer available: read the data again and subscribe from there`,
-    );
-  }
+async function sees(options: AuthorizerOptions, about: ChangeToCheck['about']): Promise<boolean> {
+  const visible = new VisibleGraph(options);
+  if ('id' in about) return (await visible.entity(about.id)) !== null;
+  const ends = await allOf([visible.entity(about.from), visible.entity(about.to)]);
+  return !ends.includes(null) && visible.allowsEdge(about);
 }
 
-/** The edges of one list as they were before these effects, by the entities to which they lead. Null: an effect has created it. */
-function edgesBefore(effects: readonly Effect[]): ReadonlyMap<EntityId, Association | null> {
-  const edges = new Map<EntityId, Association | null>();
-  for (const effect of effects.toReversed()) {
-    if (effect.kind === 'association-removed') edges.set(effect.to, bareAssociation(effect));
-    else if (effect.kind === 'association-put')
-      edges.set(effect.association.to, effect.created === true ? null : effect.association);
-  }
-  return edges;
-}
-
-const longAgo = 0 as TimeMs;
-const noVersion = 0 as LogIndex;
-
-/** The log has only the type of a removed entity. */
-function bareEntity({ id, type }: Pick<Entity, 'id' | 'type'>): Entity {
-  return {
-    id,
-    type,
-    properties: lostProperties,
-    createdAt: longAgo,
-    updatedAt: longAgo,
-    version: noVersion,
-    deletingKey: null,
-  };
-}
-
-function bareAssociation({ from, type, to }: Pick<Association, 'from' | 'type' | 'to'>): Association {
-  return { from, type, to, time: longAgo, properties: lostProperties, version: noVersion };
+function cacheKeyOfChange(about: ChangeToCheck['about']): CacheKey {
+  return 'id' in about
+    ? { kind: 'entity', id: about.id }
+    : { kind: 'association', from: about.from, type: about.type, to: about.to };
 }

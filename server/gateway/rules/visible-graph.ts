@@ -1,39 +1,58 @@
 /**
- * The graph as seen by a client that is bound by rules: entities and associations that it may not read do not exist, and properties that it may not
+ * The graph as seen by a client that is restricted by rules: entities and associations that it may not read do not exist, and properties that it may not
  * read have no value. All look-ups of the resolvers pass through here, so a new resolver is safe without checking rules.
  *
  * What the cache has, and the head of a list in the database, is checked one by one. For everything else, the database applies the rules.
  */
+import { bound } from '#server/graph/bound.ts';
 import { idsIn, type ListPrefix, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
-import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { AnyIndexedQuery, Conditions, IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
+import { leafConditions } from '#server/graph/rules/logic.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import {
+  allOf,
+  andThen,
+  isPromise,
+  perform,
+  waitFor,
+  type MaybePromise,
+  type Waiting,
+} from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import { checkedMax, firstVisible, longList } from './first-visible.ts';
 import {
   ReadAuthorizer,
+  type Authorizer,
   type AuthorizerOptions,
-  type UnfilteredReader,
+  type Share,
   type VisibleEntity,
 } from './read-authorizer.ts';
+import type { UnfilteredReader } from './scanned-reader.ts';
+import { VisibleEntities } from './visible-entities.ts';
 import { answered, nothingFor, tooManyHidden, VisibleQueries } from './visible-queries.ts';
 
 /** For a page, so many times its length is read without rules. That is enough unless most entities are hidden. */
 const headFactor = 4;
+const shortHeadFactor = 1.4;
 /** Checking this many entries of a list counts as one look-up. Their decisions may all be known, and then take none. */
 const edgesPerLookup = 16;
+/** The counts of one operation may take about so many look-ups. The database counts the other lists. */
+const countingLookupsMax = 50_000;
+/** A list of up to so many edges is read even if a rule names the visible ones. Once it is cached, it answers for all clients. */
+const shortList = bound(16, { small: 1 });
 
 const emptyPrefix: ListPrefix = { edges: [], complete: true };
 
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
+type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
 
 /** A list whose owner the client may read. */
 interface List extends IndexedList {
@@ -41,29 +60,31 @@ interface List extends IndexedList {
   readonly ofEdges: Rule;
   /** The client may read all of it, so nothing needs to be checked one by one. */
   readonly isWhole: boolean;
-}
-
-/** The graph as the client sees it. This is the reader itself if the rules hide nothing. */
-export function visibleGraph<Read extends UnfilteredReader>(options: AuthorizerOptions<Read>): Read | GraphReader {
-  return rightsOf(options.declarations).hidesAny ? new VisibleGraph(options) : options.reader;
+  /** The only entities that `ofEdges` can allow, such as the client. Null: it does not name them. */
+  readonly named: readonly EntityId[] | null;
 }
 
 export class VisibleGraph implements GraphReader {
   readonly #reader: UnfilteredReader;
   readonly #rights: ReadRights;
-  readonly #authorizer: ReadAuthorizer;
+  readonly #authorizer: Authorizer;
   readonly #queries: VisibleQueries;
-  readonly #isPaired: (type: AssociationType) => boolean;
+  readonly #entities: VisibleEntities;
   /** Many entities of an answer may lead to the same list. */
   readonly #counts: RunMemo<string, number>;
+  /** By the type and the owner of a list. */
+  readonly #shares = new Map<AssociationType, RunMemo<EntityId, Share>>();
+  /** Whether a list is counted in memory. All runs of the operation must choose alike, or each would miss other values. */
+  readonly #areCountedHere = new Map<string, boolean>();
+  #countingLookups = 0;
 
-  constructor(options: AuthorizerOptions) {
+  constructor(options: AuthorizerOptions, authorizer: Authorizer = new ReadAuthorizer(options)) {
     const { reader, declarations } = options;
     this.#reader = reader;
     this.#rights = rightsOf(declarations);
-    this.#authorizer = new ReadAuthorizer(options);
+    this.#authorizer = authorizer;
     this.#queries = new VisibleQueries(reader, declarations, this.#authorizer);
-    this.#isPaired = options.isPaired;
+    this.#entities = new VisibleEntities(reader, this.#rights, authorizer);
     this.#counts = new RunMemo(reader);
   }
 
@@ -74,96 +95,114 @@ export class VisibleGraph implements GraphReader {
 
   /** A property that the client may not read finds nothing. */
   unique(space: string, key: string): MaybePromise<EntityId | null> {
-    return andThen(this.#reader.unique(space, key), (id) => {
-      if (id === null) return null;
-      return andThen(this.entity(id), (entity) =>
-        entity !== null && this.#rights.isFoundBy(entity, space, key) ? id : null,
-      );
-    });
-  }
-
-  association(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
-    return andThen(
-      this.#reader.association(from, type, to),
-      (edge) => edge && andThen(this.sees(edge), (isVisible) => (isVisible ? edge : null)),
+    const found = andThen(this.#reader.unique(space, key), (id) => (id === null ? null : this.entity(id)));
+    return andThen(found, (entity) =>
+      entity !== null && this.#rights.isFoundBy(entity, space, key) ? entity.id : null,
     );
   }
 
-  /** Whether the client may read an association and both of its ends. */
+  association(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
+    return andThen(this.#reader.association(from, type, to), (edge) => edge && this.#visibleEdge(edge));
+  }
+
+  #visibleEdge(edge: Association): MaybePromise<Association | null> {
+    return andThen(this.sees(edge), (isVisible) => (isVisible ? edge : null));
+  }
+
+  /** Whether the client may read an association and both of its ends. It must exist. */
   sees(edge: Pick<Association, 'from' | 'type' | 'to'>): MaybePromise<boolean> {
-    const { fromType, toType } = this.#rights.listOf(edge.type);
-    const seesEnd = andThen(this.#authorizer.seesAll(toType), (seesAll) => seesAll || this.#isVisible(edge.to, toType));
-    const checks = [this.#isVisible(edge.from, fromType), seesEnd, this.allowsEdge(edge)];
-    return andThen(allOf(checks), (results) => results.every(Boolean));
+    const { from, type, to } = edge;
+    const { fromType, toType } = this.#rights.listOf(type);
+    const seesEnd = andThen(this.#shareOf(from, type), (share) => {
+      if (share === 'all') this.#entities.allow(to, toType);
+      return share === 'some' ? this.isVisible(to, toType) : share === 'all';
+    });
+    const [seesOwner, seesEdge] = [this.isVisible(from, fromType), this.allowsEdge(edge)];
+    if (seesOwner === true && seesEdge === true) return seesEnd;
+    return andThen(allOf([seesOwner, seesEnd, seesEdge]), (results) => results.every(Boolean));
   }
 
   allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
     return this.#authorizer.allows(rule, id);
   }
 
+  /** The conditions of the client, as they hold in the graph that it sees. */
+  asSeen(where: Conditions): MaybePromise<Conditions> {
+    return this.#authorizer.asSeen(where);
+  }
+
   /** Whether the rule of an association lets the client read it. It need not exist, and its ends are not checked. */
   allowsEdge({ from, type, to }: Pick<Association, 'from' | 'type' | 'to'>): MaybePromise<boolean> {
     const { ofEdges } = this.#rights.listOf(type);
     return (
-      ofEdges === null || andThen(this.#authorizer.ofListed(from, ofEdges), (rule) => this.#authorizer.allows(rule, to))
+      ofEdges === null || andThen(this.#authorizer.ofListed(from, type), (rule) => this.#authorizer.allows(rule, to))
     );
   }
 
   count(from: EntityId, type: AssociationType): MaybePromise<number> {
-    if (this.#isOpenList(from, type)) return this.#reader.count(from, type);
-    return this.#inList({ from, association: type }, 0, (list) =>
-      list.isWhole ? this.#reader.count(from, type) : this.#counts.get(`${from} ${type}`, () => this.#countOf(list)),
-    );
+    return this.#isOpenList(from, type) ? this.#reader.count(from, type) : perform(this.#count(from, type));
+  }
+
+  *#count(from: EntityId, type: AssociationType): Waiting<number> {
+    const list = yield* this.#visibleList(from, type);
+    if (list === null) return 0;
+    if (list.isWhole) return yield* waitFor(this.#reader.count(from, type));
+    if (list.named !== null) return (yield* this.#edgesTo(list, list.named)).length;
+    return yield* waitFor(this.#counts.get(`${from} ${type}`, () => perform(this.#countOf(list))));
   }
 
   /** An incomplete list has fewer than `length` edges only if `checkedMax` edges were checked. */
   list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
     if (this.#isOpenList(from, type)) return this.#reader.list(from, type, length);
-    return this.#inList({ from, association: type }, emptyPrefix, (list) => {
-      const read = (wanted: number): MaybePromise<ListPrefix> => this.#reader.list(from, type, wanted);
-      if (!list.isWhole) return this.#firstEdges(list, length, read, (edges) => edges);
-      return andThen(read(length), (prefix) => this.#allowed(prefix, list, length));
-    });
+    return perform(this.#list(from, type, length));
+  }
+
+  *#list(from: EntityId, type: AssociationType, length: number): Waiting<ListPrefix> {
+    const list = yield* this.#visibleList(from, type);
+    if (list === null) return emptyPrefix;
+    if (list.named !== null) return { edges: yield* this.#edgesTo(list, list.named), complete: true };
+    const read = (wanted: number): MaybePromise<ListPrefix> => this.#reader.list(from, type, wanted);
+    if (list.isWhole) return this.#allowed(yield* waitFor(read(length)), list, length);
+    return yield* this.#firstEdges(list, length, read, (edges) => edges);
   }
 
   query(query: StoreQuery): MaybePromise<StoreResult> {
+    return perform(this.#query(query));
+  }
+
+  *#query(query: StoreQuery): Waiting<StoreResult> {
     switch (query.kind) {
       case 'page':
-        return this.#inList({ from: query.from, association: query.type }, nothingFor(query), (list) =>
-          list.isWhole ? this.#reader.query(query) : this.#pageOf(list, query),
-        );
+        return yield* this.#pageOfEdges(query);
       case 'entities-of-type': {
         const { type, before, length } = query;
         const after = before === null ? null : { value: null, id: before };
-        return andThen(this.#page(query, { ...allOfType(type), after, length }), answered);
+        return answered(yield* this.#page(query, { ...allOfType(type), after, length }));
       }
       case 'search': {
-        const found = this.#page(query, { ...query, kind: 'find', isNear: false, after: null });
-        return andThen(andThen(found, answered), (result) =>
-          result.kind === 'found' ? { kind: 'ids', ids: idsIn(result), isPartial: result.isPartial } : result,
-        );
+        const result = answered(yield* this.#page(query, { ...query, kind: 'find', isNear: false, after: null }));
+        return result.kind === 'found' ? { kind: 'ids', ids: idsIn(result), isPartial: result.isPartial } : result;
       }
       case 'find':
-        return this.#page(query, query);
+        return yield* this.#page(query, query);
       case 'count-found':
-        return this.#queries.answer(query);
+      case 'rank':
+        return yield* this.#queries.answer(query);
       case 'count-of-type':
-        return andThen(this.#queries.answer({ ...query, kind: 'count-indexed', within: null, where: [] }), answered);
+        return answered(yield* this.#queries.answer({ ...query, kind: 'count-indexed', within: null, where: [] }));
       case 'indexed':
       case 'count-indexed':
       case 'groups':
-        if (query.within === null)
-          return query.kind === 'indexed' ? this.#page(query, query) : this.#queries.answer(query);
-        return this.#inList(query.within, nothingFor(query), ({ ofEdges }) =>
-          query.kind === 'indexed' && isOpen(ofEdges) ? this.#page(query, query) : this.#queries.answer(query, ofEdges),
-        );
+        return yield* query.within === null ? this.#indexed(query) : this.#within(query.within, query);
       case 'random':
-        return this.#ranked(query, query.type, (ids) => {
+        return yield* this.#ranked(query, query.type, (ids) => {
           const start = Math.floor(query.seed * ids.length);
           return [...ids.slice(start), ...ids.slice(0, start)];
         });
       case 'most-connected':
-        return this.#ranked(query, this.#rights.listOf(query.type).fromType, (ids) => this.#byCount(ids, query.type));
+        return yield* this.#ranked(query, this.#rights.listOf(query.type).fromType, (ids) =>
+          this.#byCount(ids, query.type),
+        );
       // Not for clients.
       case 'deleting':
       case 'table-page':
@@ -171,179 +210,190 @@ export class VisibleGraph implements GraphReader {
     }
   }
 
-  /** Whether it is already known that the client may read the whole list. Called for every list, and true for most of them. */
+  /** Whether the client may read the whole list, as far as that is known at once. Called for every list, and true for most of them. */
   #isOpenList(from: EntityId, type: AssociationType): boolean {
-    const { isFromOpen, isToOpen, ofEdges } = this.#rights.listOf(type);
-    return isToOpen && ofEdges === null && (isFromOpen || this.#authorizer.known(from) === true);
+    const { isFromOpen, fromType, hasOpenEntries } = this.#rights.listOf(type);
+    return hasOpenEntries && (isFromOpen || this.isVisible(from, fromType) === true);
   }
 
-  /** Reads a list, unless the client may read neither its owner nor any entry. */
-  #inList<Value>(
-    { from, association }: IndexedList,
-    otherwise: Value,
-    read: (list: List) => MaybePromise<Value>,
-  ): MaybePromise<Value> {
+  /** What the rules leave of a list. Null if its owner is hidden, or all of its entries are. */
+  *#visibleList(from: EntityId, association: AssociationType): Waiting<List | null> {
     const { fromType, ofEdges: stated } = this.#rights.listOf(association);
-    return andThen(this.#isVisible(from, fromType), (isVisible) => {
-      if (!isVisible) return otherwise;
-      return andThen(stated === null ? noRule : this.#authorizer.ofListed(from, stated), (ofEdges) => {
-        if (ofEdges.grants?.length === 0) return otherwise;
-        return andThen(isOpen(ofEdges) && this.#seesAllListed(from, association), (isWhole) =>
-          andThen(isWhole || this.#maySeeSomeListed(from, association), (maySee) =>
-            maySee ? read({ from, association, ofEdges, isWhole }) : otherwise,
-          ),
-        );
-      });
-    });
+    if (!(yield* waitFor(this.isVisible(from, fromType)))) return null;
+    const ofEdges = stated === null ? noRule : yield* waitFor(this.#authorizer.ofListed(from, association));
+    if (ofEdges.grants?.length === 0) return null;
+    const share = yield* waitFor(this.#shareOf(from, association));
+    if (share === 'none') return null;
+    const named = ofEdges.grants && (yield* waitFor(this.#authorizer.namedBy(ofEdges)));
+    return { from, association, ofEdges, isWhole: share === 'all' && isOpen(ofEdges), named };
   }
 
-  #seesAllListed(from: EntityId, type: AssociationType): MaybePromise<boolean> {
-    const { toType, ofOwner } = this.#rights.listOf(type);
-    return andThen(
-      this.#authorizer.seesAll(toType),
-      (seesAll) => seesAll || (ofOwner !== null && this.#isPaired(type) && this.#authorizer.allows(ofOwner, from)),
-    );
-  }
-
-  /** False: no entry needs to be checked, as for the posts of somebody who has blocked the client. */
-  #maySeeSomeListed(from: EntityId, type: AssociationType): MaybePromise<boolean> {
-    const { toType, ofAny } = this.#rights.listOf(type);
-    return andThen(
-      this.#authorizer.maySeeSome(toType),
-      (maySee) => maySee && (!this.#isPaired(type) || this.#authorizer.allows(ofAny, from)),
-    );
+  #shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
+    if (this.#rights.listOf(type).isToOpen) return 'all';
+    let shares = this.#shares.get(type);
+    if (shares === undefined) this.#shares.set(type, (shares = new RunMemo(this.#reader)));
+    return shares.known(from) ?? shares.set(from, this.#authorizer.shareOf(from, type));
   }
 
   /** Remembers that the client may read the listed entities, so that they are not checked again. */
-  #allowed(prefix: ListPrefix, { from, association }: List, length: number): ListPrefix {
-    if (this.#rights.listOf(association).isToOpen) return prefix;
-    const { edges } = prefix;
-    this.#authorizer.allow(edges.length > length ? edges.slice(0, length) : edges, () =>
-      andThen(this.#reader.list(from, association, length), () => this.#seesAllListed(from, association)),
-    );
+  #allowed(prefix: ListPrefix, { association }: List, length: number): ListPrefix {
+    const { isToOpen, toType } = this.#rights.listOf(association);
+    if (!isToOpen) for (const { to } of prefix.edges.slice(0, length)) this.#entities.allow(to, toType);
     return prefix;
   }
 
-  #countOf(list: List): MaybePromise<number> {
-    const { from, association, ofEdges } = list;
-    return andThen(this.#reader.count(from, association), (count) => {
-      if (count === 0) return 0;
-      if (count <= longList) {
-        const visible = andThen(this.#reader.list(from, association, count + 1), ({ edges }) =>
-          this.#edgesOf(list, edges),
-        );
-        return andThen(visible, ({ length }) => length);
-      }
-      const { type, within } = this.#allOfList(list);
-      const counted = andThen(
-        this.#queries.answer({ kind: 'count-indexed', type, within, where: [] }, ofEdges),
-        answered,
-      );
-      return andThen(counted, (result) => (result.kind === 'number' ? result.value : 0));
-    });
+  /** The visible edges to these entities. */
+  *#edgesTo(list: List, ends: readonly EntityId[]): Waiting<readonly Association[]> {
+    if (ends.length === 0) return [];
+    const { edges, complete } = yield* waitFor(this.#reader.list(list.from, list.association, shortList));
+    const found = complete ? edges.filter(({ to }) => ends.includes(to)) : yield* this.#lookedUp(list, ends);
+    return found.length === 0 ? found : yield* waitFor(this.#edgesOf(list, found));
   }
 
-  #pageOf(list: List, query: QueryOf<'page'>): MaybePromise<StoreResult> {
+  /** The edges to these entities, hidden ones too, in the order of the list. */
+  *#lookedUp({ from, association }: List, ends: readonly EntityId[]): Waiting<readonly Association[]> {
+    const edges = yield* waitFor(this.#reader.work.map(ends, (to) => this.#reader.association(from, association, to)));
+    return edges.filter((edge) => edge !== null).sort(comparePositions);
+  }
+
+  *#countOf(list: List): Waiting<number> {
+    const { from, association, ofEdges } = list;
+    const count = yield* waitFor(this.#reader.count(from, association));
+    if (count === 0) return 0;
+    if (count <= longList && (yield* this.#isCountedHere(list, count))) {
+      const { edges } = yield* waitFor(this.#reader.list(from, association, count + 1));
+      return (yield* waitFor(this.#edgesOf(list, edges))).length;
+    }
+    const { type, within } = this.#allOfList(list);
+    const result = answered(yield* this.#queries.answer({ kind: 'count-indexed', type, within, where: [] }, ofEdges));
+    return result.kind === 'number' ? result.value : 0;
+  }
+
+  *#isCountedHere({ from, association, ofEdges }: List, count: number): Waiting<boolean> {
+    const conditions = yield* waitFor(this.#authorizer.conditions());
+    const key = `${from} ${association}`;
+    const chosen = this.#areCountedHere.get(key);
+    if (chosen !== undefined) return chosen;
+    const where = [...conditions.ofRule(ofEdges), ...conditions.ofTypes(this.#rights.listOf(association).toType)];
+    const lookups = this.#countingLookups + count * (1 + lookupsFor(where));
+    const fits = lookups <= countingLookupsMax;
+    if (fits) this.#countingLookups = lookups;
+    this.#areCountedHere.set(key, fits);
+    return fits;
+  }
+
+  *#pageOfEdges(query: QueryOf<'page'>): Waiting<StoreResult> {
+    const list = yield* this.#visibleList(query.from, query.type);
+    if (list === null) return nothingFor(query);
+    if (list.isWhole) return yield* waitFor(this.#reader.query(query));
+    if (list.named !== null) return pageOfList(yield* this.#edgesTo(list, list.named), query);
     const read = (length: number): MaybePromise<ListPrefix> =>
       andThen(this.#reader.query({ ...query, length }), (result) => (result.kind === 'page' ? result : emptyPrefix));
-    const found = this.#firstEdges(
-      list,
-      query.length,
-      read,
-      (all) => pageOfList(all, { ...query, length: checkedMax }).edges,
-    );
-    return andThen(found, ({ edges, complete }) => {
-      if (edges.length === 0 && !complete) throw tooManyHidden();
-      return { kind: 'page', edges: edges.slice(0, query.length), complete: complete && edges.length <= query.length };
-    });
+    const partOf = (all: readonly Association[]) => pageOfList(all, { ...query, length: checkedMax }).edges;
+    const { edges, complete } = yield* this.#firstEdges(list, query.length, read, partOf);
+    if (edges.length === 0 && !complete) throw tooManyHidden();
+    return { kind: 'page', edges: edges.slice(0, query.length), complete: complete && edges.length <= query.length };
   }
 
   /** `read`: the edges that are checked. `partOf`: the same part of all visible edges. */
-  #firstEdges(
+  *#firstEdges(
     list: List,
     wanted: number,
     read: (length: number) => MaybePromise<ListPrefix>,
     partOf: (all: readonly Association[]) => readonly Association[],
-  ): MaybePromise<ListPrefix> {
-    const found = firstVisible<Association>(wanted, {
+  ): Waiting<ListPrefix> {
+    const { items, isAll } = yield* firstVisible<Association>(wanted, {
       read: (length) => andThen(read(length), ({ edges, complete }) => ({ items: edges, isAll: complete })),
       visible: (edges) => this.#edgesOf(list, edges),
-      allVisible: () => andThen(this.#allEdges(list), (all) => all && partOf(all)),
+      allVisible: () => andThen(perform(this.#allEdges(list)), (all) => all && partOf(all)),
     });
-    return andThen(found, ({ items, isAll }) => ({ edges: items, complete: isAll }));
+    return { edges: items, complete: isAll };
   }
 
   /** All visible edges of a list, as the database finds them. Null: they are many, or the list is short. */
-  #allEdges(list: List): MaybePromise<readonly Association[] | null> {
-    const { from, association, ofEdges } = list;
-    const ids = andThen(this.#reader.count(from, association), (count) =>
-      count > longList ? this.#allIds(this.#allOfList(list), ofEdges) : null,
-    );
-    const edges = andThen(
-      ids,
-      (all) => all && this.#reader.work.map(all, (to) => this.#reader.association(from, association, to)),
-    );
-    return andThen(edges, (all) => all && all.filter((edge) => edge !== null).sort(comparePositions));
+  *#allEdges(list: List): Waiting<readonly Association[] | null> {
+    const count = yield* waitFor(this.#reader.count(list.from, list.association));
+    const ids = count > longList ? yield* this.#allIds(this.#allOfList(list), list.ofEdges) : null;
+    return ids && (yield* this.#lookedUp(list, ids));
+  }
+
+  *#within({ from, association }: IndexedList, query: AnyIndexedQuery): Waiting<StoreResult> {
+    const list = yield* this.#visibleList(from, association);
+    if (list === null) return nothingFor(query);
+    if (query.kind === 'groups' || !isOpen(list.ofEdges)) return yield* this.#queries.answer(query, list.ofEdges);
+    const needsNoRule = list.isWhole && (yield* this.#queries.isPlain(query));
+    if (!needsNoRule) return yield* this.#indexed(query);
+    const result = yield* waitFor(this.#reader.query(query));
+    const { toType } = this.#rights.listOf(association);
+    for (const id of idsIn(result)) this.#entities.allow(id, toType);
+    return result;
+  }
+
+  #indexed(query: AnyIndexedQuery): Waiting<StoreResult> {
+    return query.kind === 'indexed' ? this.#page(query, query) : this.#queries.answer(query);
   }
 
   #allOfList({ from, association }: IndexedList): IndexedQuery {
     return { ...allOfType(this.#rights.listOf(association).toType), within: { from, association } };
   }
 
-  /** Null: there are too many. */
-  #allIds(query: IndexedQuery, ofEdges = noRule): MaybePromise<readonly EntityId[] | null> {
-    return andThen(this.#queries.answer(query, ofEdges), (result) =>
-      result.kind === 'ids' && result.isPartial !== true && result.ids.length <= checkedMax ? result.ids : null,
-    );
+  /** All visible entities that the query finds. Null if there are too many. */
+  *#allIds(query: IndexedQuery, ofEdges = noRule): Waiting<readonly EntityId[] | null> {
+    const result = yield* this.#queries.answer(query, ofEdges);
+    return result.kind === 'ids' && result.isPartial !== true && result.ids.length <= checkedMax ? result.ids : null;
   }
 
   /**
    * A page of entities. The head of the list is tried first: such an answer depends only on the entities that were checked, and not on all
    * associations that the rules name. `indexed`: the same query in a form that takes conditions.
    */
-  #page(
-    query: QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>,
-    indexed: IndexedQuery | FindQuery,
-  ): MaybePromise<StoreResult> {
-    const { type, length } = query;
-    const checks = [this.#authorizer.seesAll(type), this.#authorizer.maySeeSome(type), this.#queries.isPlain(indexed)];
-    return andThen(allOf(checks), ([seesAll, maySeeSome, isPlain]) => {
-      if (seesAll && isPlain) return this.#reader.query(query);
-      // The order of a search for several words would depend on hidden entities.
-      const hasWords = 'text' in indexed && queryWords(indexed.text, indexed).length > 1;
-      if (!maySeeSome || !isPlain || hasWords) return this.#queries.answer(indexed);
-      const headLength = Math.max(length, Math.min(headFactor * length, longList));
-      return andThen(this.#reader.query({ ...query, length: headLength }), (head) => {
-        if (head.kind !== 'ids' && head.kind !== 'found') return this.#queries.answer(indexed);
-        const ids = idsIn(head);
-        const read = () => ({ items: ids, isAll: ids.length < headLength && head.isPartial !== true });
-        const found = firstVisible(length, { read, visible: (some) => this.#idsOf(some, type), lengthMax: headLength });
-        return andThen(found, ({ items, isAll }) =>
-          isAll || items.length >= length ? only(head, items.slice(0, length)) : this.#queries.answer(indexed),
-        );
-      });
-    });
+  *#page(query: PageQuery, indexed: IndexedQuery | FindQuery): Waiting<StoreResult> {
+    const seesAll = yield* waitFor(this.#authorizer.seesAll(query.type));
+    const isPlain = yield* this.#queries.isPlain(indexed);
+    if (seesAll && isPlain) return yield* waitFor(this.#reader.query(query));
+    const maySeeSome = yield* waitFor(this.#authorizer.maySeeSome(query.type));
+    // The order of a search for several words would depend on hidden entities.
+    const hasWords = 'text' in indexed && queryWords(indexed.text, indexed).length > 1;
+    const page = maySeeSome && isPlain && !hasWords ? yield* this.#fromHead(query) : null;
+    return page ?? (yield* this.#queries.answer(indexed));
+  }
+
+  /**
+   * The page, taken from the head of the list. Null if the head has too few visible entities. An index in memory is
+   * cheap to ask again, so a shorter head is tried there first.
+   */
+  *#fromHead(query: PageQuery): Waiting<StoreResult | null> {
+    const long = Math.max(query.length, Math.min(headFactor * query.length, longList));
+    const short = Math.ceil(shortHeadFactor * query.length);
+    const known = short < long ? this.#reader.queryIfIndexed({ ...query, length: short }) : undefined;
+    const page = known === undefined ? null : yield* this.#pageIn(known, short, query);
+    if (page !== null) return page;
+    const head = yield* waitFor(this.#reader.query({ ...query, length: long }));
+    return yield* this.#pageIn(head, long, query);
+  }
+
+  *#pageIn(head: StoreResult, headLength: number, { type, length }: PageQuery): Waiting<StoreResult | null> {
+    if (head.kind !== 'ids' && head.kind !== 'found') return null;
+    const ids = idsIn(head);
+    const read = () => ({ items: ids, isAll: ids.length < headLength && head.isPartial !== true });
+    const visible = (some: readonly EntityId[]) => this.#idsOf(some, type);
+    const { items, isAll } = yield* firstVisible(length, { read, visible, lengthMax: headLength });
+    return isAll || items.length >= length ? only(head, items.slice(0, length)) : null;
   }
 
   /** Entities in an order that takes no conditions. `inOrder`: puts all visible ones into it. */
-  #ranked(
+  *#ranked(
     query: QueryOf<'random' | 'most-connected'>,
     type: EntityType,
     inOrder: (ids: readonly EntityId[]) => MaybePromise<readonly EntityId[]>,
-  ): MaybePromise<StoreResult> {
-    const read = (length: number) =>
-      andThen(andThen(this.#reader.query({ ...query, length }), idsIn), (items) => ({
-        items,
-        isAll: items.length < length,
-      }));
-    const found = firstVisible(query.length, {
-      read,
+  ): Waiting<StoreResult> {
+    const firstIds = (length: number) => andThen(this.#reader.query({ ...query, length }), idsIn);
+    const { items, isAll } = yield* firstVisible(query.length, {
+      read: (length) => andThen(firstIds(length), (ids) => ({ items: ids, isAll: ids.length < length })),
       visible: (ids) => this.#idsOf(ids, type),
-      allVisible: () => andThen(this.#allIds(allOfType(type)), (ids) => ids && inOrder(ids)),
+      allVisible: () => andThen(perform(this.#allIds(allOfType(type))), (ids) => ids && inOrder(ids)),
     });
-    return andThen(found, ({ items, isAll }) => {
-      return { kind: 'ids', ids: items.slice(0, query.length), isPartial: !isAll && items.length < query.length };
-    });
+    return { kind: 'ids', ids: items.slice(0, query.length), isPartial: !isAll && items.length < query.length };
   }
 
   /** Those with associations of the type, the one with the most first. */
@@ -362,14 +412,14 @@ export class VisibleGraph implements GraphReader {
   #edgesOf({ association, ofEdges }: List, edges: readonly Association[]): MaybePromise<readonly Association[]> {
     const { toType } = this.#rights.listOf(association);
     this.#reader.charge(Math.floor(edges.length / edgesPerLookup));
-    if (isOpen(ofEdges)) return this.#kept(edges, ({ to }) => this.#isVisible(to, toType));
+    if (isOpen(ofEdges)) return this.#kept(edges, ({ to }) => this.isVisible(to, toType));
     return this.#kept(edges, ({ to }) =>
-      andThen(this.#authorizer.allows(ofEdges, to), (isAllowed) => isAllowed && this.#isVisible(to, toType)),
+      andThen(this.#authorizer.allows(ofEdges, to), (isAllowed) => isAllowed && this.isVisible(to, toType)),
     );
   }
 
   #idsOf(ids: readonly EntityId[], type: EntityType): MaybePromise<readonly EntityId[]> {
-    return this.#kept(ids, (id) => this.#isVisible(id, type));
+    return this.#kept(ids, (id) => this.isVisible(id, type));
   }
 
   #kept<Item>(items: readonly Item[], isKept: (item: Item) => MaybePromise<boolean>): MaybePromise<readonly Item[]> {
@@ -379,18 +429,25 @@ export class VisibleGraph implements GraphReader {
   }
 
   /** `types`: there are several if the exact one is unknown. The rules then follow from the entity. */
-  #isVisible(id: EntityId, types: string): MaybePromise<boolean> {
+  isVisible(id: EntityId, types: string): MaybePromise<boolean> {
     if (this.#rights.isOpen(types)) return true;
-    return this.#authorizer.known(id) ?? andThen(this.entity(id), (entity) => entity !== null);
+    return this.#entities.known(id, types) ?? andThen(this.entity(id), (entity) => entity !== null);
   }
 
   #visible(entity: Entity | null): MaybePromise<VisibleEntity | null> {
     if (entity === null) return null;
-    // Usually the entity was checked before, as part of a list.
-    const isVisible = this.#authorizer.known(entity.id) ?? this.#authorizer.mayRead(entity);
-    if (isPromise(isVisible)) return andThen(isVisible, (yes) => (yes ? this.#authorizer.readable(entity) : null));
-    return isVisible ? this.#authorizer.readable(entity) : null;
+    const isVisible = this.#entities.mayRead(entity);
+    if (isPromise(isVisible)) return andThen(isVisible, (yes) => (yes ? this.#entities.readable(entity) : null));
+    return isVisible ? this.#entities.readable(entity) : null;
   }
+}
+
+/** About how many look-ups it takes to decide conditions for one entity. A list that is searched counts as ten entries. */
+function lookupsFor(where: Conditions): number {
+  return leafConditions(where).reduce((sum, condition) => {
+    if (condition.kind !== 'associated') return sum + (condition.kind === 'ids' ? 0 : 1);
+    return sum + 1 + (condition.newest === 1 ? 1 : 10) * lookupsFor(condition.where);
+  }, 0);
 }
 
 /** Finds one more entity than is ever checked. */

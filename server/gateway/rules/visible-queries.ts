@@ -3,15 +3,18 @@ import type { StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { AnyIndexedQuery, Conditions, GroupsQuery, IndexedCountQuery } from '#server/graph/query/indexed-query.ts';
+import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { queryWords } from '#server/graph/query/search-words.ts';
 import type { FindCountQuery, FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Clause, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import { isNever, never, not, type RuleConditions } from '#server/graph/rules/rule-conditions.ts';
-import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
-import type { ReadAuthorizer, UnfilteredReader } from './read-authorizer.ts';
+import { isNever, never, not } from '#server/graph/rules/logic.ts';
+import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
+import { allOf, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
+import type { Authorizer } from './read-authorizer.ts';
+import { indexMissing, type UnfilteredReader } from './scanned-reader.ts';
 
-type QueryWithConditions = AnyIndexedQuery | FindQuery | FindCountQuery;
+type QueryWithConditions = AnyIndexedQuery | FindQuery | FindCountQuery | RankQuery;
 
 /** How the rules restrict one query. */
 interface Restriction {
@@ -31,9 +34,9 @@ export class VisibleQueries {
   readonly #reader: UnfilteredReader;
   readonly #declarations: Declarations;
   readonly #rights: ReadRights;
-  readonly #authorizer: ReadAuthorizer;
+  readonly #authorizer: Authorizer;
 
-  constructor(reader: UnfilteredReader, declarations: Declarations, authorizer: ReadAuthorizer) {
+  constructor(reader: UnfilteredReader, declarations: Declarations, authorizer: Authorizer) {
     this.#reader = reader;
     this.#declarations = declarations;
     this.#rights = rightsOf(declarations);
@@ -41,59 +44,57 @@ export class VisibleQueries {
   }
 
   /** `ofEdges`: for a list, the rule that its associations leave to the listed entities. */
-  answer(query: QueryWithConditions, ofEdges = noRule): MaybePromise<StoreResult> {
-    return andThen(this.#restriction(query, ofEdges), (restriction) => {
-      if (query.kind === 'count-indexed') return this.#count(query, restriction);
-      const { conditions, where, rule, others } = restriction;
-      const asked = query.kind === 'groups' ? this.#withAllGroups(query) : query;
-      return this.#ask(asked, where, [...others, ...conditions.ofRule(rule)]);
-    });
+  *answer(query: QueryWithConditions, ofEdges = noRule): Waiting<StoreResult> {
+    const restriction = yield* this.#restriction(query, ofEdges);
+    if (query.kind === 'count-indexed') return yield* this.#count(query, restriction);
+    const { conditions, where, rule, others } = restriction;
+    const asked = query.kind === 'groups' ? this.#withAllGroups(query) : query;
+    return yield* this.#ask(asked, where, [...others, ...conditions.ofRule(rule)]);
   }
 
   /** Whether the conditions and orders of a query are about nothing that rules may hide. */
-  isPlain(query: QueryWithConditions): MaybePromise<boolean> {
+  *isPlain(query: QueryWithConditions): Waiting<boolean> {
     const { where = [] } = query;
     if (this.#rights.guardsOf(query).length > 0) return false;
-    return where.length === 0 || andThen(this.#authorizer.conditions(), (each) => isSame(each.asSeen(where), where));
+    const isAboutOwnValues = where.every(({ kind }) => kind === undefined);
+    return isAboutOwnValues || isSame(yield* waitFor(this.#authorizer.asSeen(where)), where);
   }
 
-  #restriction(query: QueryWithConditions, ofEdges: Rule): MaybePromise<Restriction> {
+  *#restriction(query: QueryWithConditions, ofEdges: Rule): Waiting<Restriction> {
     const { type, where = [] } = query;
     const hasOneType = this.#declarations.entities.has(type);
-    return andThen(this.#authorizer.conditions(), (conditions) =>
-      andThen(hasOneType ? this.#authorizer.inForce(this.#rights.ruleOf(type)) : noRule, (rule) => {
-        // A result would tell about the values by which its entities were found, so the client must be able to read these.
-        const ofOthers = [ofEdges, ...this.#rights.guardsOf(query)].flatMap((each) => conditions.ofRule(each));
-        const others = hasOneType ? ofOthers : [...ofOthers, ...conditions.ofTypes(type)];
-        return { conditions, where: conditions.asSeen(where), rule, others };
-      }),
-    );
+    const conditions = yield* waitFor(this.#authorizer.conditions());
+    const rule = hasOneType ? yield* waitFor(this.#authorizer.inForce(this.#rights.ruleOf(type))) : noRule;
+    // A result would tell about the values by which its entities were found, so the client must be able to read these.
+    const ofOthers = [ofEdges, ...this.#rights.guardsOf(query)].flatMap((each) => conditions.ofRule(each));
+    const others = hasOneType ? ofOthers : [...ofOthers, ...conditions.ofTypes(type)];
+    return { conditions, where: conditions.asSeen(where), rule, others };
   }
 
   /**
    * Most entities may be open to everybody. To check each of them for paths to the client would be slow, so they are counted without. The exceptions
    * are few, and are found from the end of the client.
    */
-  #count(query: IndexedCountQuery, { conditions, where, rule, others }: Restriction): MaybePromise<StoreResult> {
+  *#count(query: IndexedCountQuery, { conditions, where, rule, others }: Restriction): Waiting<StoreResult> {
     const { grants, denials } = rule;
-    if (isOpen(rule)) return this.#ask(query, where, others);
+    if (isOpen(rule)) return yield* this.#ask(query, where, others);
+    const isException = ({ steps, isOfDeletion = false }: Clause): boolean => steps !== null || isOfDeletion;
     const split = (clauses: readonly Clause[]) => ({
-      toAll: conditions.ofAny(clauses.filter(({ steps }) => steps === null)),
-      toClient: conditions.ofAny(clauses.filter(({ steps }) => steps !== null)),
+      toAll: conditions.ofAny(clauses.filter((each) => !isException(each))),
+      toClient: conditions.ofAny(clauses.filter(isException)),
     });
     const granted = grants === null ? { toAll: [], toClient: never } : split(grants);
     const denied = split(denials);
     const count = (...parts: readonly Conditions[]): MaybePromise<StoreResult> =>
-      this.#ask(query, where, [...others, ...not(denied.toAll), ...parts.flat()]);
+      perform(this.#ask(query, where, [...others, ...not(denied.toAll), ...parts.flat()]));
     const counts = [
       count(granted.toAll),
       count(granted.toAll, denied.toClient),
       count(granted.toClient, not(granted.toAll), not(denied.toClient)),
     ];
-    return andThen(allOf(counts), (results) => {
-      const [open = 0, fewer = 0, more = 0] = results.map((each) => (each.kind === 'number' ? each.value : 0));
-      return results.find(({ kind }) => kind !== 'number') ?? { kind: 'number', value: open - fewer + more };
-    });
+    const results = yield* waitFor(allOf(counts));
+    const [open = 0, fewer = 0, more = 0] = results.map((each) => (each.kind === 'number' ? each.value : 0));
+    return results.find(({ kind }) => kind !== 'number') ?? { kind: 'number', value: open - fewer + more };
   }
 
   /** Without the entities whose value is hidden, other groups may be the largest than those that the client has got. */
@@ -102,21 +103,23 @@ export class VisibleQueries {
     return isGuarded && query.by.length > 0 ? { ...query, length: groupsMax } : query;
   }
 
-  #ask(query: QueryWithConditions, ofClient: Conditions, ofRules: Conditions): MaybePromise<StoreResult> {
+  *#ask(query: QueryWithConditions, ofClient: Conditions, ofRules: Conditions): Waiting<StoreResult> {
+    const read = (asked: StoreQuery) => waitFor(this.#reader.query(asked));
     const where = [...ofClient, ...ofRules];
     if (isNever(where)) return nothingFor(query);
-    if ('text' in query && isSame(where, query.where ?? [])) return this.#reader.query(query);
-    if ('text' in query)
-      return andThen(this.#reader.query({ ...query, where, by: longestWordOf(query) }), (result) => {
-        // An empty page has no cursor to go on from, and would look like the end.
-        if (result.kind === 'found' && result.isPartial && result.places.length === 0) throw tooManyHidden();
-        return result;
-      });
+    if ('text' in query && isSame(where, query.where ?? [])) return yield* read(query);
+    if (query.kind === 'rank') return yield* read({ ...query, where });
+    if ('text' in query) {
+      const result = yield* read({ ...query, where, by: longestWordOf(query) });
+      // An empty page has no cursor to go on from, and would look like the end.
+      if (result.kind === 'found' && result.isPartial && result.places.length === 0) throw tooManyHidden();
+      return result;
+    }
     if (query.kind !== 'count-indexed' || where.length > 0)
-      return this.#reader.query({ ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) });
+      return yield* read({ ...query, where, ...(ofRules.length > 0 && { ruleConditions: ofRules.length }) });
     const { type, within } = query;
-    if (within === null) return this.#reader.query({ kind: 'count-of-type', type });
-    return andThen(this.#reader.count(within.from, within.association), (value) => ({ kind: 'number', value }));
+    if (within === null) return yield* read({ kind: 'count-of-type', type });
+    return { kind: 'number', value: yield* waitFor(this.#reader.count(within.from, within.association)) };
   }
 }
 
@@ -134,14 +137,14 @@ function longestWordOf(query: FindQuery | FindCountQuery): number {
 export function nothingFor({ kind }: StoreQuery): StoreResult {
   if (kind === 'page') return { kind, edges: [], complete: true };
   if (kind === 'groups') return { kind, groups: [] };
+  if (kind === 'rank') return { kind: 'ranked', places: [] };
   if (kind === 'find') return { kind: 'found', places: [], isPartial: false };
   return kind.startsWith('count') ? { kind: 'number', value: 0 } : { kind: 'ids', ids: [] };
 }
 
 /** For queries that had no conditions of their own. Those who ask them expect neither of these results. */
 export function answered(result: StoreResult): StoreResult {
-  if (result.kind === 'index-missing')
-    throw new GraphError('DATABASE_BEHIND', 'the database is still building an index that this list needs: try again');
+  if (result.kind === 'index-missing') throw indexMissing();
   if (result.kind === 'too-many') throw tooManyHidden();
   return result;
 }

@@ -45,7 +45,7 @@ function comparedQueries(draw: (max: number) => number): readonly string[] {
   return [...broad, ...narrow].filter((text) => !unsteady.test(text));
 }
 
-/** Changes the graph at random, and compares answers of these nodes after each change. Returns the differences. */
+/** Changes the graph at random, and compares answers of these nodes after each change. Returns the differences of the first change that has any. */
 export async function compareWhileChanging(
   nodes: readonly AnswerComparison[],
   options: {
@@ -59,7 +59,7 @@ export async function compareWhileChanging(
   const graph = new RandomChanges(draw);
   const queries = comparedQueries(draw);
   const differences: string[] = [];
-  for (let change = 0; change < changes; change++) {
+  for (let change = 0; change < changes && differences.length === 0; change++) {
     await graph.next(nodes[draw(nodes.length)]?.send ?? refuse);
     for (let query = 0; query < queriesPerChange; query++) {
       const text = queries[draw(queries.length)] ?? '';
@@ -117,12 +117,11 @@ export class AnswerComparison {
     const [before, now] = [cached, fresh].map(reportOf);
     if (before?.index !== now?.index) return null;
     if (before?.runs === 0) this.again += 1;
-    const [one, other] = [cached, fresh].map(({ data, errors }) => ({
-      data,
-      errors: errors?.map(({ message }) => message),
-    }));
-    if (isDeepStrictEqual(plain(one), plain(other))) return null;
-    return `${text} ${JSON.stringify(variableValues)} at ${now?.index}: ${JSON.stringify(one)} instead of ${JSON.stringify(other)}`;
+    const [one = '', other = ''] = [cached, fresh].map(({ data, errors }) =>
+      JSON.stringify({ data, errors: errors?.map(({ message }) => message) }),
+    );
+    if (one === other || isDeepStrictEqual(JSON.parse(one), JSON.parse(other))) return null;
+    return `${text} ${JSON.stringify(variableValues)} at ${now?.index}: ${one} instead of ${other}`;
   }
 
   /** Sends a mutation to the node. */
@@ -142,8 +141,4 @@ export class AnswerComparison {
 
 function reportOf({ extensions }: ExecutionResult): { readonly index: string; readonly runs: number } | undefined {
   return extensions?.['instaface'] as { readonly index: string; readonly runs: number } | undefined;
-}
-
-function plain(value: unknown): unknown {
-  return JSON.parse(JSON.stringify(value));
 }

@@ -37,6 +37,9 @@ export function clusterOfOne(id: NodeId): ClusterState {
           version: '0.2.0',
           problems: [],
           schemaDigest: '',
+          hasFunctions: false,
+          usage: null,
+          takeover: null,
           log: [
             {
               index: 1 as LogIndex,

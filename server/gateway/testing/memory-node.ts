@@ -1,9 +1,11 @@
 /**
  * A single node in memory, for the tests of this folder. It implements NodeService with the real graph and its real commands over a map.
  */
+import { emptyStoredSchema, type StoredSchema } from '#server/graph/stored-schema.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Effect, RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import { GraphError, refusalDetails } from '#server/graph/errors.ts';
+import { announcedEffects } from '#server/graph/payload/announced-effects.ts';
+import { GraphError, recordedDetails } from '#server/graph/errors.ts';
 import type { AppFunctions } from '#server/graph/evaluation/app-functions.ts';
 import { evaluate } from '#server/graph/evaluation/evaluate.ts';
 import { hashCommand } from '#server/graph/evaluation/command.ts';
@@ -135,14 +137,14 @@ export class MemoryNode implements NodeService {
           continue;
         }
         next++;
-        yield { kind: 'commit', ...entry };
+        yield { kind: 'commit', ...entry, effects: announcedEffects(entry.effects, entry.commit.index) };
       }
     } finally {
       this.#followers.delete(onChange);
     }
   }
 
-  async untilTouched({ dependencies, after, signal }: TouchOptions): Promise<boolean> {
+  async untilTouched({ dependencies, after, signal, onTouched }: TouchOptions): Promise<boolean> {
     const { touched } = this.state;
     const isTouched = (): boolean =>
       dependencies === null
@@ -155,6 +157,7 @@ export class MemoryNode implements NodeService {
     while (!signal.aborted && !isTouched()) await new Promise<void>((resolve) => (wake = resolve));
     this.#followers.delete(onChange);
     signal.removeEventListener('abort', onChange);
+    onTouched?.();
     return dependencies !== null;
   }
 
@@ -200,12 +203,24 @@ export class MemoryNode implements NodeService {
     if (change.kind !== 'add') throw new GraphError('NOT_FOUND', `there is no node ${change.id}`);
   }
 
+  wasList(): boolean {
+    return false;
+  }
+
   isPaired(): boolean {
     return true;
   }
 
   isComputed(): boolean {
     return true;
+  }
+
+  storedSchema(): StoredSchema | null {
+    return emptyStoredSchema;
+  }
+
+  askForStoredSchema(): Promise<void> {
+    return Promise.resolve();
   }
 
   storedTypes(): StoredTypes {
@@ -262,7 +277,7 @@ export class MemoryNode implements NodeService {
 }
 
 function answerOf({ index, term, leader, time, outcome }: RecordedMutation, replayed: boolean): MutationAnswer {
-  if (outcome.kind === 'refused') throw new GraphError(outcome.code, outcome.message, refusalDetails(outcome));
+  if (outcome.kind === 'refused') throw new GraphError(outcome.code, outcome.message, recordedDetails(outcome));
   if (outcome.kind === 'pending') throw new Error('the node in memory does no large deletions');
   return { commit: { index, term, leader, time, replayed }, results: outcome.results };
 }

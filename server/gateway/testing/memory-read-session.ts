@@ -1,5 +1,6 @@
-import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
+import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
 import type { GraphError } from '#server/graph/errors.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
@@ -68,7 +69,16 @@ export class MemoryReadSession implements ReadSession {
     return this.#look(`list ${from} ${type}`, length, () => this.#state.graph.list(from, type, length));
   }
 
-  query(query: StoreQuery): StoreResult | undefined {
+  queryIfIndexed(): undefined {
+    return undefined;
+  }
+
+  reasonFor(): string {
+    return 'this node has no indexes';
+  }
+
+  query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
+    note?.(dependenciesOfQuery(query));
     const result = this.#results.get(JSON.stringify(query));
     if (result === undefined) this.#isMissed = true;
     return result;
@@ -115,8 +125,15 @@ export class MemoryReadSession implements ReadSession {
     return later.flatMap(({ effects }) => effects.filter((effect) => changesValueOf(effect, key)));
   }
 
+  pastValue(key: CacheKey, index: LogIndex): CacheValue | undefined {
+    const earlier = this.#state.log.filter(({ commit }) => commit.index <= index).flatMap(({ effects }) => effects);
+    const last = earlier.findLast((effect) => changesValueOf(effect, key));
+    if (last?.kind === 'entity-put') return { kind: 'entity', entity: last.entity };
+    return last?.kind === 'association-put' ? { kind: 'association', association: last.association } : undefined;
+  }
+
   /** The node in memory deletes everything in one commit. */
-  markedAt(): null {
+  deletionBegunAt(): null {
     return null;
   }
 
@@ -211,6 +228,8 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
     case 'deleting':
     case 'table-page':
       return { kind: 'ids', ids: [] };
+    case 'rank':
+      throw new Error('only a real store orders by relevance');
     case 'find':
     case 'count-found': {
       const scan = new Scan(declarations, withLists(graph));

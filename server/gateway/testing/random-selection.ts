@@ -19,7 +19,7 @@ export function randomSelection(
   if (!isObjectType(type) && !isInterfaceType(type)) return '';
   const fields = Object.values(type.getFields()).filter(
     ({ args, type: of }) =>
-      args.every(({ name }) => ['first', 'after', 'since', 'until'].includes(name)) &&
+      args.every(({ name }) => ['first', 'after', 'last', 'before', 'since', 'until'].includes(name)) &&
       (depth < depthMax || !isCompositeType(getNamedType(of))),
   );
   const chosen = ['__typename'];

@@ -1,8 +1,8 @@
 import { request as httpRequest, type IncomingHttpHeaders } from 'node:http';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { OwnSchema } from '#server/config/config.ts';
 import { functionsOf } from '#server/modules/module.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
@@ -26,7 +26,7 @@ export const gatewayConfig: GatewayConfig = {
   schema: {},
   publicUrl: 'http://127.0.0.1:4000',
   publicUrls: new Map([['n2', 'http://n2.example:4001']]),
-  timings: { readDeadlineMs: 1000, keepAliveMs: 65_000 },
+  timings: { readDeadlineMs: 1000, slowOperationMs: 0, keepAliveMs: 65_000 },
   limits: {
     cacheBytesMax: 2 ** 23,
     requestBodyBytesMax: bodyBytesMax,
@@ -47,7 +47,7 @@ export async function serveGateway(
   timeouts: NonNullable<PublicPortOptions['timeouts']> = {},
   types: string | null = null,
 ) {
-  const folder = mkdtempSync(join(tmpdir(), 'web-'));
+  const folder = testFolder();
   mkdirSync(join(folder, 'assets'));
   writeFileSync(join(folder, 'index.html'), '<!doctype html><title>client</title>');
   const script = `console.log(${JSON.stringify('x'.repeat(5000))})`;
@@ -80,11 +80,7 @@ export async function serveGateway(
     deliver: (delivery: Delivery) => void deliveries.push(delivery),
     config: { ...gatewayConfig, ...config },
   };
-  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
-  const gateway = await startGateway(options, port).catch((error: unknown) => {
-    removeFolder();
-    throw error;
-  });
+  const gateway = await startGateway(options, port);
   const url = `http://127.0.0.1:${gateway.port}`;
   return {
     url,
@@ -103,10 +99,7 @@ export async function serveGateway(
         headers: { 'content-type': 'application/json', ...headers },
         body: JSON.stringify({ query, ...more }),
       }),
-    close: async () => {
-      await gateway.close();
-      removeFolder();
-    },
+    close: () => gateway.close(),
   };
 }
 

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionResult, GraphQLError, GraphQLSchema } from 'graphql';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { readNodeSchema } from '#server/node/node-schema.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
@@ -28,14 +28,10 @@ export const schema = executableSchema(builtIn);
 
 /** The built-in schema, with the types in a text added. */
 export function schemaWith(types: string): ServedSchema {
-  const folder = mkdtempSync(join(tmpdir(), 'types-'));
-  try {
-    writeFileSync(join(folder, 'types.graphql'), types);
-    const read = readNodeSchema({ path: folder, workingFolder: folder });
-    return { schema: executableSchema(read), declarations: read.declarations };
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const folder = testFolder();
+  writeFileSync(join(folder, 'types.graphql'), types);
+  const read = readNodeSchema({ path: folder, workingFolder: folder });
+  return { schema: executableSchema(read), declarations: read.declarations };
 }
 
 export interface ServedSchema {

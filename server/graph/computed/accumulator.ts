@@ -26,8 +26,9 @@ export function accumulatorIn({ key }: Computation, properties: Properties): Acc
 export function withAccumulator(entity: Entity, computation: Computation, accumulator: Accumulator): Entity | null {
   const [count, sum] = accumulatorIn(computation, entity.properties);
   if (count === accumulator[0] && sum === accumulator[1]) return null;
+  if (accumulator[0] !== 0) return { ...entity, properties: { ...entity.properties, [computation.key]: accumulator } };
   const { [computation.key]: _, ...others } = entity.properties;
-  return { ...entity, properties: accumulator[0] === 0 ? others : { ...others, [computation.key]: accumulator } };
+  return { ...entity, properties: others };
 }
 
 /** The properties that count towards the limits of an entity. */
@@ -57,6 +58,9 @@ export function exchanged(
 
 /** Adds decimal numbers. The same sum always has the same text. */
 function exactSum(texts: readonly string[]): string {
+  // Floating point adds a few such whole numbers exactly.
+  if (texts.every((text) => /^-?\d{1,15}$/.test(text)))
+    return String(texts.reduce((sum, text) => sum + Number(text), 0));
   const numbers = texts.map(decimalOf);
   let exponent = Math.min(0, ...numbers.map((each) => each.exponent));
   let digits = numbers.reduce((sum, each) => sum + each.digits * 10n ** BigInt(each.exponent - exponent), 0n);

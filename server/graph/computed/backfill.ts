@@ -1,4 +1,5 @@
 /** One commit by which the leader backfills a computed property for lists that were there before it. See `progress.ts`. */
+import { bound } from '../bound.ts';
 import type { ListPrefix } from '../cache-key.ts';
 import type { Computation, Progress, Summation } from '../declarations.ts';
 import type { ListPosition } from '../entity.ts';
@@ -10,9 +11,9 @@ import { keysOfSummand, summandOf } from './summands.ts';
 import { emptyAccumulator, exchanged, accumulatorIn } from './accumulator.ts';
 
 /** The entities of one commit. All of them are written as a whole, and must fit into one entry of the log. */
-export const backfillEntitiesMax = 200;
+export const backfillEntitiesMax = bound(200, { small: 2 });
 /** The associations that are read for one commit. */
-export const backfillEdgesMax = 1_000;
+export const backfillEdgesMax = bound(1_000, { small: 2 });
 
 /** The associations of an entity between two positions of its list, as they are now. */
 export interface ListPart {

@@ -4,6 +4,7 @@ import type { Association, Entity } from '../entity.ts';
 import { GraphDraft } from '../evaluation/graph-draft.ts';
 import type { GraphView } from '../evaluation/graph-view.ts';
 import type { EntityId } from '../identifiers.ts';
+import type { Effect } from '../payload/log-payload.ts';
 import { computationsOf, isAccumulated } from './progress.ts';
 import { keysOfSummand, summandOf } from './summands.ts';
 import { emptyAccumulator, exchanged, accumulatorIn, withAccumulator, type Accumulator } from './accumulator.ts';
@@ -14,7 +15,12 @@ import { emptyAccumulator, exchanged, accumulatorIn, withAccumulator, type Accum
  */
 export function followComputed(draft: GraphDraft, view: GraphView): void {
   const { declarations, index, now } = draft;
+  if (computationsOf(declarations).length === 0) return;
+  const changed = changedTypes(draft.effects);
   for (const computation of computationsOf(declarations)) {
+    // A schema may have many computed properties, and a command changes few of them.
+    const members = computation.kind === 'count' ? null : computation.members;
+    if (!changed.has(computation.association) && (members === null || !changed.has(members.type))) continue;
     // It begins when every node runs with it. Until then, a leader without it would not keep the accumulators true.
     if (declarations.progresses?.has(computation.key) === false) continue;
     if (computation.kind === 'count') followCounts(draft, computation);
@@ -22,11 +28,20 @@ export function followComputed(draft: GraphDraft, view: GraphView): void {
   }
 }
 
+function changedTypes(effects: readonly Effect[]): ReadonlySet<string> {
+  const types = new Set<string>();
+  for (const effect of effects) {
+    if (effect.kind === 'entity-put') types.add(effect.entity.type);
+    else types.add(effect.kind === 'association-put' ? effect.association.type : effect.type);
+  }
+  return types;
+}
+
 function followCounts(draft: GraphDraft, computation: Computation): void {
   const { association } = computation;
-  const ids = [...draft.effects].flatMap((effect) =>
-    effect.kind === 'count-put' && effect.type === association ? [effect.from] : [],
-  );
+  const ids: EntityId[] = [];
+  for (const effect of draft.effects)
+    if (effect.kind === 'count-put' && effect.type === association) ids.push(effect.from);
   for (const owner of ownersOf(draft, computation, ids))
     putAccumulator(draft, { owner, computation, accumulator: [draft.count(owner.id, association), '0'] });
 }
@@ -34,7 +49,9 @@ function followCounts(draft: GraphDraft, computation: Computation): void {
 /** The entities among these that have the property. Those that are being deleted are left as they are. */
 export function ownersOf(draft: GraphDraft, { type }: Computation, ids: readonly EntityId[]): readonly Entity[] {
   draft.need(ids.map((id) => ({ kind: 'entity', id })));
-  return ids.flatMap((id) => draft.entity(id) ?? []).filter((each) => each.type === type && each.deletingKey === null);
+  return ids
+    .map((id) => draft.entity(id))
+    .filter((each): each is Entity => each?.type === type && each.deletingKey === null);
 }
 
 export function putAccumulator(
@@ -65,29 +82,33 @@ class SumChanges {
 
   follow(): void {
     const [computation, draft, before] = [this.#summation, this.#draft, this.#before];
-    const byOwner = Map.groupBy([...this.#changedEdges(), ...this.#edgesOfChangedMembers()], ({ from }) => from);
-    const owners = ownersOf(draft, computation, [...byOwner.keys()]);
-    const lists = owners.map((owner) => {
-      const others = new Set(byOwner.get(owner.id)?.map(({ to }) => to));
-      return { owner, ends: [...others].map((to) => ({ from: owner.id, to })) };
-    });
-    const all = lists.flatMap(({ ends }) => ends);
-    for (const graph of [before, draft]) this.#load(graph, all);
-    for (const { owner, ends } of lists) {
+    const changed = this.#changedLists();
+    const owners = ownersOf(draft, computation, [...changed.keys()]);
+    const all: Ends[] = [];
+    for (const { id } of owners) for (const ends of changed.get(id)?.values() ?? []) all.push(ends);
+    // The values of several associations are loaded together. Most commands change only one.
+    if (all.length > 1) for (const graph of [before, draft]) this.#load(graph, all);
+    for (const owner of owners) {
       const old = draft.view.hasCreated(owner.id) ? null : before.entity(owner.id);
       let accumulator = old === null ? emptyAccumulator : accumulatorIn(computation, old.properties);
-      for (const each of ends)
+      for (const each of changed.get(owner.id)?.values() ?? [])
         accumulator = exchanged(accumulator, { before: this.#summand(before, each), now: this.#summand(draft, each) });
       putAccumulator(draft, { owner, computation, accumulator });
     }
   }
 
-  #changedEdges(): readonly Ends[] {
-    return [...this.#draft.effects].flatMap((effect) => {
-      if (effect.kind !== 'association-put' && effect.kind !== 'association-removed') return [];
+  /** The associations whose summands may have changed, by their owners and their other ends. */
+  #changedLists(): ReadonlyMap<EntityId, ReadonlyMap<EntityId, Ends>> {
+    const lists = new Map<EntityId, Map<EntityId, Ends>>();
+    const add = (ends: Ends): void =>
+      void lists.set(ends.from, (lists.get(ends.from) ?? new Map<EntityId, Ends>()).set(ends.to, ends));
+    for (const effect of this.#draft.effects) {
+      if (effect.kind !== 'association-put' && effect.kind !== 'association-removed') continue;
       const edge = effect.kind === 'association-put' ? effect.association : effect;
-      return edge.type === this.#summation.association ? [edge] : [];
-    });
+      if (edge.type === this.#summation.association) add(edge);
+    }
+    for (const ends of this.#edgesOfChangedMembers()) add(ends);
+    return lists;
   }
 
   #edgesOfChangedMembers(): readonly Ends[] {
@@ -95,7 +116,7 @@ class SumChanges {
     if (members === null) return [];
     const { type, inverse } = members;
     // Also those whose value is the same as before: an earlier call may have seen another one.
-    const ids = [...draft.effects].flatMap((effect) => {
+    const ids = draft.effects.flatMap((effect) => {
       if (effect.kind !== 'entity-put' || effect.created) return [];
       return effect.entity.type === type && effect.entity.version === draft.index ? [effect.entity.id] : [];
     });

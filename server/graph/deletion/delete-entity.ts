@@ -10,6 +10,7 @@ import { keysBehind, type GraphDraft } from '../evaluation/graph-draft.ts';
 import { existingEntity, largeDeletion, type EvaluationContext } from '../evaluation/evaluation-context.ts';
 import { nameOf, Refusal } from '../evaluation/refusal.ts';
 import { heldKeys, removeKeysOf } from '../evaluation/unique-keys.ts';
+import { deletionUnderWay, watchesDeletions } from '../rules/during-deletion.ts';
 import { removeTexts } from '../long-texts.ts';
 
 export function deleteEntity(
@@ -28,10 +29,17 @@ export function deleteEntity(
         `${nameOf(draft.declarations, entity)} has so many edges that it can only be deleted by a separate mutation`,
       );
     draft.putEntity({ ...entity, deletingKey: context.key }, { created: false });
+    announceDeletion(draft, entity);
     return largeDeletion;
   }
   removeWhole(draft, extent.entities);
   return { id: null, changed: true, type: null };
+}
+
+/** Tells the rules that a deletion of several commits is under way, if they need to know. */
+export function announceDeletion(draft: GraphDraft, { id }: Entity): void {
+  const { type, key } = deletionUnderWay;
+  if (watchesDeletions(draft.declarations) && draft.unique(type, key) === null) draft.putKey(type, key, id);
 }
 
 /** Removes entities with all of their edges. All unknown values are requested together. */

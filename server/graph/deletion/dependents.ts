@@ -1,5 +1,5 @@
 /** Finds the entities that depend on a deleted one (`onDelete`): they are deleted too, or forbid the deletion. */
-import { associationsFrom, dependentsOn, isBound, typesIn } from '../declarations.ts';
+import { associationsFrom, dependentsOn, constrains, typesIn } from '../declarations.ts';
 import type { AssociationDeclaration, Declarations } from '../declarations.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
@@ -119,7 +119,7 @@ function boundOf(
   draft.need(ids.map((id) => ({ kind: 'entity', id })));
   return ids.filter((id) => {
     const entity = draft.entity(id);
-    return entity !== null && isBound(association, entity.type);
+    return entity !== null && constrains(association, entity.type);
   });
 }
 

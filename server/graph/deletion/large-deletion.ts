@@ -1,26 +1,40 @@
 /** Deletes an entity in several commits, if it has too many edges or dependents for one. */
-import { associationsFrom, dependentsOn, isBound, inverseTypes, keySpaces, storedEntityType } from '../declarations.ts';
-import type { Declarations, Dependents } from '../declarations.ts';
+import { bound } from '../bound.ts';
+import {
+  associationsFrom,
+  dependentsOn,
+  constrains,
+  inverseTypes,
+  keySpaces,
+  storedEntityType,
+} from '../declarations.ts';
+import type { AssociationDeclaration, Declarations, Dependents } from '../declarations.ts';
 import { followComputed } from '../computed/follow-changes.ts';
 import { computationsOf } from '../computed/progress.ts';
 import type { Entity } from '../entity.ts';
 import { assert } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
-import { deletionStepEffectsMax } from '../limits.ts';
-import { removeBareEntity, removeWhole } from './delete-entity.ts';
+import { deletionStepEffectsMax, listLengthMax } from '../limits.ts';
+import { announceDeletion, removeBareEntity, removeWhole } from './delete-entity.ts';
 import { countKeys, edgesCount, hasDependents } from './dependents.ts';
 import { GraphDraft, type DraftOptions } from '../evaluation/graph-draft.ts';
 import { afterCommand } from '../evaluation/graph-module.ts';
 import { heldKeys } from '../evaluation/unique-keys.ts';
 import { textReferences } from '../long-texts.ts';
+import { newestFollowed } from '../rules/during-deletion.ts';
 
 /** The prefix of the key of a deletion that no client requested: the entity depended on a deleted one. */
-export const ownDeletionKey = '__Deletion:';
+const ownDeletionKey = '__Deletion:';
 /** How many dependents one step looks at. */
-const dependentsPerStepMax = 100;
+const dependentsPerStepMax = bound(100, { small: 2 });
 /** A dependent with more edges than this is deleted in separate steps. */
-const smallDependentEdgesMax = 20;
+const smallDependentEdgesMax = bound(20, { small: 2 });
+
+/** The dependent entity that is deleted under this key. Null: it is the key of a client. */
+export function dependentOfKey(key: string): EntityId | null {
+  return key.startsWith(ownDeletionKey) ? (Number(key.slice(ownDeletionKey.length)) as EntityId) : null;
+}
 
 /** The most effects that it takes to remove an entity without edges, with its keys and its long texts. */
 function bareEffects(declarations: Declarations, { type, properties }: Entity): number {
@@ -41,7 +55,7 @@ interface StepOptions extends DraftOptions, Partial<StepSize> {
 }
 
 /**
- * The next commit in the deletion of a marked entity. It removes the newest edges, as many as fit, each with its inverse and both counts.
+ * The next commit in the deletion of a marked entity. It removes as many edges as fit, each with its inverse and both counts.
  * The commit that removes the last edges also removes the entity and its key, and is `finished`. Throws KeysMissing for values that the
  * view does not know.
  * The log record has the entity's `deletingKey` as its key. Its outcome is `pending`, and `done` when `finished`.
@@ -60,10 +74,12 @@ export function deletionStep(options: StepOptions): {
   const declaration = storedEntityType(options.declarations, entity.type);
   draft.need([...countKeys(draft, entity), ...(declaration === undefined ? [] : heldKeys(declaration, entity))]);
   const size = { effectsMax: effectsMax - bareEffects(draft.declarations, entity), edgesMax };
-  const edgesLeft = removeNewestEdges(draft, entity, size);
+  const edgesLeft = removeNextEdges(draft, entity, size);
   if (!edgesLeft) removeBareEntity(draft, entity);
   const { length } = draft.takeEffects();
   assert(length <= effectsMax, `${length} effects in one step of a deletion`);
+  // The deletion may have begun under other rules.
+  announceDeletion(draft, entity);
   followComputed(draft, options.view);
   options.onChanged?.(draft);
   afterCommand(draft, options.view, null);
@@ -71,7 +87,7 @@ export function deletionStep(options: StepOptions): {
 }
 
 /** Returns true if some edges are left for the next step. */
-function removeNewestEdges(draft: GraphDraft, entity: Entity, size: StepSize): boolean {
+function removeNextEdges(draft: GraphDraft, entity: Entity, size: StepSize): boolean {
   const { edgesMax, effectsMax } = size;
   const cascading = dependentsOn(draft.declarations, entity.type).filter(({ rule }) => rule === 'CASCADE');
   for (const dependents of cascading) if (removeDependents(draft, { entity, dependents, ...size })) return true;
@@ -82,14 +98,13 @@ function removeNewestEdges(draft: GraphDraft, entity: Entity, size: StepSize): b
     // of edges.
     const effectsPerEdge = 1 + 2 * inverseTypes(declaration).length;
     const fitting = Math.max(0, Math.floor((effectsMax - draft.effectsCount - 2) / effectsPerEdge));
-    const length = Math.min(count, fitting, edgesMax);
+    const length = Math.min(count, fitting, edgesMax, listLengthMax - newestFollowed(draft.declarations, declaration));
     if (length === 0) return true;
-    const edges = draft.list(entity.id, declaration.type, length).edges.slice(0, length);
+    const others = nextToRemove(draft, entity.id, declaration, length);
     assert(
-      edges.length === length,
-      `${count} ${declaration.type} from ${entity.id} are counted and ${edges.length} found`,
+      others.length === length,
+      `${count} ${declaration.type} from ${entity.id} are counted and ${others.length} found`,
     );
-    const others = edges.map(({ to }) => to);
     draft.removeEdges(entity.id, declaration, others);
     if (length < count) return true;
   }
@@ -97,7 +112,26 @@ function removeNewestEdges(draft: GraphDraft, entity: Entity, size: StepSize): b
 }
 
 /**
- * Removes the newest dependents of one list, as many as fit. A dependent with many edges, or with dependents, is only marked and removed
+ * The other ends of the next edges that a list loses. Usually these are the newest. But if rules follow only the newest
+ * entries, those go last: older ones would move up, and grant rights that they never had.
+ */
+function nextToRemove(
+  draft: GraphDraft,
+  from: EntityId,
+  association: AssociationDeclaration,
+  length: number,
+): readonly EntityId[] {
+  const spared = newestFollowed(draft.declarations, association);
+  const read = Math.min(length + spared, draft.count(from, association.type));
+  const ends = draft
+    .list(from, association.type, read)
+    .edges.slice(0, read)
+    .map(({ to }) => to);
+  return spared === 0 ? ends : ends.slice(-length).toReversed();
+}
+
+/**
+ * Removes the next dependents of one list, as many as fit. A dependent with many edges, or with dependents, is only marked and removed
  * from the list; its deletion continues separately. One whose type has left the association is only removed from the list. Returns true if
  * some are left for the next step.
  */
@@ -110,9 +144,9 @@ function removeDependents(
   const count = draft.count(entity.id, association.type);
   if (count === 0) return false;
   const length = Math.min(count, dependentsPerStepMax, edgesMax);
-  const ids = draft.list(entity.id, association.type, length).edges.slice(0, length);
-  draft.need(ids.map(({ to }) => ({ kind: 'entity', id: to })));
-  const dependents = ids.flatMap(({ to }) => (to === entity.id ? [] : (draft.entity(to) ?? [])));
+  const ids = nextToRemove(draft, entity.id, association, length);
+  draft.need(ids.map((id) => ({ kind: 'entity', id })));
+  const dependents = ids.flatMap((id) => (id === entity.id ? [] : (draft.entity(id) ?? [])));
   draft.need(dependents.flatMap((dependent) => countKeys(draft, dependent)));
   const small: Entity[] = [];
   const others: Entity[] = [];
@@ -120,7 +154,7 @@ function removeDependents(
   for (const dependent of dependents) {
     const edges = edgesCount(draft, dependent);
     const isSmall =
-      isBound(inverse, dependent.type) &&
+      constrains(inverse, dependent.type) &&
       dependent.deletingKey === null &&
       edges <= smallDependentEdgesMax &&
       !hasDependents(draft, [dependent]);
@@ -136,7 +170,7 @@ function removeDependents(
     others.map(({ id }) => id),
   );
   for (const other of others)
-    if (other.deletingKey === null && isBound(inverse, other.type))
+    if (other.deletingKey === null && constrains(inverse, other.type))
       draft.putEntity({ ...other, deletingKey: `${ownDeletionKey}${other.id}` }, { created: false });
   return small.length + others.length < dependents.length || length < count;
 }

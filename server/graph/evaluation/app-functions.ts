@@ -16,6 +16,9 @@ import type { GraphView } from './graph-view.ts';
 import { keysOfCommand } from './keys-of-command.ts';
 import { validateCommand } from './validate.ts';
 
+/** What the function of a mutation has returned: entities, or any other value as JSON. */
+export type Returned = readonly EntityId[] | string;
+
 export interface AppFunctions {
   /** Resolves when functions can be called again. Null: now. */
   readonly loading: Promise<void> | null;
@@ -24,13 +27,10 @@ export interface AppFunctions {
   /** Whether the file has a trigger for these entities: a function with the name of their type. */
   hasTrigger(type: EntityType): boolean;
   /**
-   * Runs the function of a mutation, and returns the entities that it returns. Like `runTriggers`, it is synchronous and bounded in time. Both throw
-   * Refusal, KeysMissing if values must be loaded before the next try, and FunctionFailed.
+   * Runs the function of a mutation, and returns its result. Like `runTriggers`, it is synchronous and bounded in time. Both throw
+   * Refusal, KeysMissing if the command must be evaluated again, and FunctionFailed.
    */
-  call(
-    mutation: { readonly name: string; readonly input: PropertyChanges },
-    context: FunctionContext,
-  ): readonly EntityId[];
+  call(mutation: { readonly name: string; readonly input: PropertyChanges }, context: FunctionContext): Returned;
   /** Shows changed entities to their triggers, which may refuse the command. */
   runTriggers(changes: readonly EntityChange[], context: FunctionContext): void;
 }
@@ -41,6 +41,8 @@ export interface FunctionContext {
   /** The graph before the command. It is only read. */
   readonly before: GraphDraft;
   readonly actor: Command['actor'];
+  /** The idempotency key of the command, which is the same each time it is evaluated. */
+  readonly key: string;
   /** Evaluates further operations as a part of the command: all of them, or none. */
   readonly carryOut: (operations: readonly Operation[]) => readonly OperationResult[];
   /** From now on, computed properties in the draft include what `carryOut` has changed. Otherwise they follow at the end of the command. */
@@ -90,6 +92,7 @@ export class CalledFunctions {
       draft,
       before: new GraphDraft({ view, declarations, index, now }),
       actor: command.actor,
+      key: context.key,
       carryOut: (operations) => this.#carryOut(operations),
       followComputed: () => {
         if (!this.#followsComputed) followComputed(draft, view);
@@ -99,9 +102,10 @@ export class CalledFunctions {
   }
 
   call(operation: OperationOf<'call'>): readonly OperationResult[] {
-    const ids = this.#options.functions.call(operation, this.#functionContext);
-    if (ids.length === 0) return [{ id: null, changed: true, type: null }];
-    return ids.map((id) => ({ id, changed: true, type: this.#functionContext.draft.entity(id)?.type ?? null }));
+    const returned = this.#options.functions.call(operation, this.#functionContext);
+    if (typeof returned === 'string') return [{ id: null, changed: true, type: null, value: returned }];
+    if (returned.length === 0) return [{ id: null, changed: true, type: null }];
+    return returned.map((id) => ({ id, changed: true, type: this.#functionContext.draft.entity(id)?.type ?? null }));
   }
 
   /** Call it when all operations are evaluated. `incomplete`: imported entities, whose associations follow. */

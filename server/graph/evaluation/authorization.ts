@@ -3,21 +3,21 @@
  * checked before the first operation. New and changed entities are checked again at the end, so that a client cannot create an entity in
  * another's name, or give one away. All consequences of an allowed deletion are allowed.
  */
-import type { CacheKey } from '../cache-key.ts';
+import { instantOf, isDateTime } from '../date-time.ts';
 import { declaredAssociation, declaredInverse, type PropertyDeclaration } from '../declarations.ts';
-import { clausesOf, isOpen, noRule } from '../rules/access-rules.ts';
+import { clausesOf, explained, isOpen, noRule } from '../rules/access-rules.ts';
 import type { AccessRules, Clause, EntityRight, Rule } from '../rules/access-rules.ts';
+import { anyChange, refusalOfAction, ruleOfAction } from '../rules/actions.ts';
 import type { Entity, JsonValue } from '../entity.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { associationName, entityTypeName, propertyName, valueIn } from '../schema-names.ts';
 import { jsonEqual } from '../json.ts';
-import { isAllowed, subjectEntity, type RuleView } from '../rules/access-paths.ts';
+import { RuleCheck } from './rule-check.ts';
+import { CheckedGraph, type Budget } from './checked-graph.ts';
 import type { Command, EntityReference, Operation, OperationOf } from './command.ts';
 import type { GraphDraft } from './graph-draft.ts';
 import { nameOf, Refusal } from './refusal.ts';
-import type { GraphOverlay } from './graph-overlay.ts';
-import { KeysMissing, type GraphView } from './graph-view.ts';
 
 /** An association, from the end whose field has the rules. */
 interface ChangedEdge {
@@ -25,20 +25,30 @@ interface ChangedEdge {
   readonly type: AssociationType;
   readonly from: EntityReference;
   readonly to: EntityReference;
-  /** The client has not named `to`, and may not know of it. */
-  readonly isImplied?: boolean;
+  /** The rules decide even if an end is hidden: the client replaces the association, or takes it back. */
+  readonly mayBeHidden?: boolean;
 }
 
 /** By how much the clock of a client may be ahead. */
 const clockErrorMsMax = 60_000;
 
+/** As many look-ups as a query may make. */
+const budget: Budget = {
+  readsMax: 100_000,
+  exceeded: () =>
+    new Refusal(
+      'LIMIT_EXCEEDED',
+      `checking the rules of this mutation needs more than ${budget.readsMax} look-ups: change less at once`,
+    ),
+};
+
 export class CommandAuthorization {
   /** Entities that the command names and the subject may not read. For the subject they do not exist. */
   readonly hidden = new Set<EntityId>();
+  /** Operations that may name a hidden entity, because the subject takes back what is its own. */
+  readonly takingBack = new Set<Operation>();
   readonly #draft: GraphDraft;
-  readonly #view: GraphView & RuleView;
-  /** What the view was asked for and does not know. */
-  readonly #missing: CacheKey[] = [];
+  readonly #view: CheckedGraph;
   readonly #rules: AccessRules;
   /** The subject of the token; null: it has none. */
   readonly #actor: string | null;
@@ -49,30 +59,36 @@ export class CommandAuthorization {
   readonly #ofCreated: { readonly edge: ChangedEdge; readonly rule: Rule }[] = [];
   /** Properties that the command names and the subject may not write. They must keep their values. */
   readonly #kept: { readonly before: Entity; readonly property: PropertyDeclaration; readonly rule: Rule }[] = [];
-  /** The entity of the subject: before the command, then after it. */
-  #subject: EntityId | null = null;
-  #hadSubject = false;
+  /** On the graph before the command, then on that after it. */
+  #check: RuleCheck;
+  readonly #hadSubject: boolean;
   #refusal: Refusal | null = null;
 
+  /** Call it before the draft changes. Throws KeysMissing. */
   constructor(draft: GraphDraft, rules: AccessRules, { operations, actor = null }: Command) {
     this.#draft = draft;
-    this.#view = { ...noting(draft.view, this.#missing), declarations: draft.declarations };
+    this.#view = new CheckedGraph(draft.view, draft.declarations, budget);
     this.#rules = rules;
     this.#actor = actor;
     this.#operations = operations;
+    this.#check = new RuleCheck(this.#view, actor);
+    this.#hadSubject = this.#subject !== null;
   }
 
   /** Call it before the draft changes. Throws Refusal, and KeysMissing with all that the view lacks. */
   authorizeBefore(): void {
-    this.#findSubject();
-    this.#hadSubject = this.#subject !== null;
+    this.#authorizeAction(anyChange);
     for (const operation of this.#operations) this.#authorize(operation);
     this.#end();
   }
 
   /** Call it when all operations are evaluated. Throws as before. */
   authorizeAfter(results: readonly OperationResult[]): void {
-    this.#findSubject();
+    const hasChecksLeft = this.#changed.size + this.#ofCreated.length + this.#kept.length > 0;
+    if (!hasChecksLeft && results.every(({ id }) => id === null)) return this.#end();
+    this.#check = new RuleCheck(this.#view, this.#actor, this.#check);
+    // A person who will be refused all changes may still sign up, but not use that command for more.
+    if (!this.#hadSubject && this.#operations.length > 1) this.#authorizeAction(anyChange);
     for (const { id, type } of results) if (id !== null && type) this.#authorizeCreated(id);
     for (const [id, before] of this.#changed) this.#authorizeChanged(id, before);
     const idOf = (reference: EntityReference): EntityId =>
@@ -87,15 +103,13 @@ export class CommandAuthorization {
     this.#end();
   }
 
-  #findSubject(): void {
-    const { subject } = this.#rules;
-    this.#subject = (subject && subjectEntity(this.#view, subject, this.#actor)) ?? null;
-    this.#end();
+  get #subject(): EntityId | null {
+    return this.#check.subject;
   }
 
   /** Throws KeysMissing with all missing keys together, or else the refusal. */
   #end(): void {
-    if (this.#missing.length > 0) throw new KeysMissing(this.#missing);
+    this.#view.needAll();
     if (this.#refusal !== null) throw this.#refusal;
   }
 
@@ -103,8 +117,9 @@ export class CommandAuthorization {
     switch (operation.kind) {
       case 'create-entity':
       case 'put-entity':
-      case 'call':
         return;
+      case 'call':
+        return this.#authorizeAction(`Mutation.${operation.name}`);
       case 'module':
         return this.#refuse('do this');
       case 'update-entity':
@@ -113,18 +128,53 @@ export class CommandAuthorization {
         this.#change(operation.id, 'update');
         return this.#changeProperties(operation);
       case 'delete-entity':
-        return this.#change(operation.id, 'delete');
+        this.#change(operation.id, 'delete');
+        return this.#takeBackEntity(operation);
       case 'add-association':
         this.#authorizeTime(operation);
         return this.#changeEdge({ ...operation, act: 'add' });
       case 'remove-association':
-        return this.#changeEdge({ ...operation, act: 'remove' });
+        this.#changeEdge({ ...operation, act: 'remove' });
+        return this.#takeBackEdge(operation);
       case 'change-association-type':
         this.#changeEdge({ ...operation, act: 'remove' });
         return this.#changeEdge({ ...operation, type: operation.newType, act: 'add' });
       case 'set-association':
         return this.#authorizeSetting(operation);
     }
+  }
+
+  #authorizeAction(action: string): void {
+    const rule = ruleOfAction(this.#rules, action);
+    if (!this.#check.allowsAction(rule)) throw new Refusal('FORBIDDEN', refusalOfAction(action, rule));
+  }
+
+  /** A hidden entity is the subject's own if a grant to delete it names the subject alone, such as `author`. */
+  #takeBackEntity(operation: OperationOf<'delete-entity'>): void {
+    const entity = this.#isHidden(operation.id) && this.#view.entity(existing(operation.id));
+    if (!entity) return;
+    const { grants, denials } = this.#rules.types.get(entity.type)?.delete ?? noRule;
+    const own = grants?.filter(
+      ({ steps }) => steps !== null && steps.length <= 1 && steps.every(({ single }) => single),
+    );
+    if (this.#allows({ grants: own ?? [], denials }, entity.id) === true) this.takingBack.add(operation);
+  }
+
+  /** An association with one hidden end is the subject's own if the other end is the subject, or something that it may change. */
+  #takeBackEdge(operation: OperationOf<'remove-association'>): void {
+    const { from, type, to } = operation;
+    if (typeof from !== 'number' || typeof to !== 'number' || this.#isHidden(from) === this.#isHidden(to)) return;
+    const own = this.#view.entity(this.#isHidden(from) ? to : from);
+    if (!own || !this.#view.association(from, type, to) || this.#refusal !== null) return;
+    if (own.id !== this.#subject && this.#may('update', own) !== true) return;
+    this.#authorizeEdge({ from, type, to, act: 'remove', mayBeHidden: true });
+    if (this.#refusal === null) this.takingBack.add(operation);
+    // The evaluation refuses with NOT_FOUND, which does not tell that the association exists.
+    this.#refusal = null;
+  }
+
+  #isHidden(reference: EntityReference): boolean {
+    return typeof reference === 'number' && this.hidden.has(reference);
   }
 
   /** Associations may have a time in the future, such as the date of an event, unless a module refuses that. */
@@ -137,8 +187,9 @@ export class CommandAuthorization {
 
   #authorizeSetting({ from, type, to }: OperationOf<'set-association'>): void {
     this.#see(from);
+    if (this.#isHidden(from)) return;
     const others = this.#othersThan(to, from, type);
-    for (const other of others) this.#authorizeEdge({ from, type, to: other, act: 'remove', isImplied: true });
+    for (const other of others) this.#authorizeEdge({ from, type, to: other, act: 'remove', mayBeHidden: true });
     if (to !== null) this.#changeEdge({ from, type, to, act: 'add' });
     // There is no association to authorize, but the operation still changes the entity.
     else if (others.length === 0 && !this.#hasOwnGrants(type)) this.#change(from, 'update');
@@ -216,11 +267,10 @@ export class CommandAuthorization {
     if (rule.grants !== null) return;
     // Like a foreign key, an association belongs to its single end.
     const isOfBoth = inverse !== null && inverse.single === declaration.single;
-    if (isOfBoth || inverse === null || declaration.single) this.#change(from, 'update', type);
-    if (!isOfBoth && (inverse === null || declaration.single)) return;
-    this.#change(to, 'update', type);
-    // If the client has named the hidden entity, the evaluation refuses with NOT_FOUND instead.
-    if (edge.isImplied === true && typeof to === 'number' && this.hidden.has(to)) this.#refuseEdge(edge);
+    const owners = isOfBoth ? [from, to] : [inverse === null || declaration.single ? from : to];
+    for (const owner of owners) this.#change(owner, 'update', type);
+    // Otherwise the evaluation refuses with NOT_FOUND.
+    if (edge.mayBeHidden === true && owners.some((owner) => this.#isHidden(owner))) this.#refuseEdge(edge);
   }
 
   #hasOwnGrants(type: AssociationType): boolean {
@@ -233,10 +283,10 @@ export class CommandAuthorization {
   /** Clauses about entities that exist are decided at once, and those about new entities at the end. */
   #authorizeStated(edge: ChangedEdge, { grants, denials }: Rule): void {
     const { from, to } = edge;
-    const isHidden = [from, to].some((end) => typeof end === 'number' && this.hidden.has(end));
     // The evaluation refuses with NOT_FOUND.
-    if (isHidden && edge.isImplied !== true) return;
-    const isLater = ({ steps, isFromTarget, where }: Clause): boolean =>
+    if ((this.#isHidden(from) || this.#isHidden(to)) && edge.mayBeHidden !== true) return;
+    const isLater = ({ steps, isFromTarget, where, caller }: Clause): boolean =>
+      (caller !== undefined && !this.#hadSubject) ||
       (steps !== null && typeof (isFromTarget ? to : from) !== 'number') ||
       (where.length > 0 && typeof from !== 'number');
     const isNow = (clause: Clause): boolean => !isLater(clause);
@@ -259,7 +309,10 @@ export class CommandAuthorization {
     else if (this.#may('create', entity) === false)
       this.#refuse(`create such a ${name}`, this.#rules.types.get(entity.type)?.create);
     for (const { property, write } of this.#rulesOfProperties(entity))
-      if (!jsonEqual(valueOf(property, entity), property.defaultValue ?? null) && this.#allows(write, id) === false)
+      if (
+        !jsonEqual(valueOf(property, entity), valueOf(property, { properties: {} })) &&
+        this.#allows(write, id) === false
+      )
         this.#refuse(`set the ${propertyName(property)} of a new ${name}`, write);
   }
 
@@ -277,21 +330,21 @@ export class CommandAuthorization {
   /** Undefined: not known yet. */
   #may(act: EntityRight, { id, type }: Entity): boolean | undefined {
     const rule = this.#rules.types.get(type)?.[act] ?? noRule;
-    return act === 'read' ? isAllowed(this.#view, rule, { subject: this.#subject, from: id }) : this.#allows(rule, id);
+    return act === 'read' ? this.#check.allows(rule, id) : this.#allows(rule, id);
   }
 
   /** For changes. These need an entity of the client, if the schema has a subject. */
-  #allows(rule: Rule, from: EntityId, target = from): boolean | undefined {
-    const subject = this.#subject;
-    return (subject !== null || this.#rules.subject === null) && isAllowed(this.#view, rule, { subject, from, target });
+  #allows(rule: Rule, from: EntityId, target?: EntityId): boolean | undefined {
+    if (this.#subject === null && this.#rules.subject !== null) return false;
+    return target === undefined ? this.#check.allows(rule, from) : this.#check.allowsEdge(rule, from, target);
   }
 
-  #refuseEdge({ act, type, from, to, isImplied = false }: ChangedEdge): void {
+  #refuseEdge({ act, type, from, to, mayBeHidden = false }: ChangedEdge): void {
     const { declarations } = this.#draft;
     const declaration = declaredAssociation(declarations, type);
     const { fromType, toType } = declaration;
     const association = associationName(declaration);
-    if (isImplied) return this.#refuse(`replace this ${association}`);
+    if (mayBeHidden) return this.#refuse(`replace this ${association}`);
     const name = (end: EntityReference, ofType: string): string =>
       typeof end === 'number'
         ? this.#nameOf({ type: this.#view.entity(end)?.type ?? ofType, id: end })
@@ -300,7 +353,6 @@ export class CommandAuthorization {
     this.#refuse(`${act} the ${association} from ${name(from, fromType)} to ${name(to, toType)}`, allowed);
   }
 
-  /** `rule`: the message names it, so that the author of an app need not guess which one refused. */
   #refuse(what: string, rule = noRule): void {
     const { subject } = this.#rules;
     if (subject === null) {
@@ -327,33 +379,16 @@ export class CommandAuthorization {
   }
 }
 
-function explained({ grants, denials }: Rule): string {
-  const textOf = (clauses: readonly Clause[]): string => clauses.map(({ text }) => text).join(', ') || 'nobody';
-  const parts = [grants && `allows it to: ${textOf(grants)}`, denials.length > 0 && `denies it to: ${textOf(denials)}`];
-  return parts.some(Boolean) ? ` (the schema ${parts.filter(Boolean).join('; it ')})` : '';
-}
-
 /** No entity has the id 0. */
 function existing(reference: EntityReference): EntityId {
   return typeof reference === 'number' ? reference : (0 as EntityId);
 }
 
-function valueOf(property: PropertyDeclaration, { properties }: Entity): JsonValue {
-  return valueIn(property, properties) ?? property.defaultValue ?? null;
-}
-
-/** The same view, which also adds every key that it does not know to `missing`. */
-function noting(view: GraphOverlay, missing: CacheKey[]): GraphView {
-  const noted = <Value>(value: Value | undefined, key: CacheKey): Value | undefined => {
-    if (value === undefined) missing.push(key);
-    return value;
-  };
-  return {
-    entity: (id) => noted(view.entity(id), { kind: 'entity', id }),
-    unique: (type, key) => noted(view.unique(type, key), { kind: 'unique', type, key }),
-    association: (from, type, to) => noted(view.association(from, type, to), { kind: 'association', from, type, to }),
-    count: (from, type) => noted(view.count(from, type), { kind: 'count', from, type }),
-    list: (from, type, length) =>
-      noted(view.list(from, type, length), { kind: 'list', from, type, length: view.lengthBelow(from, type, length) }),
-  };
+/** The value of a property, in a form that can be compared. A time can be written in several ways. */
+function valueOf(property: PropertyDeclaration, { properties }: Pick<Entity, 'properties'>): JsonValue {
+  const value = valueIn(property, properties) ?? property.defaultValue ?? null;
+  if (property.kind !== 'DateTime' || value === null) return value;
+  const instant = (time: JsonValue): JsonValue =>
+    typeof time === 'string' && isDateTime(time) ? instantOf(time) : time;
+  return Array.isArray(value) ? value.map(instant) : instant(value);
 }

@@ -2,20 +2,19 @@
  * Checks that a bulk mutation acts on exactly the entities that meet its conditions at its commit. A node has found them in the database, as of an
  * earlier log index. Only entities that a later change concerns can have joined or left them, so the leader checks only these.
  */
-import type { CacheKey } from '../cache-key.ts';
 import { isOneOf, type Declarations } from '../declarations.ts';
 import type { Association, Entity } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 import type { EffectHead } from '../payload/log-payload.ts';
-import { Scan } from '../query/scan.ts';
-import { subjectEntity, type RuleView } from '../rules/access-paths.ts';
+import type { Scan } from '../query/scan.ts';
+import { subjectEntity } from '../rules/subject-entity.ts';
 import { rightsOf } from '../rules/read-rights.ts';
-import { RuleConditions } from '../rules/rule-conditions.ts';
+import { leafConditions } from '../rules/logic.ts';
+import { CheckedGraph } from './checked-graph.ts';
 import type { Command, Matches } from './command.ts';
 import type { GraphOverlay } from './graph-overlay.ts';
-import { KeysMissing, type GraphView } from './graph-view.ts';
 
 /** The most values and edges that one check reads, which takes some 10 ms. With more, the entities are looked for again. */
 const readsMax = 20_000;
@@ -41,17 +40,16 @@ export function withCheckedMatches(
   { view, declarations, changes }: Check,
 ): Command {
   if (changes === undefined) throw outdated();
-  const graph = new CheckedGraph(view, declarations);
+  const graph = new CheckedGraph(view, declarations, { readsMax, exceeded: outdated });
   const where = withRules(matches, command, graph);
-  const scan = new Scan(declarations, graph);
   const found = new Set(matches.ids);
   for (const id of concerned({ type: matches.type, where }, changes, graph)) {
     const entity = graph.entity(id);
     if (entity === undefined) continue;
-    const isMatch = entity?.type === matches.type && entity.deletingKey === null && meets(scan, entity, where);
+    const isMatch = entity?.type === matches.type && entity.deletingKey === null && meets(graph.scan, entity, where);
     if (isMatch !== undefined && isMatch !== found.has(id)) throw outdated();
   }
-  if (graph.missing.length > 0) throw new KeysMissing(graph.missing);
+  graph.needAll();
   const operations = command.operations.map((each) => ('ifVersion' in each ? { ...each, ifVersion: null } : each));
   return { ...command, operations };
 }
@@ -62,10 +60,8 @@ function withRules({ type, where }: Matches, { actor, session }: Command, graph:
   if (actor === undefined || declarations.rules === undefined) return where;
   const property = declarations.rules.subject;
   const subject = session?.person ?? (property && subjectEntity(graph, property, actor));
-  if (subject === undefined) throw new KeysMissing(graph.missing);
-  const isPaired = (each: AssociationType): boolean =>
-    declarations.associations.get(each)?.formerInverses === undefined;
-  const conditions = new RuleConditions(declarations, subject, isPaired);
+  const conditions = graph.rulesFor(subject ?? null);
+  graph.needAll();
   const guards = rightsOf(declarations).guardsOf({ kind: 'count-indexed', type, within: null, where });
   return [
     ...conditions.asSeen(where),
@@ -107,14 +103,14 @@ function concerned(
     if (change.kind === 'entity-put' && isOneOf(type, change.entity.type)) ids.add(change.entity.id);
     if (change.kind === 'entity-removed' && isOneOf(type, change.type)) ids.add(change.id);
   }
-  for (const condition of partsOf(where)) {
+  for (const condition of leafConditions(where)) {
     if (condition.kind !== 'associated') continue;
     const { association, inverse, newest } = condition;
     const ends = newest === undefined ? condition.where.find((each) => each.kind === 'ids')?.ids : undefined;
     for (const { from, to } of changedEdges(association, changes)) if (ends?.includes(to) !== false) ids.add(from);
     // Edges with an inverse go with the entity to which they lead.
     const hasValues =
-      partsOf(condition.where).some(({ kind }) => kind === undefined) ||
+      leafConditions(condition.where).some(({ kind }) => kind === undefined) ||
       (inverse === null && changes.some(({ kind }) => kind === 'entity-removed'));
     for (const id of referrers(concerned(condition, changes, graph, hasValues), inverse, graph)) ids.add(id);
   }
@@ -139,46 +135,4 @@ function referrers(ids: Iterable<EntityId>, inverse: AssociationType | null, gra
     if (back === null || back?.complete === false) throw outdated();
     return back?.edges.map(({ to }) => to) ?? [];
   });
-}
-
-/** The conditions within `any` and `not`. */
-function partsOf(where: Conditions): Conditions {
-  return where.flatMap((condition) => {
-    if (condition.kind === 'any') return condition.of.flatMap(partsOf);
-    return condition.kind === 'not' ? partsOf(condition.where) : [condition];
-  });
-}
-
-/** Counts what is read, and notes what the view lacks. */
-class CheckedGraph implements RuleView {
-  readonly missing: CacheKey[] = [];
-  readonly declarations: Declarations;
-  readonly #view: GraphOverlay;
-  #reads = 0;
-
-  constructor(view: GraphOverlay, declarations: Declarations) {
-    this.declarations = declarations;
-    this.#view = view;
-  }
-
-  readonly entity: GraphView['entity'] = (id) => this.#noted(this.#view.entity(id), { kind: 'entity', id });
-
-  readonly unique: GraphView['unique'] = (type, key) =>
-    this.#noted(this.#view.unique(type, key), { kind: 'unique', type, key });
-
-  readonly association: GraphView['association'] = (from, type, to) =>
-    this.#noted(this.#view.association(from, type, to), { kind: 'association', from, type, to });
-
-  readonly list: GraphView['list'] = (from, type, length) => {
-    const prefix = this.#view.list(from, type, length);
-    this.#reads += prefix?.edges.length ?? 0;
-    // The changes in flight may have shortened the list that is loaded.
-    return this.#noted(prefix, { kind: 'list', from, type, length: this.#view.lengthBelow(from, type, length) });
-  };
-
-  #noted<Value>(value: Value | undefined, key: CacheKey): Value | undefined {
-    if (++this.#reads > readsMax) throw outdated();
-    if (value === undefined) this.missing.push(key);
-    return value;
-  }
 }

@@ -23,19 +23,27 @@ interface Creation {
   readonly properties: PropertyChanges;
 }
 
+/** For imports. A property that has left the schema may still have a long text, which an export contains. */
+interface ImportedTexts {
+  /** The undeclared properties that are stored as long texts. For mixed nodes of 0.3.0: such a leader refuses them as too large. */
+  readonly longTexts?: readonly string[];
+}
+
 export type Operation =
-  | (Creation & {
-      readonly kind: 'create-entity';
-      /** For imports: later commands add the associations that the type requires. */
-      readonly isIncomplete?: boolean;
-    })
+  | (Creation &
+      ImportedTexts & {
+        readonly kind: 'create-entity';
+        /** For imports: later commands add the associations that the type requires. */
+        readonly isIncomplete?: boolean;
+      })
   /** If an entity has the unique value already, it is changed instead. */
   | (Creation & { readonly kind: 'put-entity' })
-  | (Target & {
-      readonly kind: 'update-entity';
-      readonly properties: PropertyChanges;
-      readonly ifVersion: LogIndex | null;
-    })
+  | (Target &
+      ImportedTexts & {
+        readonly kind: 'update-entity';
+        readonly properties: PropertyChanges;
+        readonly ifVersion: LogIndex | null;
+      })
   | (Target & { readonly kind: 'delete-entity'; readonly ifVersion: LogIndex | null })
   | {
       readonly kind: 'add-association';
@@ -126,17 +134,12 @@ export interface Command {
    * command in their place, so that a retry is recognised. It is not sent to the leader.
    */
   readonly intent?: JsonValue;
-  /** For a bulk mutation: how its entities were found. For mixed nodes of 0.2.1: such a leader ignores it, and compares only their versions. */
+  /** For a bulk mutation: how its entities were found. */
   readonly matches?: Matches;
   /** The subject of the client's token, by which the command is authorized; null: it has none. Absent: no rules bind the client. */
   readonly actor?: string | null;
-  /**
-   * That of a person who has signed in. The leader refuses the command if it has ended, and finds the actor by it.
-   * For mixed nodes of 0.2.1: such a leader ignores it.
-   */
+  /** That of a person who has signed in. The leader refuses the command if it has ended, and finds the actor by it. */
   readonly session?: Session;
-  /** For mixed nodes of 0.2.1: such a leader would misread the command, so it is sent in a form that it refuses. */
-  readonly needsUpgrade?: true;
   /** A type that the schema no longer declares. The operations delete its entities or associations, and nothing else. */
   readonly purges?: string;
   /** For the import of an export: triggers do not run, unless it has an actor. */
@@ -193,6 +196,7 @@ const identifies: Readonly<Record<Field, boolean>> = {
   type: true,
   properties: true,
   isIncomplete: false,
+  longTexts: false,
   id: true,
   expectedType: true,
   ifVersion: true,
@@ -225,8 +229,10 @@ function identityOf(operation: Operation): string {
 /** The command of a person, who cannot claim to import: each new entity needs its required associations, and passes all checks. */
 export function withoutImports<Asked extends Command>(command: Asked): Asked {
   const isImport = (operation: Operation): boolean =>
-    operation.kind === 'create-entity' && operation.isIncomplete === true;
+    'longTexts' in operation || (operation.kind === 'create-entity' && operation.isIncomplete === true);
   if (!command.operations.some(isImport)) return command;
-  const operations = command.operations.map((each) => (isImport(each) ? { ...each, isIncomplete: false } : each));
+  const operations = command.operations.map((each) =>
+    isImport(each) ? { ...each, isIncomplete: false, longTexts: [] } : each,
+  );
   return { ...command, operations };
 }

@@ -6,7 +6,7 @@ import type { EntityType, LogIndex } from '../identifiers.ts';
 import { jsonEqual, mergeProperties } from '../json.ts';
 import type { OperationResult } from '../payload/log-payload.ts';
 import { replacingNewNames } from '../schema-names.ts';
-import { longNames, storeTexts } from '../long-texts.ts';
+import { longNames, storeTexts, withImportedTexts } from '../long-texts.ts';
 import type { OperationOf } from './command.ts';
 import { withClearedDefaults, withDefaults } from './default-values.ts';
 import type { GraphDraft } from './graph-draft.ts';
@@ -15,13 +15,15 @@ import { nameOf, Refusal } from './refusal.ts';
 import { changeKeys, refuseTakenKeys, withStoredKeys } from './unique-keys.ts';
 import { checkEntityProperties, checkPropertiesSize } from './validate-properties.ts';
 
+const unchanged: OperationResult = { id: null, changed: false, type: null };
+
 export function createEntity(
   operation: OperationOf<'create-entity' | 'put-entity'>,
   context: EvaluationContext,
 ): OperationResult {
   const { draft } = context;
   const { type } = operation;
-  const declaration = declarationOf(draft, type);
+  const declaration = withImportedTexts(declarationOf(draft, type), operation);
   const given = withDefaults(operation.properties, declaration);
   const after = mergeProperties({}, withStoredKeys(declaration, given));
   refuseTakenKeys(draft, { declaration, id: null, before: null, after });
@@ -48,13 +50,15 @@ export function updateEntity(operation: OperationOf<'update-entity'>, context: E
   const { draft } = context;
   const entity = existingEntity(context, operation.id, operation.expectedType);
   refuseOtherVersion(draft, entity, operation.ifVersion);
-  const declaration = declarationOf(draft, entity.type);
+  // It is only named because its associations change.
+  if (Object.keys(operation.properties).length === 0) return unchanged;
+  const declaration = withImportedTexts(declarationOf(draft, entity.type), operation);
   // If the client named no type, the required properties are known only now.
   checkEntityProperties({ properties: operation.properties, declaration, create: false, path: 'properties' });
   const changes = replacingNewNames(withClearedDefaults(operation.properties, declaration), declaration.properties);
   const after = mergeProperties(entity.properties, withStoredKeys(declaration, changes));
   const properties = storeTexts(context, declaration, { before: entity.properties, after });
-  if (jsonEqual(properties, entity.properties)) return { id: null, changed: false, type: null };
+  if (jsonEqual(properties, entity.properties)) return unchanged;
   checkPropertiesSize(withoutAccumulators(properties), 'properties');
 
   const keys = { declaration, id: entity.id, before: entity.properties, after: properties };

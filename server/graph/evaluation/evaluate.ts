@@ -1,8 +1,8 @@
-import { associationsFrom, isBound, type Declarations } from '../declarations.ts';
+import { associationsFrom, constrains, type Declarations } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
 import type { Effect, OperationResult, Outcome } from '../payload/log-payload.ts';
 import { followComputed } from '../computed/follow-changes.ts';
-import { GraphError, refusalDetails } from '../errors.ts';
+import { GraphError, recordedDetails } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { isCall, type Command, type Operation, type OperationOf } from './command.ts';
@@ -67,9 +67,9 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   const results: OperationResult[] = [];
   const alone = command.operations.length === 1;
   const { rules } = declarations;
-  // Without an actor, no rules bind the command. A function decides for itself what the client may do.
-  const isBound = rules !== undefined && command.actor !== undefined && !isCall(command);
-  const authorization = isBound ? new CommandAuthorization(draft, rules, command) : null;
+  // Without an actor, no rules bind the command. They say who may call a function, which decides the rest itself.
+  const isRestricted = rules !== undefined && command.actor !== undefined && !isCall(command);
+  const authorization = isRestricted ? new CommandAuthorization(draft, rules, command) : null;
   const hidden = authorization?.hidden ?? nothing;
   const context: EvaluationContext = { draft, results, key: options.key, nextId: options.nextId, alone, hidden };
   const app = functions === null ? null : new CalledFunctions({ functions, evaluateOperation, context, view, command });
@@ -78,13 +78,16 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
   try {
     refuseUnknownPurge(command, declarations);
     authorization?.authorizeBefore();
+    if (rules?.actions !== undefined && command.actor !== undefined && isCall(command))
+      new CommandAuthorization(draft, rules, command).authorizeBefore();
     for (const { reference, refusal } of present.values())
       if (typeof reference === 'number' && hidden.has(reference)) throw refusal;
     for (const operation of command.operations) {
       position = results.length;
       if (operation.kind === 'call') results.push(...(app ?? noFunctions(operation)).call(operation));
       else {
-        const result = evaluateOperation(operation, context);
+        const isTakenBack = authorization?.takingBack.has(operation) === true;
+        const result = evaluateOperation(operation, isTakenBack ? { ...context, hidden: nothing } : context);
         if (result === largeDeletion) {
           app?.runTriggers(nothing);
           return { outcome: { kind: 'pending' }, effects: draft.takeEffects() };
@@ -106,8 +109,10 @@ function evaluateKnown(options: EvaluateOptions, { command, present }: SettledCo
     // Some checks depend on the type of an entity. If only the graph knows that type, they refuse here, with a GraphError.
     if (error instanceof FunctionFailed || (!(error instanceof Refusal) && !(error instanceof GraphError))) throw error;
     const isForSubject = authorization !== null && error instanceof Refusal;
-    const message = prefixed(position, isForSubject ? error.messageForSubjects : error.message, command);
-    return { outcome: { kind: 'refused', code: error.code, message, ...refusalDetails(error.details) }, effects: [] };
+    const { code } = error;
+    const shown = new GraphError(code, isForSubject ? error.messageForSubjects : error.message, error.details);
+    const { message, details } = located(shown, position, command);
+    return { outcome: { kind: 'refused', code, message, ...recordedDetails(details) }, effects: [] };
   }
   for (const [at, { reference, type }] of present) {
     const id = typeof reference === 'number' ? reference : (results[reference.created]?.id ?? null);
@@ -124,8 +129,8 @@ function refuseUnknownPurge({ purges, operations }: Command, { associations, rem
 }
 
 /** Names the operation in the same way as `validateCommand`, so that the sender of a batch finds it. */
-function prefixed(position: number | null, message: string, { operations }: Command): string {
-  return position === null || operations.length === 1 ? message : inOperation(position, message);
+function located(error: GraphError, position: number | null, { operations }: Command): GraphError {
+  return position === null || operations.length === 1 ? error : inOperation(position, error);
 }
 
 function noFunctions({ name }: OperationOf<'call'>): never {
@@ -181,7 +186,7 @@ function evaluateOperation(operation: Operation, context: EvaluationContext): Op
 function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly OperationResult[]): void {
   const { declarations } = draft;
   if (!requiresAny(declarations)) return;
-  // For mixed nodes of 0.2.1: their gateway passes on that a person claims to import.
+  // A node whose schema has no `@subject` yet passes on that a person claims to import.
   const isOfPerson = command.actor !== undefined && Boolean(declarations.rules?.subject);
   const incomplete = isOfPerson ? new Set<EntityId>() : incompleteOf(command, results);
   const entityName = (type: string): string => entityTypeName(declarations, type);
@@ -189,12 +194,13 @@ function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly
     if (effect.kind === 'entity-put' && effect.created && !incomplete.has(effect.entity.id)) {
       const { entity } = effect;
       const missing = associationsFrom(declarations, entity.type).find(
-        (each) => each.required === true && isBound(each, entity.type) && draft.count(entity.id, each.type) === 0,
+        (each) => each.required === true && constrains(each, entity.type) && draft.count(entity.id, each.type) === 0,
       );
       if (missing !== undefined) {
         const needed = `${associationName(missing)} is required: a ${entityName(entity.type)} needs a ${entityName(missing.toType)}`;
         const position = results.findIndex(({ id }) => id === entity.id);
-        throw new Refusal('BAD_INPUT', prefixed(position < 0 ? null : position, needed, command));
+        const error = new GraphError('BAD_INPUT', needed, { field: associationName(missing) });
+        throw located(error, position < 0 ? null : position, command);
       }
     }
     if (effect.kind !== 'association-removed') continue;
@@ -202,7 +208,7 @@ function refuseIncomplete(draft: GraphDraft, command: Command, results: readonly
     if (association?.required !== true) continue;
     const entity = draft.entity(effect.from);
     if (entity === null || entity.deletingKey !== null || draft.count(effect.from, effect.type) > 0) continue;
-    if (!isBound(association, entity.type)) continue;
+    if (!constrains(association, entity.type)) continue;
     throw new Refusal(
       'CONFLICT',
       `${nameOf(declarations, entity)} cannot be without its ${associationName(association)}: replace it, or delete the ${entityName(entity.type)}`,

@@ -171,7 +171,7 @@ export class GraphDraft {
   }
 
   /** The last effect on each row, so far. */
-  get effects(): Iterable<Effect> {
+  get effects(): readonly Effect[] {
     return this.#effects;
   }
 

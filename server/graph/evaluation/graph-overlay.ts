@@ -15,39 +15,40 @@ const emptyList: ListPrefix = { edges: [], complete: true };
  */
 export class GraphOverlay implements GraphView {
   readonly #base: GraphView;
-  readonly #entities = new Map<EntityId, Entity | null>();
+  // A command makes several overlays, and most of their maps would stay empty. So each is null until it is needed.
+  #entities: Map<EntityId, Entity | null> | null = null;
   /** Entities created by the effects. The base does not know them, so it is not asked about them. */
-  readonly #created = new Set<EntityId>();
+  #created: Set<EntityId> | null = null;
   /** Those of them whose id an earlier entry gave out. Null: none. */
   #broughtBack: Set<EntityId> | null = null;
-  readonly #keys = new Map<EntityType, Map<string, EntityId | null>>();
-  readonly #associations = new Map<AssociationType, Map<EntityId, Map<EntityId, Association | null>>>();
-  readonly #counts = new Map<AssociationType, Map<EntityId, number>>();
+  #keys: Map<EntityType, Map<string, EntityId | null>> | null = null;
+  #associations: Map<AssociationType, Map<EntityId, Map<EntityId, Association | null>>> | null = null;
+  #counts: Map<AssociationType, Map<EntityId, number>> | null = null;
 
   constructor(base: GraphView) {
     this.#base = base;
   }
 
   entity(id: EntityId): Entity | null | undefined {
-    const changed = this.#entities.get(id);
+    const changed = this.#entities?.get(id);
     return changed === undefined ? this.#base.entity(id) : changed;
   }
 
   unique(type: EntityType, key: string): EntityId | null | undefined {
-    const changed = this.#keys.get(type)?.get(key);
+    const changed = this.#keys?.get(type)?.get(key);
     return changed === undefined ? this.#base.unique(type, key) : changed;
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
     const changed = this.#changes(from, type).get(to);
     if (changed !== undefined) return changed;
-    return this.#created.has(from) || this.#hasNewId(to) ? null : this.#base.association(from, type, to);
+    return this.hasCreated(from) || this.#hasNewId(to) ? null : this.#base.association(from, type, to);
   }
 
   count(from: EntityId, type: AssociationType): number | undefined {
-    const changed = this.#counts.get(type)?.get(from);
+    const changed = this.#counts?.get(type)?.get(from);
     if (changed !== undefined) return changed;
-    return this.#created.has(from) ? 0 : this.#base.count(from, type);
+    return this.hasCreated(from) ? 0 : this.#base.count(from, type);
   }
 
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
@@ -60,15 +61,15 @@ export class GraphOverlay implements GraphView {
 
   /** How many edges the base must return for `list` to answer: each change may have removed one of them. 0: the base is not asked. */
   lengthBelow(from: EntityId, type: AssociationType, length: number): number {
-    return this.#created.has(from) ? 0 : length + this.#changes(from, type).size;
+    return this.hasCreated(from) ? 0 : length + this.#changes(from, type).size;
   }
 
   hasCreated(id: EntityId): boolean {
-    return this.#created.has(id);
+    return this.#created?.has(id) === true;
   }
 
   hasChangedEntity(id: EntityId): boolean {
-    return this.#entities.has(id);
+    return this.#entities?.has(id) === true;
   }
 
   /** Whether an effect so far was on the same row as this one. */
@@ -76,13 +77,13 @@ export class GraphOverlay implements GraphView {
     const key = changedKey(effect);
     switch (key.kind) {
       case 'entity':
-        return this.#entities.has(key.id);
+        return this.hasChangedEntity(key.id);
       case 'unique':
-        return this.#keys.get(key.type)?.has(key.key) === true;
+        return this.#keys?.get(key.type)?.has(key.key) === true;
       case 'association':
         return this.#changes(key.from, key.type).has(key.to);
       case 'count':
-        return this.#counts.get(key.type)?.has(key.from) === true;
+        return this.#counts?.get(key.type)?.has(key.from) === true;
     }
   }
 
@@ -93,19 +94,21 @@ export class GraphOverlay implements GraphView {
   applyOne(effect: Effect): void {
     switch (effect.kind) {
       case 'entity-put':
-        this.#entities.set(effect.entity.id, effect.entity);
+        (this.#entities ??= new Map()).set(effect.entity.id, effect.entity);
         if (!effect.created) return;
-        this.#created.add(effect.entity.id);
+        (this.#created ??= new Set()).add(effect.entity.id);
         if (createdIn(effect.entity.id) < effect.entity.version)
           (this.#broughtBack ??= new Set()).add(effect.entity.id);
         return;
       case 'entity-removed':
-        this.#entities.set(effect.id, null);
+        (this.#entities ??= new Map()).set(effect.id, null);
         return;
       case 'key-put':
+        this.#keys ??= new Map();
         of(this.#keys, effect.type).set(effect.key, effect.id);
         return;
       case 'key-removed':
+        this.#keys ??= new Map();
         of(this.#keys, effect.type).set(effect.key, null);
         return;
       case 'association-put':
@@ -115,6 +118,7 @@ export class GraphOverlay implements GraphView {
         this.#changeAssociation(effect, null);
         return;
       case 'count-put':
+        this.#counts ??= new Map();
         of(this.#counts, effect.type).set(effect.from, effect.count);
         return;
     }
@@ -122,15 +126,16 @@ export class GraphOverlay implements GraphView {
 
   /** False for a deleted entity that was brought back: edges without an inverse have outlived it. */
   #hasNewId(id: EntityId): boolean {
-    return this.#created.has(id) && this.#broughtBack?.has(id) !== true;
+    return this.hasCreated(id) && this.#broughtBack?.has(id) !== true;
   }
 
   #changeAssociation(edge: EdgeName, association: Association | null): void {
+    this.#associations ??= new Map();
     of(of(this.#associations, edge.type), edge.from).set(edge.to, association);
   }
 
   #changes(from: EntityId, type: AssociationType): ReadonlyMap<EntityId, Association | null> {
-    return this.#associations.get(type)?.get(from) ?? empty;
+    return this.#associations?.get(type)?.get(from) ?? empty;
   }
 }
 

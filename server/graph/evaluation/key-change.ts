@@ -1,4 +1,5 @@
 /** The commits by which the leader replaces the stored keys, page by page, when another property becomes unique. */
+import { bound } from '../bound.ts';
 import type { Entity } from '../entity.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { Effect } from '../payload/log-payload.ts';
@@ -7,7 +8,7 @@ import { GraphDraft, type DraftOptions } from './graph-draft.ts';
 import { keyIn } from './unique-keys.ts';
 
 /** Entities that one commit of a key change looks at. This keeps its effects within the bound for a step of a large deletion. */
-export const keyChangeEntitiesMax = 500;
+export const keyChangeEntitiesMax = bound(500, { small: 2 });
 
 export interface KeyStep extends DraftOptions {
   readonly type: EntityType;

@@ -7,7 +7,7 @@ import type {
   PropertyDeclaration,
 } from '../declarations.ts';
 import { credentialsProperty, type JsonValue, type Properties } from '../entity.ts';
-import { GraphError } from '../errors.ts';
+import { GraphError, withDetails } from '../errors.ts';
 import {
   jsonDepthMax,
   keyCharactersMax,
@@ -34,9 +34,14 @@ import type { PropertyChanges } from './command.ts';
 
 /**
  * Checks properties with any names and any JSON. Edges need no more; for entities it is the first check. Null stands for removal.
- * `long`: the names that may have a long text.
+ * `long`: the names that may have a long text. `declared`: errors use its names for renamed properties.
  */
-export function checkProperties(properties: PropertyChanges, path: string, long: readonly string[] = []): void {
+export function checkProperties(
+  properties: PropertyChanges,
+  path: string,
+  long: readonly string[] = [],
+  declared?: EntityDeclaration['properties'],
+): void {
   if (typeof properties !== 'object' || properties === null || Array.isArray(properties)) {
     throw new GraphError('BAD_INPUT', `${path} must be a JSON object`);
   }
@@ -48,10 +53,15 @@ export function checkProperties(properties: PropertyChanges, path: string, long:
     checkName(name, path);
     checkString(name, `the name of a property in ${path}`, propertyNameCharactersMax);
     const value = properties[name];
-    if (typeof value === 'string' && long.includes(name)) {
-      checkLongText(value, `${path}.${name}`);
-      emptied[name] = '';
-    } else checkJson(value, `${path}.${name}`);
+    const shown = declared?.get(name)?.renamed ?? name;
+    try {
+      if (typeof value === 'string' && long.includes(name)) {
+        checkLongText(value, `${path}.${shown}`);
+        emptied[name] = '';
+      } else checkJson(value, `${path}.${shown}`);
+    } catch (error) {
+      throw withDetails(error, { field: shown });
+    }
   }
   checkPropertiesSize(long.length === 0 ? properties : { ...properties, ...emptied }, path);
 }
@@ -104,7 +114,7 @@ export function checkEntityProperties(options: {
   readonly kept?: Properties;
 }): void {
   const { properties, declaration, create, kept = {} } = options;
-  checkProperties(properties, options.path, longNames(declaration.properties));
+  checkProperties(properties, options.path, longNames(declaration.properties), declaration.properties);
   for (const property of declaration.properties.values()) {
     const value = Object.hasOwn(properties, property.name) ? properties[property.name] : undefined;
     const path = `${options.path}.${propertyName(property)}`;
@@ -123,9 +133,7 @@ export function checkEntityProperties(options: {
       if (property.name === declaration.key || declaration.unique?.includes(property.name) === true)
         checkKey(value, path, { allowsSpaces: allowsSpaces(declaration.type, property.name) });
     } catch (error) {
-      throw error instanceof GraphError
-        ? new GraphError(error.code, error.message, { field: propertyName(property) })
-        : error;
+      throw withDetails(error, { field: propertyName(property) });
     }
   }
 }
@@ -142,9 +150,7 @@ export function checkAssociationProperties(
 function checkDeclaredValue(property: PropertyDeclaration, value: JsonValue, path: string): void {
   if (!property.list) return checkScalar(property, value, path);
   if (!Array.isArray(value)) throw new GraphError('BAD_INPUT', `${path} must be a list of ${property.kind}`);
-  const { maxItems = value.length } = property.constraint ?? {};
-  if (value.length > maxItems)
-    throw new GraphError('BAD_INPUT', `${path} must have at most ${maxItems} values, not ${value.length}`);
+  checkConstraint(property.constraint ?? {}, value, path);
   value.forEach((item: JsonValue, index) => checkScalar(property, item, `${path}[${index}]`));
 }
 
@@ -156,11 +162,15 @@ function checkScalar(property: PropertyDeclaration, value: JsonValue, path: stri
     const allowed = property.values.map((each) => shownText(property, each)).join(', ');
     throw new GraphError('BAD_INPUT', `${path} must be one of ${allowed}, not ${describe(value)}`);
   }
-  if (property.constraint !== undefined) checkConstraint(property.constraint, value, path);
+  // An item of a list of JSON may be a list itself, which `maxItems` is not about.
+  if (property.constraint !== undefined && !Array.isArray(value)) checkConstraint(property.constraint, value, path);
 }
 
-function checkConstraint(constraint: PropertyConstraint, value: JsonValue, path: string): void {
-  const { min, max, minLength, maxLength } = constraint;
+/** Checks a number, a text, or the length of a list. */
+export function checkConstraint(constraint: PropertyConstraint, value: JsonValue, path: string): void {
+  const { min, max, minLength, maxLength, maxItems = Infinity } = constraint;
+  if (Array.isArray(value) && value.length > maxItems)
+    throw new GraphError('BAD_INPUT', `${path} must have at most ${maxItems} values, not ${value.length}`);
   if (typeof value === 'number' && !isWithin(value, min, max))
     throw new GraphError('BAD_INPUT', `${path} must be ${rangeText(min, max)}, not ${value}`);
   // A text has no more characters than UTF-16 units, so most need not be counted.
@@ -204,7 +214,9 @@ function checkKey(value: JsonValue, path: string, options: { readonly allowsSpac
   if (value === '') throw new GraphError('BAD_INPUT', `${path} must be unique and cannot be empty`);
   if (typeof value !== 'string' || !isKeyText(value) || (!options.allowsSpaces && value.includes(' '))) {
     const spaces = options.allowsSpaces ? 'with single spaces between words and no' : 'without spaces and';
-    throw new GraphError('BAD_INPUT', `${path} may only contain printable characters, ${spaces} invisible characters`);
+    throw new GraphError('BAD_INPUT', `${path} may only contain printable characters, ${spaces} invisible characters`, {
+      reason: 'KEY_CHARACTERS',
+    });
   }
   checkString(value, path, keyCharactersMax);
 }

@@ -1,11 +1,11 @@
 import { isOneOf, keySpaces } from '../declarations.ts';
 import type { AssociationDeclaration, Declarations, EntityDeclaration } from '../declarations.ts';
-import { GraphError } from '../errors.ts';
+import { GraphError, withDetails } from '../errors.ts';
 import type { AssociationType, EntityType } from '../identifiers.ts';
 import { operationsMax, timeMsMax, timeMsMin } from '../limits.ts';
 import { associationName, entityTypeName } from '../schema-names.ts';
 import { checkPlainObject } from '../json.ts';
-import { longNames } from '../long-texts.ts';
+import { longNames, withImportedTexts } from '../long-texts.ts';
 import { isCreation, type Command, type EntityReference, type Operation, type OperationOf } from './command.ts';
 import { moduleOperation } from './graph-module.ts';
 import {
@@ -48,9 +48,14 @@ export function validateCommand(command: Command, declarations: Declarations): v
       `${operations.length} operations, at most ${operationsMax} are allowed in one command`,
     );
   }
-  for (let position = 0; position < operations.length; position++)
-    if (command.purges === undefined) checkOperation({ declarations, operations, position });
-    else checkPurge({ declarations, operations, position }, command.purges);
+  for (let position = 0; position < operations.length; position++) {
+    try {
+      if (command.purges === undefined) checkOperation({ declarations, operations, position });
+      else checkPurge({ declarations, operations, position }, command.purges);
+    } catch (error) {
+      throw operations.length === 1 ? error : withDetails(error, { position });
+    }
+  }
   // The node that was asked has rules, and this one cannot apply them.
   if (command.actor !== undefined && declarations.rules === undefined)
     throw new GraphError(
@@ -67,7 +72,7 @@ function checkOperation(check: Check): void {
     case 'create-entity':
     case 'put-entity': {
       const { properties, type, kind } = operation;
-      const declaration = declaredEntity(check, type);
+      const declaration = withImportedTexts(declaredEntity(check, type), operation);
       if (kind === 'put-entity') refuseAfterMovedKeys(check, declaration);
       return checkEntityProperties({ properties, declaration, create: true, path: path(check, 'properties') });
     }
@@ -125,10 +130,16 @@ function refuseAfterMovedKeys(check: Check, declaration: EntityDeclaration): voi
 
 function checkCall(check: Check, { name, input }: OperationOf<'call'>): void {
   if (typeof name !== 'string' || check.operations.length > 1) throw badInput(check, 'must be a function alone');
-  const at = path(check, 'input');
   // Only the function knows which of its texts it writes to a long property.
   const hasLong = check.declarations.entities.values().some(({ properties }) => longNames(properties).length > 0);
-  checkProperties(hasLong ? withoutTexts(input, at) : input, at);
+  try {
+    checkProperties(hasLong ? withoutTexts(input, 'input') : input, 'input');
+  } catch (error) {
+    // The caller has sent the members of `input` as arguments.
+    throw error instanceof GraphError
+      ? new GraphError(error.code, error.message.replace(/^input\./, ''), error.details)
+      : error;
+  }
 }
 
 function checkOfModule(check: Check, { name, input }: OperationOf<'module'>): void {
@@ -144,7 +155,7 @@ function checkUpdate(check: Check, operation: OperationOf<'update-entity'>): voi
   const { properties } = operation;
   // Without a type, only the graph knows what the entity is. `evaluate` checks the declared properties then.
   if (type === null) return checkProperties(properties, path(check, 'properties'));
-  const declaration = declaredEntity(check, type);
+  const declaration = withImportedTexts(declaredEntity(check, type), operation);
   checkEntityProperties({ properties, declaration, create: false, path: path(check, 'properties') });
 }
 

@@ -116,13 +116,13 @@ function readPayload<Record>(
   index: LogIndex,
   readOne: (reader: PackedReader, context: EntryContext) => Record,
 ): PayloadOf<Record> {
-  const { fields, kind, types, ...head } = readHead(reader);
+  const { fields, kind, types, time, leader } = readHead(reader);
   let payload: PayloadOf<Record>;
-  if (kind === 'expiry') payload = { kind, ...head, before: reader.number(), ...readKeyTimes(reader, fields - 4) };
+  if (kind === 'expiry') payload = { kind, time, leader, before: reader.number(), ...readKeyTimes(reader, fields - 4) };
   else if (kind === 'mutations') {
-    const context = { index, time: head.time, types };
+    const context = { index, time, types };
     const records = reader.each(() => readOne(reader, context));
-    payload = { kind, ...head, records, ...readKeyTimes(reader, fields - 5) };
+    payload = { kind, time, leader, records, ...readKeyTimes(reader, fields - 5) };
   } else throw new Error(`unknown kind ${JSON.stringify(kind)}`);
   if (reader.at !== reader.bytes.length)
     throw new Error(`the payload ends at ${reader.at} of ${reader.bytes.length} bytes`);
@@ -144,11 +144,15 @@ function readRecord(reader: PackedReader, context: EntryContext): CommandRecord 
   const fields = reader.list();
   const key = readKey(reader);
   const hash = reader.isText() ? reader.text() : reader.binary('base64url');
-  const outcome = readOutcome(reader, context);
+  let outcome = readOutcome(reader, context);
   const effects = reader.each(() => readEffect(reader, context));
-  // Only records whose key belongs to a client have a fifth field.
-  const client = fields > 4 ? reader.text() : undefined;
-  reader.skipRest(fields, client === undefined ? 4 : 5);
+  // Most records have neither a client to whom their key belongs, nor the value of a function.
+  const fifth = fields > 4 ? reader.text() : undefined;
+  const value = fields > 5 && reader.isText() ? reader.text() : null;
+  const client = value !== null && fifth === '' ? undefined : fifth;
+  reader.skipRest(fields, Math.min(fields, value === null ? 5 : 6));
+  if (value !== null && outcome.kind === 'done')
+    outcome = { ...outcome, results: outcome.results.map((result) => ({ ...result, value })) };
   if (reader.at !== end) throw new Error(`a record ends at ${reader.at} instead of ${end}`);
   return { key, hash, outcome: client === undefined ? outcome : { ...outcome, client }, effects };
 }
@@ -213,8 +217,9 @@ function readOutcome(reader: PackedReader, context: EntryContext): Outcome {
       if (code === undefined) throw new Error(`unknown error code ${JSON.stringify(name)}`);
       const message = reader.text();
       const details = fields < 5 ? null : refusalDetails({ field: reader.text(), reason: reader.text() });
-      reader.skipRest(fields, details === null ? 3 : 5);
-      return { kind: 'refused', code, message, ...details };
+      const position = fields < 6 ? null : { position: reader.number() };
+      reader.skipRest(fields, details === null ? 3 : Math.min(fields, 6));
+      return { kind: 'refused', code, message, ...details, ...position };
     }
     case 2:
       reader.skipRest(fields, 1);
@@ -238,11 +243,11 @@ function readEffect(reader: PackedReader, context: EntryContext): Effect {
       reader.skipRest(fields, 9);
       const { id, type } = head.entity;
       const entity = { id, type, properties: noProperties, createdAt, updatedAt, version, deletingKey };
-      return { ...head, entity: withProperties(entity, properties) };
+      return { kind: head.kind, entity: withProperties(entity, properties), created: head.created };
     }
     case 'association-put': {
       const { from, type, to } = head.association;
-      const created = reader.isNull() ? {} : { created: reader.flag() };
+      const created = reader.isNull() ? null : reader.flag();
       // An edge without properties, made by this entry, has only the first five fields.
       const isPlain = fields === 5;
       const time = isPlain ? context.time : readOrOwn(reader, context.time);
@@ -250,7 +255,7 @@ function readEffect(reader: PackedReader, context: EntryContext): Effect {
       const properties = isPlain ? '{}' : readProperties(reader);
       if (!isPlain) reader.skipRest(fields, 8);
       const association = withProperties({ from, type, to, time, properties: noProperties, version }, properties);
-      return { kind: head.kind, association, ...created };
+      return created === null ? { kind: head.kind, association } : { kind: head.kind, association, created };
     }
     case 'key-put': {
       const effect = { ...head, id: readId(reader, context) };
@@ -258,7 +263,7 @@ function readEffect(reader: PackedReader, context: EntryContext): Effect {
       return effect;
     }
     case 'count-put': {
-      const effect = { ...head, count: reader.number() };
+      const effect = { kind: head.kind, from: head.from, type: head.type, count: reader.number() };
       reader.skipRest(fields, 4);
       return effect;
     }

@@ -45,7 +45,8 @@ export class PayloadEncoder {
     const writer = this.#records;
     writer.cut(this.#bytes);
     writer.enclosed(() => {
-      writer.list(outcome.client === undefined ? 4 : 5);
+      const value = outcome.kind === 'done' ? outcome.results[0]?.value : undefined;
+      writer.list(value !== undefined ? 6 : outcome.client === undefined ? 4 : 5);
       if (!writer.uuid(key)) writer.text(key);
       // A hash is stored as the bytes that it encodes; any other text is stored as it is.
       if (hashForm.test(hash)) writer.base64url(hash);
@@ -53,7 +54,9 @@ export class PayloadEncoder {
       writeOutcome(writer, outcome, this.#context);
       writer.list(effects.length);
       for (const effect of effects) writeEffect(writer, effect, this.#context);
-      if (outcome.client !== undefined) writer.text(outcome.client);
+      // For mixed nodes of 0.3.0: they need a text as the fifth field, and skip the sixth.
+      if (outcome.client !== undefined || value !== undefined) writer.text(outcome.client ?? '');
+      if (value !== undefined) writer.text(value);
     });
     return writer.length - this.#bytes;
   }
@@ -152,11 +155,13 @@ function writeOutcome(writer: PackedWriter, outcome: Outcome, context: WrittenEn
       }
       return;
     case 'refused': {
-      const { code, message, field = '', reason = '' } = outcome;
-      // For mixed nodes of 0.2.1: they skip what follows the message.
-      const texts = field === '' && reason === '' ? [code, message] : [code, message, field, reason];
-      writer.tagged(1 + texts.length, 1);
+      const { code, message, field = '', reason = '', position } = outcome;
+      const texts =
+        field === '' && reason === '' && position === undefined ? [code, message] : [code, message, field, reason];
+      writer.tagged(texts.length + (position === undefined ? 1 : 2), 1);
       for (const text of texts) writer.text(text);
+      // For mixed nodes of 0.3.0: they skip what follows the reason.
+      if (position !== undefined) writer.number(position);
       return;
     }
     case 'pending':

@@ -1,4 +1,4 @@
-import type { ErrorCode, RefusalDetails } from '../errors.ts';
+import type { ErrorCode, RecordedDetails } from '../errors.ts';
 import type { EntityId, EntityType, LogIndex, NodeId, Term, TimeMs, AssociationType } from '../identifiers.ts';
 import type { CacheKey } from '../cache-key.ts';
 import type { Association, Entity } from '../entity.ts';
@@ -9,12 +9,14 @@ export interface OperationResult {
   /** The type of that entity, which may have been deleted since. */
   readonly type?: EntityType | null;
   readonly changed: boolean;
+  /** As JSON: what the function of a mutation has returned, unless that is just entities. It is then the only result. */
+  readonly value?: string;
 }
 
 /** The outcome of a command. A refusal that depends on the graph is logged like a result, without effects. */
 export type Outcome = (
   | { readonly kind: 'done'; readonly results: readonly OperationResult[] }
-  | ({ readonly kind: 'refused'; readonly code: ErrorCode; readonly message: string } & RefusalDetails)
+  | ({ readonly kind: 'refused'; readonly code: ErrorCode; readonly message: string } & RecordedDetails)
   /** The first commit of a large deletion. Its last commit has the same key, and the outcome `done`. */
   | { readonly kind: 'pending' }
 ) & {

@@ -73,6 +73,7 @@ const record: fc.Arbitrary<CommandRecord> = fc.record({
         message: fc.string(),
         field: fc.constant('days'),
         reason: fc.constant('TOO_LONG'),
+        position: fc.nat(999),
       },
       { requiredKeys: ['kind', 'code', 'message'] },
     ),

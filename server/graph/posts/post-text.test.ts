@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { indexWords, queryWords } from '../query/search-words.ts';
-import { partsOf, tagsIn } from './post-text.ts';
+import { textParts, tagsIn } from './post-text.ts';
 
 const linksIn = (text: string): readonly string[] =>
-  partsOf(text).flatMap((part) => (part.kind === 'address' ? [part.text] : []));
+  textParts(text).flatMap((part) => (part.kind === 'address' ? [part.text] : []));
 
 test.each([
   ['see https://example.com/a?b=c#d.', ['https://example.com/a?b=c#d']],
@@ -58,7 +58,7 @@ test('a long run of brackets or joiners is read in linear time', () => {
 test('keeps every character of the text', () => {
   const text = ' a @ada https://b.example/c). \n\n(http://) d\u202e ';
   expect(
-    partsOf(text)
+    textParts(text)
       .map((part) => part.text)
       .join(''),
   ).toBe(text);

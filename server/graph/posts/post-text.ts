@@ -27,7 +27,7 @@ const afterwards = /[.,;:!?'’…*。、，！？」』】\])}）]$/u;
 const brackets: Readonly<Record<string, string>> = { ')': '(', ']': '[', '}': '{' };
 
 /** Splits a text into links and the text between them. The parts together are the whole text. Addresses are only those of http and https. */
-export function partsOf(text: string): readonly TextPart[] {
+export function textParts(text: string): readonly TextPart[] {
   const addresses = split(text, 'address', address, (found) => {
     const link = withoutEnd(found);
     return isAddress(link) ? link : '';
@@ -39,7 +39,7 @@ export function partsOf(text: string): readonly TextPart[] {
 export function tagsIn(text: string): readonly string[] {
   // Most posts have none, and every write asks.
   if (!/[#@＃＠]/.test(text)) return [];
-  return partsOf(text).flatMap((part) => (part.kind === 'tag' ? part.text : []));
+  return textParts(text).flatMap((part) => (part.kind === 'tag' ? part.text : []));
 }
 
 /** The handle that a tag mentions. Null: it is a hashtag. */

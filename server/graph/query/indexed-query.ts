@@ -1,11 +1,11 @@
 /** Queries that the database answers by the indexes of properties (`property-indexes.ts`). `where.ts` makes them from what clients ask. */
-import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
+import type { AssociationType, EntityId, EntityType, TimeMs } from '../identifiers.ts';
 
 export const indexOperators = ['=', '<', '<=', '>', '>=', 'contains'] as const;
 
 /** A condition on a property with an index. The values are those of the index. */
 export interface IndexCondition {
-  /** For mixed nodes of 0.2.1: such a condition is sent without a kind. */
+  /** For mixed nodes of 0.3.0: they send and expect such a condition without a kind. */
   readonly kind?: undefined;
   /** The key of the index (`IndexForm`). */
   readonly property: string;
@@ -25,7 +25,21 @@ export type Condition =
   | { readonly kind: 'any'; readonly of: readonly Conditions[] }
   /** Not all of the conditions hold. */
   | { readonly kind: 'not'; readonly where: Conditions }
-  | AssociatedCondition;
+  | AssociatedCondition
+  | TimeCondition;
+
+/** The entity is in its list by an association with `since` <= time < `until`. Null: there is no such bound. */
+export interface TimeCondition {
+  readonly kind: 'time';
+  readonly since: TimeMs | null;
+  readonly until: TimeMs | null;
+}
+
+/**
+ * In a condition on the type, this stands for the entities that a deletion of several commits has marked. For mixed nodes of 0.3.0: it is no kind
+ * of its own, which their leader would refuse.
+ */
+export const deletingType: EntityType = '__Deleting';
 
 /** All of them must hold. */
 export type Conditions = readonly Condition[];
@@ -80,6 +94,8 @@ export interface IndexedQuery extends Asked {
   readonly kind: 'indexed';
   /** Several: entities with the same value are sorted by the next one. */
   readonly order: IndexOrder | readonly IndexOrder[] | null;
+  /** Without an order: the smallest id comes first. */
+  readonly isOldestFirst?: boolean;
   /** Exclusive. */
   readonly after: IndexPosition | null;
   readonly length: number;
@@ -117,4 +133,17 @@ export type AnyIndexedQuery = IndexedQuery | IndexedCountQuery | GroupsQuery;
 
 export function ordersOf({ order }: Pick<IndexedQuery, 'order'>): readonly IndexOrder[] {
   return order === null ? [] : [order].flat();
+}
+
+/** Whether entities with the same values are sorted by ascending id. */
+export function hasAscendingIds(query: Pick<IndexedQuery, 'order' | 'isOldestFirst'>): boolean {
+  const last = ordersOf(query).at(-1);
+  return last === undefined ? query.isOldestFirst === true : !last.isDescending;
+}
+
+/** The same list, read from its end. */
+export function reversed(query: IndexedQuery): IndexedQuery {
+  const [first, ...others] = ordersOf(query).map((order) => ({ ...order, isDescending: !order.isDescending }));
+  if (first === undefined) return { ...query, isOldestFirst: query.isOldestFirst !== true };
+  return { ...query, order: others.length === 0 ? first : [first, ...others] };
 }

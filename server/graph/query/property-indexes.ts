@@ -49,7 +49,10 @@ export const entityTimes = {
   updatedAt: timeNamed('@updated', 'updatedAt'),
 } as const;
 
-function timeNamed(name: string, renamed: keyof Entity): PropertyDeclaration {
+/** The time of the association by which an entity is listed. Only indexes in memory sort by it. */
+export const edgeTime = timeNamed('@time', 'time');
+
+function timeNamed(name: string, renamed: string): PropertyDeclaration {
   return { name, renamed, kind: 'DateTime', list: false, required: true, defaultValue: undefined, isIndexed: true };
 }
 
@@ -81,6 +84,24 @@ export function indexedProperties(declarations: IndexDeclarations): readonly Ind
     formsIn(properties?.properties.values() ?? []).map((index) => ({ type, ...index, from: typesIn(fromType) })),
   );
   return [...own, ...ofLists];
+}
+
+const indexesByHolder = oncePer((declarations: IndexDeclarations) =>
+  Map.groupBy(indexedProperties(declarations), ({ type }) => type),
+);
+
+/** The index with this key, of an entity type or an association type. */
+export function declaredIndex(
+  declarations: IndexDeclarations,
+  {
+    type,
+    property,
+    isOfAssociation,
+  }: { readonly type: string; readonly property: string; readonly isOfAssociation: boolean },
+): IndexedProperty | undefined {
+  return indexesByHolder(declarations)
+    .get(type)
+    ?.find(({ form, from }) => form.key === property && (from !== undefined) === isOfAssociation);
 }
 
 /** The form by which values are found. */
@@ -151,16 +172,21 @@ export function valuePrefix(text: string): string {
  */
 function numberValue(number: number): string {
   if (Number.isNaN(number)) return absentValue;
-  const view = new DataView(new ArrayBuffer(8));
   // There are two zeros, which are equal.
-  view.setFloat64(0, number === 0 ? 0 : number);
-  const bits = view.getBigUint64(0);
-  const first = 1n << 63n;
-  const sorted = bits & first ? ~bits & 0xffff_ffff_ffff_ffffn : bits | first;
-  return `${present}${sorted.toString(16).padStart(16, '0')}`;
+  double.setFloat64(0, number === 0 ? 0 : number);
+  const high = number < 0 ? ~double.getInt32(0) : double.getInt32(0) | (1 << 31);
+  const low = number < 0 ? ~double.getInt32(4) : double.getInt32(4);
+  for (let digit = 0; digit < 8; digit++) {
+    numberCodes[8 - digit] = hexDigits.charCodeAt((high >>> (4 * digit)) & 15);
+    numberCodes[16 - digit] = hexDigits.charCodeAt((low >>> (4 * digit)) & 15);
+  }
+  return String.fromCharCode(...numberCodes);
 }
 
 const double = new DataView(new ArrayBuffer(8));
+const hexDigits = '0123456789abcdef';
+/** The characters of a number's value: `present`, and 16 digits. A text that is made in one piece is compared faster. */
+const numberCodes = Array.from({ length: 17 }, () => present.charCodeAt(0));
 
 /** The number that `numberValue` has turned into this. SQLite calls it for each value of a sum. */
 export function numberOf(value: string): number {

@@ -1,24 +1,31 @@
-/** Decides conditions in memory, for one entity at a time: in rules, in bulk mutations, and in tests, where it is compared with the databases. */
+/** Decides conditions in memory, for one entity at a time: in rules, along paths and in bulk mutations. It must agree with `server/store/criteria.ts`. */
+import { bound } from '../bound.ts';
 import type { ListPrefix } from '../cache-key.ts';
-import { oncePer } from '../once-per.ts';
-import type { PropertyDeclaration } from '../declarations.ts';
 import type { Association, Entity, Properties } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import type { AssociatedCondition, Condition, Conditions, IndexCondition } from './indexed-query.ts';
-import { indexedProperties, valueOfEntity } from './property-indexes.ts';
+import { deletingType } from './indexed-query.ts';
+import type { AssociatedCondition, Condition, Conditions, IndexCondition, TimeCondition } from './indexed-query.ts';
+import { declaredIndex, valueOfEntity } from './property-indexes.ts';
 import type { IndexForm, IndexDeclarations } from './property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 
-/** Undefined: the value is not known yet. */
+/** Whether something holds. Undefined: that depends on values that are not known. */
+export type Truth = boolean | undefined;
+
+/** The graph that conditions read. Undefined: the value is not known yet. */
 export interface ScannedGraph {
   entity(id: EntityId): Entity | null | undefined;
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined;
+  /** Runs the search of a list, or of a part of one, unless its result is known. Many entities lead to the same list, as tasks to their team's members. */
+  once?(condition: AssociatedCondition, part: string, search: () => Truth): Truth;
+  /** Decides a condition on a list that is too long for a scan. Without this, such a list is refused unless a match is found. */
+  askDatabase?(from: EntityId, condition: AssociatedCondition): Truth;
 }
 
-/** The properties of something that was removed. Conditions on them stay undecided. */
+/** Stands for properties of the past that are no longer known. Conditions on them stay undecided. */
 export const lostProperties: Properties = {};
 
 /** An entity, and the association by which it is in its list; null: it is in none. */
@@ -28,25 +35,13 @@ export interface Scanned {
 }
 
 /** How many entities of a list are looked at for one condition. */
-export const associatedMax = 10_000;
+const associatedMax = 10_000;
+/** The same where the database can decide about a longer list. */
+const beforeDatabaseMax = bound(associatedMax, { small: 2 });
 /** Most lists are short, or have a match near their head. So this many entries are checked before the rest is loaded. */
-export const headLength = 16;
-
-type Indexed = { readonly property: PropertyDeclaration; readonly form: IndexForm };
-
-const indexesByKey = oncePer(
-  (declarations: IndexDeclarations) =>
-    new Map<string, Indexed>(
-      indexedProperties(declarations).map(({ type, from, property, form }) => [
-        keyOf(type, form.key, from !== undefined),
-        { property, form },
-      ]),
-    ),
-);
-
-function keyOf(type: string, property: string, isOfAssociation: boolean): string {
-  return `${isOfAssociation ? 'association' : 'entity'} ${type} ${property}`;
-}
+const headLength = bound(16, { small: 1 });
+/** How many arrays of conditions one `Scan` keeps compiled. */
+const checksMax = 256;
 
 /** The value of an entity, or of its association, in an index; for `contains`, all of it. Undefined: the schema declares no such index. */
 export function indexedValue(
@@ -59,7 +54,7 @@ export function indexedValue(
   }: Pick<IndexCondition, 'property' | 'isOfAssociation'> & Partial<IndexCondition>,
 ): string | undefined {
   const type = isOfAssociation ? (edge?.type ?? '') : entity.type;
-  const index = indexesByKey(declarations).get(keyOf(type, property, isOfAssociation));
+  const index = declaredIndex(declarations, { type, property, isOfAssociation });
   if (index === undefined) return undefined;
   return comparedForm(
     index.form,
@@ -69,7 +64,7 @@ export function indexedValue(
 
 /** Whether an entity of the type meets the condition if it has no value of the property. */
 export function isMetWithoutValue(declarations: IndexDeclarations, type: string, condition: IndexCondition): boolean {
-  const form = indexesByKey(declarations).get(keyOf(type, condition.property, false))?.form;
+  const form = declaredIndex(declarations, { type, property: condition.property, isOfAssociation: false })?.form;
   return isInRange(form && comparedForm(form, condition.operator)(undefined), condition);
 }
 
@@ -80,45 +75,194 @@ function comparedForm(
   return operator === 'contains' ? wholeOf : valueOf;
 }
 
-/** Decides whether entities meet conditions. */
+/** An entity that conditions are about. It is only loaded if one of them needs more than its id. */
+interface Candidate {
+  readonly id: EntityId;
+  readonly edge: Association | null;
+  entity: Entity | null | undefined;
+  /** The last value that was computed of it. Folding a long text takes milliseconds, and a hundred conditions may be about it. */
+  values: KnownValue | null;
+}
+
+interface KnownValue {
+  readonly key: string;
+  readonly value: string | undefined;
+  readonly earlier: KnownValue | null;
+}
+
+interface Source {
+  readonly declarations: IndexDeclarations;
+  readonly graph: ScannedGraph;
+}
+
+/** Compiled conditions. */
+type Check = (candidate: Candidate, source: Source) => Truth;
+
+/**
+ * Decides whether entities meet conditions. It goes on past a value that is not known, so that all missing ones can be loaded together. Each array
+ * of conditions is compiled at its first use, so pass the same one for all entities.
+ */
 export class Scan {
-  readonly #declarations: IndexDeclarations;
-  readonly #graph: ScannedGraph;
+  readonly #source: Source;
+  readonly #checks = new Map<Conditions, Check>();
 
   constructor(declarations: IndexDeclarations, graph: ScannedGraph) {
-    this.#declarations = declarations;
-    this.#graph = graph;
+    this.#source = { declarations, graph };
   }
 
-  /** Undefined: this depends on values that are not known yet. All of them have then been looked up. */
-  meets(scanned: Scanned, where: Conditions): boolean | undefined {
-    return meets(this.#declarations, scanned, where, (id, condition) => this.#leadsTo(id, condition));
+  meets({ entity, edge }: Scanned, where: Conditions): Truth {
+    return this.#compiled(where)({ id: entity.id, edge, entity, values: null }, this.#source);
   }
 
-  #leadsTo(id: EntityId, condition: AssociatedCondition, length = condition.newest ?? headLength): boolean | undefined {
-    const { association, where, newest } = condition;
-    const [only] = where;
-    // The list may be long, so the edge itself is looked up.
-    if (only?.kind === 'ids' && only.ids.length === 1 && newest === undefined)
-      return this.#isAny(
-        only.ids.map((to) => this.#graph.association(id, association, to)),
-        where,
-      );
-    const prefix = this.#graph.list(id, association, length);
+  /** The same for an entity that need not be loaded. */
+  holdsFor(id: EntityId, where: Conditions): Truth {
+    return this.#compiled(where)({ id, edge: null, entity: undefined, values: null }, this.#source);
+  }
+
+  #compiled(where: Conditions): Check {
+    let check = this.#checks.get(where);
+    if (check !== undefined) return check;
+    if (this.#checks.size === checksMax) this.#checks.clear();
+    this.#checks.set(where, (check = checkOfAll(where)));
+    return check;
+  }
+}
+
+const precompiledChecks = new WeakMap<Conditions, Check>();
+
+/** For conditions that many others will contain, which then need not compile them again. Returns them. */
+export function precompiled(where: Conditions): Conditions {
+  precompiledChecks.set(where, checkOfAll(where));
+  return where;
+}
+
+function checkOfAll(where: Conditions): Check {
+  return precompiledChecks.get(where) ?? combined(where.map(checkOf), false);
+}
+
+/** One part with the result `decisive` decides for all of them. */
+function combined(parts: readonly Check[], decisive: boolean): Check {
+  if (parts.length === 1 && parts[0] !== undefined) return parts[0];
+  return (candidate, source) => {
+    let result: Truth = !decisive;
+    for (const part of parts) {
+      const isMet = part(candidate, source);
+      if (isMet === decisive) return decisive;
+      if (isMet === undefined) result = undefined;
+    }
+    return result;
+  };
+}
+
+function checkOf(condition: Condition): Check {
+  switch (condition.kind) {
+    case 'ids': {
+      const { ids } = condition;
+      return ({ id }) => ids.includes(id);
+    }
+    case 'time':
+      return ({ edge }) => isInTime(edge, condition);
+    case 'any':
+      return combined(condition.of.map(checkOfAll), true);
+    case 'not': {
+      const check = checkOfAll(condition.where);
+      return (candidate, source) => negated(check(candidate, source));
+    }
+    case 'associated':
+      return new ListSearch(condition).check();
+    case 'type':
+      return checkOfType(condition.type);
+    case undefined:
+      return checkOfValue(condition);
+  }
+}
+
+function checkOfType(type: string): Check {
+  return (candidate, { graph }) => {
+    const entity = (candidate.entity ??= graph.entity(candidate.id));
+    if (!entity) return entity === null ? false : undefined;
+    return type === deletingType ? entity.deletingKey !== null : type === entity.type;
+  };
+}
+
+function checkOfValue(condition: IndexCondition): Check {
+  const { isOfAssociation = false, operator, property } = condition;
+  const key = `${operator === 'contains'} ${isOfAssociation} ${property}`;
+  return (candidate, { declarations, graph }) => {
+    const { id, edge, values: earlier } = candidate;
+    const entity = (candidate.entity ??= graph.entity(id));
+    if (!entity) return entity === null ? false : undefined;
+    if ((isOfAssociation ? edge : entity)?.properties === lostProperties) return undefined;
+    let known = earlier;
+    while (known !== null && known.key !== key) known = known.earlier;
+    known ??= candidate.values = { key, value: indexedValue(declarations, { entity, edge }, condition), earlier };
+    return isInRange(known.value, condition);
+  };
+}
+
+/** Finds out whether an association leads to an entity that meets conditions. */
+class ListSearch {
+  readonly #condition: AssociatedCondition;
+  readonly #checkEnd: Check;
+
+  constructor(condition: AssociatedCondition) {
+    this.#condition = condition;
+    this.#checkEnd = checkOfAll(condition.where);
+  }
+
+  check(): Check {
+    const { association, where, newest } = this.#condition;
+    if (newest === 1)
+      return ({ id }, source) => {
+        const prefix = source.graph.list(id, association, 1);
+        return prefix && this.#isMatch(prefix.edges[0] ?? null, source);
+      };
+    const ids = newest === undefined ? where.find((each) => each.kind === 'ids')?.ids : undefined;
+    // The list may be long, so the edges themselves are looked up.
+    if (ids !== undefined && ids.length <= headLength)
+      return ({ id }, source) =>
+        some(ids, (to) => this.#isMatch(source.graph.association(id, association, to), source));
+    return ({ id }, source) => this.#once(`${id}`, source, () => this.#search(id, newest ?? headLength, source));
+  }
+
+  /** Looks for a match among the first `length` edges, and then among the rest. */
+  #search(from: EntityId, length: number, source: Source): Truth {
+    const { graph } = source;
+    const condition = this.#condition;
+    const prefix = graph.list(from, condition.association, length);
     if (prefix === undefined) return undefined;
-    const isMet = this.#isAny(prefix.edges.slice(0, length), where);
-    if (isMet !== false || newest !== undefined || (prefix.complete && prefix.edges.length <= length)) return isMet;
-    if (length < associatedMax) return this.#leadsTo(id, condition, associatedMax);
-    throw tooManyAssociated();
+    const isAll = condition.newest !== undefined || (prefix.complete && prefix.edges.length <= length);
+    const lengthMax = graph.askDatabase ? beforeDatabaseMax : associatedMax;
+    const isTooLong = !isAll && length === lengthMax;
+    if (isTooLong && graph.askDatabase) return graph.askDatabase(from, condition);
+    const isMet = this.#hasMatch(from, prefix.edges.slice(0, length), source);
+    if (isMet !== false || isAll) return isMet;
+    if (isTooLong) throw tooManyAssociated();
+    return this.#search(from, lengthMax, source);
   }
 
-  /** Whether one of the edges leads to an entity that meets the conditions. */
-  #isAny(edges: readonly (Association | null | undefined)[], where: Conditions): boolean | undefined {
-    const results = edges.map((edge) => {
-      const entity = edge && this.#graph.entity(edge.to);
-      return edge && entity ? this.meets({ entity, edge }, where) : entity === null ? false : undefined;
-    });
-    return negated(allOf(results.map(negated)));
+  /** Many edges are checked in parts, between which a query can pause. */
+  #hasMatch(from: EntityId, edges: readonly Association[], source: Source): Truth {
+    const isInPart = (start: number): Truth =>
+      some(edges.slice(start, start + headLength), (edge) => this.#isMatch(edge, source));
+    if (edges.length <= headLength) return isInPart(0);
+    const starts = Array.from({ length: Math.ceil(edges.length / headLength) }, (_, part) => part * headLength);
+    return some(starts, (start) => this.#once(`${from} ${start}`, source, () => isInPart(start)));
+  }
+
+  #once(part: string, { graph }: Source, search: () => Truth): Truth {
+    return graph.once ? graph.once(this.#condition, part, search) : search();
+  }
+
+  /** Whether the edge exists, and leads to an entity that meets the conditions. */
+  #isMatch(edge: Association | null | undefined, source: Source): Truth {
+    if (!edge) return edge === null ? false : undefined;
+    const candidate: Candidate = { id: edge.to, edge, entity: undefined, values: null };
+    const isMet = this.#checkEnd(candidate, source);
+    if (isMet === false || this.#condition.inverse !== null) return isMet;
+    // An edge without an inverse outlives the entity to which it leads.
+    const entity = candidate.entity ?? source.graph.entity(edge.to);
+    return entity === null ? false : entity && isMet;
   }
 }
 
@@ -129,49 +273,23 @@ export function tooManyAssociated(): GraphError {
   );
 }
 
-/** Whether an entity meets all conditions. `leadsTo`: decides those about other entities. Undefined: one of these is not known yet. */
-export function meets(
-  declarations: IndexDeclarations,
-  scanned: Scanned,
-  where: Conditions,
-  leadsTo: (from: EntityId, condition: AssociatedCondition) => boolean | undefined,
-): boolean | undefined {
-  // Folding a long text takes milliseconds, and a hundred conditions may be about it.
-  const values = new Map<string, string | undefined>();
-  const valueFor = (condition: IndexCondition): string | undefined => {
-    const key = `${condition.operator === 'contains'} ${condition.isOfAssociation === true} ${condition.property}`;
-    if (!values.has(key)) values.set(key, indexedValue(declarations, scanned, condition));
-    return values.get(key);
-  };
-  const meetsAll = (some: Conditions): boolean | undefined => allOf(some.map(meetsOne));
-  const meetsOne = (condition: Condition): boolean | undefined => {
-    switch (condition.kind) {
-      case undefined:
-        return (condition.isOfAssociation === true ? scanned.edge : scanned.entity)?.properties === lostProperties
-          ? undefined
-          : isInRange(valueFor(condition), condition);
-      case 'type':
-        return condition.type === scanned.entity.type;
-      case 'ids':
-        return condition.ids.includes(scanned.entity.id);
-      case 'any':
-        return negated(allOf(condition.of.map((each) => negated(meetsAll(each)))));
-      case 'not':
-        return negated(meetsAll(condition.where));
-      case 'associated':
-        return leadsTo(scanned.entity.id, condition);
-    }
-  };
-  return meetsAll(where);
+/** Whether the test holds for one of the items. */
+export function some<Item>(items: readonly Item[], test: (item: Item) => Truth): Truth {
+  let any: Truth = false;
+  for (const item of items) {
+    const holds = test(item);
+    if (holds === true) return true;
+    if (holds === undefined) any = undefined;
+  }
+  return any;
 }
 
-function allOf(results: readonly (boolean | undefined)[]): boolean | undefined {
-  if (results.includes(false)) return false;
-  return results.includes(undefined) ? undefined : true;
+function negated(truth: Truth): Truth {
+  return truth === undefined ? undefined : !truth;
 }
 
-function negated(result: boolean | undefined): boolean | undefined {
-  return result === undefined ? undefined : !result;
+function isInTime(edge: Association | null, { since, until }: TimeCondition): boolean {
+  return edge !== null && edge.time >= (since ?? -Infinity) && edge.time < (until ?? Infinity);
 }
 
 function isInRange(value: string | undefined, { operator, values }: IndexCondition): boolean {

@@ -1,8 +1,8 @@
 /** Splits texts into the words by which entities are found: those of an entity for the index, and those of a query. */
-import { partsOf, tagsIn } from '../posts/post-text.ts';
+import { textParts, tagsIn } from '../posts/post-text.ts';
 import { apostrophe, foldLetters, foldOtherSpelling } from './fold-letters.ts';
 
-/** The most rows that an entity has in the index. Its further words are not found. */
+/** The most rows that an entity has in the index, unless its words are counted (`word-counts.ts`). Its further words are not found. */
 export const wordsPerEntityMax = 500;
 /** The most words of a query that count; the longest ones. */
 const queryWordsMax = 5;
@@ -55,11 +55,36 @@ export function indexWords(texts: readonly string[], { ofPosts = false }: WordOp
   const found = new Set(ofPosts ? tagsIn(text).map(tagWord) : []);
   for (const spelling of [foldLetters(text), foldOtherSpelling(text)]) {
     for (const each of wordsIn(spelling ?? '', { isJoined: true })) {
-      for (const part of isUnspaced(each) ? endings(each) : apostropheParts(each)) found.add(shortened(part));
+      for (const part of formsOf(each)) found.add(shortened(part));
       if (found.size >= wordsPerEntityMax) return [...found].slice(0, wordsPerEntityMax);
     }
   }
   return [...found];
+}
+
+/** As `indexWords`, but without a limit, and each as often as it occurs. `length`: the number of words, without their other forms. */
+export function occurrencesIn(text: string, { ofPosts = false }: WordOptions) {
+  const words = ofPosts ? tagsIn(text).map(tagWord) : [];
+  const others = wordsIn(foldOtherSpelling(text) ?? '', { isJoined: true });
+  let length = 0;
+  for (const [position, each] of wordsIn(foldLetters(text), { isJoined: true }).entries()) {
+    const [forms, other] = [formsOf(each), others[position] ?? each];
+    length += isUnspaced(each) ? forms.length : 1;
+    for (const form of other === each ? forms : new Set([...forms, ...formsOf(other)])) words.push(shortened(form));
+  }
+  return { words, length };
+}
+
+/** A space after a letter of a script without spaces is a `gap`, and does not end a word. */
+const separator = new RegExp(`(?<=[\\S--${unspaced}])\\s|[。、，]`, 'v');
+
+/** A position at which the text can be cut between two words, if possible not within a URL. Null: there is none. */
+export function wordEnd(text: string): number | null {
+  return (separator.exec(text) ?? /[,;]/.exec(text))?.index ?? null;
+}
+
+function formsOf(each: string): readonly string[] {
+  return isUnspaced(each) ? endings(each) : apostropheParts(each);
 }
 
 /** The parts of words have a range of their own in the index: all begin with this sign. No word does, and it sorts before all letters and digits. */
@@ -111,7 +136,7 @@ export function queryWords(text: string, { ofPosts = false }: WordOptions = {}):
 }
 
 function withoutTags(text: string): string {
-  return partsOf(text)
+  return textParts(text)
     .map((part) => (part.kind === 'tag' ? ' ' : part.text))
     .join('');
 }

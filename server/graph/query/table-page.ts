@@ -28,7 +28,7 @@ export interface TablePageQuery {
   readonly length: number;
 }
 
-/** The hidden entities of modules hold files, which are large and seldom needed. So they are cached only when they are read, and evicted first. */
+/** Hidden entities hold pictures, which are large and seldom needed. So they are cached only when they are read, and evicted first. */
 export function isPreloaded(type: EntityType): boolean {
   return !type.startsWith('__') || type === schemaEntityType;
 }

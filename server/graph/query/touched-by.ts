@@ -1,26 +1,28 @@
 import { typesIn } from '../declarations.ts';
 import type { AssociationType } from '../identifiers.ts';
-import { ordersOf } from './indexed-query.ts';
+import { deletingType, ordersOf } from './indexed-query.ts';
 import type { AnyIndexedQuery, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
 
 /** Something that a query depends on. */
 export type Touched =
-  /** The key of an index, of entities of a type or of the associations of a type. `isAway`: the entities at the other end of an association have it. */
+  /** The key of an index, of entities of a type or of the associations of a type. `isOfAssociated`: the entities at the other end of an association have it. */
   | {
       readonly kind: 'property';
       readonly type: string;
       readonly property: string;
       readonly isOfAssociation: boolean;
-      readonly isAway: boolean;
+      readonly isOfAssociated: boolean;
       /** For a condition: how it compares. */
       readonly operator?: IndexCondition['operator'];
     }
+  /** Whether entities of these types are being deleted. */
+  | { readonly kind: 'deleting'; readonly type: string }
   | { readonly kind: 'association'; readonly type: AssociationType; readonly toType: string };
 
 /** Everything by which the query chooses, sorts and groups. Access rules and cached responses depend on it, so each query must name all. */
 export function touchedBy(query: AnyIndexedQuery): readonly Touched[] {
   const { type, within, where } = query;
-  const scope = { type, association: within?.association ?? '', isAway: false };
+  const scope = { type, association: within?.association ?? '', isOfAssociated: false };
   const keys = query.kind === 'groups' ? [...query.by, ...(query.of === null ? [] : [query.of])] : [];
   const orders = query.kind === 'indexed' ? ordersOf(query) : [];
   return [...touchedIn(where, scope), ...[...orders, ...keys.map((property) => ({ property }))].map(propertyIn(scope))];
@@ -39,7 +41,7 @@ interface Scope {
   readonly type: string;
   /** Empty: the entities are in no list. */
   readonly association: AssociationType;
-  readonly isAway: boolean;
+  readonly isOfAssociated: boolean;
 }
 
 function touchedIn(where: Conditions, outer: Scope): readonly Touched[] {
@@ -48,9 +50,12 @@ function touchedIn(where: Conditions, outer: Scope): readonly Touched[] {
     switch (condition.kind) {
       case undefined:
         return [{ ...propertyIn(scope)(condition), operator: condition.operator }];
+      // The time changes only with the list, on which the query depends anyway.
+      case 'time':
       case 'ids':
-      case 'type':
         return [];
+      case 'type':
+        return condition.type === deletingType ? [{ kind: 'deleting', type: scope.type }] : [];
       case 'any':
         return condition.of.flatMap((each) => touchedIn(each, scope));
       case 'not':
@@ -59,18 +64,18 @@ function touchedIn(where: Conditions, outer: Scope): readonly Touched[] {
         const { association, type } = condition;
         return [
           { kind: 'association', type: association, toType: type },
-          ...touchedIn(condition.where, { type, association, isAway: true }),
+          ...touchedIn(condition.where, { type, association, isOfAssociated: true }),
         ];
       }
     }
   });
 }
 
-function propertyIn({ type, association, isAway }: Scope) {
+function propertyIn({ type, association, isOfAssociated }: Scope) {
   return ({
     property,
     isOfAssociation = false,
   }: Pick<IndexOrder, 'property' | 'isOfAssociation'>): Extract<Touched, { kind: 'property' }> => {
-    return { kind: 'property', type: isOfAssociation ? association : type, property, isOfAssociation, isAway };
+    return { kind: 'property', type: isOfAssociation ? association : type, property, isOfAssociation, isOfAssociated };
   };
 }

@@ -5,6 +5,7 @@ import type { AssociationDeclaration, Computation, EntityDeclaration, PropertyDe
 import type { JsonValue } from '../entity.ts';
 import { GraphError } from '../errors.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
+import { oncePer } from '../once-per.ts';
 import type { AssociatedCondition, Condition, Conditions, IndexCondition, IndexOrder } from './indexed-query.ts';
 import {
   absentValue,
@@ -22,6 +23,18 @@ import { propertyName, shownProperties, storedValue } from '../schema-names.ts';
 /** The conditions of a client, by the names of properties, associations and operators. */
 export type Where = Readonly<Record<string, unknown>>;
 export type OrderBy = Readonly<Record<string, 'ASC' | 'DESC' | null>>;
+
+/** The value of `isMe`, once the gateway knows the caller. */
+export class IsCaller {
+  /** Empty: the client has no entity. */
+  readonly ids: readonly string[];
+  readonly isWanted: boolean;
+
+  constructor(id: string | null, isWanted: boolean) {
+    this.ids = id === null ? [] : [id];
+    this.isWanted = isWanted;
+  }
+}
 
 /** What clients can ask of the entities of a list. */
 export interface Filterable {
@@ -70,6 +83,19 @@ export function listProperties(
   entity: EntityDeclaration | undefined,
   association: AssociationDeclaration | null,
 ): ListProperties {
+  if (entity === undefined) return joinedProperties(entity, association);
+  return association === null ? propertiesOfType(entity) : propertiesInList(entity)(association);
+}
+
+const propertiesOfType = oncePer((entity: EntityDeclaration) => joinedProperties(entity, null));
+const propertiesInList = oncePer((entity: EntityDeclaration) =>
+  oncePer((association: AssociationDeclaration) => joinedProperties(entity, association)),
+);
+
+function joinedProperties(
+  entity: EntityDeclaration | undefined,
+  association: AssociationDeclaration | null,
+): ListProperties {
   const own = [...shownProperties(entity?.properties ?? new Map())];
   const others = [...shownProperties(association?.properties?.properties ?? new Map())];
   const properties = new Map<string, ListProperty>();
@@ -88,7 +114,7 @@ export function ordersIn(asked: Filterable, orders: readonly OrderBy[], formOf: 
   if (orders.length > ordersMax)
     throw new GraphError('BAD_INPUT', `a list is sorted by at most ${ordersMax} properties, not ${orders.length}`);
   const found = orders.flatMap((orderBy): readonly IndexOrder[] => {
-    const given = Object.entries(orderBy).filter(([, direction]) => direction !== null);
+    const given = membersOf(orderBy).filter(([, direction]) => direction !== null);
     if (given.length > 1)
       throw new GraphError(
         'BAD_INPUT',
@@ -135,14 +161,13 @@ class WhereReader {
   conditions(asked: Filterable, where: Where, steps: number): Conditions {
     if (++this.#objects > objectsMax)
       throw new GraphError('BAD_INPUT', `where takes at most ${conditionsMax} conditions`);
-    return Object.entries(where).flatMap(([name, filter]) =>
-      this.#stated(name, this.#ofMember(asked, name, filter, steps)),
-    );
+    return membersOf(where).flatMap(([name, filter]) => this.#stated(name, this.#ofMember(asked, name, filter, steps)));
   }
 
   #ofMember(asked: Filterable, name: string, filter: unknown, steps: number): Conditions {
     const isIndexed = asked.properties.get(name)?.property.isIndexed === true;
-    if (isIndexed) return this.#ofProperty(propertyNamed(asked, name), filter);
+    if (isIndexed)
+      return withIsMe((filter ?? { eq: null }) as Where, (each) => this.#ofProperty(propertyNamed(asked, name), each));
     const meaning = asked.meaningOf(name);
     const each = (): readonly Conditions[] =>
       [(filter ?? []) as Where | Where[]].flat().map((one) => this.#stated(name, this.conditions(asked, one, steps)));
@@ -154,7 +179,7 @@ class WhereReader {
       case 'not':
         return each().flatMap(not);
       case 'id':
-        return isAbsent(filter) ? [] : idsIn(filter as Where, meaning.idOf);
+        return isAbsent(filter) ? [] : withIsMe(filter as Where, (each) => idsIn(each, meaning.idOf));
       case 'association':
         return this.#ofAssociation(meaning, filter as Where | null, steps + 1);
     }
@@ -168,8 +193,8 @@ class WhereReader {
     );
   }
 
-  #ofProperty(found: ListProperty, filter: unknown): Conditions {
-    return Object.entries((filter ?? { eq: null }) as Where).flatMap(([operator, value]) => {
+  #ofProperty(found: ListProperty, filter: Where): Conditions {
+    return membersOf(filter).flatMap(([operator, value]) => {
       const isExact = operator === 'eq' || operator === 'in';
       const form = isExact
         ? valueForm(found.property)
@@ -196,7 +221,7 @@ class WhereReader {
     const some = (where: Conditions): Condition => associated(declaration, inverse, where);
     const conditions = (where: Where): Conditions => this.conditions(target(), where, steps);
     if (declaration.single) return filter === null ? not([some([])]) : [some(conditions(filter))];
-    return Object.entries(filter ?? {}).flatMap(([quantifier, where]) => {
+    return membersOf(filter ?? {}).flatMap(([quantifier, where]) => {
       if (isAbsent(where)) return this.#stated(quantifier, []);
       const inner = conditions(where as Where);
       if (quantifier === 'some') return [some(inner)];
@@ -207,8 +232,9 @@ class WhereReader {
   }
 }
 
+/** A single association may have been a list before. Only its newest edge counts then. */
 export function associated(
-  { type: association, fromType, toType: type }: Pick<AssociationDeclaration, 'type' | 'fromType' | 'toType'>,
+  { type: association, fromType, toType: type, single }: AssociationDeclaration,
   inverse: AssociationType | null,
   where: Conditions,
 ): AssociatedCondition {
@@ -219,7 +245,13 @@ export function associated(
     type,
     where,
     ...(typesIn(fromType).length > 1 && { isShared: true }),
+    ...(single && { newest: 1 }),
   };
+}
+
+/** `Object.entries` is several times slower for the objects of arguments, which have no prototype. */
+function membersOf<Value>(object: Readonly<Record<string, Value>>): readonly (readonly [string, Value | undefined])[] {
+  return Object.keys(object).map((name) => [name, object[name]]);
 }
 
 function isAbsent(value: unknown): value is null | undefined {
@@ -229,6 +261,17 @@ function isAbsent(value: unknown): value is null | undefined {
 /** Without conditions, there is nothing to negate: a form that was left empty asks for nothing. */
 function not(where: Conditions): Conditions {
   return where.length === 0 ? [] : [{ kind: 'not', where }];
+}
+
+/** `read`: reads a filter that has no `isMe`. */
+function withIsMe(filter: Where, read: (filter: Where) => Conditions): Conditions {
+  if (filter['isMe'] === undefined) return read(filter);
+  const { isMe, ...others } = filter;
+  if (isMe === null) throw new GraphError('BAD_INPUT', 'isMe must be true or false');
+  if (!(isMe instanceof IsCaller))
+    throw new GraphError('BAD_INPUT', 'isMe is for queries: a rule names the client by a path');
+  const isCaller = read({ in: isMe.ids });
+  return [...(isMe.isWanted ? isCaller : not(isCaller)), ...read(others)];
 }
 
 function idsIn({ eq, in: given }: Where, idOf: (id: string) => EntityId): Conditions {

@@ -1,8 +1,12 @@
-import type { Declarations, PropertyDeclaration } from '../declarations.ts';
+import { isLongProperty, type Declarations, type PropertyDeclaration } from '../declarations.ts';
 import type { EntityId, EntityType } from '../identifiers.ts';
 import type { Conditions } from './indexed-query.ts';
 import { GraphError } from '../errors.ts';
 import { decodeIndexCursor, encodeIndexCursor } from '../opaque-text.ts';
+import type { Entity, JsonValue } from '../entity.ts';
+import { valueIn } from '../schema-names.ts';
+import { indexParts, indexWords } from './search-words.ts';
+import { WordCounts } from './word-counts.ts';
 
 /** An entity type whose entities are found by the words of some properties (`@search`). */
 export interface SearchedType {
@@ -10,13 +14,18 @@ export interface SearchedType {
   readonly properties: readonly PropertyDeclaration[];
   /** People post these entities. Then `#boat` and `@ada` are words of their own, and the newest entity with a word comes first. */
   readonly ofPosts?: boolean;
+  /** A property is long or has a weight. Then all words are indexed and counted, and a search can be ordered by relevance. */
+  readonly isRanked?: boolean;
 }
 
 export function searchedTypes({ entities }: Pick<Declarations, 'entities'>): readonly SearchedType[] {
   return [...entities.values()].flatMap(({ type, properties }) => {
     const searched = [...properties.values()].filter(({ isSearched }) => isSearched === true);
     const ofPosts = hasPosts({ entities }, type);
-    return searched.length === 0 ? [] : [{ type, properties: searched, ...(ofPosts ? { ofPosts } : {}) }];
+    const isRanked = searched.some((each) => each.searchWeight !== undefined || isLongProperty(each));
+    return searched.length === 0
+      ? []
+      : [{ type, properties: searched, ...(ofPosts && { ofPosts }), ...(isRanked && { isRanked }) }];
   });
 }
 
@@ -28,6 +37,35 @@ export function hasPosts({ entities }: Pick<Declarations, 'entities'>, type: Ent
       ?.properties.values()
       .some(({ isPost }) => isPost === true) ?? false
   );
+}
+
+/** The texts by whose words an entity is found, without those that are stored apart from it. */
+export function searchedTexts(searched: SearchedType, entity: Pick<Entity, 'properties'>): readonly string[] {
+  const values = searched.properties.flatMap((property) => searchedValue(property, entity));
+  return values.filter((value) => typeof value === 'string');
+}
+
+export function searchedValue(property: PropertyDeclaration, { properties }: Pick<Entity, 'properties'>): JsonValue {
+  return valueIn(property, properties) ?? property.defaultValue ?? null;
+}
+
+export function textsIn(value: JsonValue | undefined): readonly string[] {
+  const values: readonly unknown[] = Array.isArray(value) ? value : [value];
+  return values.filter((each) => typeof each === 'string');
+}
+
+/** The words by which these texts are found. */
+export function searchedWords(searched: SearchedType, texts: readonly string[]): readonly string[] {
+  if (searched.isRanked !== true) return indexWords(texts, searched);
+  const words = new WordCounts(searched);
+  for (const text of texts) words.add(text);
+  return [...words.counts.keys()];
+}
+
+/** What an index holds of these texts: their words, and then the parts of those. */
+export function wordsAndParts(searched: SearchedType, texts: readonly string[]): readonly string[] {
+  const words = searchedWords(searched, texts);
+  return [...words, ...indexParts(words, searched)];
 }
 
 /** The groups of results of a search, in the order in which they are listed. */
@@ -77,6 +115,8 @@ export interface FindCountQuery extends Find {
 }
 
 export const foundCountMax = 10_000;
+/** The most entities with the rarest word that the database checks for the other words. Words are counted only so far. */
+export const wordCandidatesMax = 50_000;
 
 /** In cursors. The numbers never change. */
 const stageNumbers: Readonly<Record<FindStage, number>> = { words: 0, beginnings: 1, near: 2, parts: 3 };
@@ -88,9 +128,10 @@ export function encodeFindCursor({ stage, by, word, id }: FindPosition): string 
 
 /** BAD_INPUT for the cursor of another kind of list. */
 export function decodeFindCursor(text: string): FindPosition {
-  const { value, id } = decodeIndexCursor(text);
+  const { value, id, order } = decodeIndexCursor(text);
   const [, stageNumber = '', by = '', word = ''] = /^([0-3])([0-4])(.+)$/su.exec(String(value)) ?? [];
   const stage = findStages.find((each) => String(stageNumbers[each]) === stageNumber);
-  if (word === '' || stage === undefined) throw new GraphError('BAD_INPUT', 'after is not a cursor of a search');
+  if (word === '' || stage === undefined || order !== undefined)
+    throw new GraphError('BAD_INPUT', 'after is not a cursor of a search with this order');
   return { stage, by: Number(by), word, id };
 }

@@ -1,3 +1,4 @@
+import { bound } from '../bound.ts';
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import type { Conditions } from '../query/indexed-query.ts';
 
@@ -13,6 +14,8 @@ export interface AccessRules {
   readonly associations: ReadonlyMap<AssociationType, AssociationRules>;
   /** Who may read a list with `@through`, by type and field. */
   readonly lists: ReadonlyMap<EntityType, ReadonlyMap<string, Rule>>;
+  /** By the names of actions (`actions.ts`). Absent: none has a rule. */
+  readonly actions?: ReadonlyMap<string, Rule>;
 }
 
 /** The property that names the entity of a client: its value is the subject of the client's token. */
@@ -43,9 +46,13 @@ export interface Rule {
   /** Empty: nobody. Null: everybody, but for changes, the subject must have an entity. */
   readonly grants: readonly Clause[] | null;
   readonly denials: readonly Clause[];
+  /** It is already adapted to the deletions that are under way (`during-deletion.ts`). */
+  readonly isAdapted?: boolean;
 }
 
 export const noRule: Rule = { grants: null, denials: [] };
+/** Only operators have the right. */
+export const nobody: Rule = { grants: [], denials: [] };
 
 export function isOpen({ grants, denials }: Rule): boolean {
   return grants === null && denials.length === 0;
@@ -55,29 +62,99 @@ export function clausesOf({ grants, denials }: Rule): readonly Clause[] {
   return [...(grants ?? []), ...denials];
 }
 
+/** The end of a refusal, so that the author of an app need not guess which rule has refused. */
+export function explained({ grants, denials }: Rule): string {
+  const textOf = (clauses: readonly Clause[]): string => clauses.map(({ text }) => text).join(', ') || 'nobody';
+  const parts = [grants && `allows it to: ${textOf(grants)}`, denials.length > 0 && `denies it to: ${textOf(denials)}`];
+  return parts.some(Boolean) ? ` (the schema ${parts.filter(Boolean).join('; it ')})` : '';
+}
+
 /** A grant or a denial. It holds if its path leads to the subject, and the entity at which the rule stands meets its conditions. */
 export interface Clause {
   /** As the SDL states it, such as `group.members`. */
   readonly text: string;
-  /** For associations: the path begins at the other end (`target`). */
+  /** For associations: the path begins at the other end (`target`). Without a path, the conditions are about that end. */
   readonly isFromTarget: boolean;
   /** Without any, the entity itself is the subject. Null: there is no path, so the clause is about everybody. */
   readonly steps: readonly AccessStep[] | null;
   readonly where: Conditions;
+  /** It holds only for clients that meet this. */
+  readonly caller?: CallerCondition;
   /** The path must lead to one of these entities instead of the subject. */
   readonly ends?: readonly EntityId[];
+  /** It denies the right to what a deletion under way will remove. */
+  readonly isOfDeletion?: boolean;
   /** A module states it, and not the app. */
   readonly isBuiltIn?: boolean;
+}
+
+/** Conditions on the entity of the client. `callers.ts` decides them. */
+export interface CallerCondition {
+  /** Equal if all other members are. */
+  readonly key: string;
+  readonly where: Conditions;
+  /** Null: that does not matter. */
+  readonly hasConfirmedEmail: boolean | null;
+  readonly isOfDenial: boolean;
+}
+
+/** Whether the clause holds for every client and entity. */
+export function isForAll({ steps, where, caller }: Clause): boolean {
+  return steps === null && where.length === 0 && caller === undefined;
 }
 
 export interface AccessStep {
   readonly type: AssociationType;
   readonly single: boolean;
+  /** The path only goes through entities that meet these conditions. */
+  readonly where?: Conditions;
 }
 
-/** Where a path goes on after a list, it follows the newest entries, and no more entities than this at once. */
-export const followedMax = 100;
+/** Where a path goes on after a list, it follows this many of the newest entries of each such list. */
+export const followedMax = bound(100, { small: 2 });
 
 export function goesOnAfterList({ steps }: Pick<Clause, 'steps'>): boolean {
   return steps?.slice(0, -1).some(({ single }) => !single) === true;
+}
+
+export function mapRules(rules: AccessRules, change: (rule: Rule) => Rule): AccessRules {
+  const rights =
+    <Right extends string>(names: readonly Right[]) =>
+    <Stated extends Rules<Right>>(stated: Stated): Stated => ({
+      ...stated,
+      ...Object.fromEntries(names.map((name) => [name, change(stated[name])])),
+    });
+  return {
+    ...rules,
+    types: mapValues(rules.types, rights(entityRights)),
+    properties: mapValues(rules.properties, (byName) => mapValues(byName, rights(propertyRights))),
+    associations: mapValues(rules.associations, rights(associationRights)),
+    lists: mapValues(rules.lists, (byName) => mapValues(byName, change)),
+    ...(rules.actions && { actions: mapValues(rules.actions, change) }),
+  };
+}
+
+export function allRules(rules: AccessRules): readonly Rule[] {
+  const all: Rule[] = [];
+  mapRules(rules, (rule) => {
+    all.push(rule);
+    return rule;
+  });
+  return all;
+}
+
+/** The rules for reading the entities of a type, their properties, and their lists along paths. */
+export function readRulesOf(rules: AccessRules | undefined, type: EntityType): readonly Rule[] {
+  return [
+    rules?.types.get(type)?.read ?? noRule,
+    ...[...(rules?.properties.get(type)?.values() ?? [])].map(({ read }) => read),
+    ...(rules?.lists.get(type)?.values() ?? []),
+  ];
+}
+
+export function mapValues<Value, Result>(
+  map: ReadonlyMap<string, Value>,
+  change: (value: Value) => Result,
+): ReadonlyMap<string, Result> {
+  return new Map([...map].map(([key, value]) => [key, change(value)]));
 }

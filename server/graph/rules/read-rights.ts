@@ -9,21 +9,28 @@ import { oncePer } from '../once-per.ts';
 import { touchedBy } from '../query/touched-by.ts';
 import { sortForm, valueForm } from '../query/property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
-import { clausesOf, isOpen, noRule, type Clause, type Rule } from './access-rules.ts';
+import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Rule } from './access-rules.ts';
+import { edgesDuringDeletion } from './during-deletion.ts';
 
 /** The rules about the lists of one association type. */
 export interface ListRules {
   readonly fromType: EntityType;
   readonly toType: EntityType;
+  readonly inverse: AssociationType | null;
   /** Whether everybody may read all entities at this end. */
   readonly isFromOpen: boolean;
   readonly isToOpen: boolean;
-  /** A rule at the owner of the list. Who has this right may read all listed entities, because their rule leads through the owner. */
+  /** Who may read the owner of a list may read all of it: neither its associations nor their ends have rules. */
+  readonly hasOpenEntries: boolean;
+  /** A rule at the owner of the list. Who has this right may read all listed entities, except for `pastOwner`. */
   readonly ofOwner: Rule | null;
-  /** Another rule at the owner. Who lacks this right may read no listed entity, because a denial leads through the owner. */
+  /** The denials of the listed entities that do not lead through the owner. */
+  readonly pastOwner: Rule;
+  /** Another rule at the owner. Who lacks this right may read no listed entity, because a denial or all grants lead through the owner. */
   readonly ofAny: Rule;
   /** Who may read the associations themselves. Null: everybody who may read both ends. */
   readonly ofEdges: EdgeRule | null;
+  readonly ofEdgesDuringDeletion: EdgeRule | null;
 }
 
 /** A rule for reading an association, seen from one of its ends. */
@@ -46,15 +53,18 @@ export interface GuardedProperty {
   readonly indexes: readonly string[];
 }
 
-const nobody: Rule = { grants: [], denials: [] };
 const unknownList: ListRules = {
   fromType: '',
   toType: '',
+  inverse: null,
   isFromOpen: false,
   isToOpen: false,
+  hasOpenEntries: false,
   ofOwner: null,
+  pastOwner: nobody,
   ofAny: noRule,
   ofEdges: null,
+  ofEdgesDuringDeletion: null,
 };
 
 /** The rules of a schema about reading, by type. Computed once for each schema, since they are needed for every entity. */
@@ -68,7 +78,8 @@ export class ReadRights {
   readonly #entities: Declarations['entities'];
   readonly #lists: ReadonlyMap<AssociationType, ListRules>;
 
-  constructor({ entities, associations, rules }: Declarations) {
+  constructor(declarations: Declarations) {
+    const { entities, associations, rules } = declarations;
     this.#entities = entities;
     this.#rules = new Map([...entities.keys()].map((type) => [type, rules?.types.get(type)?.read ?? noRule]));
     for (const { type, properties } of entities.values()) {
@@ -83,9 +94,11 @@ export class ReadRights {
         const { type, inverse, fromType, toType } = association;
         const ends = { fromType, toType, isFromOpen: this.isOpen(fromType), isToOpen: this.isOpen(toType) };
         const back = associations.get(inverse ?? '');
-        const ofOwner = back === undefined ? null : ruleOfOwner(this.ruleOf(toType), back);
-        const ofAny = back?.single === true ? ruleOfAny(this.ruleOf(toType), back) : noRule;
-        return [type, { ...ends, ofOwner, ofAny, ofEdges: edgeRuleOf(association, rules) }];
+        const { ofOwner, pastOwner } = back === undefined ? unknownList : rulesOfOwner(this.ruleOf(toType), back);
+        const ofAny = back?.single === true && entities.has(toType) ? ruleOfAny(this.ruleOf(toType), back) : noRule;
+        const edgeRules = edgeRulesOf(association, declarations);
+        const hasOpenEntries = ends.isToOpen && edgeRules.ofEdges === null;
+        return [type, { ...ends, inverse, hasOpenEntries, ofOwner, pastOwner, ofAny, ...edgeRules }];
       }),
     );
     const all = [...(rules?.types.values() ?? []), ...(rules?.associations.values() ?? [])];
@@ -119,7 +132,8 @@ export class ReadRights {
     if (!('where' in query) || !this.#guarded.has(query.type)) return [];
     const { type, where = [] } = query;
     const guards = touchedBy('within' in query ? query : { kind: 'count-indexed', type, within: null, where }).flatMap(
-      (each) => (each.kind === 'property' && !each.isAway ? (this.guardOf(each.type, each.property) ?? []) : []),
+      (each) =>
+        each.kind === 'property' && !each.isOfAssociated ? (this.guardOf(each.type, each.property) ?? []) : [],
     );
     return [...new Set(guards)];
   }
@@ -140,38 +154,84 @@ export class ReadRights {
 
 export const rightsOf = oncePer((declarations: Declarations) => new ReadRights(declarations));
 
-/** `rule`: that of the listed entities. `back`: leads from each of them to the owner of the list. Null: the owner alone never decides. */
-function ruleOfOwner({ grants, denials }: Rule, back: AssociationDeclaration): Rule | null {
-  const isThroughOwner = ({ steps }: Clause): boolean => steps?.[0]?.type === back.type;
-  const atOwner = (clause: Clause): Clause => ({ ...clause, steps: clause.steps?.slice(1) ?? null, where: [] });
-  if (!denials.every((denial) => back.single && isThroughOwner(denial))) return null;
-  // Where a path goes on after a list, it follows only a part of the list, perhaps without this owner.
-  const enough = grants?.filter(
-    (grant) => isThroughOwner(grant) && grant.where.length === 0 && (back.single || grant.steps?.length === 1),
-  );
-  return enough?.length === 0 ? null : { grants: enough?.map(atOwner) ?? null, denials: denials.map(atOwner) };
+/** `rule`: that of the listed entities. `back`: leads from each of them to the owner of the list. */
+function rulesOfOwner(
+  { grants, denials }: Rule,
+  back: AssociationDeclaration,
+): Pick<ListRules, 'ofOwner' | 'pastOwner'> {
+  const enough = grants?.flatMap((grant) => grantAtOwner(grant, back) ?? []) ?? null;
+  const isThroughOwner = ({ steps }: Clause): boolean => back.single && steps?.[0]?.type === back.type;
+  const atOwner = denials
+    .filter(isThroughOwner)
+    .map((denial) => ({ ...denial, steps: denial.steps?.slice(1) ?? null, where: [] }));
+  return {
+    ofOwner: enough?.length === 0 ? null : { grants: enough, denials: atOwner },
+    pastOwner: { grants: null, denials: denials.filter((denial) => !isThroughOwner(denial)) },
+  };
 }
 
-/** The denials that hold for all listed entities or for none. `back` is single. */
-function ruleOfAny({ denials }: Rule, back: AssociationDeclaration): Rule {
+/** If this clause holds at the owner of a list, the grant holds for all listed entities. Null: it asks about more than the owner. */
+function grantAtOwner(grant: Clause, back: AssociationDeclaration): Clause | null {
+  const { steps, where } = grant;
+  // Where a path goes on after a list, it follows only a part of the list, perhaps without this owner.
+  if (steps !== null && (steps[0]?.type !== back.type || (!back.single && steps.length > 1))) return null;
+  // The conditions on a list may also be about its associations.
+  const aboutOwner = where.map((each) =>
+    back.single && each.kind === 'associated' && each.association === back.type ? each.where : null,
+  );
+  if (!aboutOwner.every((each) => each !== null)) return null;
+  return { ...grant, steps: steps?.slice(1) ?? null, where: aboutOwner.flat() };
+}
+
+/** The part of the rule that holds for all listed entities or for none. `back` is single. */
+function ruleOfAny({ grants, denials }: Rule, back: AssociationDeclaration): Rule {
+  const atOwner = grants?.map((grant) => (isForAll(grant) ? null : grantAtOwner(grant, back)));
   const throughOwner = denials.filter(({ steps, where }) => steps?.[0]?.type === back.type && where.length === 0);
   return {
-    grants: null,
+    grants: atOwner?.every((each) => each !== null) === true ? atOwner : null,
     denials: throughOwner.map((denial) => ({ ...denial, steps: denial.steps?.slice(1) ?? null })),
   };
 }
 
-function edgeRuleOf(association: AssociationDeclaration, rules: Declarations['rules']): EdgeRule | null {
+function edgeRulesOf(
+  association: AssociationDeclaration,
+  declarations: Declarations,
+): Pick<ListRules, 'ofEdges' | 'ofEdgesDuringDeletion'> {
+  const { rules } = declarations;
   const stated = [association.type, ...inverseTypes(association)].find((type) => rules?.associations.has(type));
   const rule = rules?.associations.get(stated ?? '')?.read ?? noRule;
-  if (isOpen(rule)) return null;
-  const inParts = (clause: Clause): EdgeClause => {
-    const { steps, isFromTarget } = clause;
-    const own = { ...clause, steps: isFromTarget ? null : steps };
-    const target = { ...clause, steps: isFromTarget ? steps : null, where: [] };
-    return stated === association.type ? { from: own, to: target } : { from: target, to: own };
+  if (stated === undefined || isOpen(rule)) return { ofEdges: null, ofEdgesDuringDeletion: null };
+  const fromThisEnd = ({ grants, denials }: Rule): EdgeRule => {
+    if (association.inverse === association.type) return symmetricRule({ grants, denials });
+    const partsOf = stated === association.type ? inParts : inReversedParts;
+    return { grants: grants?.map(partsOf) ?? null, denials: denials.map(partsOf) };
   };
-  return { grants: rule.grants?.map(inParts) ?? null, denials: rule.denials.map(inParts) };
+  return {
+    ofEdges: fromThisEnd(rule),
+    ofEdgesDuringDeletion: fromThisEnd(edgesDuringDeletion(declarations, stated, rule)),
+  };
+}
+
+/** A symmetric association is the same from both ends, so a clause may hold at either. But it is only public if both ends make it so. */
+function symmetricRule({ grants, denials }: Rule): EdgeRule {
+  const atEitherEnd = (clause: Clause): readonly EdgeClause[] => [inParts(clause), inReversedParts(clause)];
+  const toEverybody = grants?.filter(({ steps }) => steps === null) ?? [];
+  const atEnds = (grant: Clause): readonly EdgeClause[] =>
+    grant.steps === null ? toEverybody.map((other) => ({ from: grant, to: other })) : atEitherEnd(grant);
+  return { grants: grants?.flatMap(atEnds) ?? null, denials: denials.flatMap(atEitherEnd) };
+}
+
+/** A clause of an association, seen from the end that states it. */
+export const inParts = oncePer((clause: Clause): EdgeClause => {
+  const always = { ...clause, steps: null, where: [] };
+  if (!clause.isFromTarget) return { from: clause, to: always };
+  if (clause.steps === null) return { from: always, to: clause };
+  return { from: { ...clause, steps: null }, to: { ...clause, where: [] } };
+});
+
+function inReversedParts(clause: Clause): EdgeClause {
+  const { from, to } = inParts(clause);
+  return { from: to, to: from };
 }
 
 /** Whether the app itself hides something by this rule. The rules of a module may come with a later release. */

@@ -1,43 +1,55 @@
-/** Turns rules for reading into conditions, so that the database finds and counts only what one client may read. */
-import { declaredAssociation, typesIn, type Declarations } from '../declarations.ts';
+/** Says what rules mean for one client, by turning them into conditions. `Scan` decides these in memory, and the database in SQL. */
+import { typesIn, type Declarations } from '../declarations.ts';
 import type { AssociationType, EntityId } from '../identifiers.ts';
-import { associated } from '../query/where.ts';
-import type { AssociatedCondition, Condition, Conditions, IndexCondition } from '../query/indexed-query.ts';
+import type { AssociatedCondition, Conditions, IndexCondition } from '../query/indexed-query.ts';
 import { isMetWithoutValue } from '../query/scan.ts';
-import { followedMax, type AccessStep, type Clause, type Rule } from './access-rules.ts';
-import { rightsOf, type EdgeClause, type ReadRights } from './read-rights.ts';
+import type { Clause, Rule } from './access-rules.ts';
+import type { MetCallers } from './callers.ts';
+import { conditionsOfClause } from './clause-conditions.ts';
+import { duringDeletion } from './during-deletion.ts';
+import { anyOf, isNever, never, not } from './logic.ts';
+import { rightsOf, type EdgeClause, type EdgeRule, type ReadRights } from './read-rights.ts';
 
-/** No entity meets it. */
-export const never: Conditions = [{ kind: 'any', of: [] }];
-
-export function isNever(where: Conditions): boolean {
-  return where.some((condition) => condition.kind === 'any' && condition.of.length === 0);
+/** What the meaning of rules depends on, beside the schema. */
+interface Situation {
+  /** The entity of the client; null: it has none. */
+  readonly subject: EntityId | null;
+  readonly callers: MetCallers;
+  /** Whether the graph has the key `deletionUnderWay`. */
+  readonly isDeleting: boolean;
+  /** Whether every association of a type has its inverse. Only then can entities be found from the other end. */
+  readonly isPaired: (type: AssociationType) => boolean;
 }
 
-/** Leaves out what cannot hold, since a query with fewer conditions depends on less. */
-export function anyOf(alternatives: readonly Conditions[]): Conditions {
-  const of = alternatives.filter((each) => !isNever(each));
-  if (of.some((each) => each.length === 0)) return [];
-  return of.length === 1 ? of.flat() : [{ kind: 'any', of }];
-}
-
-export function not(where: Conditions): Conditions {
-  if (isNever(where)) return [];
-  return where.length === 0 ? never : [{ kind: 'not', where }];
-}
+/** What a clause of an association asks of its two ends. It holds if both meet their conditions. */
+type AtEnds = Readonly<Record<'from' | 'to', Conditions>>;
 
 export class RuleConditions {
+  readonly subject: EntityId | null;
+  readonly callers: MetCallers;
   readonly #declarations: Declarations;
   readonly #rights: ReadRights;
-  readonly #subject: EntityId | null;
-  readonly #isPaired: (type: AssociationType) => boolean;
+  readonly #situation: Situation;
+  /** A clause keeps its conditions, so that what is known about them can be found again. */
+  readonly #ofClauses = new Map<Clause, Conditions>();
 
-  /** `isPaired`: whether every association of a type has its inverse. Only then can entities be found from the other end. */
-  constructor(declarations: Declarations, subject: EntityId | null, isPaired: (type: AssociationType) => boolean) {
+  constructor(declarations: Declarations, situation: Situation) {
+    this.subject = situation.subject;
+    this.callers = situation.callers;
     this.#declarations = declarations;
     this.#rights = rightsOf(declarations);
-    this.#subject = subject;
-    this.#isPaired = isPaired;
+    this.#situation = situation;
+  }
+
+  /** The rule as it holds now. */
+  inForce(rule: Rule): Rule {
+    return this.#situation.isDeleting ? duringDeletion(this.#declarations, rule) : rule;
+  }
+
+  /** The same for reading the associations of a type. */
+  edgeRuleOf(type: AssociationType): EdgeRule {
+    const { ofEdges, ofEdgesDuringDeletion } = this.#rights.listOf(type);
+    return (this.#situation.isDeleting ? ofEdgesDuringDeletion : ofEdges) ?? { grants: null, denials: [] };
   }
 
   /** Met by the entities of these types that the client may read. */
@@ -48,30 +60,34 @@ export class RuleConditions {
     return anyOf(all.map((type, position) => [{ kind: 'type', type }, ...(each[position] ?? never)]));
   }
 
-  ofRule({ grants, denials }: Rule): Conditions {
-    return [...(grants === null ? [] : this.ofAny(grants)), ...not(this.ofAny(denials))];
+  /** Met by the entities at which the rule gives the client its right. */
+  ofRule(rule: Rule): Conditions {
+    const { grants, denials } = this.inForce(rule);
+    const granted = grants === null ? [] : this.ofAny(grants);
+    return denials.length === 0 ? granted : [...granted, ...not(this.ofAny(denials))];
   }
 
   /** Met by the entities for which one of the clauses holds. */
   ofAny(clauses: readonly Clause[]): Conditions {
-    return anyOf(clauses.map((clause) => this.#ofClause(clause)));
+    return anyOf(clauses.map((clause) => this.ofClause(clause)));
   }
 
-  #ofClause({ steps, where, ends }: Clause): Conditions {
-    const stated = this.#mapped(where, (condition) => [this.#associated(condition.association, condition.where)]);
-    if (steps === null) return stated;
-    return this.#subject === null ? never : [this.#along(steps, ends ?? [this.#subject]), ...stated];
+  /** False: the rule gives the client its right at no entity. That decides the rule of an action. */
+  allowsSomewhere(rule: Rule): boolean {
+    return !isNever(this.ofRule(rule));
   }
 
-  #along([step, ...others]: readonly AccessStep[], ids: readonly EntityId[]): Condition {
-    if (step === undefined) return { kind: 'ids', ids };
-    const condition = this.#associated(step.type, [this.#along(others, ids)]);
-    return step.single || others.length === 0 ? condition : { ...condition, newest: followedMax };
+  /** False: the clause is about other callers. */
+  concernsClient({ caller }: Clause): boolean {
+    return caller === undefined || this.callers.has(caller.key);
   }
 
-  #associated(association: AssociationType, where: Conditions): AssociatedCondition {
-    const declaration = declaredAssociation(this.#declarations, association);
-    return associated(declaration, this.#isPaired(association) ? declaration.inverse : null, where);
+  ofClause(clause: Clause): Conditions {
+    if (!this.concernsClient(clause)) return never;
+    let where = this.#ofClauses.get(clause);
+    if (where === undefined)
+      this.#ofClauses.set(clause, (where = conditionsOfClause(this.#declarations, clause, this.#situation)));
+    return where;
   }
 
   /**
@@ -79,31 +95,45 @@ export class RuleConditions {
    * other entities have no value.
    */
   asSeen(where: Conditions): Conditions {
-    return this.#mapped(where, (condition) => {
-      const { association, type } = condition;
-      const inner = [...this.#withGuards(type, condition.where), ...this.ofTypes(type)];
-      const { grants = null, denials = [] } = this.#rights.listOf(association).ofEdges ?? {};
-      const some = (all: Conditions): Conditions => (isNever(all) ? never : [{ ...condition, where: all }]);
-      const granted = (all: Conditions): Conditions =>
-        grants === null
-          ? some(all)
-          : anyOf(grants.map(({ from, to }) => [...this.#ofClause(from), ...some([...all, ...this.#ofClause(to)])]));
-      // A denial fails at this end or at the other one.
-      const allowed = (all: Conditions, [denial, ...others]: readonly EdgeClause[]): Conditions => {
-        if (denial === undefined || isNever(all)) return granted(all);
-        const [here, there] = [not(this.#ofClause(denial.from)), not(this.#ofClause(denial.to))];
-        return anyOf([isNever(here) ? never : [...here, ...allowed(all, others)], allowed([...all, ...there], others)]);
-      };
-      return allowed(inner, denials);
+    return this.#seen(where, null);
+  }
+
+  /**
+   * One pass, so that the conditions of rules are added but never rewritten: they see hidden values. `type`: null for the listed entities, whose hidden
+   * properties the caller guards.
+   */
+  #seen(where: Conditions, type: string | null): Conditions {
+    return where.flatMap((condition): Conditions => {
+      if (condition.kind === 'any') return anyOf(condition.of.map((each) => this.#seen(each, type)));
+      if (condition.kind === 'not') return not(this.#seen(condition.where, type));
+      if (condition.kind === 'associated') return this.#seenAssociation(condition);
+      return condition.kind === undefined && type !== null ? this.#guarded(type, condition) : [condition];
     });
   }
 
-  #withGuards(type: string, where: Conditions): Conditions {
-    return where.flatMap((condition): Conditions => {
-      if (condition.kind === 'any') return anyOf(condition.of.map((each) => this.#withGuards(type, each)));
-      if (condition.kind === 'not') return not(this.#withGuards(type, condition.where));
-      return condition.kind === undefined ? this.#guarded(type, condition) : [condition];
-    });
+  #seenAssociation(condition: AssociatedCondition): Conditions {
+    const { association, type } = condition;
+    const inner = [...this.#seen(condition.where, type), ...this.ofTypes(type)];
+    const rule = this.edgeRuleOf(association);
+    const [grants, denials] = [rule.grants && this.#atEnds(rule.grants), this.#atEnds(rule.denials)];
+    const some = (all: Conditions): Conditions => (isNever(all) ? never : [{ ...condition, where: all }]);
+    const granted = (all: Conditions): Conditions =>
+      grants === null ? some(all) : anyOf(grants.map(({ from, to }) => [...from, ...some([...all, ...to])]));
+    // A denial fails at this end or at the other one.
+    const allowed = (all: Conditions, [denial, ...others]: readonly AtEnds[]): Conditions => {
+      if (denial === undefined || isNever(all)) return granted(all);
+      const [here, there] = [not(denial.from), not(denial.to)];
+      return anyOf([isNever(here) ? never : [...here, ...allowed(all, others)], allowed([...all, ...there], others)]);
+    };
+    return allowed(inner, denials);
+  }
+
+  /** The clauses that can hold for this client, in as few as possible: each grant repeats the client's conditions, and each denial may double them. */
+  #atEnds(clauses: readonly EdgeClause[]): readonly AtEnds[] {
+    const possible = clauses
+      .map(({ from, to }) => ({ from: this.ofClause(from), to: this.ofClause(to) }))
+      .filter(({ from, to }) => !isNever(from) && !isNever(to));
+    return possible.length < 2 ? possible : merged(merged(possible, 'from', 'to'), 'to', 'from');
   }
 
   #guarded(type: string, condition: IndexCondition): Conditions {
@@ -114,14 +144,13 @@ export class RuleConditions {
       ? anyOf([[condition], not(readable)])
       : [condition, ...readable];
   }
+}
 
-  /** Replaces each condition about other entities, the innermost first. */
-  #mapped(where: Conditions, replace: (condition: AssociatedCondition) => Conditions): Conditions {
-    const mapped = (inner: Conditions): Conditions => this.#mapped(inner, replace);
-    return where.flatMap((condition): Conditions => {
-      if (condition.kind === 'any') return anyOf(condition.of.map(mapped));
-      if (condition.kind === 'not') return not(mapped(condition.where));
-      return condition.kind === 'associated' ? replace({ ...condition, where: mapped(condition.where) }) : [condition];
-    });
-  }
+/** Joins the clauses that ask the same of one end. */
+function merged(clauses: readonly AtEnds[], same: keyof AtEnds, other: keyof AtEnds): readonly AtEnds[] {
+  const groups = Map.groupBy(clauses, (each) => JSON.stringify(each[same]));
+  return [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    return first ? { ...first, [other]: anyOf(group.map((each) => each[other])) } : [];
+  });
 }

@@ -5,15 +5,8 @@ import { compareValues } from '../query/scan.ts';
 import { valueIn } from '../schema-names.ts';
 import { findStages } from '../query/word-search.ts';
 import type { FindCountQuery, FindPosition, FindQuery, SearchedType } from '../query/word-search.ts';
-import {
-  indexParts,
-  indexWords,
-  partBeginning,
-  queryWords,
-  type QueryWord,
-  type WordOptions,
-} from '../query/search-words.ts';
-import { nearWords } from '../query/near-words.ts';
+import { indexParts, indexWords, partBeginning, type WordOptions } from '../query/search-words.ts';
+import { askedWords, beginsWith, positionOfWords } from '../query/found-position.ts';
 
 /** The answer that a database gives to a search, found by checking every entity: to test databases. */
 export function foundAnswer(
@@ -23,9 +16,7 @@ export function foundAnswer(
   isAsked: (entity: Entity) => boolean = () => true,
 ): StoreResult {
   const { properties = [], ofPosts } = searched.find(({ type }) => type === query.type) ?? {};
-  const asked = queryWords(query.text, query).map((word) => {
-    return { ...word, near: new Set(query.isNear ? nearWords(word) : []), count: 0 };
-  });
+  const asked = askedWords(query).map((word) => ({ ...word, count: 0 }));
   const beginnings = asked.flatMap((word) => [word.text, word.otherSpelling ?? [], partBeginning(word) ?? []].flat());
   // The other words of all entities together could fill the heap.
   const isNeeded = (word: string): boolean =>
@@ -57,67 +48,13 @@ export function foundAnswer(
   const compare = (left: FindPosition, right: FindPosition): number => compareFound(left, right, query);
   const positions: FindPosition[] = [];
   for (const { id, words, parts } of all) {
-    const position = query.isNear
-      ? nearPosition(words, parts, asked)
-      : (exactPosition(words, asked, { by, ofPosts: query.ofPosts === true }) ?? partPosition(words, parts, asked));
+    const position = positionOfWords({ words, parts }, { ...query, asked, by });
     if (position !== null && (after === null || compare({ ...position, id }, after) > 0))
       positions.push({ ...position, id });
   }
   if (!('length' in query)) return { kind: 'number', value: positions.length };
   const sorted = positions.toSorted(compare);
   return { kind: 'found', places: sorted.slice(0, query.length), isPartial: false };
-}
-
-type Position = Omit<FindPosition, 'id'>;
-
-function exactPosition(
-  words: readonly string[],
-  asked: readonly QueryWord[],
-  { by, ofPosts }: { readonly by: number; readonly ofPosts: boolean },
-): Position | null {
-  if (asked.length === 0 || !asked.every(({ text }) => words.some(beginsWith(text)))) return null;
-  const { text } = asked[by] ?? { text: '' };
-  if ((asked.length > 1 || ofPosts) && asked.every((each) => words.includes(each.text)))
-    return { stage: 'words', by, word: text };
-  return { stage: 'beginnings', by, word: words.find(beginsWith(text)) ?? '' };
-}
-
-function partOf(parts: readonly string[], each: QueryWord): string | undefined {
-  const part = partBeginning(each);
-  return part === null ? undefined : parts.find(beginsWith(part));
-}
-
-function partPosition(
-  words: readonly string[],
-  parts: readonly string[],
-  asked: readonly QueryWord[],
-): Position | null {
-  const by = asked.findIndex(({ text }) => !words.some(beginsWith(text)));
-  const word = asked[by] && partOf(parts, asked[by]);
-  const isMet = asked.every((each) => words.some(beginsWith(each.text)) || partOf(parts, each) !== undefined);
-  return word !== undefined && isMet ? { stage: 'parts', by, word } : null;
-}
-
-function nearPosition(
-  words: readonly string[],
-  parts: readonly string[],
-  asked: readonly (QueryWord & { readonly near: ReadonlySet<string> })[],
-): Position | null {
-  for (const [by, each] of asked.entries()) {
-    const word = words.find((one) => each.near.has(one));
-    const isMet = asked.every((other, position) => {
-      const { text, otherSpelling } = other;
-      const isExact = words.some(beginsWith(text));
-      if (position === by) return !isExact && partOf(parts, other) === undefined;
-      return isExact || (position > by && otherSpelling !== null && words.some(beginsWith(otherSpelling)));
-    });
-    if (word !== undefined && isMet) return { stage: 'near', by, word };
-  }
-  return null;
-}
-
-function beginsWith(text: string): (word: string) => boolean {
-  return (word) => word.startsWith(text);
 }
 
 function compareFound(left: FindPosition, right: FindPosition, { ofPosts = false }: WordOptions): number {

@@ -4,6 +4,7 @@ import type { Association, Entity } from '../entity.ts';
 import { assert } from '../errors.ts';
 import type { EntityId } from '../identifiers.ts';
 import {
+  hasAscendingIds,
   ordersOf,
   type AnyIndexedQuery,
   type Group,
@@ -51,7 +52,7 @@ export function indexedAnswer(
   if (query.kind === 'groups') return { kind: 'groups', groups: groupsOf(declarations, found, query) };
   const { after, length } = query;
   const orders = ordersOf(query);
-  const directions = [...orders, orders.at(-1)].map((order) => (order?.isDescending === false ? 1 : -1));
+  const directions = [...orders.map(({ isDescending }) => (isDescending ? -1 : 1)), hasAscendingIds(query) ? 1 : -1];
   const compare = (left: Position, right: Position): number => {
     const position = left.values.findIndex((value, nth) => value !== right.values[nth]);
     const order = position < 0 ? left.id - right.id : compareLists(left.values, right.values);

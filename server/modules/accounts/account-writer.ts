@@ -1,11 +1,9 @@
-import type { NodeService } from '#server/cluster/node-service.ts';
-import { credentialsProperty } from '#server/graph/entity.ts';
+import type { Commit, NodeService } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { Operation, Session } from '#server/graph/evaluation/command.ts';
+import { hashCommand, type Operation, type Session } from '#server/graph/evaluation/command.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import { accountOf, changedAccount, sessionEnded, type Account, type AccountChange } from './account.ts';
+import type { AccountChange } from './account.ts';
 import type { People } from './people.ts';
-import type { Sessions } from './sessions.ts';
 
 /** The client that asks. */
 export interface Caller {
@@ -19,16 +17,25 @@ export interface Caller {
   readonly isOperator: boolean;
   readonly requestId: string;
   readonly traceparent: string | null;
+  /** Absent: the mutation has no idempotency key. */
+  readonly idempotency?: Idempotency | undefined;
 }
+
+/** What all attempts of a mutation have in common. Their changes differ, by salts, codes and times. */
+export interface Idempotency {
+  readonly key: string;
+  readonly owner: string | null;
+  /** Who asks for which mutation, with all arguments but passwords. The log keeps a fast hash of it. */
+  readonly intent: string;
+}
+
+/** The errors of a retry whose first attempt has used up a code, or ended the session. */
+const usedUpCodes: ReadonlySet<string> = new Set(['BAD_INPUT', 'NOT_FOUND', 'UNAUTHENTICATED']);
 
 interface WriterOptions {
   readonly service: NodeService;
   readonly people: People;
-  readonly sessions: Sessions;
 }
-
-/** For mixed nodes of 0.2.1: how often a change is sent to such a leader, which refuses it if the profile has changed in the meantime. */
-const formerAttemptsMax = 5;
 
 const deletionsAtOnce = 50;
 const deletionsMax = 10_000;
@@ -41,23 +48,22 @@ export class AccountWriter {
     this.#options = options;
   }
 
-  /** Takes as long as a change, fails when one would, and moves the log index as far. */
-  async commitNothing(caller: Caller): Promise<void> {
-    await this.#send(caller, { kind: 'module', name: 'change-no-account', input: {} }).catch((error: unknown) => {
-      // For mixed nodes of 0.2.1: such a leader does not know the operation.
-      if (!(error instanceof GraphError) || error.code !== 'SCHEMA_DIFFERS') throw error;
-    });
+  /** Resolves if an earlier attempt of the mutation has taken effect. Otherwise it throws `error`, that of this attempt. */
+  async throwUnlessDone({ idempotency }: Caller, error: unknown): Promise<void> {
+    if (!idempotency || !(error instanceof GraphError) || !usedUpCodes.has(error.code)) throw error;
+    const { intent, key, owner } = idempotency;
+    const { recorded, status } = await this.#options.service.mutationStatus(key, owner);
+    if (status !== 'COMMITTED' || recorded?.hash !== hashCommand({ operations: [], intent })) throw error;
   }
 
-  async commit(caller: Caller, id: EntityId, change: AccountChange): Promise<void> {
-    try {
-      await this.#send(caller, { kind: 'module', name: 'change-account', input: { id, change } });
-    } catch (error) {
-      if (!(error instanceof GraphError) || error.code !== 'SCHEMA_DIFFERS') throw error;
-      // For mixed nodes of 0.2.1: such a leader would not give the identity its key.
-      if (typeof change.identity === 'string') throw error;
-      await this.#commitAsUpdate(caller, id, change);
-    }
+  /** Takes as long as a change, fails when one would, and moves the log index as far. */
+  async commitNothing(caller: Caller): Promise<void> {
+    await this.#send(caller, { kind: 'module', name: 'change-no-account', input: {} });
+  }
+
+  /** If the commit is `replayed`, it may hold the change of an earlier attempt instead of this one. */
+  commit(caller: Caller, id: EntityId, change: AccountChange): Promise<Commit> {
+    return this.#send(caller, { kind: 'module', name: 'change-account', input: { id, change } });
   }
 
   /** Rules and triggers apply. The person goes last, so that they can send this again if it is interrupted. */
@@ -75,56 +81,42 @@ export class AccountWriter {
     };
     let deleted = 0;
     for (const type of along) {
-      const next = () => people.listed(session.person, type, deletionsAtOnce);
-      for (let ids = await next(); ids.length > 0;) {
+      for await (const ids of people.listed(session.person, type, deletionsAtOnce)) {
         if (deleted >= deletionsMax)
           throw new GraphError(
             'LIMIT_EXCEEDED',
             `${deleted} entities are deleted, and more are left: try again to go on`,
           );
-        const results = await Promise.allSettled(ids.map(remove));
-        const left = await next();
-        // A failure does not matter if the entity is gone anyway, for example with another one.
-        const failed = results.find(
-          (result, nth) => result.status === 'rejected' && left.some((id) => id === ids[nth]),
-        );
-        if (failed?.status === 'rejected') throw failed.reason;
-        deleted += ids.length;
-        ids = left;
+        const results = await Promise.allSettled(ids.map((id) => this.#isDeletedBy(remove(id), id)));
+        const failed = results.find((result) => result.status === 'rejected');
+        if (failed !== undefined) throw failed.reason;
+        deleted += results.filter((result) => result.status === 'fulfilled' && result.value).length;
       }
     }
     await remove(session.person);
   }
 
-  /** For mixed nodes of 0.2.1: such a leader takes an account only as a whole, in an update of the person, and does not check the session. */
-  async #commitAsUpdate(caller: Caller, id: EntityId, change: AccountChange): Promise<void> {
-    for (let attempt = 1; ; attempt++) {
-      const { session } = caller;
-      const own = session && (await this.#options.sessions.confirm(session));
-      const person = own?.id === id ? own : await this.#options.people.latest(id);
-      if (person === null) throw sessionEnded();
-      const present = accountOf(person);
-      // The version that was read, as 0.2.1 sends it: the next leader may run this version.
-      const account: Account = { ...changedAccount(present, change, Date.now()), version: present?.version ?? 0 };
-      const update = { id, expectedType: person.type, ifVersion: person.version };
-      try {
-        return await this.#send(caller, {
-          kind: 'update-entity',
-          ...update,
-          properties: { [credentialsProperty]: account },
-        });
-      } catch (error) {
-        if (!(error instanceof GraphError) || error.code !== 'CONFLICT' || attempt === formerAttemptsMax) throw error;
-      }
+  /** A failure does not matter if the entity is hidden from the person, or is gone anyway, for example with another one. */
+  async #isDeletedBy(deletion: Promise<unknown>, id: EntityId): Promise<boolean> {
+    try {
+      await deletion;
+      return true;
+    } catch (error) {
+      const isNotFound = error instanceof GraphError && error.code === 'NOT_FOUND';
+      if (isNotFound || (await this.#options.people.latest(id))?.deletingKey !== null) return false;
+      throw error;
     }
   }
 
-  /**
-   * Neither rules nor triggers apply: none may keep a person from changing their password. It is not sent under the idempotency key of the client,
-   * with which a replayed answer of a passkey would count as a success.
-   */
-  async #send({ requestId, session, traceparent }: Caller, operation: Operation): Promise<void> {
-    const command = { operations: [operation], skipsFunctions: true, ...(session && { session }) };
-    await this.#options.service.mutate({ command, idempotencyKey: null, requestId, traceparent });
+  /** Neither rules nor triggers apply: none may keep a person from changing their password. */
+  async #send({ idempotency, requestId, session, traceparent }: Caller, operation: Operation): Promise<Commit> {
+    const { intent, key: idempotencyKey = null, owner: client = null } = idempotency ?? {};
+    const command = {
+      operations: [operation],
+      skipsFunctions: true,
+      ...(session && { session }),
+      ...(intent && { intent }),
+    };
+    return (await this.#options.service.mutate({ command, idempotencyKey, client, requestId, traceparent })).commit;
   }
 }

@@ -1,6 +1,7 @@
 /**
  * The account of a person. It is a hidden property of their entity, so it is created, backed up and deleted with them, and versions that do not know
- * a part of it keep that part. It shares neither the limits nor the version of the other properties. No query, rule, search or function sees it.
+ * a part of it keep that part. It shares neither the limits nor the version of the other properties. No query, search or function sees it.
+ * Rules can only ask whether it has an `email`.
  */
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
@@ -27,8 +28,6 @@ export type Account = {
   /** Who the person is at a provider of OpenID Connect: a key in `identities`. */
   readonly identity?: string | null;
   readonly codes?: readonly StoredCode[];
-  /** For mixed nodes of 0.2.1: it counts the changes, so that one which such a node has computed from an earlier state is refused. */
-  readonly version?: number;
   /**
    * The idempotency keys of the person belong to their id. For stored data of 0.2.1: with such an account they belong to its name, until that changes. So
    * a retry across the upgrade is recognised.
@@ -63,7 +62,7 @@ export type AccountChange = CodeChange & {
   readonly challenge?: Challenge;
 };
 
-/** The keys that find a person by their identity. For mixed nodes of 0.2.1: a key may outlive it, so whoever finds a person compares it. */
+/** The keys that find a person by their identity. For stored data of 0.2.1: a key may have outlived it, so whoever finds a person compares it. */
 export const identities = '__Identity';
 
 export const passkeysMax = 10;
@@ -95,7 +94,7 @@ export function sessionEnded(): GraphError {
 export function changedAccount(present: Account | null, change: AccountChange, nowMs: number): Account {
   const { challenge, operates = present?.operates ?? false, password = present?.password } = change;
   if (password === undefined) throw new GraphError('BAD_INPUT', 'the person has no account yet: give it a password');
-  const { challenges = [], passkeys = [], session = 0, version = 0 } = present ?? {};
+  const { challenges = [], passkeys = [], session = 0 } = present ?? {};
   return {
     ...(present ?? { ownsKeysById: true }),
     password,
@@ -109,7 +108,6 @@ export function changedAccount(present: Account | null, change: AccountChange, n
       (present.codes ?? change.newCode ?? change.usedCode) !== undefined && {
         codes: changedCodes(present, change, nowMs),
       }),
-    version: version + 1,
   };
 }
 

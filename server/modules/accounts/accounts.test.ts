@@ -1,8 +1,6 @@
 // Goal: an account is independent of its profile, its name is that of one person, and nobody tries or sends more than their share. Method: a gateway
 // with accounts over a graph in memory.
 import { expect, test, vi } from 'vitest';
-import { credentialsProperty } from '#server/graph/entity.ts';
-import { accountOf } from './account.ts';
 import { propertiesBytesMax } from '#server/graph/limits.ts';
 import { password, serveWithAccounts } from './testing/gateway-with-accounts.ts';
 
@@ -26,8 +24,27 @@ test('a password is changed while the profile changes, and the profile keeps its
   await begin(signIn('ada', 'battery staple'));
 });
 
-test('subscribers are not told of changes of an account', async () => {
-  const { data, signUp: join, url } = await serveWithAccounts();
+test('a form can tell the errors of signing up and in apart by their fields', async () => {
+  const { ask } = await serveWithAccounts();
+  expect((await ask(signUp('a b'))).errors).toMatchObject([
+    { message: expect.stringMatching(/^handle may only/), extensions: { field: 'handle', reason: 'KEY_CHARACTERS' } },
+  ]);
+  expect((await ask(`mutation { ${signIn('nobody')} { name } }`)).errors).toMatchObject([
+    { extensions: { code: 'UNAUTHENTICATED', reason: 'CREDENTIALS_WRONG' } },
+  ]);
+});
+
+test('nobody signs up with a blank name', async () => {
+  const { ask } = await serveWithAccounts();
+  const { errors } = await ask(
+    'mutation { signUp(input: { handle: "ada", name: " " }, password: "a long enough phrase") { name } }',
+  );
+  expect(errors).toMatchObject([{ message: 'name must not be blank', extensions: { field: 'name' } }]);
+});
+
+test('subscribers are not told of changes of an account, also if its person has a computed property', async () => {
+  const types = 'extend type User { popularity: Int! @computed(count: "friends") }';
+  const { data, signUp: join, url } = await serveWithAccounts({ types });
   const ada = await join('ada');
   await data('mutation { removePasskeys }', ada);
   await join('bob');
@@ -58,25 +75,6 @@ test('people change their password although no rule lets them change their entit
   const { begin, signUp: join } = await serveWithAccounts({ types });
   const ada = await join('ada', 'login: "ada"');
   expect((await begin(`changePassword(password: "${password}", next: "battery staple")`, ada)).id).toBe(ada.id);
-});
-
-test('an account that a node of 0.2.1 sends is refused if it undoes a later change', async () => {
-  const { data, operator, service, signUp: join } = await serveWithAccounts();
-  await join('ada');
-  const id = service.state.graph.unique('User', 'ada') ?? expect.fail();
-  const asFormerNode = () => {
-    const person = service.state.graph.entity(id) ?? expect.fail();
-    const account = accountOf(person) ?? expect.fail();
-    const properties = { [credentialsProperty]: { ...account, session: account.session + 1 } };
-    const operations = [
-      { kind: 'update-entity', id, expectedType: 'User', ifVersion: person.version, properties },
-    ] as const;
-    return { command: { operations, actor: 'ada' }, idempotencyKey: null, requestId: 'former', traceparent: null };
-  };
-  await service.mutate(asFormerNode());
-  const outdated = asFormerNode();
-  await data('mutation { setAccount(name: "ada", password: "battery staple") }', operator);
-  await expect(service.mutate(outdated)).rejects.toMatchObject({ code: 'CONFLICT' });
 });
 
 test.each([
@@ -165,4 +163,33 @@ test('deleting an account needs its password, and takes along only what the pers
   expect(await remove(`password: "${password}", along: "posted"`)).toBe('done');
   expect(await remove(`password: "${password}"`, bob)).toBe('done');
   expect(await all()).toEqual({ users: { nodes: [] }, statuses: { nodes: [{ author: null }] } });
+});
+
+test('deleting an account goes along an association without an inverse, and takes only its own of the hidden entities', async () => {
+  const types = `extend type User { files: [File!]! @association(type: "keeps") }
+    type File @entity @access(write: ["owner"]) @deny(read: ["everybody"], where: { isHidden: { eq: true } }) {
+      isHidden: Boolean @index
+      owner: User @association(type: "ownedby", inverse: "owns")
+    }`;
+  const { codeOf, data, operator, signUp: join } = await serveWithAccounts({ types });
+  const [ada, bob] = [await join('ada'), await join('bob')];
+  const files = Array.from({ length: 60 }, (_, nth) => ({
+    createFile: { owner: nth === 0 ? bob.id : ada.id, isHidden: nth < 2 },
+  }));
+  const operations = [...files, { updateUser: { id: ada.id, files: { connect: files.map((_, nth) => `#${nth}`) } } }];
+  await data('mutation ($input: BatchInput!) { batch(input: $input) { ids } }', operator, { input: { operations } });
+  expect(await codeOf(`mutation { deleteAccount(password: "${password}", along: "keeps") }`, ada)).toBe('done');
+  expect(await data('{ users { totalCount } files { nodes { owner { handle } } } }', operator)).toEqual({
+    users: { totalCount: 1 },
+    files: { nodes: [{ owner: { handle: 'bob' } }] },
+  });
+});
+
+test('the retry of a sign-up gets its refusal again, and a session only with its password', async () => {
+  const { repeatable } = await serveWithAccounts();
+  const send = (query: string, key: string) => repeatable(query, undefined, {}, key)();
+  const ofOther = signUp('ada').replace('battery staple', 'another long phrase');
+  expect([await send(signUp('ada'), 'own'), await send(signUp('ada'), 'own')]).toEqual(['done', 'done']);
+  expect(await send(ofOther, 'own')).toBe('IDEMPOTENCY_MISMATCH');
+  expect([await send(ofOther, 'late'), await send(ofOther, 'late')]).toEqual(['CONFLICT', 'CONFLICT']);
 });

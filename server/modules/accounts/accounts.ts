@@ -2,9 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import type { ModuleService, Route } from '#server/gateway/context/module-services.ts';
 import { credentialsProperty, type Entity } from '#server/graph/entity.ts';
-import { accountOf, changedAccount } from './account.ts';
+import { accountOf, changedAccount, type AccountChange } from './account.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
+import type { PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { storedKey } from '#server/graph/key-text.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
@@ -13,6 +13,7 @@ import { AccountTokens } from './account-tokens.ts';
 import { AccountWriter, type Caller } from './account-writer.ts';
 import { formPostRoute } from './form-post.ts';
 import { MailedLinks, type LinkSettings } from './mailed-links.ts';
+import { findCode, personOfCode, wrongCode } from './one-time-codes.ts';
 import { OpenId, type OpenIdAnswer, type OpenIdOptions } from './open-id.ts';
 import { Passkeys, personIn, type PasskeysOptions } from './passkeys.ts';
 import { checkNewPassword, hashPassword, verifyPassword } from './passwords.ts';
@@ -23,6 +24,7 @@ interface AccountsOptions
   extends PeopleOptions, AccountLimitsOptions, LinkSettings, Pick<PasskeysOptions, 'isAllowedOrigin'> {
   readonly clusterSecret: string;
   readonly openId: OpenIdOptions['openId'];
+  readonly log: OpenIdOptions['log'];
 }
 
 /** Commits a new person with their account, acting under the name. */
@@ -102,25 +104,54 @@ export class Accounts implements ModuleService {
     caller: Caller,
     { next, password }: { readonly next: string; readonly password: string },
   ): Promise<SignedIn> {
-    const session = this.sessions.of(await this.#ownWith(caller, password));
-    await checkNewPassword(next, session.name);
-    // The leader takes the change only while the session goes on, so this is the number that the account gets.
-    const number = Math.max(session.number + 1, Date.now());
-    const change = { password: await hashPassword(next), session: number };
-    await this.#writer.commit({ ...caller, session }, session.person, change);
-    return this.sessions.begin({ ...session, number });
+    const change = async (): Promise<Session | null> =>
+      this.#setPassword(caller, await this.#ownWith(caller, password), { password: next });
+    const session = await change().catch((error: unknown) => this.throwUnlessDone(caller, error));
+    const find = (): Promise<Entity | null> =>
+      caller.session ? this.#people.latest(caller.session.person) : this.#own(caller);
+    return this.sessions.begin(session ?? (await this.#sessionOfRetry(caller, await find(), next)));
+  }
+
+  async resetPassword(
+    caller: Caller,
+    { code, password }: { readonly code: string; readonly password: string },
+  ): Promise<SignedIn> {
+    this.#limits.countAttemptFrom(caller.address);
+    const id = personOfCode(code);
+    const reset = async (): Promise<Session | null> => {
+      const person = await this.#people.latest(id);
+      const { hash } = findCode(accountOf(person), code, 'reset-password');
+      // The other ways into the account may be those of somebody who has stolen it.
+      return this.#setPassword(caller, person, { password, usedCode: hash, removesPasskeys: true, identity: null });
+    };
+    const session = await reset().catch((error: unknown) =>
+      this.throwUnlessDone(
+        caller,
+        error instanceof GraphError && error.code === 'UNAUTHENTICATED' ? wrongCode() : error,
+      ),
+    );
+    return this.sessions.begin(
+      session ?? (await this.#sessionOfRetry(caller, await this.#people.latest(id), password)),
+    );
+  }
+
+  throwUnlessDone(caller: Caller, error: unknown): Promise<void> {
+    return this.#writer.throwUnlessDone(caller, error);
   }
 
   async signOutEverywhere(caller: Caller): Promise<void> {
     await this.#writer.commit(caller, (await this.#own(caller)).id, { session: Date.now() });
   }
 
-  /** It needs the password, since the address outlives the session. */
+  /** It needs a proof, since the address outlives the session. */
   async requestEmailConfirmation(
     caller: Caller,
-    { email, password }: { readonly email: string; readonly password: string },
+    { email, ...proof }: Proof & { readonly email: string },
   ): Promise<void> {
-    await this.links.requestConfirmation(caller, await this.#ownWith(caller, password), email);
+    const person = await this.#own(caller);
+    if ((await this.#provenBy(caller, proof)) !== person.id)
+      throw new GraphError('FORBIDDEN', 'this identity does not belong to your account');
+    await this.links.requestConfirmation(caller, person, email);
   }
 
   /** It needs the session. Otherwise whoever owns a mistyped address could confirm it, and then reset the password. */
@@ -146,7 +177,7 @@ export class Accounts implements ModuleService {
     if (password === null && accountOf(person) === null)
       throw new GraphError('BAD_INPUT', `${name} has no account yet: give it a password`);
     if (password !== null) await checkNewPassword(password, name);
-    await this.#writer.commit(caller, person.id, {
+    const { replayed } = await this.#writer.commit(caller, person.id, {
       // The other ways into the account may be those of somebody who has stolen it.
       ...(password !== null && {
         password: await hashPassword(password),
@@ -157,6 +188,8 @@ export class Accounts implements ModuleService {
       ...(operates !== null && { operates }),
       session: Date.now(),
     });
+    if (replayed && password !== null)
+      await this.#sessionOfRetry(caller, await this.#people.latest(person.id), password);
   }
 
   /** What the browser needs to sign in with a passkey, or with a password, to create one: a passkey outlives the session. */
@@ -171,8 +204,9 @@ export class Accounts implements ModuleService {
     this.#limits.countAttempt({ address: caller.address, name: `passkeys of ${id}` });
     const person = await this.#people.latest(id);
     const change = await this.#passkeys.used(answer, { ...caller, passkeys: accountOf(person)?.passkeys ?? [] });
-    // The log records the challenge, so that no thread or node takes the answer again.
-    await this.#writer.commit({ ...caller, session: null }, id, change);
+    // The log records the challenge, so that no thread or node takes the answer again. That includes a retry,
+    // or a copy of the request would sign anybody in.
+    await this.#writer.commit({ ...caller, session: null, idempotency: undefined }, id, change);
     return this.sessions.begin(this.sessions.of(person));
   }
 
@@ -200,7 +234,7 @@ export class Accounts implements ModuleService {
     const identified = await this.#openId.identify(answer, null);
     const person = await this.#people.withIdentity(identified.identity);
     if (person !== null) return this.sessions.begin(this.sessions.of(person));
-    const ticket = await this.#openId.ticketFor(identified);
+    const ticket = await identified.ticket();
     throw new GraphError('NOT_FOUND', 'this identity has no account yet', { ticket });
   }
 
@@ -209,13 +243,16 @@ export class Accounts implements ModuleService {
     { properties, ticket }: { readonly ticket: string; readonly properties: PropertyChanges },
     create: CreatePerson,
   ): Promise<SignedIn> {
-    const [name, identified] = [this.#nameIn(properties), await this.#openId.readTicket(ticket)];
+    const [name, { issuedAtMs, ...identified }] = [this.#nameIn(properties), await this.#openId.readTicket(ticket)];
     this.#limits.countSignUp(caller.address);
     // Every account has a password. Nobody knows this one.
-    const change = { ...identified, password: await hashPassword(randomUUID()), session: Date.now() };
+    const change = { ...identified, password: await hashPassword(randomUUID()), session: issuedAtMs };
     const account = changedAccount(null, change, Date.now());
     const person = await create({ ...properties, [credentialsProperty]: account }, name);
-    return this.sessions.begin({ person, number: account.session, name });
+    // The number comes from the ticket. So a retry gets the first session of the account, and never a later one.
+    const session = { person, number: account.session, name };
+    await this.sessions.confirm(session);
+    return this.sessions.begin(session);
   }
 
   async addOpenId(caller: Caller, answer: OpenIdAnswer): Promise<void> {
@@ -240,10 +277,37 @@ export class Accounts implements ModuleService {
   async #provenBy(caller: Caller, { answer, attempt, passkey, password }: Proof): Promise<EntityId | undefined> {
     if (typeof password === 'string') return (await this.#ownWith(caller, password)).id;
     if (passkey) return (await this.signInWithPasskey(caller, passkey)).person;
-    if (!attempt || !answer) throw new GraphError('BAD_INPUT', 'give password, or passkey, or attempt and answer');
+    if (!attempt || !answer)
+      throw new GraphError('BAD_INPUT', 'give password, or another proof such as attempt and answer');
     this.#limits.countAttemptFrom(caller.address);
     const { identity } = await this.#openId.identify({ attempt, answer }, null);
     return (await this.#people.withIdentity(identity))?.id;
+  }
+
+  /** Hashes the password, commits the change, and returns the next session. Null: an earlier attempt has done that. */
+  async #setPassword(
+    caller: Caller,
+    person: Entity | null,
+    { password, ...others }: AccountChange & { readonly password: string },
+  ): Promise<Session | null> {
+    const session = this.sessions.of(person);
+    await checkNewPassword(password, session.name);
+    // The leader takes the change only while the session goes on, so this is the number that the account gets.
+    const number = Math.max(session.number + 1, Date.now());
+    const change = { ...others, password: await hashPassword(password), session: number };
+    const { replayed } = await this.#writer.commit({ ...caller, session }, session.person, change);
+    return replayed ? null : { ...session, number };
+  }
+
+  /** The session for the retry of a mutation that has set this password. The retry gets no more than `signIn` would give. */
+  async #sessionOfRetry({ address }: Caller, person: Entity | null, password: string): Promise<Session> {
+    const session = this.sessions.of(person);
+    this.#limits.countAttempt({ address, name: session.name });
+    if (await verifyPassword(password, accountOf(person)?.password ?? null)) return session;
+    throw new GraphError(
+      'IDEMPOTENCY_MISMATCH',
+      'a password was set under this idempotency key, but it was another one, or has been changed since',
+    );
   }
 
   #nameIn(properties: PropertyChanges): string {
@@ -275,6 +339,6 @@ export class Accounts implements ModuleService {
     this.#limits.countAttempt({ address, name: attempt.name });
     const person = await attempt.find();
     if ((await verifyPassword(attempt.password, accountOf(person)?.password ?? null)) && person !== null) return person;
-    throw new GraphError('UNAUTHENTICATED', 'the name or the password is wrong');
+    throw new GraphError('UNAUTHENTICATED', 'the name or the password is wrong', { reason: 'CREDENTIALS_WRONG' });
   }
 }

@@ -1,6 +1,6 @@
 /** Computes argon2id hashes outside of the thread that asks. Node has the function from 24.7 on; before, a thread runs it as WebAssembly. */
 import crypto from 'node:crypto';
-import { once } from 'node:events';
+import { on } from 'node:events';
 import { extname } from 'node:path';
 import { promisify } from 'node:util';
 import { Worker } from 'node:worker_threads';
@@ -26,6 +26,8 @@ export function argon2id(input: Argon2Input): Promise<Buffer> {
 /** Each hash has a thread of its own, which gives its memory back when it ends. */
 export async function argon2idInThread(input: Argon2Input): Promise<Buffer> {
   const thread = new Worker(threadFile, { workerData: input, execArgv: [], name: 'argon2' });
-  const [tag] = await once(thread, 'message');
-  return Buffer.from(tag as Uint8Array);
+  // With `--watch`, Node sends messages of its own.
+  for await (const [tag] of on(thread, 'message', { close: ['exit'] }))
+    if (tag instanceof Uint8Array) return Buffer.from(tag);
+  throw new Error('the thread has ended without a hash');
 }

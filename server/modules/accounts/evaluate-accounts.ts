@@ -19,8 +19,8 @@ import type { CacheKey } from '#server/graph/cache-key.ts';
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
-import { subjectEntity } from '#server/graph/rules/access-paths.ts';
-import type { Command, Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
+import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
+import type { Command, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { existingEntity, type EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
 import { KeysMissing, type GraphView } from '#server/graph/evaluation/graph-view.ts';
@@ -87,36 +87,23 @@ function changeAccount(
 }
 
 /**
- * For mixed nodes of 0.2.1: such a node sends the whole account in an update, guarded by the version of the person. That version no longer shows the other changes
- * of the account, but the one that it has copied from the account does.
- */
-function countWholeAccount(operation: Operation, draft: GraphDraft, view: GraphView): void {
-  if (operation.kind !== 'update-entity' || typeof operation.id !== 'number') return;
-  const person = Object.hasOwn(operation.properties, credentialsProperty) ? draft.entity(operation.id) : null;
-  if (person === null) return;
-  const sent = accountOf(person);
-  const { version = 0 } = accountOf(view.entity(person.id) ?? null) ?? {};
-  if (sent === null || (sent.version ?? 0) !== version)
-    throw new Refusal('CONFLICT', 'the account was changed in the meantime: try again');
-  putAccount(draft, person, { ...sent, version: version + 1 });
-}
-
-/**
  * Refuses a new account, or a new name of one, that differs only by case from the name of another person. Called when everything else is evaluated.
  * `view`: the graph before. An operator can still give an account to anybody who is there.
  */
 export function followAccounts(draft: GraphDraft, view: GraphView, command: Command | null): void {
-  if (command === null) return;
-  for (const operation of command.operations) countWholeAccount(operation, draft, view);
   const subject = draft.declarations.rules?.subject ?? null;
   if (subject === null) return;
   const ids = [...draft.effects].flatMap((effect) => {
-    if (effect.kind === 'entity-put') return effect.entity.type === subject.type ? [effect.entity.id] : [];
+    // A step of a large deletion has no command and cannot be refused. It only frees the keys of those whom it removes.
+    if (effect.kind === 'entity-put')
+      return command !== null && effect.entity.type === subject.type ? [effect.entity.id] : [];
     return effect.kind === 'entity-removed' && effect.type === subject.type ? [effect.id] : [];
   });
   for (const id of ids) {
     if (draft.view.hasCreated(id) && createdIn(id) < draft.index) endFormerSessions(draft, id);
-    const [before, now] = [draft.view.hasCreated(id) ? null : (view.entity(id) ?? null), draft.entity(id)];
+    const [stored, now] = [draft.view.hasCreated(id) ? null : (view.entity(id) ?? null), draft.entity(id)];
+    // The mark of a large deletion hides the account, whose keys stay until the person is removed.
+    const before = stored !== null && now === null ? { ...stored, deletingKey: null } : stored;
     const [former, name] = [nameOfPerson(before, subject), nameOfPerson(now, subject)];
     followIdentity(draft, id, accountOf(before)?.identity ?? null);
     const account = accountOf(now ?? before);
@@ -126,8 +113,7 @@ export function followAccounts(draft: GraphDraft, view: GraphView, command: Comm
     if (now === null || name === null) continue;
     refuseOtherCase(draft, now, name);
     putFoldedKey(draft, now);
-    if (account.ownsKeysById !== true)
-      putAccount(draft, now, { ...account, ownsKeysById: true, version: (account.version ?? 0) + 1 });
+    if (account.ownsKeysById !== true) putAccount(draft, now, { ...account, ownsKeysById: true });
   }
 }
 

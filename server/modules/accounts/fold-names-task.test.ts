@@ -24,7 +24,7 @@ const declarations = {
 function bench() {
   const [graph, clock, raft] = [new ReplayedGraph(), new ManualClock(), new RaftDouble()];
   const people: EntityId[] = [];
-  const state = { isAway: false, loaded: 0, commits: 0 };
+  const state = { isUnavailable: false, loaded: 0, commits: 0 };
   const commit = (operations: readonly Operation[]): void => {
     const nextId = (): EntityId => people[people.push((people.length + 1) as EntityId) - 1] as EntityId;
     const place = { key: '', now: 0, index: 1 as LogIndex, nextId };
@@ -42,7 +42,7 @@ function bench() {
       declarations,
       read: async (keys) => keys.map(valueOf),
       query: async (query) => {
-        if (state.isAway || query.kind !== 'entities-of-type') throw new Error('away');
+        if (state.isUnavailable || query.kind !== 'entities-of-type') throw new Error('away');
         const ids = people.toReversed().filter((id) => id < (query.before ?? Infinity));
         return { kind: 'ids', ids: ids.slice(0, query.length) };
       },
@@ -64,10 +64,10 @@ function bench() {
 test('the leader finds the names with capitals on all pages, and no leader looks at them again', async () => {
   const { clock, create, graph, holderOf, lead, state } = bench();
   for (let person = 1; person <= 250; person++) create(person % 100 === 1 ? `Person${person}` : `person${person}`);
-  state.isAway = true;
+  state.isUnavailable = true;
   const first = lead();
   await clock.advance(500);
-  state.isAway = false;
+  state.isUnavailable = false;
   await clock.advance(1_000);
   expect(['PERSON1', 'person101', 'person201', 'person2'].map(holderOf)).toEqual([1, 101, 201, null]);
   expect(graph.unique(foldedNames, foldedUpToKey(subject))).toBe(250);

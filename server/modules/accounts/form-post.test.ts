@@ -1,9 +1,9 @@
 // Goal: people sign in through a provider with the requirements of Apple.
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { readSettings } from '#server/config/config-source.ts';
 import { readOpenId } from '#server/config/credentials/read-open-id.ts';
 import { textAt } from '#server/gateway/testing/test-gateway.ts';
@@ -14,8 +14,7 @@ const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256
 const path = '/open-id/https/shop.example/back';
 
 function settings(changes: Readonly<Record<string, string>>) {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-key-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, 'key.p8'), privateKey.export({ type: 'pkcs8', format: 'pem' }));
   const env = {
     INSTAFACE_OIDC_ISSUER: 'https://id.example',

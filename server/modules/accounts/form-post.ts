@@ -11,14 +11,19 @@ const formBytesMax = 8_192;
 /** Other fields may hold personal data, which does not belong in an address. */
 const passedOn: ReadonlySet<string> = new Set(['code', 'state', 'iss', 'error']);
 
-export function formPostUrl(publicUrl: string, page: URL): string {
-  return publicUrl + prefix + page.href.replace('://', '/');
+/** The origin of a page. `URL.origin` has none for the scheme of a web view, such as `capacitor:`. */
+export function originOf({ host, protocol }: URL): string {
+  return `${protocol}//${host}`;
+}
+
+export function formPostUrl(siteUrl: string, page: URL): string {
+  return siteUrl + prefix + page.href.replace('://', '/');
 }
 
 export function formPostRoute(isAllowedOrigin: (origin: string) => boolean): Route {
   const serve = async (exchange: Exchange, path: string): Promise<void> => {
     const page = URL.parse(path.slice(prefix.length).replace('/', '://'));
-    if (page === null || !isAllowedOrigin(page.origin))
+    if (page === null || !isAllowedOrigin(originOf(page)))
       return refuse(exchange, { status: 400, code: 'BAD_INPUT', message: 'the address names no allowed page' });
     const body = await wholeBody(exchange, formBytesMax);
     if (body === null) return;

@@ -11,11 +11,11 @@ const reset = (code: string, next = 'another long phrase') =>
   `mutation { resetPassword(code: "${code}", password: "${next}") { name } }`;
 
 /** Ada has a confirmed address. */
-async function serve() {
+async function serve(options?: Parameters<typeof serveWithAccounts>[0]) {
   // The log of a node in memory begins at this time, and moves on a second with each commit.
   vi.setSystemTime(startMs);
   onTestFinished(() => void vi.useRealTimers());
-  const gateway = await serveWithAccounts();
+  const gateway = await serveWithAccounts(options);
   const ada = await gateway.signUp('ada');
   const mailed = async (...asked: Parameters<typeof gateway.data>): Promise<string> => {
     await gateway.data(...asked);
@@ -36,6 +36,17 @@ test('a code sets a password once, and ends the sessions and the other codes', a
   expect(await codeOf(reset(other))).toBe('BAD_INPUT');
   expect(await codeOf('{ myEmail }', ada)).toBe('UNAUTHENTICATED');
   expect((await begin('signIn(name: "ada", password: "another long phrase")')).id).toBe(ada.id);
+});
+
+test('a rule can ask whether the caller has confirmed an address', async () => {
+  const types = 'type Offer @entity { text: String } extend type Mutation @deny(caller: { hasConfirmedEmail: false })';
+  const { codeOf, data, mailed, signUp } = await serve({ types });
+  const offer = 'mutation { createOffer(input: {}) { offer { id } } }';
+  const bob = await signUp('bob');
+  const code = await mailed(setEmail('bob@example.org'), bob);
+  expect(await codeOf(offer, bob)).toBe('FORBIDDEN');
+  await data(confirm(code), bob);
+  expect(await codeOf(offer, bob)).toBe('done');
 });
 
 test('the link leads to the public URL, whichever host was asked', async () => {
@@ -118,4 +129,28 @@ test('a person who is brought back has their password, but neither their session
   expect(await codeOf(confirm(forEmail), back)).toBe('BAD_INPUT');
   await undelete();
   expect(await data('{ myEmail }', back)).toEqual({ myEmail: 'ada@example.org' });
+});
+
+test('the status of a request does not show that an account has three links', async () => {
+  const { data, deliveries, repeatable } = await serve();
+  for (const key of 'abcd') await repeatable(forgot('ada'), undefined, {}, key)();
+  expect(deliveries).toHaveLength(3);
+  expect(await data('{ it: mutationStatus(idempotencyKey: "d") { status } }')).toEqual({ it: { status: 'COMMITTED' } });
+});
+
+test('the key of a reset signs in only with its code and the present password', async () => {
+  const { data, mailed, operator, repeatable } = await serve();
+  const [code, other] = [await mailed(forgot('ada')), await mailed(forgot('ada'))];
+  const send = (query: string) => repeatable(query, undefined, {}, 'reset')();
+  expect(await Promise.all([send(reset(code)), send(reset(code))])).toEqual(['done', 'done']);
+  expect(await send(reset(other))).toBe('BAD_INPUT');
+  expect(await send(reset(code, 'a third long phrase'))).toBe('IDEMPOTENCY_MISMATCH');
+  await data('mutation { setAccount(name: "ada", password: "a third long phrase") }', operator);
+  expect(await send(reset(code))).toBe('IDEMPOTENCY_MISMATCH');
+});
+
+test('a link leads to the site URL if there is one', async () => {
+  const { data, deliveries, signUp } = await serveWithAccounts({ siteUrl: 'https://graph.example' });
+  await data(setEmail('ada@example.org'), await signUp('ada'));
+  expect(deliveries[0]?.input['link']).toMatch('https://graph.example/#confirm-email=');
 });

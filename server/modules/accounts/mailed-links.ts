@@ -4,14 +4,13 @@ import { GraphError } from '#server/graph/errors.ts';
 import { accountOf } from './account.ts';
 import type { AccountLimits } from './account-limits.ts';
 import type { AccountWriter, Caller } from './account-writer.ts';
-import { findCode, hashOfCode, newCode, personOfCode, wrongCode, type Purpose } from './one-time-codes.ts';
-import { checkNewPassword, hashPassword } from './passwords.ts';
+import { findCode, hashOfCode, newCode, type Purpose } from './one-time-codes.ts';
 import type { People } from './people.ts';
-import type { Sessions, SignedIn } from './sessions.ts';
+import type { Sessions } from './sessions.ts';
 
 export interface LinkSettings extends Pick<ModuleHost, 'deliver'> {
   /** Links begin with it. No part of a request may decide where a link leads, or its sender could get the code. */
-  readonly publicUrl: string;
+  readonly siteUrl: string;
 }
 
 interface LinksOptions extends LinkSettings {
@@ -29,7 +28,7 @@ export function isEmail(text: string): boolean {
   return text.length <= emailCharactersMax && /^[\p{L}\p{M}\p{N}.#$&'*+/=^_~-]+@[\p{L}\p{M}\p{N}.-]+$/u.test(text);
 }
 
-/** Confirms addresses and resets passwords, by links with one-time codes. */
+/** Sends the links with one-time codes that confirm an address or reset a password. */
 export class MailedLinks {
   readonly #options: LinksOptions;
 
@@ -62,44 +61,27 @@ export class MailedLinks {
     });
   }
 
-  async reset(
-    caller: Caller,
-    { code, password }: { readonly code: string; readonly password: string },
-  ): Promise<SignedIn> {
-    const { limits, people, sessions, writer } = this.#options;
-    limits.countAttemptFrom(caller.address);
-    const person = await people.latest(personOfCode(code));
-    const { hash } = findCode(accountOf(person), code, 'reset-password');
-    const session = sessions.of(person);
-    await checkNewPassword(password, session.name);
-    // The leader takes the change only while the session goes on, so this is the number that the account gets.
-    const number = Math.max(session.number + 1, Date.now());
-    // The other ways into the account may be those of somebody who has stolen it.
-    const change = {
-      usedCode: hash,
-      password: await hashPassword(password),
-      session: number,
-      removesPasskeys: true,
-      identity: null,
-    } as const;
-    await writer.commit({ ...caller, session }, session.person, change).catch((error: unknown) => {
-      throw error instanceof GraphError && error.code === 'UNAUTHENTICATED' ? wrongCode() : error;
-    });
-    return sessions.begin({ ...session, number });
-  }
-
   async #send(
     caller: Caller,
     person: Entity,
     { email, purpose }: { readonly purpose: Purpose; readonly email: string },
   ): Promise<void> {
-    const { deliver, publicUrl, sessions, writer } = this.#options;
+    const { deliver, people, siteUrl, sessions, writer } = this.#options;
     const { name, number } = sessions.of(person);
     const code = newCode(person.id);
-    await writer.commit(caller, person.id, { newCode: { hash: hashOfCode(code), purpose, email, session: number } });
     // Browsers send a fragment to no server, so the code is in no log of a proxy.
-    const link = `${publicUrl}/#${purpose}=${code}`;
+    const link = `${siteUrl}/#${purpose}=${code}`;
     const input = { purpose, email, name, link, code };
-    deliver({ function: 'sendAccountLink', input, secret: code, line: `Link for ${name} <${email}>: ${link}` });
+    const delivery = { function: 'sendAccountLink', input, secret: code, line: `Link for ${name} <${email}>: ${link}` };
+    const stored = { hash: hashOfCode(code), purpose, email, session: number };
+    // `mutationStatus` would show a refusal, and so that the account has an address.
+    const change = { newCode: stored, ifRoom: purpose === 'reset-password' };
+    const { index } = await writer.commit(caller, person.id, change).catch((error: unknown) => {
+      // The code may be stored. A retry then sends nothing, since only this attempt knows it.
+      if (error instanceof GraphError && error.code === 'OUTCOME_UNKNOWN') deliver(delivery);
+      throw error;
+    });
+    const { codes = [] } = accountOf(await people.here(person.id, index)) ?? {};
+    if (codes.some(({ hash }) => hash === stored.hash)) deliver(delivery);
   }
 }

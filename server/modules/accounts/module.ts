@@ -23,14 +23,14 @@ export const accounts: Module = {
   open: ({ config, declarations, isAllowedOrigin, ...host }) => {
     const subject = declarations.rules?.subject;
     if (!subject || isAllowedOrigin === null) return null;
-    const { clusterSecret = '', limits, openId, publicUrl, timings } = config;
+    const { clusterSecret = '', limits, openId, siteUrl = config.publicUrl, timings } = config;
     const { readDeadlineMs } = timings;
     return new Accounts({
       ...host,
       clusterSecret,
       subject,
       openId,
-      publicUrl,
+      siteUrl,
       readDeadlineMs,
       limits,
       isAllowedOrigin,

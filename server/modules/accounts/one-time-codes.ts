@@ -17,6 +17,8 @@ export type StoredCode = {
 
 export type CodeChange = {
   readonly newCode?: Omit<StoredCode, 'untilMs'>;
+  /** Beyond the limit, the new code is left out instead of refused. For mixed nodes of 0.3.0: such a leader refuses it. */
+  readonly ifRoom?: boolean;
   /** The hash of a code that must still be valid. All codes of the account end. */
   readonly usedCode?: string;
 };
@@ -59,7 +61,7 @@ export function findCode(holder: Holder | null, code: string, purpose: Purpose):
 /** The leader calls it on the latest state, so a code is used once in the whole cluster. Throws GraphError. */
 export function changedCodes(
   holder: Holder,
-  { newCode: added, usedCode }: CodeChange,
+  { ifRoom = false, newCode: added, usedCode }: CodeChange,
   nowMs: number,
 ): readonly StoredCode[] {
   const valid = validCodes(holder, nowMs);
@@ -68,7 +70,9 @@ export function changedCodes(
     return [];
   }
   if (added === undefined) return valid;
-  if (valid.filter(({ purpose }) => purpose === added.purpose).length >= codesMax)
+  const isFull = valid.filter(({ purpose }) => purpose === added.purpose).length >= codesMax;
+  if (isFull && ifRoom) return valid;
+  if (isFull)
     throw new GraphError(
       'LIMIT_EXCEEDED',
       `${codesMax} links were sent already: use one, or try again in ${codeMs / 60_000} minutes`,

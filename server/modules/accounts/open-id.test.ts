@@ -96,3 +96,58 @@ test('an account without a password is deleted with its own identity, and no oth
   expect(await codeOf(remove(await trip()), ada)).toBe('done');
   expect(await codeOf(signIn(await trip()))).toBe('NOT_FOUND');
 });
+
+test('a retry of signing up or adding an identity succeeds, but gets no later session', async () => {
+  const { data, newTicket, operator, repeatable, signUp, state, trip } = await serve();
+  const join = repeatable(`mutation { ${signUpAs('ada', await newTicket())} { name } }`);
+  expect([await join(), await join()]).toEqual(['done', 'done']);
+  await data('mutation { setAccount(name: "ada", operates: false) }', operator);
+  expect(await join()).toBe('UNAUTHENTICATED');
+  state.user = 'bob';
+  const bob = await signUp('bob');
+  const connect = repeatable(add(await trip(bob)), bob);
+  expect([await connect(), await connect()]).toEqual(['done', 'done']);
+});
+
+test('a person without a password adds an address with their own identity', async () => {
+  const { begin, codeOf, deliveries, newTicket, signUp, trip } = await serve();
+  const [ada, bob] = [await begin(signUpAs('ada', await newTicket())), await signUp('bob')];
+  const request =
+    'mutation ($attempt: String, $answer: String) { requestEmailConfirmation(email: "a@example.org", attempt: $attempt, answer: $answer) }';
+  expect(await codeOf(request, ada)).toBe('BAD_INPUT');
+  expect(await codeOf(request, bob, await trip())).toBe('FORBIDDEN');
+  expect(await codeOf(request, ada, await trip())).toBe('done');
+  expect(deliveries).toHaveLength(1);
+});
+
+test('the failures of a provider reach the log', async () => {
+  const { codeOf, log, state, trip } = await serve();
+  state.isDown = true;
+  await codeOf(`mutation { openIdRequest(returnTo: "${returnTo}") }`);
+  state.isDown = false;
+  const back = await trip();
+  expect([await codeOf(signIn(back)), await codeOf(signIn(back))]).toEqual(['NOT_FOUND', 'UNAUTHENTICATED']);
+  expect(log.lines.filter(({ level }) => level === 'warn').map(({ details }) => details)).toMatchObject([
+    { code: 'PROVIDER_FAILED', step: 'discovery', reason: expect.stringContaining('status 503') },
+    { code: 'PROVIDER_FAILED', step: 'token', reason: 'invalid_grant: grant request is invalid' },
+  ]);
+});
+
+test('people may return to a web view and to the site URL, also from a posted form', async () => {
+  const { openId, register } = await serveProvider();
+  register(returnTo);
+  const siteUrl = 'https://graph.example';
+  const gateway = await serveWithAccounts({
+    openId: { ...openId, postsForm: true },
+    siteUrl,
+    allowedOrigins: ['capacitor://localhost'],
+  });
+  const request = (page: string) => `mutation { it: openIdRequest(returnTo: "${page}") }`;
+  for (const page of ['capacitor://localhost/back', `${siteUrl}/`]) {
+    const { searchParams } = new URL(textAt(await gateway.data(request(page)), 'it', 'url'));
+    const { origin, pathname } = new URL(searchParams.get('redirect_uri') ?? '');
+    const { headers } = await gateway.fetch(pathname, { method: 'POST', body: 'code=1' });
+    expect([origin, headers.location]).toEqual([siteUrl, `${page}?code=1`]);
+  }
+  expect(await gateway.codeOf(request('tauri://localhost/back'))).toBe('BAD_INPUT');
+});

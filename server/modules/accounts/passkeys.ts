@@ -112,8 +112,7 @@ export class Passkeys {
     const { challenge, origin } = clientDataOf(answer);
     const claims = await this.#options.tokens.read(Buffer.from(challenge, 'base64url').toString(), 'passkey');
     if (claims === null || claims.sub !== (session?.name ?? anybody)) return refuse();
-    // For mixed nodes of 0.2.1: their challenges have only the name.
-    const { exp = 0, jti = '', person = session?.person, session: number = session?.number } = claims;
+    const { exp = 0, jti = '', person, session: number } = claims;
     if (person !== session?.person || number !== session?.number) return refuse();
     const site = String(claims['site']);
     if (!isOfSite(origin, site)) return refuse();

@@ -47,7 +47,7 @@ export async function hashPassword(password: string): Promise<string> {
   const nonce = randomBytes(saltBytes);
   const { memory, parallelism, passes } = cost;
   const tag = await hashed(password, { nonce, memory, parallelism, passes });
-  return `$argon2id$v=19$m=${memory},t=${passes},p=${parallelism}$${textOf(nonce)}$${textOf(tag)}`;
+  return `$argon2id$v=19$m=${memory},t=${passes},p=${parallelism}$${unpaddedBase64(nonce)}$${unpaddedBase64(tag)}`;
 }
 
 /** Null: there is no such account. This takes as long, so that nobody learns which accounts exist. */
@@ -65,7 +65,7 @@ export async function verifyPassword(password: string, stored: string | null): P
   return timingSafeEqual(found, expected) && parts !== null;
 }
 
-function textOf(bytes: Buffer): string {
+function unpaddedBase64(bytes: Buffer): string {
   return bytes.toString('base64').replaceAll('=', '');
 }
 

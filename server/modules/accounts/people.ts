@@ -2,11 +2,11 @@ import type { Consistency, NodeService } from '#server/cluster/node-service.ts';
 import { accountOf, identities, nameOfPerson } from './account.ts';
 import { foldedKey, foldedName, foldedNames } from './folded-names.ts';
 import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
-import type { Entity } from '#server/graph/entity.ts';
+import type { Entity, ListPosition } from '#server/graph/entity.ts';
 import type { AssociationType, EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { spellingsOf } from '#server/graph/key-text.ts';
 import { keyBytesMax } from '#server/graph/limits.ts';
-import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
+import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import type { Reader } from '#server/gateway/context/reader.ts';
 import { readPage } from '#server/gateway/resolvers/pages.ts';
@@ -25,9 +25,9 @@ export class People {
     this.#options = options;
   }
 
-  /** As far as this node has applied the log. It waits only if the person is not in the cache. */
-  here(id: EntityId): MaybePromise<Entity | null> {
-    return this.#read('LOCAL', (reader) => reader.entity(id));
+  /** As far as this node has applied the log. It waits only if the person is not in the cache, or for `atLeast`. */
+  here(id: EntityId, atLeast?: LogIndex): MaybePromise<Entity | null> {
+    return this.#read('LOCAL', (reader) => reader.entity(id), atLeast);
   }
 
   /** As the last commit of the cluster left them. */
@@ -63,18 +63,26 @@ export class People {
     });
   }
 
-  /** The first ids of one of their lists. */
-  async listed(from: EntityId, type: AssociationType, first: number): Promise<readonly EntityId[]> {
-    const { edges } = await this.#read('LINEARIZABLE', (reader) =>
-      readPage(reader, { from, type, first, after: null }),
-    );
-    return edges.map(({ to }) => to);
+  /** The other entities in one of their lists, page by page. An edge without an inverse outlives its entity, and is left out then. */
+  async *listed(from: EntityId, type: AssociationType, first: number): AsyncGenerator<readonly EntityId[]> {
+    const pageAfter = (after: ListPosition | null) =>
+      this.#read('LINEARIZABLE', async (reader) => {
+        const { edges, hasNextPage } = await readPage(reader, { from, type, first, after });
+        const entities = await allOf(edges.map(({ to }) => (to === from ? null : reader.entity(to))));
+        return { ids: entities.flatMap((entity) => entity?.id ?? []), last: hasNextPage ? edges.at(-1) : undefined };
+      });
+    for (let page = await pageAfter(null); ; page = await pageAfter({ time: page.last.time, to: page.last.to })) {
+      if (page.ids.length > 0) yield page.ids;
+      if (page.last === undefined) return;
+    }
   }
 
-  #read<Value>(consistency: Consistency, read: (reader: Reader) => MaybePromise<Value>): MaybePromise<Value> {
+  #read<Value>(
+    consistency: Consistency,
+    read: (reader: Reader) => MaybePromise<Value>,
+    atLeast = 0 as LogIndex,
+  ): MaybePromise<Value> {
     const { readDeadlineMs: deadlineMs, service } = this.#options;
-    return andThen(service.openRead({ consistency, atLeast: 0 as LogIndex, deadlineMs }), (session) =>
-      readAtOneIndex(session, read),
-    );
+    return andThen(service.openRead({ consistency, atLeast, deadlineMs }), (session) => readAtOneIndex(session, read));
   }
 }

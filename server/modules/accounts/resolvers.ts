@@ -4,21 +4,29 @@ import { personOperations } from '#server/declarations/typed/entity-operations.t
 import type { KnownDefinitions } from '#server/declarations/typed/known-definitions.ts';
 import { withTraits, forOperators } from '#server/gateway/resolvers/resolver.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
-import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
+import { errorOfInput } from '#server/graph/evaluation/operation-prefix.ts';
+import { hashCommand, type PropertyChanges } from '#server/graph/evaluation/command.ts';
+import { canonicalJson } from '#server/graph/json.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { storedCommand, type OperationContext } from '#server/gateway/context/operation-context.ts';
 import { allOf, andThen } from '#server/gateway/context/maybe-promise.ts';
 import { boundedList } from '#server/gateway/resolvers/arguments.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
 import { accountOf } from './account.ts';
-import type { Caller } from './account-writer.ts';
+import type { Caller, Idempotency } from './account-writer.ts';
 import { typeNamed } from '#server/graph/schema-names.ts';
 import { Accounts, type Proof } from './accounts.ts';
 import type { OpenIdAnswer } from './open-id.ts';
 import type { SignedIn } from './sessions.ts';
 import { entityByKey } from '#server/gateway/resolvers/queries.ts';
 import { payloadEntity } from '#server/gateway/resolvers/graph-mutation.ts';
-import type { FieldResolvers, Resolver, ResolverMap, ReadInput } from '#server/gateway/resolvers/resolver.ts';
+import type {
+  FieldInfo,
+  FieldResolvers,
+  Resolver,
+  ResolverMap,
+  ReadInput,
+} from '#server/gateway/resolvers/resolver.ts';
 
 interface Password {
   readonly password: string;
@@ -61,7 +69,7 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
       changePassword: accountMutation((accounts, caller, args: Password & { readonly next: string }) =>
         accounts.changePassword(caller, args),
       ),
-      signOutEverywhere: accountMutation((accounts, caller) => accounts.signOutEverywhere(caller)),
+      signOutEverywhere: accountChange((accounts, caller) => accounts.signOutEverywhere(caller)),
       passkeyOptions: forVisitors(
         accountMutation((accounts, caller, { password = null, site }: PasskeySite) =>
           accounts.passkeyOptions(caller, site, password),
@@ -70,11 +78,11 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
       signInWithPasskey: forVisitors(
         accountMutation((accounts, caller, { answer }: PasskeyAnswer) => accounts.signInWithPasskey(caller, answer)),
       ),
-      addPasskey: accountMutation((accounts, caller, { answer }: PasskeyAnswer) => accounts.addPasskey(caller, answer)),
-      removePasskeys: accountMutation((accounts, caller) => accounts.removePasskeys(caller)),
+      addPasskey: accountChange((accounts, caller, { answer }: PasskeyAnswer) => accounts.addPasskey(caller, answer)),
+      removePasskeys: accountChange((accounts, caller) => accounts.removePasskeys(caller)),
       setAccount: withTraits(
         forOperators,
-        accountMutation((accounts, caller, args: Parameters<Accounts['setAccount']>[1]) =>
+        accountChange((accounts, caller, args: Parameters<Accounts['setAccount']>[1]) =>
           accounts.setAccount(caller, args),
         ),
       ),
@@ -91,8 +99,8 @@ export function accountResolvers(known: KnownDefinitions, mutations: FieldResolv
 const myEmail: Resolver = (_, _args, context, info) =>
   context.once(info, () => accountsOf(context).emailOf(callerOf(context)));
 
-const rolesOfAccounts: Resolver = (_, { people }: { readonly people: readonly string[] }, { isBound, reader }) => {
-  if (isBound) throw new GraphError('FORBIDDEN', 'only operators see who has an account');
+const rolesOfAccounts: Resolver = (_, { people }: { readonly people: readonly string[] }, { isRestricted, reader }) => {
+  if (isRestricted) throw new GraphError('FORBIDDEN', 'only operators see who has an account');
   const ids = boundedList(people, 'people').map((text) => decodeGlobalId(text, 'people').id);
   return andThen(allOf(ids.map((id) => reader.entity(id))), (all) =>
     all.map(accountOf).map((account) => account && (account.operates ? 'operate' : 'write')),
@@ -116,17 +124,19 @@ const deleteAccount: Resolver = (
   });
 
 const linkMutations: FieldResolvers = {
-  requestEmailConfirmation: accountMutation((accounts, caller, args: Password & { readonly email: string }) =>
+  requestEmailConfirmation: accountChange((accounts, caller, args: Proof & { readonly email: string }) =>
     accounts.requestEmailConfirmation(caller, args),
   ),
-  confirmEmail: accountMutation((accounts, caller, { code }: { readonly code: string }) =>
+  confirmEmail: accountChange((accounts, caller, { code }: { readonly code: string }) =>
     accounts.confirmEmail(caller, code),
   ),
   requestPasswordReset: forVisitors(
-    accountMutation(({ links }, caller, { name }: { readonly name: string }) => links.requestReset(caller, name)),
+    accountChange(({ links }, caller, { name }: { readonly name: string }) => links.requestReset(caller, name)),
   ),
   resetPassword: forVisitors(
-    accountMutation(({ links }, caller, args: Password & { readonly code: string }) => links.reset(caller, args)),
+    accountMutation((accounts, caller, args: Password & { readonly code: string }) =>
+      accounts.resetPassword(caller, args),
+    ),
   ),
 };
 
@@ -139,17 +149,41 @@ const openIdMutations: FieldResolvers = {
   signInWithOpenId: forVisitors(
     accountMutation((accounts, caller, args: OpenIdAnswer) => accounts.signInWithOpenId(caller, args)),
   ),
-  addOpenId: accountMutation((accounts, caller, args: OpenIdAnswer) => accounts.addOpenId(caller, args)),
-  removeOpenId: accountMutation((accounts, caller, { password }: Password) => accounts.removeOpenId(caller, password)),
+  addOpenId: accountChange((accounts, caller, args: OpenIdAnswer) => accounts.addOpenId(caller, args)),
+  removeOpenId: accountChange((accounts, caller, { password }: Password) => accounts.removeOpenId(caller, password)),
 };
 
 /** Declared as a method, like `Resolver`, so that TypeScript lets each mutation declare its arguments. */
-type Act = { act(accounts: Accounts, caller: Caller, args: unknown): Promise<object | void> }['act'];
+type Act<Result> = { act(accounts: Accounts, caller: Caller, args: unknown): Promise<Result> }['act'];
 
-/** A mutation without a result answers true. */
-function accountMutation(act: Act): Resolver {
-  return (_, args, context, info) =>
-    context.once(info, async () => (await act(accountsOf(context), callerOf(context), args)) ?? true);
+function accountMutation(act: Act<object | true>): Resolver {
+  return (_, args: PropertyChanges, context, info) =>
+    context.once(info, async () =>
+      act(accountsOf(context), { ...callerOf(context), idempotency: idempotencyOf(args, context, info) }, args),
+    );
+}
+
+/** A mutation that answers true once its change is committed, by this attempt or an earlier one. */
+function accountChange(act: Act<void>): Resolver {
+  return accountMutation(async (accounts, caller, args) => {
+    await act(accounts, caller, args).catch((error: unknown) => accounts.throwUnlessDone(caller, error));
+    return true;
+  });
+}
+
+function idempotencyOf(
+  { password, next: _next, ...args }: PropertyChanges,
+  context: OperationContext,
+  info: FieldInfo,
+): Idempotency | undefined {
+  const key = context.idempotencyKeyOf(info, null);
+  if (key === null) return undefined;
+  const { owner } = context;
+  return {
+    key,
+    owner,
+    intent: canonicalJson([owner, info.fieldNodes[0]?.name.value ?? null, args, typeof password === 'string']),
+  };
 }
 
 /** `read`: reads the input of the mutation that creates a person. */
@@ -166,10 +200,16 @@ function signUpWith(read: ReadInput): Resolver {
       const [first, ...others] = storedCommand({ operations }, declarations).operations;
       if (first?.kind !== 'create-entity') throw new GraphError('BAD_INPUT', 'the input creates nobody');
       const create = async (properties: PropertyChanges, actor: string): Promise<EntityId> => {
-        // For mixed nodes of 0.2.1: such a leader would not give an identity its key.
-        const upgrade = 'ticket' in proof && ({ needsUpgrade: true } as const);
-        const command = { operations: [{ ...first, properties }, ...others], actor, ...upgrade };
-        const id = (await context.mutate(info, command, null)).results[0]?.id ?? null;
+        // The hash of the password differs in each attempt, so it is no part of the intent.
+        const intent = ['ticket' in proof ? proof.ticket : null, hashCommand({ operations })];
+        const command = { operations: [{ ...first, properties }, ...others], actor, intent };
+        const { commit, results } = await context.mutate(info, command, null).catch((error: unknown) => {
+          throw errorOfInput(error);
+        });
+        // A retry gets a session only if it has the password, which `signUp` checks after this error.
+        if (commit.replayed && !('ticket' in proof))
+          throw new GraphError('IDEMPOTENCY_MISMATCH', 'this idempotency key was already used with another password');
+        const id = results[0]?.id ?? null;
         assert(id !== null, 'the result of a creation has an id');
         return id;
       };
@@ -210,8 +250,8 @@ function callerOf({ request }: OperationContext): Caller {
 
 function personOf(context: OperationContext) {
   const { declarations, reader } = context;
-  const caller = callerOf(context);
-  if (caller.session !== null) return reader.entity(caller.session.person);
+  const { person, subject } = context.client;
+  if (person !== undefined) return reader.entity(person);
   const property = declarations.rules?.subject ?? null;
-  return caller.subject === null || property === null ? null : entityByKey(context, property.space, caller.subject);
+  return subject === null || property === null ? null : entityByKey(context, property.space, subject);
 }

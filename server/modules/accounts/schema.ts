@@ -50,7 +50,16 @@ function linksText(session: string): string {
     }
     type Mutation {
       "Sends a link with a code for \`confirmEmail\`. Until then the account keeps its present address."
-      requestEmailConfirmation("The new address." email: String! "The own password." password: String!): Boolean
+      requestEmailConfirmation(
+        "The new address."
+        email: String!
+        "The own password. People without one give an answer of their provider."
+        password: String
+        "As for \`signInWithOpenId\`."
+        attempt: String
+        "As for \`signInWithOpenId\`."
+        answer: String
+      ): Boolean
       "Gives one's own account the address to which the code was sent."
       confirmEmail("The code of the link." code: String!): Boolean
       "Sends a link with a code for \`resetPassword\` to the confirmed address. The answer is the same if there is no such account or address."

@@ -98,7 +98,7 @@ test('a session ends everywhere at once, also on open connections', async () => 
   const ended = vi.fn();
   stream.text().then(ended, ended);
   expect((await ask(gateway, 'mutation { signOutEverywhere }', token)).data).toEqual({ signOutEverywhere: true });
-  await vi.waitFor(() => expect(ended).toHaveBeenCalled());
+  await expect.poll(() => ended).toHaveBeenCalled();
   expect(await codeOf(ask(gateway, '{ me { id } }', token))).toBe('UNAUTHENTICATED');
   expect(await codeOf(ask(gateway, `mutation { renewSession(renewal: "${renewal}") ${session} }`))).toBe(
     'UNAUTHENTICATED',

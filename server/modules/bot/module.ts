@@ -20,7 +20,8 @@ export const bot: Module = {
       reportBot: withTraits({ readsGraph: false }, (_, { input }: MutationReportBotArgs, context, info) =>
         context.once(info, async () => {
           // Where people sign in, anybody can get the role `write`.
-          if (context.sessions !== null && context.isBound) throw new GraphError('FORBIDDEN', 'this is for operators');
+          if (context.sessions !== null && context.isRestricted)
+            throw new GraphError('FORBIDDEN', 'this is for operators');
           return controlOf(context).report(input);
         }),
       ),

@@ -1,7 +1,7 @@
 import type { DeletionPreview, EntitiesOfType } from '#schema/generated/server.ts';
 import { allOf, andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
-import { dependentsOn, isBound } from '#server/graph/declarations.ts';
+import { dependentsOn, constrains } from '#server/graph/declarations.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { entityTypeName } from '#server/graph/schema-names.ts';
@@ -34,7 +34,7 @@ export function previewDeletion(
           entitiesOf(edges.slice(0, length).map(({ to }) => to)),
         );
         return andThen(listed, (entities) => {
-          const found = entities.filter((entity) => stays(entity) && isBound(inverse, entity.type));
+          const found = entities.filter((entity) => stays(entity) && constrains(inverse, entity.type));
           for (const entity of found) (rule === 'CASCADE' ? deleted : restricting).set(entity.id, entity);
           return rule === 'CASCADE' ? found : [];
         });

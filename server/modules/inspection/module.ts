@@ -18,7 +18,7 @@ export const inspection: Module = {
       jobType: (_, _args, { declarations }, info) => jobTypeOf(declarations, info),
       mutations: (_, _args, _context, { schema }) => describeMutations(schema),
       functionLog: (_, _args, context, info) => {
-        if (context.isBound) throw new GraphError('FORBIDDEN', 'only operators may read the log of functions');
+        if (context.isRestricted) throw new GraphError('FORBIDDEN', 'only operators may read the log of functions');
         // Jobs bring rules. Without them this client need not be an operator, and other nodes may have functions already.
         if (jobTypeOf(context.declarations, info) === null) return [];
         return context.once(info, () => context.service.functionLog());

@@ -188,3 +188,31 @@ test('refuses what is no picture, and what is too large', () => {
   expect(sent('GIF89a'.padEnd(pictureBytesMax + 1))).toThrow('at most 300000');
   expect(sent('GIF89a'.padEnd(pictureBytesMax))).not.toThrow();
 });
+
+test('a large picture is of use only once its bytes are durable, and gets another object after its removal', () => {
+  const graph = new Pictures();
+  const { key, address } = picture('large');
+  const begin = () => {
+    graph.run({ kind: 'module', name: 'begin-picture', input: { key } });
+    return graph.replayed.unique(pictureType, key);
+  };
+  const finish = (id: number | null) =>
+    graph.codeOf({
+      kind: 'module',
+      name: 'finish-picture',
+      input: { key, id, type: 'image/gif', width: 1, height: 1 },
+    });
+  const [ann, first] = [graph.user('ann'), begin()];
+  expect(graph.codeOf(change(ann, { face: address }))).toBe('NOT_FOUND');
+  graph.expire({ key });
+  const second = begin();
+  const tombstones = [...graph.replayed.associations.values()].filter(({ type }) => type === '__PictureTombstone');
+  expect(tombstones.map(({ properties: { name } }) => name)).toEqual([`${first}-${key}`]);
+  expect([finish(first), finish(second)]).toEqual(['NOT_FOUND', null]);
+  expect(begin()).toBe(second);
+  expect(graph.codeOf(change(ann, { face: address }))).toBeNull();
+  graph.run(remove(ann));
+  graph.expire({ key });
+  graph.run({ kind: 'module', name: 'forget-pictures', input: { ids: [first, second, second] } });
+  graph.expectNone();
+});

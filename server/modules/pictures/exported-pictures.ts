@@ -1,11 +1,28 @@
+/** How export and import carry pictures (`server/files/transfer`). */
 import type { Client } from '#server/client/client.ts';
+import { isPrivateKey, pictureKey } from './stored-pictures.ts';
 
-/** How export and import carry pictures with the entities that refer to them (`server/files/transfer`). */
-export const exportedPictures = {
-  /** The member of an entity's line that holds the files in base64, by their addresses. */
-  member: 'pictures',
-  /** The addresses in a text of JSON, whatever the schema declares them as. */
-  addressesIn: (json: string): ReadonlySet<string> => new Set(json.match(/(?<=")pictures\/[\w-]{43}(?=")/g)),
-  /** Resolves to the address of the file. */
-  send: (client: Client, file: Blob): Promise<string> => client.sendPicture(file),
-} as const;
+const downloadMsMax = 120_000;
+
+/** The addresses in a text of JSON, whatever the schema declares them as. */
+export function pictureAddressesIn(json: string): ReadonlySet<string> {
+  return new Set(json.match(/(?<=")pictures\/(?:private-)?[\w-]{43}(?=")/g));
+}
+
+/** Asks a node for the file of a stored address. */
+export async function fetchPicture(client: Client, origin: string, address: string): Promise<Response> {
+  const signal = AbortSignal.timeout(downloadMsMax);
+  if (!isPrivate(address)) return fetch(`${origin}/${address}`, { signal });
+  const token = await client.token();
+  const headers = token === null ? {} : { authorization: `Bearer ${token}` };
+  return fetch(`${origin}/pictures/export?address=${address}`, { method: 'POST', headers, signal });
+}
+
+/** Sends the file that had this address. Resolves to its present one, which is the same unless the bytes were changed. */
+export function sendPictureAgain(client: Client, address: string, bytes: Uint8Array): Promise<string> {
+  return client.sendPicture(new Blob([new Uint8Array(bytes)]), { private: isPrivate(address) });
+}
+
+function isPrivate(address: string): boolean {
+  return isPrivateKey(pictureKey(address) ?? '');
+}

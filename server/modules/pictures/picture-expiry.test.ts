@@ -6,7 +6,7 @@ import { unusedPictureMs } from './stored-pictures.ts';
 import { RaftStatusWatch } from '#server/cluster/raft-status.ts';
 import { ManualClock } from '#server/cluster/testing/manual-clock.ts';
 import { RaftDouble } from '#server/cluster/testing/raft-double.ts';
-import { pictureExpiry } from './picture-expiry.ts';
+import { objectRemoval, pictureExpiry } from './picture-expiry.ts';
 
 const hourMs = 3_600_000;
 
@@ -15,14 +15,14 @@ function bench(ended: number) {
   const clock = new ManualClock();
   const raft = new RaftDouble();
   const raftStatus = new RaftStatusWatch(clock, { ...raft.status(), role: 'follower', leader: null });
-  const state = { ended, isAway: false };
+  const state = { ended, isUnavailable: false };
   const expired: { readonly hashes: readonly string[]; readonly before: number }[] = [];
   const task = pictureExpiry({
     clock,
     declarations: socialDeclarations,
     read: async () => [],
     query: async (asked) => {
-      if (state.isAway) throw new Error('away');
+      if (state.isUnavailable) throw new Error('away');
       const length = asked.kind === 'page' ? Math.min(state.ended, asked.length) : 0;
       const edge = { from: 1, type: '__PictureLease', time: 0, version: 1 };
       const edges = Array.from({ length }, (_, to) => ({ ...edge, to, properties: { hash: `h${to}` } }));
@@ -59,10 +59,10 @@ test('the leader ends all leases of a day ago, in bounded parts, and looks again
 
 test('it goes on when the database answers again, and ends with the leadership', async () => {
   const { clock, expired, expiry, lead, state } = bench(1);
-  state.isAway = true;
+  state.isUnavailable = true;
   lead(true);
   await clock.advance(hourMs / 10);
-  state.isAway = false;
+  state.isUnavailable = false;
   await clock.advance(hourMs / 10);
   expect(expired).toHaveLength(1);
   lead(false);
@@ -70,4 +70,29 @@ test('it goes on when the database answers again, and ends with the leadership',
   await clock.advance(3 * hourMs);
   expect(expired).toHaveLength(1);
   expiry.stop();
+});
+
+test('objects stay as long as the archive, and a tombstone stays until all its objects are removed', async () => {
+  const objects = new Set(['7-a', '7-a.tiny.webp', '7-a.large.webp', '9-a']);
+  const state = { nowMs: 47 * hourMs, isUnavailable: true, commits: new Array<unknown>() };
+  const edges = [{ to: 7, properties: { name: '7-a' } }];
+  const task = objectRemoval(
+    {
+      clock: { nowMs: () => state.nowMs },
+      declarations: socialDeclarations,
+      read: async () => [],
+      query: async (asked) =>
+        ({ kind: 'page', edges: asked.kind === 'page' && Number(asked.until) > 0 ? edges : [] }) as never,
+      commit: async (...commit) => void state.commits.push(commit),
+    },
+    { remove: async (name) => (state.isUnavailable ? Promise.reject(new Error('away')) : void objects.delete(name)) },
+    48,
+  );
+  const { signal } = new AbortController();
+  await task.run(signal);
+  state.nowMs = 49 * hourMs;
+  await expect(task.run(signal)).rejects.toThrow('away');
+  state.isUnavailable = false;
+  await task.run(signal);
+  expect([[...objects], state.commits]).toEqual([['9-a'], [['forget-pictures', { ids: [7] }]]]);
 });

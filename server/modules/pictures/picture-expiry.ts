@@ -1,5 +1,7 @@
 import type { LeaderTask, LeaderTools } from '#server/cluster/leader/background-work.ts';
-import { leasesId, pictureLease, unusedPictureMs } from './stored-pictures.ts';
+import { pictureSizes } from './picture-sizes.ts';
+import type { ObjectStore } from './store/object-store.ts';
+import { leasesId, pictureLease, pictureTombstone, sizedName, unusedPictureMs } from './stored-pictures.ts';
 
 /** How often the leader looks for leases that have ended. */
 const lookMs = 3_600_000;
@@ -9,17 +11,35 @@ const picturesMax = 100;
 
 /**
  * Removes pictures to which nothing has referred for a day: the leader ends their leases, and the same commit removes those that are still unused
- * (`evaluate-pictures.ts`). So none is lost to which another commit refers in the meantime.
+ * (`picture-operations.ts`). So none is lost to which another commit refers in the meantime.
  */
 export function pictureExpiry(leader: LeaderTools): LeaderTask {
   const run = async (): Promise<number> => {
     const before = leader.clock.nowMs() - unusedPictureMs;
-    const ended = { from: leasesId, type: pictureLease.type, after: null, since: null, until: before };
-    const page = await leader.query({ kind: 'page', ...ended, length: picturesMax });
-    const edges = page?.kind === 'page' ? page.edges : [];
+    const edges = await edgesBefore(leader, pictureLease.type, before);
     const hashes = edges.map(({ properties }) => properties['hash']).filter((hash) => typeof hash === 'string');
     if (hashes.length > 0) await leader.commit('expire-pictures', { hashes, before });
     return hashes.length === picturesMax ? pauseMs : lookMs;
   };
   return { name: 'unused pictures', firstMs: pauseMs, retryMs: pauseMs, run };
+}
+
+/** Removes the objects of removed pictures. They stay for a day, since a backup may be copying them, and for as long as the archive can bring them back. */
+export function objectRemoval(leader: LeaderTools, store: Pick<ObjectStore, 'remove'>, archiveHours = 0): LeaderTask {
+  const run = async (): Promise<number> => {
+    const before = leader.clock.nowMs() - Math.max(unusedPictureMs, archiveHours * 3_600_000);
+    const edges = await edgesBefore(leader, pictureTombstone.type, before);
+    for (const name of edges.map(({ properties }) => properties['name']).filter((each) => typeof each === 'string'))
+      for (const each of [name, ...Object.keys(pictureSizes).map((size) => sizedName(name, size))])
+        await store.remove(each);
+    if (edges.length > 0) await leader.commit('forget-pictures', { ids: edges.map(({ to }) => to) });
+    return edges.length === picturesMax ? pauseMs : lookMs;
+  };
+  return { name: 'files of removed pictures', firstMs: lookMs / 12, retryMs: lookMs / 12, run };
+}
+
+async function edgesBefore(leader: LeaderTools, type: string, until: number) {
+  const list = { from: leasesId, type, after: null, since: null, until };
+  const page = await leader.query({ kind: 'page', ...list, length: picturesMax });
+  return page?.kind === 'page' ? page.edges : [];
 }

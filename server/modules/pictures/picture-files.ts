@@ -1,43 +1,112 @@
+import { createWriteStream } from 'node:fs';
+import { pipeline } from 'node:stream/promises';
+import { LRUCache } from 'lru-cache';
 import type { NodeService, ReadOptions } from '#server/cluster/node-service.ts';
-import type { Session } from '#server/graph/evaluation/command.ts';
-import { keyOfPicture, pictureAddress, pictureType } from './stored-pictures.ts';
-import { andThen } from '#server/gateway/context/maybe-promise.ts';
+import { andThen, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
+import type { Reader } from '#server/gateway/context/reader.ts';
+import type { Entity } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import { decoder } from './decoder.ts';
+import type { PictureSize } from './picture-sizes.ts';
+import { isGranted, type SignedGrant } from './private-pictures.ts';
+import type { ObjectStore, StoredObject } from './store/object-store.ts';
+import { withScratchFile } from './store/scratch-folder.ts';
+import { WorkQueue } from './store/work-queue.ts';
+import { contentOf, pictureMediaType, pictureType, sizedName, type PictureContent } from './stored-pictures.ts';
 
 const readDeadlineMs = 10_000;
+const resizedBytesMax = 4_000_000;
 
-/** Resolves to the address of the picture, once it is committed. Rejects with GraphError. */
-export async function addPicture(
-  service: Pick<NodeService, 'mutate'>,
-  bytes: Buffer,
-  {
-    session,
-    ...origin
-  }: { readonly requestId: string; readonly traceparent: string | null; readonly session?: Session | undefined },
-): Promise<string> {
-  const command = {
-    operations: [{ kind: 'module', name: 'add-picture', input: { data: bytes.toString('base64') } }],
-    ...(session && { session }),
-  } as const;
-  await service.mutate({ command, idempotencyKey: null, ...origin });
-  return pictureAddress(keyOfPicture(bytes));
+export interface PictureStorage {
+  readonly service: Pick<NodeService, 'mutate' | 'openRead'>;
+  readonly store: ObjectStore;
+  /** The folder for files on their way to or from the store. Null: this node has no store. */
+  readonly scratch: string | null;
 }
 
-/** The file with this hash; null: there is none. A node that is behind may not have it yet, so it asks the leader before it says so. */
-export async function findPicture(service: Pick<NodeService, 'openRead'>, key: string): Promise<Buffer | null> {
-  return (await findAs('SESSION', key, service)) ?? (await findAs('LINEARIZABLE', key, service));
+export function readPicture(reader: Reader, key: string): MaybePromise<Entity | null> {
+  return andThen(reader.unique(pictureType, key), (id) => (id === null ? null : reader.entity(id)));
 }
 
-async function findAs(
+export async function readAs<Value>(
+  service: PictureStorage['service'],
   consistency: ReadOptions['consistency'],
-  key: string,
-  service: Pick<NodeService, 'openRead'>,
-): Promise<Buffer | null> {
+  read: (reader: Reader) => MaybePromise<Value>,
+): Promise<Value> {
   const atLeast = 0 as ReadOptions['atLeast'];
-  const session = await service.openRead({ consistency, atLeast, deadlineMs: readDeadlineMs });
-  const entity = await readAtOneIndex(session, (reader) =>
-    andThen(reader.unique(pictureType, key), (id) => (id === null ? null : reader.entity(id))),
-  );
-  const data = entity?.properties['data'];
-  return typeof data === 'string' ? Buffer.from(data, 'base64') : null;
+  return readAtOneIndex(await service.openRead({ consistency, atLeast, deadlineMs: readDeadlineMs }), read);
+}
+
+export interface PictureFile {
+  readonly type: string;
+  readonly content: Buffer | StoredObject;
+}
+
+/** Finds the files of pictures, and makes their smaller sizes. The methods reject with GraphError. */
+export class PictureFiles {
+  readonly #storage: PictureStorage;
+  readonly #downloads = new WorkQueue();
+  /** Those who ask for the same size at the same time share the work. */
+  readonly #resized = new LRUCache<string, Buffer, () => Promise<Buffer>>({
+    maxSize: resizedBytesMax,
+    sizeCalculation: (bytes, name) => bytes.length + name.length,
+    ignoreFetchAbort: true,
+    fetchMethod: (_name, _stale, { context: resize }) => resize(),
+  });
+
+  constructor(storage: PictureStorage) {
+    this.#storage = storage;
+  }
+
+  /** Null: there is no such picture, or the grant does not hold. A node that is behind may not have it yet, so it asks the leader before it says so. */
+  async find(key: string, grant: SignedGrant | null): Promise<PictureContent | null> {
+    const read = (reader: Reader): MaybePromise<PictureContent | null> =>
+      andThen(grant === null || isGranted(reader, grant), (isAllowed) =>
+        isAllowed ? andThen(readPicture(reader, key), (entity) => entity && contentOf(key, entity)) : null,
+      );
+    const { service } = this.#storage;
+    return (await readAs(service, 'SESSION', read)) ?? (await readAs(service, 'LINEARIZABLE', read));
+  }
+
+  async open(picture: PictureContent, size: PictureSize | null): Promise<PictureFile> {
+    if (size !== null) return { type: 'image/webp', content: await this.#smaller(picture, size) };
+    if (picture.kind === 'large') return { type: picture.type, content: await this.#original(picture.name) };
+    const content = Buffer.from(picture.data, 'base64');
+    return { type: pictureMediaType(content) ?? 'application/octet-stream', content };
+  }
+
+  async #smaller(picture: PictureContent, size: PictureSize): Promise<PictureFile['content']> {
+    const name = sizedName(picture.name, size);
+    const stored = picture.kind === 'large' ? await this.#storage.store.get(name) : null;
+    return stored ?? this.#resized.forceFetch(name, { context: () => this.#resize(picture, size) });
+  }
+
+  async #resize(picture: PictureContent, size: PictureSize): Promise<Buffer> {
+    if (picture.kind === 'small')
+      return (await decoder.decode({ input: Buffer.from(picture.data, 'base64'), size })).webp;
+    const { scratch, store } = this.#storage;
+    if (scratch === null) throw unreadable();
+    const { webp } = await this.#downloads.run(() =>
+      withScratchFile(scratch, async (input) => {
+        const { body } = await this.#original(picture.name);
+        await pipeline(body, createWriteStream(input)).catch(() => Promise.reject(unreadable()));
+        return decoder.decode({ input, size });
+      }),
+    );
+    // A store that is full can still be read. The failure is logged.
+    await store.put(sizedName(picture.name, size), webp).catch(() => undefined);
+    return webp;
+  }
+
+  async #original(name: string): Promise<StoredObject> {
+    const found = await this.#storage.store.get(name);
+    if (found === null) throw unreadable();
+    return found;
+  }
+}
+
+function unreadable(): GraphError {
+  const message = 'the store of this node does not give the file: all nodes need the same INSTAFACE_PICTURE_STORE';
+  return new GraphError('PICTURES_UNAVAILABLE', message);
 }

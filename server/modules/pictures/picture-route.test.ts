@@ -80,7 +80,7 @@ test('the file itself is no entity that a client could ask for', async () => {
 
 test.each([
   ['a drawing that may run scripts', '<svg xmlns="http://www.w3.org/2000/svg"/>', {}, [415, 'BAD_INPUT']],
-  ['too many bytes', Buffer.concat([gif, Buffer.alloc(pictureBytesMax)]), {}, [413, 'TOO_LARGE']],
+  ['a large picture without a store', Buffer.concat([gif, Buffer.alloc(pictureBytesMax)]), {}, [413, 'TOO_LARGE']],
   ['a form of a foreign page', gif, { 'content-type': 'multipart/form-data; boundary=x' }, [415, 'BAD_INPUT']],
   ['a foreign page', gif, { origin: 'https://evil.example' }, [403, 'FORBIDDEN']],
   ['a foreign host', gif, { host: 'evil.example' }, [403, 'FORBIDDEN']],
@@ -112,6 +112,8 @@ test('only clients that may write send pictures, at a limited rate; everybody wh
   expect(problemOf(await as('reader'))).toEqual([403, 'FORBIDDEN']);
   const sent = await as('writer');
   expect((await guarded.fetch(`/${addressIn(sent)}`)).status).toBe(200);
+  const exporting = { method: 'POST', headers: { authorization: 'Bearer writer' } };
+  expect((await guarded.fetch(`/pictures/export?address=${addressIn(sent)}`, exporting)).status).toBe(403);
   const [second, third] = [await as('writer'), await as('writer')];
   expect([second.status, problemOf(third)]).toEqual([201, [429, 'RATE_LIMITED']]);
 });

@@ -1,16 +1,24 @@
-import type { NodeService } from '#server/cluster/node-service.ts';
+import { pipeline } from 'node:stream/promises';
 import type { ModuleService, Route, ModuleHost } from '#server/gateway/context/module-services.ts';
-import type { RateLimit } from '#server/gateway/http/rate-limit.ts';
-import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
-import { pictureBytesMax, pictureKey, pictureMediaType } from './stored-pictures.ts';
-import { addPicture, findPicture } from './picture-files.ts';
 import type { KnownClient } from '#server/gateway/http/client.ts';
+import { allowSlowBody } from '#server/gateway/http/public-port.ts';
+import type { RateLimit } from '#server/gateway/http/rate-limit.ts';
+import { commonHeaders, refuse, refuseHaste, reply, type Exchange } from '#server/gateway/http/reply.ts';
+import { dropBody } from '#server/gateway/http/request-body.ts';
 import { traceparentOf } from '#server/gateway/http/request-ids.ts';
-import { wholeBody } from '#server/gateway/http/request-body.ts';
-import { refuse, refuseHaste, reply, type Exchange } from '#server/gateway/http/reply.ts';
+import { Actors } from '#server/gateway/rules/actors.ts';
+import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
+import { PictureFiles, type PictureFile } from './picture-files.ts';
+import { isPictureSize, pictureSizes } from './picture-sizes.ts';
+import { storageOf } from './picture-storage.ts';
+import { PictureUploads } from './picture-uploads.ts';
+import { grantIn } from './private-pictures.ts';
+import { isPrivateKey, pictureKey } from './stored-pictures.ts';
 
-/** How many pictures a node sends to the leader at once. Each takes its size several times until it is in the log. */
-const uploadsMax = 16;
+/** How long a large picture may be on its way, in either direction. */
+const transferMsMax = 600_000;
+/** A client that reads nothing for so long is disconnected. */
+const stalledMsMax = 30_000;
 /** A picture costs its client as much of its rate as this many operations, each of which may write an entity of 16 KiB. */
 const operationsPerPicture = 20;
 
@@ -26,85 +34,133 @@ const pictureHeaders = {
   'access-control-allow-origin': '*',
 };
 
-const statusOf: Partial<Record<ErrorCode, number>> = { BAD_INPUT: 415, TOO_LARGE: 413, UNAUTHENTICATED: 401 };
+const statusOf: Partial<Record<ErrorCode, number>> = {
+  UNAUTHENTICATED: 401,
+  FORBIDDEN: 403,
+  NOT_FOUND: 404,
+  TOO_LARGE: 413,
+  BAD_INPUT: 415,
+};
 
 /** Takes and answers pictures as files. Everything else about them is in the graph. */
 export class PictureRoutes implements ModuleService {
   readonly routes: readonly Route[] = [
-    { method: 'POST', path: '/pictures', operations: operationsPerPicture, serve: this.#add.bind(this) },
+    { method: 'POST', path: '/pictures', operations: operationsPerPicture, serve: refusing(this.#add.bind(this)) },
+    { method: 'POST', path: '/pictures/export', operations: 1, serve: refusing(this.#export.bind(this)) },
     // No token is needed, since a page cannot send one for an image: nobody can guess the address.
-    { method: 'GET', prefix: '/pictures/', serve: (exchange, path) => this.#serve(exchange, path.slice(1)) },
+    { method: 'GET', prefix: '/pictures/', serve: refusing(this.#serve.bind(this)) },
   ];
-  readonly #service: NodeService;
+  readonly #files: PictureFiles;
+  readonly #uploads: PictureUploads;
+  readonly #actors: Actors;
   readonly #ofPerson: RateLimit;
-  #uploads = 0;
 
-  constructor({ config, rateLimit, service }: ModuleHost) {
-    this.#service = service;
+  constructor({ config, declarations, log, rateLimit, service }: ModuleHost) {
+    const storage = { service, declarations, ...storageOf(config, log) };
+    this.#files = new PictureFiles(storage);
+    this.#uploads = new PictureUploads(storage);
+    this.#actors = new Actors(declarations);
     this.#ofPerson = rateLimit(config.limits.picturesPerHourMax, 3_600);
   }
 
-  /** `path`: without the slash at its beginning. */
   async #serve(exchange: Exchange, path: string): Promise<void> {
-    const key = pictureKey(path);
-    const etag = `"${key}"`;
-    // Whoever has a picture has the right one, since its address names its content.
-    if (key !== null && exchange.request.headers['if-none-match'] === etag)
-      return reply(exchange, { status: 304, headers: { ...pictureHeaders, etag } });
-    const picture =
-      key === null ? null : await findPicture(this.#service, key).catch((error: unknown) => asGraphError(error));
-    if (picture instanceof GraphError) return refuseFor(exchange, picture);
-    const type = picture === null ? null : pictureMediaType(picture);
-    if (picture === null || type === null) {
-      const headers = { 'cache-control': 'no-store' };
-      return refuse(exchange, { status: 404, code: 'NOT_FOUND', message: 'there is no such picture', headers });
+    const key = pictureKey(path.slice(1)) ?? missing();
+    const query = queryOf(exchange);
+    const size = query.get('size');
+    if (size !== null && !isPictureSize(size)) {
+      const message = `size must be one of ${Object.keys(pictureSizes).join(', ')}`;
+      return refuse(exchange, { status: 400, code: 'BAD_INPUT', message });
     }
-    reply(exchange, { status: 200, headers: { ...pictureHeaders, etag, 'content-type': type }, body: picture });
+    const grant = isPrivateKey(key) ? (grantIn(key, query) ?? missing()) : null;
+    const etag = size === null ? `"${key}"` : `"${key}.${size}"`;
+    // Whoever has a picture has the right one, since its address names its content.
+    if (grant === null && exchange.request.headers['if-none-match'] === etag)
+      return reply(exchange, { status: 304, headers: { ...pictureHeaders, etag } });
+    const file = await this.#files.open((await this.#files.find(key, grant)) ?? missing(), size);
+    if (grant === null) return replyFile(exchange, file, { etag });
+    const seconds = Math.max(0, Math.floor((grant.untilMs - Date.now()) / 1_000));
+    return replyFile(exchange, file, { 'cache-control': `private, max-age=${seconds}` });
+  }
+
+  /** Gives an operator any picture by what entities store of it. */
+  async #export(exchange: Exchange, { role }: KnownClient): Promise<void> {
+    if (role !== 'operate') throw new GraphError('FORBIDDEN', 'only operators may export private pictures');
+    const key = pictureKey(queryOf(exchange).get('address')) ?? missing();
+    const file = await this.#files.open((await this.#files.find(key, null)) ?? missing(), null);
+    return replyFile(exchange, file, { 'cache-control': 'no-store' });
   }
 
   /** The client may write, and has not sent too much. */
-  async #add(exchange: Exchange, { role, session }: KnownClient, requestId: string): Promise<void> {
-    const { headers } = exchange.request;
-    if (!sentType.test(headers['content-type'] ?? ''))
-      return refuse(exchange, {
-        status: 415,
-        code: 'BAD_INPUT',
-        message: 'send the file itself as the body, with its type as content-type, such as image/jpeg',
-      });
+  async #add(exchange: Exchange, client: KnownClient, requestId: string): Promise<void> {
+    const { request } = exchange;
+    const { role, session } = client;
+    if (!sentType.test(request.headers['content-type'] ?? ''))
+      throw new GraphError(
+        'BAD_INPUT',
+        'send the file itself as the body, with its type as content-type, such as image/jpeg',
+      );
     const retryAfterSeconds =
       session === undefined || role === 'operate' ? 0 : this.#ofPerson.take(String(session.person));
-    if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
-    const bytes = await wholeBody(exchange, pictureBytesMax);
-    if (bytes === null) return;
-    if (this.#uploads >= uploadsMax)
-      return refuseFor(exchange, new GraphError('OVERLOADED', `${uploadsMax} pictures wait for the leader already`));
-    this.#uploads += 1;
-    try {
-      const picture = await addPicture(this.#service, bytes, {
-        requestId,
-        session,
-        traceparent: traceparentOf(headers),
-      });
-      reply(exchange, {
-        status: 201,
-        headers: { 'content-type': 'application/json; charset=utf-8', location: picture },
-        body: `${JSON.stringify({ data: { picture } })}\n`,
-      });
-    } catch (error) {
-      refuseFor(exchange, asGraphError(error));
-    } finally {
-      this.#uploads -= 1;
-    }
+    if (retryAfterSeconds > 0) return dropBody(exchange).then(() => refuseHaste(exchange, retryAfterSeconds));
+    const chunks = request.iterator({ destroyOnReturn: false });
+    const adding = this.#uploads.add(chunks, {
+      isPrivate: queryOf(exchange).has('private'),
+      client: client.name,
+      actor: this.#actors.of(client),
+      session,
+      requestId,
+      traceparent: traceparentOf(request.headers),
+      onLarge: () => allowSlowBody(request, transferMsMax),
+    });
+    const picture = await adding.catch(async (error: unknown) => {
+      await chunks.return?.();
+      await dropBody(exchange);
+      throw error;
+    });
+    reply(exchange, {
+      status: 201,
+      headers: { 'content-type': 'application/json; charset=utf-8', location: picture },
+      body: `${JSON.stringify({ data: { picture } })}\n`,
+    });
   }
 }
 
-function asGraphError(error: unknown): GraphError {
-  if (error instanceof GraphError) return error;
-  throw error;
+function queryOf({ request }: Exchange): URLSearchParams {
+  return new URLSearchParams(request.url?.split('?')[1]);
 }
 
-/** What is not the client's mistake may succeed later, or at another node. */
-function refuseFor(exchange: Exchange, { code, details, message }: GraphError): void {
-  const headers = { 'cache-control': 'no-store' };
-  refuse(exchange, { status: statusOf[code] ?? 503, code, message, details, headers });
+function missing(): never {
+  throw new GraphError('NOT_FOUND', 'there is no such picture, or its address has expired');
+}
+
+async function replyFile(
+  exchange: Exchange,
+  { type, content }: PictureFile,
+  own: Readonly<Record<string, string>>,
+): Promise<void> {
+  const { request, response } = exchange;
+  const headers = { ...pictureHeaders, ...own, 'content-type': type };
+  if (Buffer.isBuffer(content)) return reply(exchange, { status: 200, headers, body: content });
+  response.writeHead(200, { ...commonHeaders, ...headers, 'content-length': content.bytes });
+  response.setTimeout(stalledMsMax);
+  try {
+    if (request.method === 'HEAD') response.end();
+    else await pipeline(content.body, response, { signal: AbortSignal.timeout(transferMsMax) });
+  } catch {
+    // The client has left, or sees by the length that the file is incomplete.
+    response.destroy();
+  } finally {
+    content.body.destroy();
+  }
+}
+
+/** Answers a GraphError. What is not the client's mistake may succeed later, or at another node. */
+function refusing<Rest extends unknown[]>(serve: (exchange: Exchange, ...rest: Rest) => Promise<void>): typeof serve {
+  return (exchange, ...rest) =>
+    serve(exchange, ...rest).catch((error: unknown) => {
+      if (!(error instanceof GraphError)) throw error;
+      const { code, details, message } = error;
+      const headers = { 'cache-control': 'no-store' };
+      refuse(exchange, { status: statusOf[code] ?? 503, code, message, details, headers });
+    });
 }

@@ -3,27 +3,34 @@
  * is stored once, and an address always leads to the same bytes.
  *
  * A picture is itself an entity that no schema declares, with its hash as the key. So the log, the caches, the database and backups hold it like any
- * other.
+ * other. The bytes of a large picture are in an object store instead.
  */
 import { hash } from 'node:crypto';
 import type { AssociationDeclaration } from '#server/graph/declarations.ts';
-import type { JsonValue, Properties } from '#server/graph/entity.ts';
+import type { Entity, JsonValue, Properties } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
+import { GraphError } from '#server/graph/errors.ts';
 
-/** The largest picture. Each one passes through the log, where other changes wait behind it. */
+export const largePictureBytesMax = 25 * 2 ** 20;
+/** The largest picture that passes through the log, where other changes wait behind it. */
 export const pictureBytesMax = 300_000;
 /** How long a picture is kept to which nothing refers yet, or any more. */
 export const unusedPictureMs = 24 * 3_600_000;
 
-/** No type that begins with `__` can be declared. Its property `data` has the bytes in base64. */
+/** No type that begins with `__` can be declared. `contentOf` reads its properties. */
 export const pictureType: EntityType = '__Picture';
-/** From a picture to each entity that refers to it. */
+/** From a picture to each entity that refers to it. It repeats `width` and `height`, so that queries need not load the bytes. */
 export const pictureUse = hidden('__PictureUse');
 /**
  * From `leasesId` to each picture that was sent lately, or to which nothing refers any more, at the time when that happened. Its property `hash` is
- * the key of the picture.
+ * the key of the picture, and `senders` says who has sent a private one.
  */
 export const pictureLease = hidden('__PictureLease');
+/** From `leasesId` to each removed picture whose objects are still in the store. Its property `name` is that of the original. */
+export const pictureTombstone = hidden('__PictureTombstone');
+/** The entity whose property `secret` signs the addresses of private pictures. In the graph, all nodes have it without a setting. */
+export const signingKey = { type: '__PictureSecret', key: 'addresses' } as const;
+export const pictureKinds: ReadonlySet<string> = new Set(['Picture', 'PrivatePicture']);
 /** No entity has this id: the first entry creates larger ones. */
 export const leasesId = 1 as EntityId;
 
@@ -31,8 +38,8 @@ function hidden(type: string): AssociationDeclaration {
   return { type, inverse: null, fromType: pictureType, toType: '', single: false };
 }
 
-const addressForm = /^pictures\/([\w-]{43})$/;
-const addressLength = 'pictures/'.length + 43;
+const addressForm = /^pictures\/((?:private-)?[\w-]{43})$/;
+const hashLength = 43;
 
 export function pictureAddress(key: string): string {
   return `pictures/${key}`;
@@ -40,12 +47,43 @@ export function pictureAddress(key: string): string {
 
 /** The hash in the address of a picture. Null: the value is no such address. */
 export function pictureKey(value: unknown): string | null {
-  if (typeof value !== 'string' || value.length !== addressLength) return null;
+  if (typeof value !== 'string' || !value.startsWith('pictures/')) return null;
   return addressForm.exec(value)?.[1] ?? null;
 }
 
 export function keyOfPicture(bytes: Uint8Array): string {
   return hash('sha256', bytes, 'base64url');
+}
+
+/** A private picture is another one than the public picture with the same bytes, and does not reveal its address. */
+export function privateKeyOf(hashOfBytes: string): string {
+  return `private-${hash('sha256', `private ${hashOfBytes}`, 'base64url')}`;
+}
+
+export function isPrivateKey(key: string): boolean {
+  return key.length > hashLength;
+}
+
+/** A picture that is sent again after its removal has a new id. So removing the old object, however late, never hits the new one. */
+export function objectName(key: string, id: EntityId): string {
+  return `${id}-${key}`;
+}
+
+export function sizedName(name: string, size: string): string {
+  return `${name}.${size}.webp`;
+}
+
+/** `data`: the bytes in base64. `type`: the media type of the object with this name. */
+export type PictureContent =
+  | { readonly kind: 'small'; readonly name: string; readonly data: string }
+  | { readonly kind: 'large'; readonly name: string; readonly type: string };
+
+/** Null: its upload has begun, and the store may not have the bytes. */
+export function contentOf(key: string, { id, properties }: Pick<Entity, 'id' | 'properties'>): PictureContent | null {
+  const { data, type } = properties;
+  const name = objectName(key, id);
+  if (typeof data === 'string') return { kind: 'small', name, data };
+  return typeof type === 'string' ? { kind: 'large', name, type } : null;
 }
 
 /**
@@ -81,4 +119,10 @@ const headLength = 16;
 export function pictureMediaType(bytes: Uint8Array): (typeof signatures)[number]['type'] | null {
   const head = Buffer.from(bytes.subarray(0, headLength)).toString('latin1');
   return signatures.find(({ at, begin }) => head.startsWith(begin, at))?.type ?? null;
+}
+
+export function checkedMediaType(bytes: Uint8Array): string {
+  const type = pictureMediaType(bytes);
+  if (type !== null) return type;
+  throw new GraphError('BAD_INPUT', 'this is no picture: it must be a JPEG, PNG, WebP, AVIF or GIF file');
 }

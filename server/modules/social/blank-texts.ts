@@ -20,7 +20,10 @@ export function refuseBlankTexts(operations: readonly Operation[]): void {
     const property = seenBy.get(typeOf(operation, operations) ?? '');
     const value = property === undefined ? null : operation.properties[property];
     if (typeof value === 'string' && isBlank(value))
-      throw new GraphError('BAD_INPUT', inOperation(index, `properties.${property} must not be blank`));
+      throw inOperation(
+        index,
+        new GraphError('BAD_INPUT', `properties.${property} must not be blank`, { field: property }),
+      );
   }
 }
 

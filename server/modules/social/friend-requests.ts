@@ -1,7 +1,7 @@
 import type { Declarations } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
-import { subjectEntity } from '#server/graph/rules/access-paths.ts';
+import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
 import type { AppFunctions, EntityChange, FunctionContext } from '#server/graph/evaluation/app-functions.ts';
 import type { Operation, PropertyChanges } from '#server/graph/evaluation/command.ts';
 import { Refusal } from '#server/graph/evaluation/refusal.ts';
@@ -34,7 +34,7 @@ export class PeopleFunctions implements AppFunctions {
     return type === 'Status' || this.#app?.hasTrigger(type) === true;
   }
 
-  call(mutation: Parameters<AppFunctions['call']>[0], context: FunctionContext): readonly EntityId[] {
+  call(mutation: Parameters<AppFunctions['call']>[0], context: FunctionContext): ReturnType<AppFunctions['call']> {
     if (mutation.name !== 'befriend') return this.#app?.call(mutation, context) ?? [];
     const { friend, properties = {}, user } = mutation.input;
     // The gateway has made the input, and the operations that take the properties check them.

@@ -19,21 +19,21 @@ export const noSocialGraph: Module = {
   resolvers: { Declared: { social: () => false } },
 };
 
-/** `peopleSignIn`: it then has rules, friend requests, blocks and mutes. */
-export function socialGraph({ peopleSignIn }: { readonly peopleSignIn: boolean }): Module {
+/** `hasAccounts`: it then has rules, friend requests, blocks and mutes. */
+export function socialGraph({ hasAccounts }: { readonly hasAccounts: boolean }): Module {
   return {
-    files: [file('social'), ...(peopleSignIn ? [file('people')] : [])],
-    laterFiles: [file('declared'), file('replies'), file('notices'), ...(peopleSignIn ? [file('mutes')] : [])],
+    files: [file('social'), ...(hasAccounts ? [file('people')] : [])],
+    laterFiles: [file('declared'), file('replies'), file('notices'), ...(hasAccounts ? [file('mutes')] : [])],
     howToLeaveOut: 'leave out the built-in users and statuses with --no-social',
     resolvers: joined(socialQueries, socialMutations, friendPathResolvers, userResolvers, {
       Declared: { social: () => true },
     }),
-    ...(peopleSignIn && { extendSchema: withOwnNotices }),
+    ...(hasAccounts && { extendSchema: withOwnNotices }),
     checkMutation: refuseBlankTexts,
     // Such a time would keep a status at the top of all feeds.
     refusesFutureTime: ({ fromType, inverse, toType, type }) =>
       [fromType, toType].every((end) => end === 'User' || end === 'Status') &&
       (shownToOthers.has(type) || shownToOthers.has(inverse)),
-    functions: (ofApp) => (peopleSignIn ? new PeopleFunctions(ofApp) : ofApp),
+    functions: (ofApp) => (hasAccounts ? new PeopleFunctions(ofApp) : ofApp),
   };
 }

@@ -53,8 +53,7 @@ export const socialMutations: ResolverMap = {
       const hasProperties = Object.keys(properties).length > 0;
       const asked = { user: idIn(friendship.from), friend: idIn(friendship.to), ...(hasProperties && { properties }) };
       const operations = [{ kind: 'call', name: 'befriend', input: asked }] as const;
-      // For mixed nodes of 0.2.1: such a leader would drop the properties.
-      return { ...change, operations, ...(hasProperties && { needsUpgrade: true }) };
+      return { ...change, operations };
     }),
     unfriend: graphMutation((input: UnfriendInput) =>
       changeOfEdge({ kind: 'remove-association', ...friendshipOf(input) }),

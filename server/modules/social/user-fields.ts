@@ -14,10 +14,10 @@ import { decodeCursor, encodeCursor } from '#server/graph/opaque-text.ts';
 import { andThen, allOf, type MaybePromise } from '#server/gateway/context/maybe-promise.ts';
 import type { OperationContext } from '#server/gateway/context/operation-context.ts';
 import type { GraphReader } from '#server/gateway/context/reader.ts';
-import { positionAfter, type Position } from '#server/gateway/paths/entries.ts';
-import { ThroughList } from '#server/gateway/paths/through-list.ts';
+import type { Position } from '#server/gateway/paths/entries.ts';
+import { ThroughList, type ThroughEdge } from '#server/gateway/paths/through-list.ts';
 import { cursorOf, idOfType, pageLength } from '#server/gateway/resolvers/arguments.ts';
-import { Connection } from '#server/gateway/resolvers/connections.ts';
+import { Connection, twoWayConnection } from '#server/gateway/resolvers/connections.ts';
 import type { FieldInfo, ResolverMap } from '#server/gateway/resolvers/resolver.ts';
 
 /** How many friends are checked for one page of mutual friends. */
@@ -33,19 +33,34 @@ export const userResolvers: ResolverMap = {
       return new Connection({ page: () => mutualFriends(reader, other, wanted) });
     },
     timeline: (user: Entity, args: UserTimelineArgs, context, info) => {
-      const after = typeof args.after === 'string' ? decodePosition(args.after, user.id) : null;
-      const [list, first] = [listOf(context, user, 'timeline', info), pageLength(args.first)];
-      return new Connection<Position>({ page: () => list.page(first, after), cursor: encodePosition });
+      const list = declaredThroughList(context, user, 'timeline', info);
+      return twoWayConnection<Position, Position>(
+        {
+          positionOf: (cursor) => decodePosition(cursor, user.id),
+          compare: (edge, position) => list.compare(edge, position),
+          forwards: (length, after) => list.forwards(length, after),
+          backwards: (length, before) => list.backwards(length, before),
+          cursor: encodePosition,
+        },
+        args,
+      );
     },
     feed: (user: Entity, args: UserFeedArgs, context, info) => {
-      const [list, first, after] = [listOf(context, user, 'feed', info), pageLength(args.first), cursorOf(args.after)];
-      const page = () =>
-        andThen(list.page(first, after && positionAfter(after.time, after.to)), (read) => {
-          // For clients of 0.2.1: they do not know `isCut`.
-          if (read.isCut === true) context.markPartial('feed');
-          return read;
-        });
-      return new Connection({ page });
+      const list = declaredThroughList(context, user, 'feed', info);
+      // For clients of 0.2.1: they do not know `isCut`.
+      const reported = (page: Page<ThroughEdge>): Page<ThroughEdge> => {
+        if (page.isCut === true) context.markPartial('feed');
+        return page;
+      };
+      return twoWayConnection<ThroughEdge, Position>(
+        {
+          positionOf: (cursor, argument) => list.positionOf(cursor, argument),
+          compare: (edge, position) => list.compare(edge, position),
+          forwards: (length, after) => andThen(list.forwards(length, after), reported),
+          backwards: (length, before) => andThen(list.backwards(length, before), reported),
+        },
+        args,
+      );
     },
   },
   TimelineEdge: {
@@ -99,7 +114,7 @@ function mutualFriends(
 }
 
 /** The list that `social.graphql` declares with `@through`. The types of these fields are older than the directive, so they have resolvers of their own. */
-function listOf(context: OperationContext, start: Entity, name: string, info: FieldInfo): ThroughList {
+function declaredThroughList(context: OperationContext, start: Entity, name: string, info: FieldInfo): ThroughList {
   const field = context.declarations.through?.get('User')?.get(name);
   assert(field !== undefined, `User.${name} has @through`);
   return new ThroughList(context, { field, start }, {}, info);

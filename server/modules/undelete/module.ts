@@ -1,18 +1,27 @@
 import type { MutationUndeleteEntitiesArgs } from '#schema/generated/server.ts';
 import { besideApp } from '#server/declarations/later-files.ts';
-import { withTraits } from '#server/gateway/resolvers/resolver.ts';
+import { forOperators, withTraits } from '#server/gateway/resolvers/resolver.ts';
 import type { Module } from '../module.ts';
-import { undeleteOperation } from './evaluate-undelete.ts';
+import { readRows, undeleteOperation } from './evaluate-undelete.ts';
+import { neededPaths } from './needed-paths.ts';
 
 const undeleteEntities = withTraits({ role: 'operate' }, (_, { rows }: MutationUndeleteEntitiesArgs, context, info) =>
   context.once(info, async () => {
-    const operations = [{ kind: 'module', name: 'undelete', input: { rows: rows.join('') } }] as const;
+    const input = { rows: rows.join('') };
+    // For mixed nodes of 0.3.0: such a leader would ignore what the rows need, so it gets a name that it refuses.
+    const name = readRows(input.rows).needed === undefined ? 'undelete' : 'undelete-with-needs';
+    const operations = [{ kind: 'module', name, input }] as const;
     return (await context.mutate(info, { operations, skipsFunctions: true }, null)).commit;
   }),
 );
 
+const undeleteNeeds = withTraits(forOperators, (_, _arguments, context) => neededPaths(context.declarations));
+
 export const undelete: Module = {
   laterFiles: ['server/modules/undelete/undelete.graphql'],
-  operations: { undelete: undeleteOperation },
-  derivedResolvers: (known) => ({ Mutation: besideApp(known, 'Mutation', { undeleteEntities }) }),
+  operations: { undelete: undeleteOperation, 'undelete-with-needs': undeleteOperation },
+  derivedResolvers: (known) => ({
+    Query: besideApp(known, 'Query', { undeleteNeeds }),
+    Mutation: besideApp(known, 'Mutation', { undeleteEntities }),
+  }),
 };

@@ -1,17 +1,23 @@
 import { GraphError, type connect } from '#server/client/client.ts';
+import { UsageError } from '#server/config/usage-error.ts';
 import { withoutAccumulators } from '#server/graph/computed/accumulator.ts';
+import { bound } from '#server/graph/bound.ts';
 import type { Properties } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { decodeGlobalId } from '#server/graph/opaque-text.ts';
-import type { BackupRows } from '#server/store/backup-rows.ts';
+import type { BackupEdge, BackupRows } from '#server/store/backup-rows.ts';
 import { textIn, textReferences, withTexts } from '#server/graph/long-texts.ts';
-import { rowsMax, type Rows } from './evaluate-undelete.ts';
+import { askForNeededPaths, unlessTooOld } from './ask-for-paths.ts';
+import { BackupNeeds, type Needs } from './backup-needs.ts';
+import { inDependencyOrder } from './dependency-order.ts';
+import { neededEdgesMax, type Rows } from './evaluate-undelete.ts';
+import type { NeededPaths } from './needed-paths.ts';
 
 interface Sending {
   readonly client: ReturnType<typeof connect>;
   readonly backup: BackupRows;
   /** Sends the files that the properties of an entity refer to. */
-  readonly sendFiles: (properties: Properties) => Promise<void>;
+  readonly sendPictures: (properties: Properties) => Promise<void>;
   readonly onLeftOut: (line: string) => void;
 }
 
@@ -21,76 +27,161 @@ const refusals: ReadonlySet<string> = new Set(['BAD_INPUT', 'CONFLICT', 'NOT_FOU
 /** One entity may be longer than a text in a request may be, so rows are sent in pieces. */
 const piece = /.{1,50000}/gsu;
 const piecesMax = 10;
+/** The groups of one commit. */
+const groupsMax = bound(100, { small: 2 });
+/** A commit has more needed associations than this only if they cannot be sent before it. */
+const edgesPerCommit = bound(500, { small: 2 });
+
+/** One thing to bring back. With neither an entity nor an association, it only gets the associations that it needs. */
+interface Item {
+  readonly entity?: EntityId;
+  readonly association?: BackupEdge;
+  readonly needs: Needs;
+}
+
+/** Items that need each other, and so share a commit. */
+type Group = readonly Item[];
+
+const noRows = { entities: [], associations: [], needs: [], needed: [] };
 
 /** Sends the entities, then their associations. Returns how many of the entities are in the graph afterwards. */
 export async function sendRows(ids: readonly string[], sending: Sending): Promise<number> {
-  const { backup, onLeftOut, sendFiles } = sending;
+  const { backup, onLeftOut, sendPictures } = sending;
+  const paths = await askForPaths(sending);
   const chosen = new Map<EntityId, string>();
   for (const text of ids) {
     const entity = backup.entity(decodeGlobalId(text).id);
     if (entity === null) onLeftOut(`${text}: it did not exist at that commit, or its deletion had begun`);
     else {
       chosen.set(entity.id, text);
-      await sendFiles(entity.properties);
+      await sendPictures(entity.properties);
     }
   }
-  for (const [id, reason] of await sendEntities([...chosen.keys()], sending)) {
-    onLeftOut(`${chosen.get(id)}: ${reason}`);
-    chosen.delete(id);
+  const needs = new BackupNeeds(backup, paths, new Set(chosen.keys()));
+  const sender = new GroupSender(sending);
+  const all = new Set([...chosen.keys(), ...needs.hiddenByChosen()].sort((a, b) => a - b));
+  const ordered = inDependencyOrder(all, (id) =>
+    needs
+      .ofEntity(id)
+      .entities.keys()
+      .filter((other) => all.has(other)),
+  );
+  const itemOf = (id: EntityId): Item => ({ ...(chosen.has(id) && { entity: id }), needs: needs.ofEntity(id) });
+  for await (const [{ entity }, reason] of sender.send(ordered.map((group) => group.map(itemOf)))) {
+    if (entity === undefined) continue;
+    onLeftOut(`${chosen.get(entity)}: ${reason}`);
+    chosen.delete(entity);
   }
-  const edges = chosen.keys().flatMap((id) => backup.associations(id));
-  for await (const [{ from, type }, reason] of send(edges, (associations) => ({ entities: [], associations }), sending))
-    onLeftOut(`${type} of ${chosen.get(from)}: ${reason}`);
+  const leaveOut = ({ from, type }: BackupEdge, reason: string): void => {
+    if (chosen.has(from)) onLeftOut(`${type} of ${chosen.get(from)}: ${reason}`);
+  };
+  function* associations(): Generator<Group> {
+    for (const edges of [needs.oneWayToChosen(), chosen.keys().flatMap((id) => backup.associations(id))])
+      for (const association of edges)
+        if (needs.isCurrent(association)) yield [{ association, needs: needs.ofAssociation(association) }];
+        else leaveOut(association, 'it is single, and had a newer entry');
+  }
+  for await (const [{ association }, reason] of sender.send(associations()))
+    if (association !== undefined) leaveOut(association, reason);
   return chosen.size;
 }
 
-/** An entity usually requires older ones, so the oldest go first. Refused ones are sent again as long as that brings any of them back. */
-async function sendEntities(ids: readonly EntityId[], sending: Sending): Promise<ReadonlyMap<EntityId, string>> {
-  const { backup } = sending;
-  const rowsOf = (some: readonly EntityId[]): Rows => ({
-    // Computed properties grow again with the associations.
-    entities: some
-      .flatMap((id) => backup.entity(id) ?? [])
-      .map(({ properties, ...entity }) => {
-        const texts = textReferences(properties).map(({ id }) => textIn(backup.entity(id)));
-        return { ...entity, properties: withoutAccumulators(withTexts(properties, texts)) };
-      }),
-    associations: some.flatMap((id) => [...backup.associations(id, 1)]),
-  });
-  const refused = new Map<EntityId, string>();
-  for await (const [id, reason] of send(
-    ids.toSorted((a, b) => a - b),
-    rowsOf,
-    sending,
-  ))
-    refused.set(id, reason);
-  return refused.size === ids.length ? refused : sendEntities([...refused.keys()], sending);
+/** Also makes sure that the leader heeds what the rows need. */
+async function askForPaths(sending: Sending): Promise<NeededPaths> {
+  const paths = await askForNeededPaths(sending.client);
+  if (paths !== null && (await unlessTooOld(commit(noRows, sending))) !== null) return paths;
+  throw new UsageError('undelete needs version 0.4.0 or newer on all nodes: finish the upgrade first.');
 }
 
-/** Sends batches, and yields the items that are refused, with the reason. It finds them by halving a refused batch. */
-async function* send<Item>(
-  items: Iterable<Item>,
-  rowsOf: (some: readonly Item[]) => Rows,
-  sending: Sending,
-  size = rowsMax,
-): AsyncGenerator<readonly [Item, string]> {
-  for (const batch of batchesOf(items, size))
-    try {
-      const rows = JSON.stringify(rowsOf(batch)).match(piece) ?? [];
-      if (rows.length > piecesMax && batch.length > 1) yield* send(batch, rowsOf, sending, Math.ceil(batch.length / 2));
-      else
-        await sending.client.mutate('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', {
-          rows,
-        });
-    } catch (error) {
-      if (!(error instanceof GraphError) || !refusals.has(error.code)) throw error;
-      if (batch.length > 1) yield* send(batch, rowsOf, sending, Math.ceil(batch.length / 2));
-      else yield* batch.map((item) => [item, error.message] as const);
+class GroupSender {
+  readonly #sending: Sending;
+  /** The needed lists that are back. Many entities may need the same long one. */
+  readonly #sentLists = new Set<string>();
+
+  constructor(sending: Sending) {
+    this.#sending = sending;
+  }
+
+  /** Sends batches in order, and yields the items that are refused, with the reason. It finds them by halving a batch. */
+  async *send(groups: Iterable<Group>, size = groupsMax): AsyncGenerator<readonly [Item, string]> {
+    for (const batch of batchesOf(groups, size)) {
+      const items = batch.flat();
+      const rows = this.#rowsOf(items);
+      const isLarge = rows.needed.length > edgesPerCommit || piecesOf(rows).length > piecesMax;
+      const reason = isLarge && batch.length > 1 ? 'too large' : await this.#refusalOf(rows);
+      if (reason === null)
+        for (const list of items.flatMap(({ needs }) => [...needs.lists.keys()])) this.#sentLists.add(list);
+      else if (batch.length > 1) yield* this.send(batch, Math.ceil(batch.length / 2));
+      else if (items.length > 1) yield* this.send(smallerGroups(items), 1);
+      else yield* items.map((item) => [item, reason] as const);
     }
+  }
+
+  #rowsOf(items: readonly Item[]) {
+    const { backup } = this.#sending;
+    const entitiesIn = (needs: Needs) => Array.from(needs.entities, ([id, type]) => ({ id, type }));
+    const lists = new Map(items.flatMap(({ needs }) => [...needs.lists]));
+    const edges = [...lists].flatMap(([name, read]) => (this.#sentLists.has(name) ? [] : read()));
+    return {
+      entities: items.flatMap(({ entity: id, needs }) => {
+        const entity = id === undefined ? null : backup.entity(id);
+        if (entity === null) return [];
+        const texts = textReferences(entity.properties).map((text) => textIn(backup.entity(text.id)));
+        // Computed properties grow again with the associations.
+        return {
+          ...entity,
+          properties: withoutAccumulators(withTexts(entity.properties, texts)),
+          needs: entitiesIn(needs),
+        };
+      }),
+      associations: items.flatMap(({ association }) => association ?? []),
+      needs: items.flatMap(({ entity, needs }) => (entity === undefined ? entitiesIn(needs) : [])),
+      needed: [...new Map(edges.map((edge) => [`${edge.from} ${edge.type} ${edge.to}`, edge])).values()],
+    };
+  }
+
+  /** Sends the rows. Null: they are committed. */
+  async #refusalOf(rows: Rows & { readonly needed: readonly BackupEdge[] }): Promise<string | null> {
+    const ids = new Set(rows.entities.map(({ id }) => id));
+    const { earlier = [], needed = [] } = Object.groupBy(rows.needed, ({ from, to }) =>
+      rows.needed.length <= edgesPerCommit || ids.has(from) || ids.has(to) ? 'needed' : 'earlier',
+    );
+    if (needed.length > neededEdgesMax)
+      return `rules need ${needed.length} associations in the same commit, which holds at most ${neededEdgesMax}`;
+    try {
+      // The ends of the paths come first, because their first steps may also grant a right.
+      for (const some of batchesOf(earlier.toReversed(), edgesPerCommit))
+        await commit({ ...noRows, needs: ids.size === 0 ? rows.needs : [], needed: some }, this.#sending);
+      await commit({ ...rows, needed }, this.#sending);
+      return null;
+    } catch (error) {
+      if (error instanceof GraphError && refusals.has(error.code)) return error.message;
+      throw error;
+    }
+  }
 }
 
-function* batchesOf<Item>(items: Iterable<Item>, size: number): Generator<readonly Item[]> {
-  const batch: Item[] = [];
+/** Splits a group that was refused. Some of its members may exist, and then the others do not all need each other. */
+function smallerGroups(group: Group): readonly Group[] {
+  const chosen = new Map(group.flatMap((item) => (item.entity === undefined ? [] : [[item.entity, item] as const])));
+  if (chosen.size === group.length) return group.map((item) => [item]);
+  const needsOf = ({ needs }: Item) => [...needs.entities.keys()].flatMap((id) => chosen.get(id) ?? []).values();
+  const others = group.filter(({ entity }) => entity === undefined);
+  return [...inDependencyOrder(chosen.values(), needsOf), ...others.map((item) => [item])];
+}
+
+function commit(rows: Rows, { client }: Sending): Promise<unknown> {
+  return client.mutate('mutation ($rows: [String!]!) { undeleteEntities(rows: $rows) { index } }', {
+    rows: piecesOf(rows),
+  });
+}
+
+function piecesOf(rows: Rows): readonly string[] {
+  return JSON.stringify(rows).match(piece) ?? [];
+}
+
+function* batchesOf<Value>(items: Iterable<Value>, size: number): Generator<readonly Value[]> {
+  const batch: Value[] = [];
   for (const item of items) if (batch.push(item) === size) yield batch.splice(0);
   if (batch.length > 0) yield batch;
 }

@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ownSchemaOf } from '#server/config/own-schema.ts';
 import { appDigestsOf } from './app-digests.ts';
 import { readNodeSchema } from '../node-schema.ts';
@@ -13,8 +13,7 @@ const app = {
 };
 
 function digestsWith(files: Readonly<Record<string, string>>, env = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-digests-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   for (const [name, text] of Object.entries({ ...app, ...files })) writeFileSync(join(folder, name), text);
   const own = ownSchemaOf({ flags: { schema: join(folder, 'instaface.graphql') }, env });
   return appDigestsOf(own, readNodeSchema(own).ownDefinitions);

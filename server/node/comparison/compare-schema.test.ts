@@ -16,6 +16,7 @@ function graphOf(photos: readonly Readonly<Record<string, unknown>>[], key: stri
   return {
     types: [{ type: 'Photo', count: photos.length, key }],
     associationTypes: [],
+    guards: [],
     defaultOf: () => undefined,
     entities: async () => ({ items: photos.map((properties, nth) => ({ id: `p${nth}`, properties })), next: null }),
     associations: async (positions) =>
@@ -144,7 +145,10 @@ test('a property that seems to have been renamed without @was is named, instead 
       null,
     ),
   );
-  expect(findings).toEqual([expect.objectContaining({ code: 'WAS_MISSING', subject: 'Photo.maker' })]);
+  expect(findings).toEqual([
+    expect.objectContaining({ code: 'WAS_MISSING', subject: 'Photo.maker' }),
+    expect.objectContaining({ code: 'VALUES_MISSING', subject: 'Photo.maker' }),
+  ]);
   expect(findings[0]?.advice).toContain('@was(name: "brand")');
   expect(await codesOf(schema, graphOf([{ brand: 'a' }, { maker: 'b' }], null))).toEqual([
     'VALUES_MISSING Photo.maker',

@@ -3,6 +3,7 @@ import type { AssociationType, EntityType } from '#server/graph/identifiers.ts';
 import { associationName, entityTypeName, typeNamed } from '#server/graph/schema-names.ts';
 import type { AssociationOutline } from '#server/declarations/graph-outline.ts';
 import { RenameComparison, refusedAssociations, TypeComparison, refusedRename } from './type-comparison.ts';
+import { RuleComparison } from './rule-comparison.ts';
 import type { SchemaFinding } from './schema-finding.ts';
 import { type StoredGraph } from './stored-graph.ts';
 import {
@@ -21,6 +22,7 @@ const namedMax = 5;
 export async function compareSchema(declarations: Declarations, graph: StoredGraph): Promise<readonly SchemaFinding[]> {
   const findings: SchemaFinding[] = [];
   const edges = new AssociationProperties(declarations, graph);
+  const rules = new RuleComparison(declarations, graph.guards);
   const stored = new Set([...graph.types.map(({ type }) => type), ...graph.associationTypes]);
   const isNew = (declared: { readonly type: string; readonly renamed?: string }): boolean =>
     declared.renamed === undefined && !stored.has(declared.type);
@@ -51,12 +53,14 @@ export async function compareSchema(declarations: Declarations, graph: StoredGra
     for await (const page of allEntities(graph, type)) {
       for (const entity of page) comparison.add(entity);
       renames.add(page);
+      rules.add(declaration, page);
       for (const each of missing) await addMissing(each, graph, page);
       await edges.add(type, page);
     }
     findings.push(...renames.findings(), ...comparison.findings());
     for (const each of missing) if (each.count > 0) findings.push(missingFinding(declarations, type, each));
   }
+  findings.push(...rules.findings(graph.associationTypes));
   findings.push(...edges.findings(), ...refusedAssociations(declarations, graph.associationTypes));
   const lost = [...new Set(graph.associationTypes)].filter(
     (type) => typeNamed(declarations.associations, type) === undefined,

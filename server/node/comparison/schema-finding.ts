@@ -8,8 +8,12 @@ export interface SchemaFinding {
     | 'VALUES_REFUSED'
     /** Entities without a value of their own will read another one, because a `@default` is changed, added or removed. */
     | 'DEFAULT_CHANGED'
-    /** Clients have written a property that is computed now. */
+    /** Clients have written a property that is computed now, or a field with a rule for reading is no longer declared. */
     | 'VALUES_HIDDEN'
+    /** A property gets a rule for writing, and has values from before. */
+    | 'VALUES_UNCHECKED'
+    /** Something stays declared and loses its rule for reading. */
+    | 'RULE_REMOVED'
     | 'ASSOCIATION_MISSING'
     | 'RENAMED'
     /** A property seems to have been renamed without `@was`. */

@@ -2,6 +2,7 @@ import { decodeCursor, encodeCursor, decodeGlobalId, encodeGlobalId } from '#ser
 import type { GraphPages } from '#server/files/transfer/graph-pages.ts';
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { JsonValue } from '#server/graph/entity.ts';
+import type { Guard } from '#server/graph/former-rules.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { defaultName, schemaEntityId, storedSchemaOf, type PropertyOwner } from '#server/graph/stored-schema.ts';
 import { type GraphStore } from '#server/graph/store-port.ts';
@@ -16,6 +17,8 @@ export interface StoredGraph extends GraphPages {
   readonly types: readonly { readonly type: string; readonly count: number; readonly key: string | null | undefined }[];
   /** The association types that have stored associations, or may have some. */
   readonly associationTypes: readonly string[];
+  /** What rules have protected so far. Releases up to 0.3.0 have recorded nothing. */
+  readonly guards: readonly Guard[];
   /** What a property without a value reads as so far. Null: no default is known. Undefined: the property is new. */
   defaultOf(owner: PropertyOwner, property: Pick<PropertyDeclaration, 'name' | 'renamed'>): JsonValue | undefined;
 }
@@ -37,7 +40,7 @@ export async function withDatabase<Result>(url: string, act: (graph: StoredGraph
 
 async function graphIn(store: GraphStore): Promise<StoredGraph> {
   const [record] = await valuesOf(store, [schemaEntityId]);
-  const { keys, associations, defaults } = storedSchemaOf(record ?? null);
+  const { keys, associations, defaults, guards } = storedSchemaOf(record ?? null);
   const known = [...keys];
   const counted = known.map(([type]) => ({ kind: 'count-of-type', type }) as const);
   const joined = [...associations.keys()].map((type) => ({ kind: 'most-connected', type, length: 1 }) as const);
@@ -49,6 +52,7 @@ async function graphIn(store: GraphStore): Promise<StoredGraph> {
       .map(([type, { property }], nth) => ({ type, key: property, count: counts[nth] ?? 0 }))
       .filter(({ count }) => count > 0),
     associationTypes: [...associations.keys()].filter((_type, nth) => hasOne[nth]),
+    guards,
     defaultOf: (owner, { name }) => defaults.get(defaultName(owner, name)) ?? null,
     entities: async (type, after) => {
       const before = after === null ? null : decodeGlobalId(after).id;

@@ -127,11 +127,10 @@ export class TypeComparison {
     findings.push(...forgotten);
     for (const [property, count] of this.#missing) {
       const subject = `${type}.${propertyName(property)}`;
-      // Its values may only have another name.
-      const found = forgotten.some((finding) => finding.subject === subject)
-        ? null
-        : this.#withoutValue(property, count);
-      if (found !== null) findings.push({ ...found, subject });
+      const found = this.#withoutValue(property, count);
+      // A renaming is only a guess. It would explain a new default, but a field that fails must be reported anyway.
+      const isExplained = found?.code === 'DEFAULT_CHANGED' && forgotten.some((each) => each.subject === subject);
+      if (found !== null && !isExplained) findings.push({ ...found, subject });
     }
     for (const [name, count] of this.#written)
       findings.push({
@@ -224,7 +223,7 @@ class LeftoverProperties {
           code: 'WAS_MISSING',
           subject: `${renamed}.${own}`,
           message: `nothing is stored as ${own}, but ${count} of the ${this.#entities} stored have ${name}, which the schema does not declare`,
-          advice: `if ${name} was renamed, add @was(name: "${name}") to ${own}: otherwise its values are hidden`,
+          advice: `if ${name} was renamed, add @was(name: "${name}") to ${own}: otherwise the field does not show its values`,
         },
       ];
     });

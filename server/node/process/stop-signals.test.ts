@@ -1,10 +1,11 @@
 // Goal: one signal to the launcher, or the launcher's end, counts as one request to stop, even if it arrives several times. Method: the
 // launcher runs a small test program that records the requests.
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -15,8 +16,7 @@ interface Launched {
 }
 
 async function launch(): Promise<Launched> {
-  const folder = mkdtempSync(join(tmpdir(), 'stop-signals-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const [program, output] = [join(folder, 'program.ts'), join(folder, 'output')];
   writeFileSync(
     program,
@@ -51,23 +51,25 @@ function isRunning(pid: number): boolean {
   }
 }
 
-test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
-  '%s to the whole group counts once, and a later one insists',
-  async (signal) => {
-    const { launcher, said } = await launch();
-    const ended = new Promise((end) => launcher.once('exit', (code, by) => end(by ?? code)));
-    // As a terminal does: the signal goes to the launcher, which passes it on, and to the program.
-    if (launcher.pid !== undefined) process.kill(-launcher.pid, signal);
-    await expect.poll(said).toEqual([`stop ${signal}`]);
-    await expect.poll(() => (launcher.kill(signal), said()), { interval: 200 }).toContain(`insist ${signal}`);
-    // The launcher ends by the same signal as its program, for the shell that waits for it.
-    expect(await ended).toBe(signal);
-  },
-);
+describeOn('Unix', 'signals to the launcher', () => {
+  test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
+    '%s to the whole group counts once, and a later one insists',
+    async (signal) => {
+      const { launcher, said } = await launch();
+      const ended = new Promise((end) => launcher.once('exit', (code, by) => end(by ?? code)));
+      // As a terminal does: the signal goes to the launcher, which passes it on, and to the program.
+      if (launcher.pid !== undefined) process.kill(-launcher.pid, signal);
+      await expect.poll(said).toEqual([`stop ${signal}`]);
+      await expect.poll(() => (launcher.kill(signal), said()), { interval: 200 }).toContain(`insist ${signal}`);
+      // The launcher ends by the same signal as its program, for the shell that waits for it.
+      expect(await ended).toBe(signal);
+    },
+  );
 
-test('a launcher that is killed takes its program along', async () => {
-  const { launcher, pid, said } = await launch();
-  launcher.kill('SIGKILL');
-  await expect.poll(said).toEqual(['stop null']);
-  await expect.poll(() => isRunning(pid)).toBe(false);
+  test('a launcher that is killed takes its program along', async () => {
+    const { launcher, pid, said } = await launch();
+    launcher.kill('SIGKILL');
+    await expect.poll(said).toEqual(['stop null']);
+    await expect.poll(() => isRunning(pid)).toBe(false);
+  });
 });

@@ -1,17 +1,22 @@
 import { createHook } from 'node:async_hooks';
 import { setFlagsFromString } from 'node:v8';
+import { heapGrowthPercent } from '#server/config/memory.ts';
+
+const paceEveryMs = 250;
 
 /**
- * By how many percent the old generation may grow after a collection before the next one begins. The default depends on the largest heap
- * that is allowed, and is about 40 % for a node. It then traverses its caches every few seconds, which took a sixth of the processor time
- * of a mutation. V8 also begins halfway to the limit of the heap (`--max-old-space-size`), so a node with full caches takes at most 40 MB
- * more than by default.
+ * Lets the garbage collector run seldom while memory is left, and often when the process nears `memoryBytes`. V8 itself only knows the limit of
+ * the heap. It reads the flag at the end of each collection, in every thread. For a process that is one node and nothing else.
  */
-const growthPercent = 200;
-
-/** For a process that is one node and nothing else. V8 reads the flag at the end of each collection, so it can be set at any time. */
-export function collectLessOften(): void {
-  setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
+export function paceCollections(memoryBytes: number): void {
+  let percent = 0;
+  const pace = (): void => {
+    const wanted = heapGrowthPercent({ memoryBytes, residentBytes: process.memoryUsage.rss() });
+    if (wanted !== percent) setFlagsFromString(`--heap-growing-percent=${wanted}`);
+    percent = wanted;
+  };
+  pace();
+  setInterval(pace, paceEveryMs).unref();
 }
 
 /**

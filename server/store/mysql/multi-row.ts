@@ -32,8 +32,11 @@ export function* multiRowTexts(write: RowWrite, escape: (text: string) => string
   if (rows > 0) yield head + text + tail;
 }
 
+/** Most texts are names, keys and hashes, which have nothing to escape. */
+const plainText = /^[\w-]*$/;
+
 function literal(value: SqlValue | undefined, escape: (text: string) => string): string {
-  if (typeof value === 'string') return escape(value);
+  if (typeof value === 'string') return plainText.test(value) ? `'${value}'` : escape(value);
   return typeof value === 'number' ? String(value) : 'NULL';
 }
 

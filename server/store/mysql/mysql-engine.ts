@@ -16,6 +16,7 @@ import type {
 } from '../engine.ts';
 import { checkOwned, readMark } from '../sql-graph-store.ts';
 import type { Tables } from '../tables.ts';
+import { writeInParts } from '../write-in-parts.ts';
 import { errorNumberOf, errorNumbers, storeErrorOf } from './mysql-errors.ts';
 import { describeAddress, parseMysqlUrl, type MysqlAddress } from './mysql-address.ts';
 import { loadedDriver, MysqlLane, MysqlSession } from './mysql-session.ts';
@@ -24,6 +25,7 @@ import { findPrimary } from './primary-server.ts';
 
 /** The number of sessions that read. Reads hardly wait for each other; more sessions would only slow the server down. */
 const readingLanes = 2;
+const keepSessionEveryMs = 2_000;
 
 /** MySQL, MariaDB or TiDB: one session writes, two read, and another one takes long reads. */
 export class MysqlEngine implements Engine {
@@ -44,6 +46,7 @@ export class MysqlEngine implements Engine {
   /** The name of the schema as the server has it: some servers store all names in lower case. */
   #schema: string;
   #guard: Guard | null = null;
+  #keepingSession: NodeJS.Timeout | undefined;
   #closed = false;
   /** Only one session is opened, or ends the sessions of others, at a time. Otherwise two new sessions of ours would end each other. */
   #settled: Promise<unknown> = Promise.resolve();
@@ -74,11 +77,14 @@ export class MysqlEngine implements Engine {
   }
 
   unclaimed(): void {
+    clearInterval(this.#keepingSession);
     this.#guard = null;
   }
 
   async claimed(guard: Guard): Promise<void> {
+    this.unclaimed();
     this.#guard = guard;
+    if (!this.#closed) this.#keepingSession = setInterval(() => this.#keepSession(), keepSessionEveryMs).unref();
     // A new connection may lead to another server than before. Open reading sessions would stay with the old one.
     for (const lane of [...this.#readers, this.#longReader]) lane.drop();
     await this.endRivals();
@@ -89,13 +95,14 @@ export class MysqlEngine implements Engine {
   }
 
   write(transaction: WriteTransaction): Promise<readonly number[] | null> {
-    return this.#on(this.#writer, async (session) => {
-      try {
-        return await this.#transact(session, transaction);
-      } catch (error) {
-        if (!session.dead) await session.query('rollback').catch(() => session.destroy());
-        throw error;
-      }
+    return this.#on(this.#writer, (session) => {
+      const transact = (each: WriteTransaction) =>
+        this.#transact(session, each).catch(async (error: unknown) => {
+          if (!session.dead) await session.query('rollback').catch(() => session.destroy());
+          throw error instanceof CommitUnanswered ? error : storeErrorOf(error, this.#address);
+        });
+      const { parts } = transaction;
+      return parts === undefined ? transact(transaction) : writeInParts(transaction, parts, transact);
     });
   }
 
@@ -119,8 +126,16 @@ export class MysqlEngine implements Engine {
 
   async close(): Promise<void> {
     this.#closed = true;
-    this.#guard = null;
+    this.unclaimed();
     for (const lane of [this.#writer, ...this.#readers, this.#longReader]) lane.drop();
+  }
+
+  /**
+   * Uses the owner's session, or opens it again. `recover` and `restore` tell by it that the database is in use, but
+   * servers and proxies close idle ones. The next write reports a failure.
+   */
+  #keepSession(): void {
+    if (this.#writer.users === 0) void this.#writer.use((session) => session.query('select 1')).catch(() => undefined);
   }
 
   async #transact(session: MysqlSession, { first, rows, last }: WriteTransaction): Promise<readonly number[] | null> {

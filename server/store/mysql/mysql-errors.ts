@@ -1,5 +1,6 @@
 import { StoreError } from '#server/graph/store-port.ts';
 import { LockWait } from '../engine.ts';
+import { TooLarge } from '../write-in-parts.ts';
 import { type MysqlAddress, describeAddress } from './mysql-address.ts';
 
 /** Error numbers of the servers (dev.mysql.com/doc/mysql-errors, mariadb.com/kb/en/mariadb-error-codes). */
@@ -35,23 +36,31 @@ const passwordRefused = new Set([1045, 1251, 1524, 1698, 1820]);
 const hostRefused = 1130;
 const tlsNeeded = 3159;
 const rightsMissing = new Set([1044, 1142, 1143, 1227, 1370]);
-const readOnly = new Set([1290, 1792, 1836]);
+const readOnly = new Set([1036, 1290, 1792, 1836, 1874]);
 const tablesChanged = new Set<number>([1054, errorNumbers.noSuchTable]);
 /**
  * Temporary errors: disk full, which also shows as a file that cannot be written (1, 3, 20, 1026); shutting down, too many connections,
  * killed, interrupted, still starting; a Galera node that is not ready (1047); a commit that the server or its replication group took back
- * (1180, 3100, 3101); a statement that took too long (1969, 3024); a server in offline mode (3032); a connection that the server closed
+ * (3101); a statement that took too long (1969, 3024); a server in offline mode (3032); a connection that the server closed
  * because it was idle (4031); a member of a replication group that cannot wait for earlier commits (3781 to 3783, 3796 to 3799).
  */
 const passing = new Set([
-  1, 3, 20, 1021, 1026, 1040, 1041, 1047, 1053, 1077, 1114, 1129, 1152, 1158, 1159, 1160, 1161, 1180, 1184, 1203, 1226,
-  1317, 1927, 1969, 3024, 3032, 3100, 3101, 3169, 3781, 3782, 3783, 3796, 3797, 3798, 3799, 4031,
+  1, 3, 20, 1021, 1026, 1040, 1041, 1047, 1053, 1077, 1114, 1129, 1152, 1158, 1159, 1160, 1161, 1184, 1203, 1226, 1317,
+  1927, 1969, 3024, 3032, 3101, 3169, 3781, 3782, 3783, 3796, 3797, 3798, 3799, 4031,
 ]);
 /**
  * Temporary errors of TiDB: a commit to be tried again, a schema that changed during a transaction, and a part of the cluster that does not
  * answer in time (docs.pingcap.com/tidb/stable/error-codes).
  */
 const passingOfTidb = new Set([8022, 8028, 9001, 9002, 9003, 9004, 9005, 9007]);
+
+/**
+ * Errors for a transaction that is too large: for Galera (1180), the cache of the binary log (1197, 1534), the table of
+ * locks (1206), Group Replication (3100, 3231) and TiDB (8004). 1180 and 3100 have other causes too.
+ */
+const tooLarge = new Set([1180, 1197, 1206, 1534, 3100, 3231, 8004]);
+/** Galera also reports its limit in bytes under the number for unknown errors. */
+const unknownError = 1105;
 
 /** The server's number of an error; null if the error comes from the connection or from this program. */
 export function errorNumberOf(error: unknown): number | null {
@@ -70,6 +79,8 @@ export function storeErrorOf(error: unknown, address: MysqlAddress): Error {
   const unavailable = (what: string): StoreError => new StoreError('unavailable', `${where}${what}`, options);
   if (number === null) return unavailable(` is unavailable: ${message}${adviceFor(error)}`);
   if (lockWaits.has(number)) return new LockWait(message, options);
+  if (tooLarge.has(number) || (number === unknownError && /writeset size/i.test(message)))
+    return new TooLarge(`${where}: ${message}`, options);
   if (passing.has(number) || passingOfTidb.has(number)) return unavailable(`: ${message}`);
   if (readOnly.has(number))
     return unavailable(` is read-only (${message}): point DATABASE_URL at the primary, or promote this replica`);

@@ -9,6 +9,8 @@ import { MysqlSession } from './mysql-session.ts';
 /** Once a server takes writes, those before it in the URL have this much longer to answer. */
 const preferenceMs = 250;
 const checkPauses = { firstMs: 250, maxMs: 500 };
+/** Each of these variables prevents writes. A reader of Amazon Aurora has only `innodb_read_only` on. */
+const readOnlySwitches = new Set<unknown>(['read_only', 'innodb_read_only', 'transaction_read_only', 'tx_read_only']);
 
 /**
  * The first server of the URL that takes writes. All are asked at once, so one that hangs does not hide the others. A single server is
@@ -53,7 +55,8 @@ async function checkWritable(server: MysqlAddress, timeoutMs: number): Promise<M
 async function obstacleOf(session: MysqlSession): Promise<string | null> {
   const shown = async (what: 'variables' | 'status', name: string) =>
     (await session.rows(`show ${what} like ?`, [name]))[0]?.[1];
-  if ((await shown('variables', 'read_only')) !== 'OFF') return 'is read-only';
+  const switches = await session.rows('show variables like ?', ['%read_only']);
+  if (switches.some(([name, value]) => readOnlySwitches.has(name) && value !== 'OFF')) return 'is read-only';
   if ((await shown('variables', 'wsrep_on')) === 'ON') {
     // A donor, which copies its data to another member, may block writes until it is done.
     const state = await shown('status', 'wsrep_local_state_comment');

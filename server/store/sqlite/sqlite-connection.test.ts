@@ -1,9 +1,9 @@
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { RowWrite } from '../engine.ts';
 import { SqliteConnection } from './sqlite-connection.ts';
 
@@ -34,7 +34,7 @@ const readers = `
 const timeout = 60_000;
 
 test('a large WAL is emptied although somebody reads at every moment', { timeout }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-wal-'));
+  const folder = testFolder();
   const file = join(folder, 'graph.db');
   const writer = new SqliteConnection({ file, use: 'write', lockWaitMs: 1_000, walBytesMax });
   writer.execute('create table note (id integer primary key, text text)', []);
@@ -43,7 +43,6 @@ test('a large WAL is emptied although somebody reads at every moment', { timeout
   onTestFinished(async () => {
     await reading.terminate();
     writer.close();
-    rmSync(folder, { recursive: true });
   });
   await once(reading, 'message');
 

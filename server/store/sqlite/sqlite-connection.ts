@@ -15,6 +15,7 @@ import type {
 const statementsMax = 200;
 /** A prepared statement takes some 20 bytes for each character of its text. Longer ones are prepared each time. */
 const preparedCharactersMax = 4_096;
+const rememberedMax = 100_000;
 
 /** 64 MiB of WAL. So a page that many commits change is written into the file once, not after every few of them. */
 const checkpointPages = 16_384;
@@ -32,6 +33,8 @@ export class SqliteConnection {
   /** When an attempt to empty the WAL failed, according to `performance.now()`. */
   #lastBusyMs = Number.NEGATIVE_INFINITY;
   readonly #prepared = new LRUCache<string, StatementSync>({ max: statementsMax });
+  /** The results of searches in lists, for the statement that is running (`criteria.ts`). */
+  readonly #remembered = new Map<string, number>();
 
   constructor(options: {
     readonly file: string;
@@ -54,6 +57,13 @@ export class SqliteConnection {
     if (use === 'read') this.#database.exec('pragma query_only = true');
     // For sums of the values that an index holds as texts.
     this.#database.function('number_of', { deterministic: true }, (value) => numberOf(String(value)));
+    const memoKey = (search: unknown, id: unknown): string => `${Number(search)} ${Number(id)}`;
+    this.#database.function('recall', (search, id) => this.#remembered.get(memoKey(search, id)) ?? null);
+    this.#database.function('remember', (search, id, result) => {
+      if (this.#remembered.size === rememberedMax) this.#remembered.clear();
+      this.#remembered.set(memoKey(search, id), Number(result));
+      return result;
+    });
   }
 
   execute(sql: string, parameters: readonly SqlValue[]): SessionResult {
@@ -122,6 +132,7 @@ export class SqliteConnection {
 
   #rows({ sql, parameters }: Statement): readonly SqlRow[] {
     const statement = this.#prepare(sql);
+    if (this.#remembered.size > 0) this.#remembered.clear();
     statement.setReturnArrays(true);
     // With setReturnArrays each row is a list of the values of its columns, which are numbers, text and null.
     return statement.all(...parameters) as unknown as SqlRow[];

@@ -1,8 +1,9 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { SqliteThread, timeFor } from './sqlite-engine.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { StatementTooLarge } from '#server/graph/store-port.ts';
+import { MemoryEngine, SqliteThread, timeFor } from './sqlite-engine.ts';
 
 it('gives a transaction more time if it has many rows', () => {
   const first = { sql: '', parameters: [] };
@@ -15,8 +16,7 @@ it('gives a transaction more time if it has many rows', () => {
 });
 
 it('answers after it was prepared, closed, and prepared again', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-thread-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   const file = join(folder, 'graph.db');
   const thread = new SqliteThread({ file, use: 'write', timeoutMs: 60_000, lockWaitMs: 1_000 });
   for (let times = 0; times < 2; times += 1) {
@@ -28,4 +28,18 @@ it('answers after it was prepared, closed, and prepared again', async () => {
   }
   thread.prepare();
   await thread.close();
+});
+
+it('tells a statement that is too large from other failures', async () => {
+  const memory = new MemoryEngine();
+  const thread = new SqliteThread({ file: ':memory:', use: 'write', timeoutMs: 60_000, lockWaitMs: 1_000 });
+  onTestFinished(async () => void (await Promise.all([memory.close(), thread.close()])));
+  for (const send of [
+    (sql: string) => memory.read([[{ sql, parameters: [] }]]),
+    (sql: string) => thread.call({ kind: 'execute', sql, parameters: [] }),
+  ]) {
+    await expect(send(`select ?${' or ?'.repeat(1_100)}`)).rejects.toBeInstanceOf(StatementTooLarge);
+    await expect(send(`select 1 in (?${',?'.repeat(40_000)})`)).rejects.toBeInstanceOf(StatementTooLarge);
+    await expect(send('select 1 from missing')).rejects.not.toBeInstanceOf(StatementTooLarge);
+  }
 });

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { extname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { Kysely } from 'kysely';
-import { StoreError } from '#server/graph/store-port.ts';
+import { StatementTooLarge, StoreError } from '#server/graph/store-port.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { afterRunning } from '#consensus/collections/pauses.ts';
 import { BriefMap } from '#consensus/collections/brief-map.ts';
@@ -16,6 +16,9 @@ import { SqliteConnection } from './sqlite-connection.ts';
 const lockWaitMs = 1_000;
 const endingMs = 2_000;
 const endingPollMs = 10;
+/** SQLite has no result code for these limits of a statement. */
+const exceededLimit =
+  /^(?:Expression tree is too large|Recursion limit|too many (?:SQL variables|terms|columns)|at most \d+ tables)/;
 
 /**
  * SQLite in two threads of this process: one writes, and the other reads snapshots of the WAL at the same time. A claim ends no process, although
@@ -139,6 +142,7 @@ function answered<Result>(ask: () => Result): Result {
     return ask();
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
+    if (exceededLimit.test(message)) throw new StatementTooLarge(message, { cause: error });
     throw new StoreError('unavailable', `the database in memory: ${message}`, { cause: error });
   }
 }
@@ -151,6 +155,8 @@ interface Waiting {
 
 /** A transaction is one request. For each so many rows it gets the time of a request again, as a server gets it for each statement. */
 const rowsPerTimeout = 10_000;
+/** A longer timer would fire at once. */
+const timerMsMax = 2 ** 31 - 1;
 /** The rows of a transaction pass through the thread and are garbage afterwards. A small young generation makes V8 collect them soon. */
 const threadLimits = { maxYoungGenerationSizeMb: 8 };
 /** Node 22 warns in each thread that SQLite is experimental. Arguments for a whole process are refused here, and left out. */
@@ -279,7 +285,9 @@ export class SqliteThread {
       case 23: // authorization
         return error('refused', ` cannot be opened for writing (${message}): check the path and its rights`);
       case 1: // SQL error, such as a table that is not there
-        return error('refused', `: ${message}`);
+        return exceededLimit.test(message)
+          ? new StatementTooLarge(`${file}: ${message}`)
+          : error('refused', `: ${message}`);
       case 10: // input or output
       case 13: // full
         return error('unavailable', `: ${message}`);
@@ -292,8 +300,11 @@ export class SqliteThread {
 /** `requestMs`: the time of a request without rows. */
 export function timeFor(request: WorkerRequest, requestMs: number): number {
   if (request.kind !== 'write') return requestMs;
-  const rows = request.transaction.rows.reduce((sum, { values, width }) => sum + values.length / width, 0);
-  return requestMs * (1 + Math.floor(rows / rowsPerTimeout));
+  const rows = request.transaction.rows.reduce(
+    (sum, { values, width, rowsEach = 1 }) => sum + (rowsEach * values.length) / width,
+    0,
+  );
+  return Math.min(timerMsMax, requestMs * (1 + Math.floor(rows / rowsPerTimeout)));
 }
 
 /** Requests to a thread with one connection. Each is answered once, in order. */

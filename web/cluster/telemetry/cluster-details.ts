@@ -14,7 +14,6 @@ export function useClusterDetails(entries: number): ClusterDetails | null {
         { query: ClusterDetailsDocument, variables: { entries } },
         {
           next: ({ data }) => setDetails((data as ClusterDetailsSubscription | null | undefined)?.cluster ?? null),
-          // For mixed nodes of 0.2.1: they refuse the subscription, so each node is asked anew.
           error: () => setDetails(null),
           complete: () => undefined,
         },

@@ -1,3 +1,4 @@
+import { asOfLeader } from '#server/client/as-of-leader.ts';
 import type { ClusterStateSubscription } from '../../generated/graphql.ts';
 import { ExternalStore } from '../../parts/observable.ts';
 
@@ -66,7 +67,7 @@ export class TelemetryStore extends ExternalStore {
   receive(cluster: ClusterState): void {
     const nowMs = this.options.nowMs();
     this.plan({
-      cluster,
+      cluster: { ...cluster, ...asOfLeader(cluster) },
       leaderlessSinceMs: cluster.leader === null ? (this.next.leaderlessSinceMs ?? nowMs) : null,
       differingSinceMs: viewsOf(cluster).size > 1 ? (this.next.differingSinceMs ?? nowMs) : null,
       databaseAwaySinceMs: cluster.database.available ? null : (this.next.databaseAwaySinceMs ?? nowMs),

@@ -24,7 +24,7 @@ export function nodeOf(id: string, change: Partial<NodeState> = {}): NodeState {
 }
 
 export function linkOf(from: string, to: string): ClusterState['links'][number] {
-  return { from, to, connected: true, roundTripMs: 0.5 };
+  return { from, to, connected: true, roundTripMs: 0.5, matchIndex: null };
 }
 
 /** Every direction of every link is open, unless a test says otherwise. */

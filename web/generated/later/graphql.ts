@@ -31,7 +31,7 @@ export type AssociationListChanges = {
 
 /** Operations that are carried out together. */
 export type BatchInput = {
-  /** For imports: accepts new entities without the associations that their types require. Later batches must add them. If the schema has a `@subject`, it counts only for operators. */
+  /** For imports: accepts new entities without the associations that their types require. Later batches must add them. Undeclared properties may have long texts. If the schema has a `@subject`, it counts only for operators. */
   allowIncomplete?: boolean | null | undefined;
   /** Choose a new key for each mutation and send the same key with its retries, to any node: the mutation then takes effect once. See `Mutation`. */
   idempotencyKey?: string | null | undefined;
@@ -454,7 +454,7 @@ export type ClusterDetailsSubscriptionVariables = Exact<{
 }>;
 
 
-export type ClusterDetailsSubscription = { cluster: { leader: { id: string, term: number, takeover: { from: string, pauseMs: number, firstIndex: string } | null } | null, nodes: Array<{ id: string, lastIndex: string, usage: { readsPerSecond: number, memoryBytes: number, diskFreeBytes: number | null } | null, log: Array<{ index: string, term: number, committed: boolean, summary: string }> | null }> } };
+export type ClusterDetailsSubscription = { cluster: { commitIndex: string, leader: { id: string, term: number, takeover: { from: string, pauseMs: number, firstIndex: string } | null } | null, links: Array<{ from: string, to: string, matchIndex: string | null }>, nodes: Array<{ id: string, term: number, reachable: boolean, lastIndex: string, commitIndex: string, appliedIndex: string, usage: { readsPerSecond: number, memoryBytes: number, diskFreeBytes: number | null } | null, log: Array<{ index: string, term: number, committed: boolean, summary: string }> | null }> } };
 
 export type FoundPeopleQueryVariables = Exact<{
   text: string;
@@ -1106,9 +1106,19 @@ export const ClusterDetailsDocument = gql`
         firstIndex
       }
     }
+    commitIndex
+    links {
+      from
+      to
+      matchIndex
+    }
     nodes {
       id
+      term
+      reachable
       lastIndex
+      commitIndex
+      appliedIndex
       usage {
         readsPerSecond
         memoryBytes

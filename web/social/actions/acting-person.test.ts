@@ -43,7 +43,7 @@ test('no name is stored', async () => {
   const here = await open();
   const named = { ...ada, name: 'Ada' };
   here.actAs(named);
-  for (const each of [local, here.session]) expect(each.getItem('instaface.acting-person')).toContain('"u1","name":""');
+  for (const each of [local, here.session]) expect(each.getItem('instaface.acting-person')).toContain('{"id":"u1"}');
 });
 
 test('a choice in another tab changes nobody here, and the page asks', async () => {

@@ -26,15 +26,10 @@ export const choiceElsewhere = new Observable<{ readonly to: ActingPerson | null
 lookElsewhere();
 
 export function actAs(person: ActingPerson | null): void {
-  const chosen = person === null ? null : JSON.stringify(asStored(person));
+  const chosen = person === null ? null : JSON.stringify({ id: person.id });
   if (chosen === null) localStorage.removeItem(STORAGE_KEY);
   else localStorage.setItem(STORAGE_KEY, chosen);
   become(person, chosen);
-}
-
-/** For mixed nodes of 0.2.1: the page that they serve fails if a stored person has no `name`. This page never reads it. */
-function asStored({ id }: ActingPerson) {
-  return { id, name: '' };
 }
 
 /** Keeps the person of this tab, whatever other tabs have chosen so far. */
@@ -67,7 +62,7 @@ function lookElsewhere(): void {
 
 function become(person: ActingPerson | null, known: string | null): void {
   tab = { person: person && { id: person.id }, known };
-  store(sessionStorage, STORAGE_KEY, { person: person && asStored(person), known });
+  store(sessionStorage, STORAGE_KEY, tab);
   choiceElsewhere.set(null);
   actingPerson.set(tab.person);
 }

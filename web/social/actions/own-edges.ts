@@ -67,26 +67,26 @@ export class OwnEdges extends ExternalStore {
 
   /** The edge as currently known. An unknown edge is queried. */
   get(type: OwnEdgeType, to: string): OwnEdge {
-    const state = this.states.get(keyOf(type, to));
+    const state = this.states.get(edgeKey(type, to));
     if (state === undefined && this.me !== null) this.load[type](to);
     return state?.edge ?? UNKNOWN;
   }
 
   begin(type: OwnEdgeType, to: string, isPresent: boolean): void {
-    this.change(keyOf(type, to), { wanted: isPresent });
+    this.change(edgeKey(type, to), { wanted: isPresent });
   }
 
   commit(type: OwnEdgeType, to: string, isPresent: boolean): void {
-    this.change(keyOf(type, to), { wanted: null, confirmed: isPresent });
+    this.change(edgeKey(type, to), { wanted: null, confirmed: isPresent });
   }
 
   rollBack(type: OwnEdgeType, to: string): void {
-    this.change(keyOf(type, to), { wanted: null });
+    this.change(edgeKey(type, to), { wanted: null });
   }
 
   /** The state of the edge as the cluster reports it. Reports arrive in the order of their commits. */
   report(type: OwnEdgeType, to: string, isPresent: boolean): void {
-    this.change(keyOf(type, to), { confirmed: isPresent });
+    this.change(edgeKey(type, to), { confirmed: isPresent });
   }
 
   private change(key: string, change: Partial<Pick<State, 'confirmed' | 'wanted'>>): void {
@@ -99,13 +99,13 @@ export class OwnEdges extends ExternalStore {
 
   private onLoaded(type: OwnEdgeType, asked: readonly string[], present: readonly string[]): void {
     for (const id of asked) {
-      const key = keyOf(type, id);
+      const key = edgeKey(type, id);
       // A report that arrived after the query was sent is newer than its response.
       if (typeof this.states.get(key)?.confirmed !== 'boolean') this.change(key, { confirmed: present.includes(id) });
     }
   }
 }
 
-function keyOf(type: OwnEdgeType, to: string): string {
+function edgeKey(type: OwnEdgeType, to: string): string {
   return `${type}|${to}`;
 }

@@ -90,7 +90,6 @@ async function importFile(file: File): Promise<void> {
     ...json,
     file: file.name,
     client: graph,
-    sendFile: (client, picture) => client.sendPicture(picture),
     send: (batch) => sendLines(graph, { ...batch, keyOf: () => newKey() }, sending),
   });
   const text = created === 0 ? 'Nothing new' : countOf(created, 'new item', 'new items');

@@ -56,7 +56,7 @@ const EMPTY: Draft = { text: '', isSending: false, problem: null };
  */
 export class Posts extends ExternalStore {
   private readonly options: PostsOptions;
-  /** By `keyOf`. */
+  /** By `draftKey`. */
   private readonly drafts: Map<string, Draft>;
 
   constructor(options: PostsOptions) {
@@ -67,7 +67,7 @@ export class Posts extends ExternalStore {
   }
 
   get(slot: DraftSlot): Draft {
-    return this.drafts.get(keyOf(slot)) ?? EMPTY;
+    return this.drafts.get(draftKey(slot)) ?? EMPTY;
   }
 
   write(slot: DraftSlot, text: string): void {
@@ -115,7 +115,7 @@ export class Posts extends ExternalStore {
   }
 
   private change(slot: DraftSlot, draft: Draft): void {
-    const key = keyOf(slot);
+    const key = draftKey(slot);
     // Deleted and set again, so that the latest draft is the last in the map.
     this.drafts.delete(key);
     if (!isEmpty(draft) || draft.isSending || draft.attempt || draft.problem !== null) this.drafts.set(key, draft);
@@ -140,6 +140,6 @@ function isSame(left: readonly DraftPicture[] = [], right: readonly DraftPicture
 }
 
 /** Ids do not contain spaces. */
-function keyOf({ author, inReplyTo }: DraftSlot): string {
+function draftKey({ author, inReplyTo }: DraftSlot): string {
   return inReplyTo === null ? author : `${author} ${inReplyTo}`;
 }

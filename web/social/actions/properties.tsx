@@ -37,7 +37,7 @@ export function Properties(props: PropertiesProps): ReactNode {
             <dd className={`figure value value-${typeOf(value)}`} title={typeOf(value)}>
               <PicturesInValue value={value}>
                 <span className="written" dir="auto">
-                  <LinkedText text={textOf(value)} />
+                  <LinkedText text={shownValue(value)} />
                 </span>
               </PicturesInValue>
               {onEdit === undefined ? null : (
@@ -84,6 +84,6 @@ function typeOf(value: unknown): string {
   return Array.isArray(value) ? 'list' : typeof value;
 }
 
-function textOf(value: unknown): string {
+function shownValue(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value, null, 1).replaceAll(/\s*\n\s*/g, ' ');
 }

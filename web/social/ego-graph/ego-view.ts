@@ -44,10 +44,10 @@ const POSITION_MAX_PX = 4_000;
 /** Picks the parameters of the drawing from those of a URL. Invalid ones are dropped. */
 export function egoSearchOf(search: Record<string, unknown>): EgoSearch {
   const zoom = keptZoom(Number(search['zoom']) || 1);
-  const mid = textOf(search['mid']);
-  const sel = textOf(search['sel']);
-  const pin = textOf(search['pin']);
-  const hide = textOf(search['hide']);
+  const mid = nonEmptyText(search['mid']);
+  const sel = nonEmptyText(search['sel']);
+  const pin = nonEmptyText(search['pin']);
+  const hide = nonEmptyText(search['hide']);
   return {
     ...(Number(search['hops']) === 1 ? { hops: 1 as const } : {}),
     ...(sel === null ? {} : { sel }),
@@ -137,7 +137,7 @@ function within(px: number): number {
   return Math.round(Math.min(Math.max(px, -POSITION_MAX_PX), POSITION_MAX_PX)) + 0;
 }
 
-function textOf(value: unknown): string | null {
+function nonEmptyText(value: unknown): string | null {
   const text = typeof value === 'number' ? value.toString() : value;
   return typeof text === 'string' && text !== '' ? text : null;
 }

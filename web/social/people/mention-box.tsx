@@ -1,5 +1,5 @@
 import { useId, useRef, useState, type ComponentProps, type ReactNode } from 'react';
-import { handleIn, partsOf, tagsIn } from '#server/graph/posts/post-text.ts';
+import { handleIn, textParts, tagsIn } from '#server/graph/posts/post-text.ts';
 import { ChoiceList, useChosen } from '../../parts/choice-box.tsx';
 import { FoundPerson } from './person-line.tsx';
 import { usePersonSearch } from './person-picker.tsx';
@@ -13,7 +13,7 @@ export function MentionBox({ onWrite, ...area }: MentionBoxProps): ReactNode {
   const [box, id] = [useRef<HTMLTextAreaElement>(null), useId()];
   // The text up to the caret, while the reader types.
   const [typed, setTyped] = useState('');
-  const last = partsOf(typed).at(-1);
+  const last = textParts(typed).at(-1);
   const begun = (last?.kind === 'tag' && handleIn(last.text)) || '';
   const { people, isSearching } = usePersonSearch(begun);
   const close = (): void => setTyped('');

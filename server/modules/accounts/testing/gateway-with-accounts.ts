@@ -13,7 +13,7 @@ export interface Person {
   readonly renewal: string;
 }
 
-interface Options extends Partial<Pick<GatewayConfig, 'openId' | 'trustedDocuments'>> {
+interface Options extends Partial<Pick<GatewayConfig, 'allowedOrigins' | 'openId' | 'siteUrl' | 'trustedDocuments'>> {
   /** Added to the built-in types. */
   readonly types?: string;
   readonly limits?: Partial<GatewayConfig['limits']>;
@@ -44,6 +44,17 @@ export async function serveWithAccounts({ limits, types, ...more }: Options = {}
     ask,
     data,
     begin,
+    /** Returns a function that sends the mutation, each time under the same idempotency key. */
+    repeatable: (
+      query: string,
+      who?: Pick<Person, 'token'>,
+      variables: object = {},
+      key: string = crypto.randomUUID(),
+    ) => {
+      const headers = { 'idempotency-key': key, ...(who && { authorization: `Bearer ${who.token}` }) };
+      return async () =>
+        (await gateway.post(query, { variables }, headers)).json().errors?.[0]?.extensions['code'] ?? 'done';
+    },
     /** The code of the first error, or `done`. */
     codeOf: async (...asked: Parameters<typeof ask>) => (await ask(...asked)).errors?.[0]?.extensions['code'] ?? 'done',
     signUp: (handle: string, input = `handle: "${handle}", name: "${handle}"`) =>

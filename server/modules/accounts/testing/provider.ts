@@ -33,7 +33,8 @@ export async function serveProvider({ appleKey }: { readonly appleKey?: KeyObjec
         },
       ],
       claims: { email: ['email', 'email_verified'] },
-      conformIdTokenClaims: false,
+      // Otherwise the address is only at the UserInfo endpoint.
+      conformIdTokenClaims: !appleKey,
       // Its own pages load fonts from the internet.
       features: { devInteractions: { enabled: false } },
       renderError: (context, error) => void (context.body = JSON.stringify(error)),

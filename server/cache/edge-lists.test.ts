@@ -1,0 +1,145 @@
+import { expect, test } from 'vitest';
+import * as fc from 'fast-check';
+import type { Association } from '#server/graph/entity.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import type { CacheValue, ListPrefix } from '#server/graph/cache-key.ts';
+import type { Effect } from '#server/graph/payload/log-payload.ts';
+import { EdgeLists, edgesHeldMax } from './edge-lists.ts';
+import { rollForward } from './values-in-tail.ts';
+
+/** Goal: packed prefixes behave like the plain ones of `rollForward`. Method: the same random edges are put and removed in both. */
+
+const from = 1 as EntityId;
+const owner = { from, type: 'friend' };
+
+function edge(to: number, time: number, properties: Association['properties'] = {}): Association {
+  return { from, type: 'friend', to: to as EntityId, time, properties, version: time as LogIndex };
+}
+
+const change = fc.record({
+  to: fc.integer({ min: 1, max: 100 }),
+  time: fc.integer({ min: 1, max: 300 }),
+  kind: fc.constantFrom('put', 'put', 'put', 'put with properties', 'remove'),
+});
+
+test('a packed prefix is rolled forward as a plain one is', () => {
+  const edges = fc.uniqueArray(fc.tuple(fc.integer({ min: 1, max: 100 }), fc.integer({ min: 100, max: 200 })), {
+    selector: ([to]) => to,
+    maxLength: 80,
+    size: 'max',
+  });
+  const changes = fc.array(change, { maxLength: 100, size: 'max' });
+  const property = fc.property(edges, changes, fc.boolean(), (pairs, steps, complete) => {
+    const sorted = pairs
+      .map(([to, time]) => edge(to, time))
+      .sort((left, right) => right.time - left.time || right.to - left.to);
+    let plain: CacheValue = { kind: 'list', prefix: { edges: sorted, complete } };
+    const lists = new EdgeLists();
+    let list = lists.add(sorted);
+    for (const step of steps) {
+      const association = edge(step.to, step.time, step.kind === 'put' ? {} : { note: step.time });
+      const effect: Effect =
+        step.kind === 'remove'
+          ? { kind: 'association-removed', from, type: 'friend', to: association.to }
+          : { kind: 'association-put', association };
+      plain = rollForward(plain, [effect]);
+      // `isNew` may be false for a new edge: the list is then searched for it.
+      const isNew = step.time % 2 === 0 && lists.edge(owner, list, association.to) === null;
+      list =
+        step.kind === 'remove'
+          ? lists.remove(list, association.to)
+          : lists.put(list, association, { complete, isNew }).position;
+      expect(lists.newest(owner, list, 1000)).toEqual((plain as { prefix: ListPrefix }).prefix.edges);
+    }
+    // Edges that left the prefix take no memory any more.
+    expect(lists.bytes(list)).toBe(lists.bytes(lists.add((plain as { prefix: ListPrefix }).prefix.edges)));
+    expect(lists.edge(owner, list, 50 as EntityId)).toEqual(
+      (plain as { prefix: ListPrefix }).prefix.edges.find(({ to }) => to === 50) ?? null,
+    );
+  });
+  fc.assert(property, { numRuns: 60 });
+});
+
+test('a complete list that outgrows its bound drops its oldest edges and is complete no more', () => {
+  const lists = new EdgeLists();
+  const edges = Array.from({ length: edgesHeldMax }, (_, position) =>
+    edge(20_000 - position, 20_000 - position, { n: position }),
+  );
+  const list = lists.add(edges);
+  expect(lists.put(list, edge(20_000, 20_001), { complete: true, isNew: false }).complete).toBe(true);
+  expect(lists.put(list, edge(40_000, 40_000), { complete: true, isNew: false })).toEqual({
+    position: list,
+    complete: false,
+  });
+  const held = lists.newest(owner, list, edgesHeldMax);
+  expect(held.length).toBeLessThan(edgesHeldMax);
+  expect(held.length, 'a path follows up to 10,000').toBeGreaterThan(10_000);
+  expect(held.slice(0, 3).map(({ to }) => to)).toEqual([40_000, 20_000, 19_999]);
+  // A dropped edge loses its properties: when it is put again without any, it has none.
+  const bytes = lists.bytes(list);
+  lists.put(list, edge(20_000 - edgesHeldMax + 1, 50_000), { complete: false, isNew: false });
+  expect(lists.newest(owner, list, 1)[0]?.properties).toEqual({});
+  expect(lists.bytes(list) - bytes).toBeLessThan(60);
+});
+
+test('a change of a long list does not look at the properties of all its edges', () => {
+  const lists = new EdgeLists();
+  let looks = 0;
+  const looked = {
+    get note() {
+      looks += 1;
+      return 'x'.repeat(200);
+    },
+  };
+  const edges = Array.from({ length: 1_000 }, (_, position) => edge(10_000 - position, 10_000 - position, looked));
+  const list = lists.add(edges);
+  lists.bytes(list);
+  looks = 0;
+  lists.put(list, edge(20_000, 20_000, looked), { complete: true, isNew: true });
+  lists.bytes(list);
+  expect(looks).toBeLessThan(10);
+});
+
+test('more edges than are held at most are cut when they come', () => {
+  const lists = new EdgeLists();
+  const edges = Array.from({ length: edgesHeldMax + 5 }, (_, position) => edge(20_000 - position, 20_000 - position));
+  expect(lists.length(lists.add(edges))).toBe(edgesHeldMax);
+});
+
+test('the empty list takes no memory', () => {
+  const lists = new EdgeLists();
+  const list = lists.add([]);
+  expect([lists.bytes(list), lists.length(list), lists.newest(owner, list, 5)]).toEqual([0, 0, []]);
+});
+
+test('lists that shrink to one edge and grow again stay apart, with shared and with own properties', () => {
+  const step = fc.record({
+    nth: fc.nat(5),
+    to: fc.integer({ min: 1, max: 3 }),
+    properties: fc.option(fc.constantFrom({}, { value: 1 }, { value: -1 }, { note: 'x'.repeat(200) }), { freq: 2 }),
+  });
+  const lastVersion = (2 ** 41 - 1) as LogIndex;
+  const property = fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
+    const lists = new EdgeLists();
+    const held = new Map<number, { readonly list: number; readonly edges: readonly Association[] }>();
+    for (const [time, { nth, to, properties }] of steps.entries()) {
+      const { list, edges } = held.get(nth) ?? { list: lists.add([]), edges: [] };
+      const others = edges.filter((each) => each.to !== to);
+      const put = properties && { ...edge(to, time, properties), version: lastVersion };
+      if (put === null) held.set(nth, { list: lists.remove(list, to as EntityId), edges: others });
+      else
+        held.set(nth, {
+          list: lists.put(list, put, { complete: true, isNew: false }).position,
+          edges: [put, ...others],
+        });
+    }
+    for (const { list, edges } of held.values()) expect(lists.newest(owner, list, 5)).toEqual(edges);
+  });
+  fc.assert(property);
+});
+
+test('a list with one vote takes less than 32 bytes, whatever edges of other types have', () => {
+  const lists = new EdgeLists();
+  lists.add(Array.from({ length: 5_000 }, (_, nth) => edge(9_000 - nth, 1, { nth })));
+  expect(lists.bytes(lists.add([{ ...edge(1, 1, { value: 1 }), type: 'vote' }]))).toBeLessThan(32);
+});

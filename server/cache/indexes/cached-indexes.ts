@@ -1,0 +1,205 @@
+import { bound } from '#server/graph/bound.ts';
+import { isOneOf } from '#server/graph/declarations.ts';
+import type { Dependency, OnDependency } from '#server/graph/dependencies.ts';
+import type { Association, Entity } from '#server/graph/entity.ts';
+import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
+import type { IndexedList } from '#server/graph/query/indexed-query.ts';
+import { listName, OrderedIndex, stepsFor, type IndexDefinition } from './ordered-index.ts';
+import { rangeOfKey, SortedRows } from './sorted-rows.ts';
+
+/** Of one type, or of one list. Each makes every change of its entities a few microseconds more expensive. */
+const indexesMax = bound(24, { small: 3 });
+/** One index may take this share of the memory of all. */
+const largestShare = 3 / 4;
+/** A query of the database costs about as much as building so many rows. */
+const rowsPerMiss = 200;
+/** An index that was too large is tried again so many times later than another one. */
+const tooLargeFactor = 100;
+const costsMax = 10_000;
+
+const none: readonly OrderedIndex[] = [];
+
+/** The indexes that a node holds, bounded in bytes. It decides which ones are built and evicted. `index-changes.ts` keeps them true. */
+export class CachedIndexes {
+  readonly #bytesMax: number;
+  /** In the order in which eviction looks at them. */
+  readonly #byName = new Map<string, OrderedIndex>();
+  readonly #bySerial = new Map<number, OrderedIndex>();
+  /** By the name of their type or their list. */
+  readonly #byOwner = new Map<string, readonly OrderedIndex[]>();
+  /** Which indexes of lists hold an entity: its id is the key, and their serial the id. */
+  #members = new SortedRows<number>(0);
+  /** For indexes that are not held: how many of their rows misses have not paid for yet. */
+  readonly #costs = new Map<string, number>();
+  readonly #dropped = new Set<Dependency>();
+  #lastSerial = 0;
+  #rowBytes = 0;
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax;
+  }
+
+  get size(): number {
+    return this.#byName.size;
+  }
+
+  get bytes(): number {
+    return this.size === 0 ? 0 : this.#rowBytes + this.#members.bytes;
+  }
+
+  /** Undefined: it is not held, or not built yet. */
+  find({ name }: IndexDefinition): OrderedIndex | undefined {
+    const index = this.#byName.get(name);
+    if (index === undefined) return undefined;
+    index.isUsed = true;
+    return index.trueSince === null ? undefined : index;
+  }
+
+  holds(index: OrderedIndex): boolean {
+    return this.#bySerial.has(index.serial);
+  }
+
+  ofType(type: EntityType): readonly OrderedIndex[] {
+    return this.#byOwner.get(type) ?? none;
+  }
+
+  ofList(list: IndexedList): readonly OrderedIndex[] {
+    return this.#byOwner.get(listName(list)) ?? none;
+  }
+
+  /** The indexes of the lists that an entity is in. */
+  listing(id: EntityId): readonly OrderedIndex[] {
+    if (this.#members.size === 0) return none;
+    return [...this.#members.within(rangeOfKey(id))].flatMap((row) => this.#bySerial.get(row.id) ?? []);
+  }
+
+  isListed(index: OrderedIndex, id: EntityId): boolean {
+    return this.#members.has({ key: id, id: index.serial });
+  }
+
+  /**
+   * Counts a miss of an index, and returns whether to build it now. It is built once its misses have cost as much as building does. So indexes that are
+   * seldom read, or that evict each other, at most double the cost. `loadedRows`: how many entities would have to be loaded for it.
+   * `missCost`: in queries of the database.
+   */
+  admits({ name }: IndexDefinition, loadedRows: number, missCost: number): boolean {
+    const left = (this.#costs.get(name) ?? loadedRows) - missCost * rowsPerMiss;
+    if (left > 0) this.#setCost(name, left);
+    else this.#costs.delete(name);
+    return left <= 0;
+  }
+
+  /** Adds an empty index, which entries change from now on. Give it all other entities with `put`, then call `finish` or `drop`. */
+  begin(definition: IndexDefinition): OrderedIndex {
+    const owner = ownerOf(definition);
+    const others = this.#byOwner.get(owner) ?? none;
+    const evicted = others.length < indexesMax ? undefined : (others.find(({ isUsed }) => !isUsed) ?? others[0]);
+    if (evicted !== undefined) {
+      for (const other of others) other.isUsed = false;
+      this.drop(evicted);
+    }
+    const index = new OrderedIndex(definition, ++this.#lastSerial);
+    this.#byName.set(definition.name, index);
+    this.#bySerial.set(index.serial, index);
+    this.#byOwner.set(owner, [...(this.#byOwner.get(owner) ?? none), index]);
+    this.#rowBytes += index.bytes;
+    return index;
+  }
+
+  /** Gives an index that is being built the present state of an entity, unless an entry has done so. Returns the steps that this took. */
+  put(index: OrderedIndex, id: EntityId, entity: Entity | null, edge: Association | null): number {
+    if (index.changed.has(id)) return 1;
+    const { shape } = index.definition;
+    const after = entity !== null && isOneOf(shape.type, entity.type) ? shape.keysOf(shape.valuesOf(entity, edge)) : [];
+    this.change(index, id, { before: [], after, isListed: true });
+    return stepsFor(entity) + after.length;
+  }
+
+  /** `last`: for a head that more entities follow, its last one. */
+  finish(index: OrderedIndex, applied: LogIndex, last?: EntityId): void {
+    if (!this.holds(index)) return;
+    if (last !== undefined) {
+      const [key] = index.keysOf(last);
+      if (key === undefined) return this.drop(index);
+      this.#resizing(index, () => index.cutAfter(last, key));
+    }
+    index.changed.clear();
+    index.trueSince = applied;
+    this.makeSpace();
+  }
+
+  /** Replaces the keys of an entity in an index. */
+  change(
+    index: OrderedIndex,
+    id: EntityId,
+    { before, after, isListed }: Record<'before' | 'after', readonly string[]> & { readonly isListed: boolean },
+    touch?: OnDependency,
+  ): void {
+    if (!this.holds(index)) return;
+    this.#resizing(index, () => index.change(id, before, after, touch));
+    if (index.definition.scope.kind === 'list') {
+      if (isListed) this.#members.add({ key: id, id: index.serial });
+      else this.#members.delete({ key: id, id: index.serial });
+      if (isListed && after.length === 0) index.rowless.add(id);
+      else index.rowless.delete(id);
+    }
+    if (index.bytes > this.#bytesMax * largestShare) this.drop(index, tooLargeFactor * (index.size + rowsPerMiss));
+  }
+
+  /** `cost`: in rows, see `admits`. */
+  drop(index: OrderedIndex, cost = index.size): void {
+    if (!this.#bySerial.delete(index.serial)) return;
+    const { definition } = index;
+    const owner = ownerOf(definition);
+    const others = (this.#byOwner.get(owner) ?? none).filter((other) => other !== index);
+    if (others.length > 0) this.#byOwner.set(owner, others);
+    else this.#byOwner.delete(owner);
+    this.#byName.delete(definition.name);
+    this.#rowBytes -= index.bytes;
+    this.#dropped.add(index.dependency);
+    this.#setCost(definition.name, cost);
+    if (definition.scope.kind === 'list')
+      for (const id of [...index.ids(), ...index.rowless]) this.#members.delete({ key: id, id: index.serial });
+  }
+
+  /** Evicts by the clock algorithm: an index that was read gets a second chance. */
+  makeSpace(): void {
+    if (this.bytes <= this.#bytesMax) return;
+    for (const [name, index] of this.#byName) {
+      if (this.bytes <= this.#bytesMax) return;
+      if (!index.isUsed) this.drop(index);
+      else if (this.#byName.delete(name)) this.#byName.set(name, index);
+      index.isUsed = false;
+    }
+  }
+
+  /** Call it with each entry. Until then, what was read from a dropped index is still true. */
+  touchDropped(touch: OnDependency): void {
+    if (this.#dropped.size === 0) return;
+    for (const dependency of this.#dropped) touch(dependency);
+    this.#dropped.clear();
+  }
+
+  /** For entries that are not applied. Such entries touch every dependency. */
+  clear(): void {
+    if (this.size === 0) return;
+    for (const map of [this.#byName, this.#bySerial, this.#byOwner, this.#costs]) map.clear();
+    this.#members = new SortedRows<number>(0);
+    this.#rowBytes = 0;
+  }
+
+  #resizing(index: OrderedIndex, change: () => void): void {
+    const before = index.bytes;
+    change();
+    this.#rowBytes += index.bytes - before;
+  }
+
+  #setCost(name: string, rows: number): void {
+    if (this.#costs.size >= costsMax) this.#costs.clear();
+    this.#costs.set(name, rows);
+  }
+}
+
+function ownerOf({ scope, shape }: IndexDefinition): string {
+  return scope.kind === 'list' ? listName(scope.list) : shape.type;
+}

@@ -1,0 +1,119 @@
+import { bound } from '#server/graph/bound.ts';
+import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
+import { isOneOf } from '#server/graph/declarations.ts';
+import type { OnDependency } from '#server/graph/dependencies.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import type { EffectHead } from '#server/graph/payload/log-payload.ts';
+import type { CachedIndexes } from './cached-indexes.ts';
+import type { IndexedValues } from './index-shapes.ts';
+import { stepsFor, type OrderedIndex } from './ordered-index.ts';
+
+/** The most work for one entry. Indexes that it changes beyond that are dropped, since the consensus waits meanwhile. */
+const stepsMax = bound(20_000, { small: 200 });
+/** Searching so many rows for an id is one step. */
+const searchedRowsPerStep = 200;
+/** A larger index is dropped instead of being searched. */
+const searchedRowsMax = 20_000;
+/** A head is loaded again when it has become so many times longer or shorter. */
+const headFactor = 4;
+
+type ValueOf = (key: CacheKey) => CacheValue | undefined;
+/** Null: the entity has no rows. Undefined: its values are not known. */
+type Values = IndexedValues | null | undefined;
+
+interface Change {
+  readonly before: Values;
+  readonly wasListed: boolean;
+  isListed: boolean;
+}
+
+/** What one entry of the log changes in the indexes. An index that cannot follow is dropped. */
+export class IndexChanges {
+  readonly #indexes: CachedIndexes;
+  readonly #changes = new Map<OrderedIndex, Map<EntityId, Change>>();
+  #steps = 0;
+
+  constructor(indexes: CachedIndexes) {
+    this.#indexes = indexes;
+  }
+
+  /** Call it for each effect, while the cache is as before the entry. */
+  note(effect: EffectHead, valueOf: ValueOf): void {
+    if (effect.kind === 'entity-put' || effect.kind === 'entity-removed') {
+      const { id, type } = effect.kind === 'entity-put' ? effect.entity : effect;
+      const before = effect.kind === 'entity-put' && effect.created ? null : valueOf;
+      for (const index of this.#indexes.ofType(type)) this.#changeOf(index, id, true, before);
+      for (const index of this.#indexes.listing(id)) this.#changeOf(index, id, true, before);
+    } else if (effect.kind === 'association-put' || effect.kind === 'association-removed') {
+      const { from, type, to } = effect.kind === 'association-put' ? effect.association : effect;
+      for (const index of this.#indexes.ofList({ from, association: type })) {
+        const change = this.#changeOf(index, to, this.#indexes.isListed(index, to), valueOf);
+        change.isListed = effect.kind === 'association-put';
+      }
+    }
+  }
+
+  /** Call it when the cache has applied the entry. */
+  apply(valueOf: ValueOf, touch: OnDependency): void {
+    for (const [index, changes] of this.#changes) {
+      const isTrue = changes.entries().every(([id, change]) => this.#applyOne(index, id, change, { valueOf, touch }));
+      if (!isTrue || hasDrifted(index)) this.#indexes.drop(index);
+    }
+    this.#indexes.makeSpace();
+  }
+
+  /** `valueOf`: null if the entity did not exist. */
+  #changeOf(index: OrderedIndex, id: EntityId, wasListed: boolean, valueOf: ValueOf | null): Change {
+    const changes = this.#changes.get(index) ?? new Map<EntityId, Change>();
+    const change = changes.get(id) ?? {
+      before: wasListed && valueOf !== null ? this.#valuesIn(index, id, valueOf) : null,
+      wasListed,
+      isListed: wasListed,
+    };
+    this.#changes.set(index, changes.set(id, change));
+    return change;
+  }
+
+  #applyOne(
+    index: OrderedIndex,
+    id: EntityId,
+    { before, wasListed, isListed }: Change,
+    { valueOf, touch }: { readonly valueOf: ValueOf; readonly touch: OnDependency },
+  ): boolean {
+    const after = isListed ? this.#valuesIn(index, id, valueOf) : null;
+    if (after === undefined || this.#steps > stepsMax) return false;
+    if (before === undefined && index.size > searchedRowsMax) return false;
+    if (index.trueSince === null) index.changed.add(id);
+    else if (isListed === wasListed && areEqual(before, after)) return true;
+    const keysOf = (values: Values): readonly string[] => {
+      const keys = values === undefined ? index.keysOf(id) : values && index.definition.shape.keysOf(values);
+      this.#steps += values === undefined ? index.size / searchedRowsPerStep : (keys?.length ?? 0);
+      return keys ?? [];
+    };
+    this.#indexes.change(index, id, { before: keysOf(before), after: keysOf(after), isListed }, touch);
+    return true;
+  }
+
+  #valuesIn({ definition: { shape, scope } }: OrderedIndex, id: EntityId, valueOf: ValueOf): Values {
+    const found = this.#steps > stepsMax ? undefined : valueOf({ kind: 'entity', id });
+    if (found?.kind !== 'entity') return undefined;
+    const { entity } = found;
+    this.#steps += stepsFor(entity);
+    if (entity === null || !isOneOf(shape.type, entity.type)) return null;
+    if (scope.kind !== 'list' || !shape.needsEdge) return shape.valuesOf(entity, null);
+    const edge = valueOf({ kind: 'association', from: scope.list.from, type: scope.list.association, to: id });
+    if (edge?.kind !== 'association') return undefined;
+    this.#steps += stepsFor(edge.association);
+    return shape.valuesOf(entity, edge.association);
+  }
+}
+
+function areEqual(before: Values, after: IndexedValues | null): boolean {
+  if (!before || after === null) return before === after;
+  return before.length === after.length && before.every((value, nth) => value === after[nth]);
+}
+
+function hasDrifted({ definition: { scope }, size, isCut }: OrderedIndex): boolean {
+  if (scope.kind !== 'head') return false;
+  return size > scope.query.length * headFactor || (isCut && size < scope.query.length / headFactor);
+}

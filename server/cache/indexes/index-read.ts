@@ -1,0 +1,142 @@
+import { bound } from '#server/graph/bound.ts';
+import type { CacheKey, ListPrefix } from '#server/graph/cache-key.ts';
+import { dependencyOnKey, type Dependency, type OnDependency } from '#server/graph/dependencies.ts';
+import type { Association, Entity } from '#server/graph/entity.ts';
+import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
+import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
+import { Scan, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
+import type { CachedIndexes } from './cached-indexes.ts';
+import type { IndexShape } from './index-shapes.ts';
+import { defineIndex, stepsFor, type IndexDefinition, type OrderedIndex } from './ordered-index.ts';
+
+/** The most work for one plan of a query. It cannot pause. */
+const stepsMax = bound(4_000, { small: 40 });
+
+/** Why the database has to answer a query, as operators read it. */
+export const reasons = {
+  kind: 'only the database answers this kind of query',
+  off: 'indexes in memory are turned off at this node',
+  undeclared: 'the schema of this node does not declare an index that it needs',
+  tooMany: 'no index in memory narrows it down, so too many entities would have to be checked',
+  tooMuch: 'the operation has too many sorted or filtered lists',
+  longTexts: 'only the database holds the words of long texts',
+  notWhole: 'the cache does not hold the whole graph',
+  beyondHead: 'it reads beyond the cached head of its list',
+  notBuilt: 'its index in memory is not built yet, or does not fit',
+  changed: 'the list has changed while the operation waited',
+} as const;
+
+export type Reason = (typeof reasons)[keyof typeof reasons];
+
+/** What queries are answered from. */
+export interface IndexedGraph {
+  readonly declarations: IndexDeclarations;
+  readonly indexes: CachedIndexes;
+  readonly view: GraphView;
+  /** Whether the cache has all entities of the type. */
+  readonly isWhole: (type: EntityType) => boolean;
+  /** Whether a single association may still have several edges. */
+  readonly wasList: (type: AssociationType) => boolean;
+}
+
+/** One attempt to answer a query in memory. It records what was read and what was missing. Its result counts only if it `isAnswered`. */
+export class IndexRead implements ScannedGraph {
+  readonly graph: IndexedGraph;
+  /** The dependencies of the values that were looked up. */
+  readonly ofValues: Dependency[] = [];
+  /** The same for the indexes. Unlike values, they cannot be read as they were at an earlier log index. */
+  readonly ofRanges: Dependency[] = [];
+  readonly missingKeys: CacheKey[] = [];
+  readonly missingIndexes: IndexDefinition[] = [];
+  /** Null: loading what is missing may help. */
+  reason: Reason | null = null;
+  /** The latest `trueSince` of the indexes. */
+  trueSince = 0;
+  steps = 0;
+  /** An entity takes this many times its steps, since each condition reads it. */
+  readonly #weight: number;
+  #scan: Scan | undefined;
+
+  readonly note: OnDependency = (dependency) => void this.ofRanges.push(dependency);
+
+  constructor(graph: IndexedGraph, weight: number) {
+    this.graph = graph;
+    this.#weight = weight;
+  }
+
+  get isAnswered(): boolean {
+    return this.reason === null && this.missingKeys.length === 0 && this.missingIndexes.length === 0;
+  }
+
+  giveUp(reason: Reason): undefined {
+    this.reason ??= reason;
+  }
+
+  /** Returns whether the attempt may go on. */
+  charge(steps: number): boolean {
+    this.steps += steps;
+    return this.affords(0);
+  }
+
+  /** Gives up at once if so many more steps would be too many. */
+  affords(steps: number): boolean {
+    if (this.steps + steps > stepsMax) this.giveUp(reasons.tooMany);
+    return this.reason === null;
+  }
+
+  index(definition: IndexDefinition): OrderedIndex | undefined {
+    const index = this.graph.indexes.find(definition);
+    if (index === undefined) return void this.missingIndexes.push(definition);
+    this.trueSince = Math.max(this.trueSince, index.trueSince ?? 0);
+    this.note(index.dependency);
+    return index;
+  }
+
+  /** An index of all entities of a type. Only a whole cache can build it. */
+  indexOfType(shape: IndexShape): OrderedIndex | undefined {
+    const definition = defineIndex(shape, { kind: 'type' });
+    const canHold = this.graph.isWhole(shape.type) || this.graph.indexes.find(definition) !== undefined;
+    return canHold ? this.index(definition) : this.giveUp(reasons.notWhole);
+  }
+
+  /** `edge`: by which the entity is listed, if a condition is about that. */
+  meets(id: EntityId, where: Conditions, edge: Association | null = null): Truth {
+    if (where.length === 0) return true;
+    this.#scan ??= new Scan(this.graph.declarations, this);
+    if (!this.charge(this.#weight / 4)) return undefined;
+    if (edge === null) return this.#scan.holdsFor(id, where);
+    const entity = this.entity(id);
+    return entity === null ? false : entity && this.#scan.meets({ entity, edge }, where);
+  }
+
+  entity(id: EntityId): Entity | null | undefined {
+    if (this.reason !== null) return undefined;
+    const entity = this.graph.view.entity(id);
+    return this.#read({ kind: 'entity', id }, entity, this.#weight * stepsFor(entity));
+  }
+
+  association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
+    if (this.reason !== null) return undefined;
+    const edge = this.graph.view.association(from, type, to);
+    return this.#read({ kind: 'association', from, type, to }, edge, this.#weight * stepsFor(edge));
+  }
+
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
+    if (this.reason !== null) return undefined;
+    const prefix = this.graph.view.list(from, type, length);
+    const edges = Math.min(length, prefix?.edges.length ?? 0);
+    return this.#read({ kind: 'list', from, type, length }, prefix, 1 + edges / 2);
+  }
+
+  askDatabase(): Truth {
+    return this.giveUp(reasons.tooMany);
+  }
+
+  #read<Value>(key: CacheKey, value: Value | undefined, steps: number): Value | undefined {
+    if (value === undefined) this.missingKeys.push(key);
+    else this.ofValues.push(dependencyOnKey(key));
+    return this.charge(steps) ? value : undefined;
+  }
+}

@@ -1,0 +1,170 @@
+/** Answers sorted and filtered lists, and their counts. It must agree with `server/store/index-branches.ts`. */
+import { bound } from '#server/graph/bound.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { ordersOf } from '#server/graph/query/indexed-query.ts';
+import type { AssociatedCondition, Condition, Conditions, IndexedList } from '#server/graph/query/indexed-query.ts';
+import type { IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { Truth } from '#server/graph/query/scan.ts';
+import { reasons, type IndexRead } from './index-read.ts';
+import { idOf } from './ordered-index.ts';
+import { ascending, isAbout, isComparison, isEquality, SortedRanges, type Source } from './sorted-ranges.ts';
+import { merged } from './sorted-rows.ts';
+
+/**
+ * How the entities are found, in the order in which the plans are tried. `few` and `many` start from what a condition names, such as the posts of my
+ * communities, if these are at most so many lists. `walk` reads the list of the query in its order.
+ */
+export const plans = ['few', 'walk', 'many'] as const;
+export type Plan = (typeof plans)[number];
+
+const startsMax = { few: bound(32, { small: 2 }), many: bound(1_000, { small: 8 }) };
+/** Reading so many rows is one step. */
+const rowsPerStep = 8;
+
+/** All entities that meet some conditions are in these lists, or have one of these ids. */
+interface Start {
+  readonly lists: readonly IndexedList[];
+  readonly ids: readonly EntityId[];
+  /** A condition that all of them meet. */
+  readonly met?: Condition;
+}
+
+interface Candidates {
+  readonly sources: readonly Source[];
+  readonly mayOverlap: boolean;
+  /** What is still to be checked. */
+  readonly where: Conditions;
+}
+
+export function idsOfList(read: IndexRead, query: IndexedQuery, plan: Plan): readonly EntityId[] {
+  return matching(read, query, candidatesOf(read, query, plan));
+}
+
+export function countOfList(read: IndexRead, counted: IndexedCountQuery, plan: Plan): number {
+  // In the order of a compared property, the matches are one range.
+  const compared = read.graph.declarations.entities.has(counted.type) ? counted.where.find(isComparison) : undefined;
+  const order = compared === undefined ? null : ascending(compared);
+  const query: IndexedQuery = { ...counted, kind: 'indexed', order, after: null, length: Infinity };
+  const candidates = candidatesOf(read, query, plan);
+  const count = candidates.sources.reduce((sum, source) => sum + source.count(), 0);
+  if (candidates.where.length === 0 && !candidates.mayOverlap) return count;
+  const steps = candidates.where.length === 0 ? count / rowsPerStep : count;
+  return read.affords(steps) ? matching(read, query, candidates).length : 0;
+}
+
+/** An entity that cannot be decided counts as a match, so that the missing values of a whole page are found together. */
+function matching(
+  read: IndexRead,
+  { within, length }: IndexedQuery,
+  { sources, where }: Candidates,
+): readonly EntityId[] {
+  const ids: EntityId[] = [];
+  if (!read.isAnswered || length === 0) return ids;
+  const list = where.some(isAboutEdge) ? within : null;
+  const meets = (id: EntityId): Truth => {
+    const edge = list && read.association(list.from, list.association, id);
+    return edge === undefined ? undefined : read.meets(id, where, edge);
+  };
+  const all = sources.map((source) => source.rows());
+  for (const row of (all.length === 1 ? all[0] : undefined) ?? merged(all)) {
+    if (!read.charge(1 / rowsPerStep)) break;
+    if (meets(idOf(row)) !== false && ids.push(idOf(row)) === length) break;
+  }
+  return ids;
+}
+
+function candidatesOf(read: IndexRead, query: IndexedQuery, plan: Plan): Candidates {
+  const start = plan === 'walk' ? null : startOf(read, query, plan);
+  if (start === null && plan !== 'walk') read.giveUp(reasons.tooMany);
+  return candidatesFrom(read, query, start);
+}
+
+function candidatesFrom(read: IndexRead, query: IndexedQuery, start: Start | null): Candidates {
+  if (!read.isAnswered) return { sources: [], mayOverlap: false, where: [] };
+  const ranges = new SortedRanges(read, query);
+  if (start === null) {
+    const sources = query.within === null ? ranges.ofType() : ranges.ofList(query.within);
+    return { sources, mayOverlap: false, where: ranges.rest };
+  }
+  const { lists, ids, met } = start;
+  const hasOneOwner = met?.kind === 'associated' && met.newest === 1;
+  return {
+    sources: [...ranges.ofIds(ids), ...lists.flatMap((list) => ranges.ofList(list))],
+    mayOverlap: !hasOneOwner && lists.length + Math.sign(ids.length) > 1,
+    where: ranges.rest.filter((condition) => condition !== met),
+  };
+}
+
+/** Null: no condition names few enough. */
+function startOf(read: IndexRead, query: IndexedQuery, plan: 'few' | 'many'): Start | null {
+  const named = query.where.find((condition) => condition.kind === 'ids');
+  if (named !== undefined) return { lists: [], ids: named.ids, met: named };
+  for (const condition of query.where) {
+    const start = startAt(read, query, condition, plan);
+    if (start !== null) return start;
+  }
+  return null;
+}
+
+function startAt(read: IndexRead, query: IndexedQuery, condition: Condition, plan: 'few' | 'many'): Start | null {
+  if (condition.kind === 'associated') return query.within === null ? startAtOwners(read, condition, plan) : null;
+  if (condition.kind === 'any') {
+    const starts: Start[] = [];
+    for (const where of condition.of) {
+      const start = startOf(read, { ...query, where }, plan);
+      if (start === null) return null;
+      starts.push(start);
+    }
+    return { lists: starts.flatMap(({ lists }) => lists), ids: starts.flatMap(({ ids }) => ids) };
+  }
+  // Few entities may have such values, wherever they are in the order of the query.
+  if (plan === 'few' || condition.kind !== undefined || !isRange(condition)) return null;
+  if (!read.graph.declarations.entities.has(query.type) || isAbout(condition, ordersOf(query)[0])) return null;
+  const order = ascending(condition);
+  const where = query.where.filter((each) => each === condition || (isComparison(each) && isAbout(each, order)));
+  const byValue = { ...query, where, order: condition.operator === '=' ? null : order, after: null };
+  const ids = idsOfList(read, { ...byValue, length: startsMax.many + 1 }, 'walk');
+  return ids.length > startsMax.many ? null : { lists: [], ids };
+}
+
+/** Finds the entities at the other end of the association, whose lists lead back. */
+function startAtOwners(read: IndexRead, condition: AssociatedCondition, plan: 'few' | 'many'): Start | null {
+  const { association, inverse, type, newest } = condition;
+  if (inverse === null) return null;
+  const where = condition.where.filter((each) => !isAboutEdge(each));
+  const length = startsMax[plan] + 1;
+  const query: IndexedQuery = { kind: 'indexed', type, within: null, where, order: null, after: null, length };
+  const start = startOf(read, query, plan);
+  if (start === null && !(read.graph.declarations.entities.has(type) && where.some(isEquality))) return null;
+  const owners = matching(read, query, candidatesFrom(read, query, start));
+  if (owners.length === length) return null;
+  const countsAllEdges = newest === undefined || (newest === 1 && isSingle(read, association));
+  const lists = owners.map((from) => ({ from, association: inverse }));
+  return { lists, ids: [], ...(countsAllEdges && where.length === condition.where.length && { met: condition }) };
+}
+
+function isRange(condition: Condition): boolean {
+  return isEquality(condition) || isComparison(condition);
+}
+
+function isSingle({ graph }: IndexRead, association: string): boolean {
+  return graph.declarations.associations?.get(association)?.single === true && !graph.wasList(association);
+}
+
+/** Whether a condition needs the association by which the entity is listed. */
+function isAboutEdge(condition: Condition): boolean {
+  switch (condition.kind) {
+    case undefined:
+      return condition.isOfAssociation === true;
+    case 'time':
+      return true;
+    case 'any':
+      return condition.of.some((where) => where.some(isAboutEdge));
+    case 'not':
+      return condition.where.some(isAboutEdge);
+    case 'ids':
+    case 'type':
+    case 'associated':
+      return false;
+  }
+}

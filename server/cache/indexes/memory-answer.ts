@@ -1,0 +1,114 @@
+import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import { isLongProperty } from '#server/graph/declarations.ts';
+import { oncePer } from '#server/graph/once-per.ts';
+import type { IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { declaredIndex, edgeTime, type IndexDeclarations } from '#server/graph/query/property-indexes.ts';
+import type { RankQuery } from '#server/graph/query/relevance.ts';
+import { touchedBy } from '#server/graph/query/touched-by.ts';
+import { foundCountMax, searchedTypes, type FindQuery } from '#server/graph/query/word-search.ts';
+import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
+import { countOfList, idsOfList, plans } from './list-query.ts';
+import { rankedPositions } from './rank-query.ts';
+import { foundPositions } from './word-query.ts';
+
+export interface MemoryAnswer {
+  /** Undefined: `read` says what is missing, or why the database must answer. */
+  readonly result: StoreResult | undefined;
+  readonly read: IndexRead;
+  /** Of all plans that were tried. */
+  readonly steps: number;
+}
+
+/** The steps of a condition for each entity. `contains` folds a whole text. */
+const weights = { comparison: 1 / 4, contains: 4 };
+
+const searchedByType = oncePer(
+  (declarations: IndexDeclarations) => new Map(searchedTypes(declarations).map((each) => [each.type, each])),
+);
+
+/** Answers a query of the database from the indexes in memory, with the same result. */
+export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAnswer {
+  switch (query.kind) {
+    case 'indexed':
+    case 'count-indexed':
+      return answerList(graph, query);
+    case 'entities-of-type': {
+      const { type, before, length } = query;
+      const after = before === null ? null : { value: null, id: before };
+      return answerList(graph, { kind: 'indexed', type, within: null, where: [], order: null, after, length });
+    }
+    case 'count-of-type':
+      return answerList(graph, { kind: 'count-indexed', type: query.type, within: null, where: [] });
+    case 'find':
+    case 'rank':
+      return answerSearch(graph, query);
+    case 'search': {
+      const { result, ...rest } = answerSearch(graph, { ...query, kind: 'find', isNear: false, after: null });
+      return { ...rest, result: result && { kind: 'ids', ids: idsIn(result), isPartial: false } };
+    }
+    case 'count-found': {
+      const { result, ...rest } = answerSearch(graph, {
+        ...query,
+        kind: 'find',
+        after: null,
+        length: foundCountMax + 1,
+      });
+      return { ...rest, result: result && { kind: 'number', value: idsIn(result).length } };
+    }
+    case 'page':
+      return refused(graph, reasons.beyondHead);
+    case 'groups':
+    case 'random':
+    case 'most-connected':
+    case 'table-page':
+    case 'deleting':
+      return refused(graph, reasons.kind);
+  }
+}
+
+function answerList(graph: IndexedGraph, query: IndexedQuery | IndexedCountQuery): MemoryAnswer {
+  const weight = weightOf(graph, query);
+  if (weight === null) return refused(graph, reasons.undeclared);
+  let steps = 0;
+  for (const plan of query.where.length === 0 ? (['walk'] as const) : plans) {
+    const read = new IndexRead(graph, weight);
+    const result: StoreResult =
+      query.kind === 'indexed'
+        ? { kind: 'ids', ids: idsOfList(read, query, plan) }
+        : { kind: 'number', value: countOfList(read, query, plan) };
+    steps += read.steps;
+    if (read.reason !== reasons.tooMany) return { result: read.isAnswered ? result : undefined, read, steps };
+  }
+  return { ...refused(graph, reasons.tooMany), steps };
+}
+
+function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): MemoryAnswer {
+  const { type, where = [] } = query;
+  const searched = searchedByType(graph.declarations).get(type);
+  const weight = weightOf(graph, { kind: 'count-indexed', type, within: null, where });
+  if (weight === null || searched === undefined) return refused(graph, reasons.undeclared);
+  if (searched.properties.some(isLongProperty)) return refused(graph, reasons.longTexts);
+  const read = new IndexRead(graph, weight);
+  const result: StoreResult =
+    query.kind === 'rank'
+      ? { kind: 'ranked', places: rankedPositions(read, query, searched) }
+      : { kind: 'found', places: foundPositions(read, query, searched), isPartial: false };
+  return { result: read.isAnswered ? result : undefined, read, steps: read.steps };
+}
+
+/** The steps that checking one entity takes. Null: the query names what the schema does not declare, as a former rule may. */
+function weightOf({ declarations }: IndexedGraph, query: IndexedQuery | IndexedCountQuery): number | null {
+  if (query.within === null && !declarations.entities.has(query.type)) return null;
+  let weight = 0;
+  for (const each of touchedBy(query)) {
+    if (each.kind !== 'property' || each.property === edgeTime.name) continue;
+    if (declaredIndex(declarations, each) === undefined) return null;
+    weight += each.operator === 'contains' ? weights.contains : weights.comparison;
+  }
+  return Math.max(1, weight);
+}
+
+function refused(graph: IndexedGraph, reason: Reason): MemoryAnswer {
+  const read = new IndexRead(graph, 0);
+  return { result: read.giveUp(reason), read, steps: 0 };
+}

@@ -1,0 +1,151 @@
+import { dependencyOnRows, type Dependency, type OnDependency } from '#server/graph/dependencies.ts';
+import type { Association, Entity } from '#server/graph/entity.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { unparsedProperties } from '#server/graph/payload/large-properties.ts';
+import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { IndexShape } from './index-shapes.ts';
+import { firstValues, rangeOfPrefix } from './sort-keys.ts';
+import { compareRows, isWithin, SortedRows, type OnChange, type Range, type Row } from './sorted-rows.ts';
+
+/** Which entities an index holds. */
+export type IndexScope =
+  | { readonly kind: 'type' }
+  | { readonly kind: 'list'; readonly list: IndexedList; readonly count: number }
+  /** The first entities of one group, as the database finds them by this query. */
+  | { readonly kind: 'head'; readonly group: string; readonly query: IndexedQuery };
+
+export interface IndexDefinition {
+  readonly name: string;
+  readonly shape: IndexShape;
+  readonly scope: IndexScope;
+}
+
+/** Its shape, its name, and the entries by which it is found. */
+const indexBytes = 1_200;
+const anyChunk = -1;
+/** Dropped indexes are remembered until the next entry. They share so many dependencies, which bounds that memory. */
+const dropDependencies = 2 ** 16;
+
+export function defineIndex(shape: IndexShape, scope: IndexScope): IndexDefinition {
+  const part = scope.kind === 'list' ? listName(scope.list) : scope.kind === 'head' ? scope.group : '';
+  return { name: `${shape.name}, ${scope.kind} ${part}`, shape, scope };
+}
+
+export function listName({ from, association }: IndexedList): string {
+  return `${from} ${association}`;
+}
+
+/** Work on indexes is counted in steps of a microsecond or two. Reading an entity or an edge is one, and more if its properties are large. */
+export function stepsFor(holder: Entity | Association | null | undefined): number {
+  return 1 + ((holder && unparsedProperties(holder)?.length) ?? 0) / 200;
+}
+
+/**
+ * The rows of one index, and the dependencies of its ranges. Who reads a range depends on its group in each chunk that was read. So a change wakes
+ * neither the readers of other groups nor those of distant pages.
+ */
+export class OrderedIndex {
+  readonly definition: IndexDefinition;
+  readonly serial: number;
+  /** Touched after the index was dropped, since its ranges are then touched no more. */
+  readonly dependency: Dependency;
+  /** The entities that entries have changed while the index is built. */
+  readonly changed = new Set<EntityId>();
+  /** Listed entities that have no row, since they are gone or of another type. */
+  readonly rowless = new Set<EntityId>();
+  /** The index is true from this log index on. Null: it is being built. */
+  trueSince: LogIndex | null = null;
+  /** Whether it was read since eviction last looked at it. */
+  isUsed = true;
+  readonly #rows = new SortedRows<string>('');
+  /** It has all rows of this range, and no others. */
+  #known: Range;
+  #isCut = false;
+
+  constructor(definition: IndexDefinition, serial: number) {
+    const { scope } = definition;
+    this.definition = definition;
+    this.serial = serial;
+    this.dependency = dependencyOnRows(serial % dropDependencies, anyChunk, null);
+    this.#known = rangeOfPrefix(scope.kind === 'head' ? scope.group : '');
+  }
+
+  get size(): number {
+    return this.#rows.size;
+  }
+
+  get bytes(): number {
+    return indexBytes + this.#rows.bytes;
+  }
+
+  /** Whether it is a head that more entities follow. */
+  get isCut(): boolean {
+    return this.#isCut;
+  }
+
+  covers({ to }: Range): boolean {
+    return compareRows(to, this.#known.to) <= 0;
+  }
+
+  /** Forgets the rows after that of this entity. */
+  cutAfter(id: EntityId, key: string): void {
+    const to = { key, id: this.definition.shape.sign * id + 0.5 };
+    for (const row of this.#rows.within({ from: to, to: this.#known.to }).toArray()) this.#rows.delete(row);
+    this.#known = { from: this.#known.from, to };
+    this.#isCut = true;
+  }
+
+  /** Searches all rows. */
+  keysOf(id: EntityId): readonly string[] {
+    return this.#rows.keysOf(this.definition.shape.sign * id);
+  }
+
+  ids(): Iterable<EntityId> {
+    return this.#rows.within(this.#known).map(idOf);
+  }
+
+  /** Replaces the rows of an entity. */
+  change(id: EntityId, before: readonly string[], after: readonly string[], touch?: OnDependency): void {
+    const signed = this.definition.shape.sign * id;
+    const kept = before.length > 0 ? new Set(after) : null;
+    for (const key of before)
+      if (kept?.has(key) !== true) this.#rows.delete({ key, id: signed }, touch && this.#touching(key, touch));
+    for (const key of after) {
+      const row = { key, id: signed };
+      if (isWithin(this.#known, row)) this.#rows.add(row, touch && this.#touching(key, touch));
+    }
+  }
+
+  /** The range must lie within one group. */
+  within(range: Range, note: OnDependency, step: 1 | -1 = 1): Generator<Row, void> {
+    const group = this.#groupOf(range.from.key);
+    const onChunk = (chunk: number): void => {
+      note(dependencyOnRows(this.serial, chunk, group));
+      if (group !== null) note(dependencyOnRows(this.serial, chunk, null));
+    };
+    return this.#rows.within(range, onChunk, step);
+  }
+
+  /** The range must lie within one group. The count depends on all of that. */
+  count(range: Range, note: OnDependency): number {
+    note(dependencyOnRows(this.serial, anyChunk, this.#groupOf(range.from.key) ?? ''));
+    return this.#rows.count(range);
+  }
+
+  #touching(key: string, touch: OnDependency): OnChange {
+    return (chunk, isReplaced) => {
+      const group = this.#groupOf(key);
+      touch(dependencyOnRows(this.serial, chunk, isReplaced ? null : group));
+      touch(dependencyOnRows(this.serial, anyChunk, group ?? ''));
+    };
+  }
+
+  #groupOf(key: string): string | null {
+    const { groupedBy } = this.definition.shape;
+    return groupedBy === 0 ? null : firstValues(key, groupedBy);
+  }
+}
+
+export function idOf({ id }: Row): EntityId {
+  return Math.abs(id) as EntityId;
+}

@@ -1,0 +1,46 @@
+// Goal: the rows stay a sorted set while chunks and branches are split and removed, and a change moves little. Method: compared with a sorted array.
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { compareRows, isWithin, SortedRows, type Row } from './sorted-rows.ts';
+
+const all = { from: { key: '', id: -Infinity }, to: { key: '~', id: Infinity } };
+const some = { from: { key: '17', id: 5_000 }, to: { key: '805', id: 12_000 } };
+/** In no order, and enough for several branches. */
+const drawn = Array.from({ length: 30_000 }, (_, id): Row => ({ key: String((id * 7_919) % 1_009), id }));
+const idsOf = (rows: Iterable<Row>): string => Array.from(rows, ({ id }) => id).join();
+
+function expectSame(rows: SortedRows, wanted: readonly Row[]): void {
+  expect(idsOf(drawn.filter((row) => rows.has(row)))).toBe(idsOf(wanted));
+  for (const range of [all, some]) {
+    const inRange = wanted.filter((row) => isWithin(range, row)).sort(compareRows);
+    expect(rows.count(range)).toBe(inRange.length);
+    expect(idsOf(rows.within(range))).toBe(idsOf(inRange));
+    expect(idsOf(rows.within(range, undefined, -1))).toBe(idsOf(inRange.toReversed()));
+  }
+}
+
+test.each([
+  { part: 'its start', from: '', to: '5' },
+  { part: 'its middle', from: '3', to: '7' },
+  { part: 'its end', from: '5', to: '~' },
+  { part: 'all of it', from: '', to: '~' },
+])('a large set stays sorted when $part is removed and added again', ({ from, to }) => {
+  const rows = new SortedRows<string>('');
+  const isRemoved = ({ key }: Row): boolean => key >= from && key < to;
+  const [removed, kept] = [drawn.filter(isRemoved), drawn.filter((row) => !isRemoved(row))];
+  for (const row of drawn) rows.add(row);
+  for (const row of removed) rows.delete(row);
+  expectSame(rows, kept);
+  for (const row of removed.toReversed()) rows.add(row);
+  expectSame(rows, drawn);
+});
+
+test('rows are inserted only into short arrays', () => {
+  const rows = new SortedRows<string>('');
+  for (const row of drawn) rows.add(row);
+  const splice = vi.spyOn(Array.prototype, 'splice');
+  onTestFinished(() => splice.mockRestore());
+  for (let id = 0; id < 100; id++) rows.add({ key: '', id });
+  const lengths = splice.mock.contexts.filter(Array.isArray).map(({ length }) => length);
+  expect(lengths.length).toBeGreaterThan(100);
+  expect(Math.max(...lengths)).toBeLessThan(200);
+});

@@ -1,0 +1,261 @@
+import { bound } from '#server/graph/bound.ts';
+import { assert } from '#server/graph/errors.ts';
+
+/** Rows are sorted by key, then by id. */
+export interface Row<Key = string> {
+  readonly key: Key;
+  readonly id: number;
+}
+
+/** The rows between two positions. Both are exclusive. */
+export interface Range<Key = string> {
+  readonly from: Row<Key>;
+  readonly to: Row<Key>;
+}
+
+/** A chunk has the rows from its own position up to that of the next chunk. The first one also has all rows before. */
+interface Chunk<Key> extends Row<Key> {
+  readonly serial: number;
+  keys: Key[];
+  ids: number[];
+  previous: Chunk<Key> | null;
+  next: Chunk<Key> | null;
+}
+
+/** Chunks that follow each other. It has the position of the first one. */
+interface Branch<Key> {
+  key: Key;
+  id: number;
+  readonly chunks: Chunk<Key>[];
+}
+
+/** Where a row is or would be. */
+interface Place<Key> {
+  readonly branch: Branch<Key>;
+  readonly chunk: Chunk<Key>;
+  readonly offset: number;
+}
+
+/** `isReplaced`: the chunk was split or removed, so that other chunks now hold rows of its range. */
+export type OnChange = (chunk: number, isReplaced: boolean) => void;
+
+/** An answer depends on whole chunks, so they are small. */
+const chunkRowsMax = bound(48, { small: 2 });
+/** A new chunk moves those after it in its array. With one array for all, building an index would take quadratic time. */
+const branchChunksMax = bound(128, { small: 2 });
+/** With the spare capacity of arrays that grow. */
+const bytesOf = { row: 22, chunk: 236, string: 24 };
+
+/** A sorted set: a B+ tree of three levels. Neighbours with equal keys share one string, so most rows are no object for the garbage collector. */
+export class SortedRows<Key extends string | number = string> {
+  readonly #branches: Branch<Key>[];
+  #chunkCount = 1;
+  #lastSerial = 0;
+  #size = 0;
+  #keyBytes = 0;
+
+  constructor(leastKey: Key) {
+    const first = { key: leastKey, id: -Infinity, serial: 0, keys: [], ids: [], previous: null, next: null };
+    this.#branches = [branchOf([first])];
+  }
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** An estimate. */
+  get bytes(): number {
+    return this.#size * bytesOf.row + this.#chunkCount * bytesOf.chunk + this.#keyBytes;
+  }
+
+  has(row: Row<Key>): boolean {
+    const { chunk, offset } = this.#seek(row);
+    return isAt(chunk, offset, row);
+  }
+
+  add(row: Row<Key>, onChange?: OnChange): void {
+    const { branch, chunk, offset } = this.#seek(row);
+    if (isAt(chunk, offset, row)) return;
+    const shared = sharedKey(chunk, offset, row.key);
+    if (shared === undefined) this.#keyBytes += keyBytes(row.key);
+    chunk.keys.splice(offset, 0, shared ?? row.key);
+    chunk.ids.splice(offset, 0, row.id);
+    this.#size += 1;
+    const isFull = chunk.ids.length > chunkRowsMax;
+    if (isFull) this.#split(chunk, branch);
+    onChange?.(chunk.serial, isFull);
+  }
+
+  delete(row: Row<Key>, onChange?: OnChange): void {
+    const { branch, chunk, offset } = this.#seek(row);
+    if (!isAt(chunk, offset, row)) return;
+    chunk.keys.splice(offset, 1);
+    chunk.ids.splice(offset, 1);
+    this.#size -= 1;
+    if (sharedKey(chunk, offset, row.key) === undefined) this.#keyBytes -= keyBytes(row.key);
+    const isRemoved = chunk.ids.length === 0 && this.#chunkCount > 1;
+    if (isRemoved) this.#remove(chunk, branch);
+    onChange?.(chunk.serial, isRemoved);
+  }
+
+  /** Searches all rows. */
+  keysOf(id: number): readonly Key[] {
+    return this.#branches
+      .flatMap(({ chunks }) => chunks)
+      .flatMap(({ keys, ids }) => (ids.includes(id) ? keys.filter((_, at) => ids[at] === id) : []));
+  }
+
+  /** The rows must not change meanwhile. `onChunk` gets each chunk in which a change could alter what was yielded so far. */
+  *within(range: Range<Key>, onChunk?: (chunk: number) => void, step: 1 | -1 = 1): Generator<Row<Key>, void> {
+    const [start, end] = step > 0 ? [range.from, range.to] : [range.to, range.from];
+    let { chunk, offset } = this.#seek(start);
+    if (step < 0 || isAt(chunk, offset, start)) offset += step;
+    for (;;) {
+      onChunk?.(chunk.serial);
+      for (; offset >= 0 && offset < chunk.ids.length; offset += step) {
+        const row = rowAt(chunk, offset);
+        if (step * compareRows(row, end) >= 0) return;
+        yield row;
+      }
+      const next = step > 0 ? chunk.next : chunk.previous;
+      if (next === null) return;
+      chunk = next;
+      offset = step > 0 ? 0 : chunk.ids.length - 1;
+    }
+  }
+
+  count({ from, to }: Range<Key>): number {
+    if (compareRows(from, to) >= 0) return 0;
+    const [start, end] = [this.#seek(from), this.#seek(to)];
+    let count = end.offset - start.offset - Number(isAt(start.chunk, start.offset, from));
+    if (start.chunk.previous === null && end.chunk.next === null) return count + this.#size - end.chunk.ids.length;
+    for (let { chunk } = start; chunk !== end.chunk && chunk.next !== null; chunk = chunk.next)
+      count += chunk.ids.length;
+    return count;
+  }
+
+  #seek(row: Row<Key>): Place<Key> {
+    const branch = holderOf(row, this.#branches);
+    const chunk = holderOf(row, branch.chunks);
+    let offset = 0;
+    for (let end = chunk.ids.length; offset < end;) {
+      const middle = (offset + end) >>> 1;
+      if (compareRows(rowAt(chunk, middle), row) < 0) offset = middle + 1;
+      else end = middle;
+    }
+    return { branch, chunk, offset };
+  }
+
+  #split(chunk: Chunk<Key>, branch: Branch<Key>): void {
+    const { keys, ids, next } = chunk;
+    const half = ids.length >>> 1;
+    const { key, id } = rowAt(chunk, half);
+    // A key is counted once in each chunk that has it.
+    if (keys[half - 1] === key) this.#keyBytes += keyBytes(key);
+    chunk.keys = keys.slice(0, half);
+    chunk.ids = ids.slice(0, half);
+    const serial = ++this.#lastSerial;
+    const added = { key, id, serial, keys: keys.slice(half), ids: ids.slice(half), previous: chunk, next };
+    chunk.next = added;
+    if (next !== null) next.previous = added;
+    this.#chunkCount += 1;
+    const { chunks } = branch;
+    chunks.splice(chunks.indexOf(chunk) + 1, 0, added);
+    if (chunks.length > branchChunksMax)
+      this.#branches.splice(this.#branches.indexOf(branch) + 1, 0, branchOf(chunks.splice(chunks.length >>> 1)));
+  }
+
+  #remove(chunk: Chunk<Key>, branch: Branch<Key>): void {
+    const { previous, next } = chunk;
+    if (previous !== null) previous.next = next;
+    if (next !== null) next.previous = previous;
+    this.#chunkCount -= 1;
+    const { chunks } = branch;
+    chunks.splice(chunks.indexOf(chunk), 1);
+    if (chunks.length > 0) Object.assign(branch, branchOf(chunks));
+    else this.#branches.splice(this.#branches.indexOf(branch), 1);
+  }
+}
+
+function branchOf<Key>(chunks: Chunk<Key>[]): Branch<Key> {
+  const [first] = chunks;
+  assert(first !== undefined, 'no branch is empty');
+  return { key: first.key, id: first.id, chunks };
+}
+
+/** The last branch or chunk whose position is not after the row, or the first one. */
+function holderOf<Key, Holder extends Row<Key>>(row: Row<Key>, holders: readonly Holder[]): Holder {
+  let nth = 0;
+  for (let last = holders.length - 1; nth < last;) {
+    const middle = (nth + last + 1) >>> 1;
+    if (compareRows(holders[middle] ?? row, row) <= 0) nth = middle;
+    else last = middle - 1;
+  }
+  const holder = holders[nth];
+  assert(holder !== undefined, 'no level of the tree is empty');
+  return holder;
+}
+
+export function compareRows<Key>(left: Row<Key>, right: Row<Key>): number {
+  if (left.key !== right.key) return left.key < right.key ? -1 : 1;
+  return left.id === right.id ? 0 : left.id - right.id;
+}
+
+export function isWithin({ from, to }: Range, row: Row): boolean {
+  return compareRows(from, row) < 0 && compareRows(row, to) < 0;
+}
+
+/** The part of a range that is also within these bounds. */
+export function narrowed(range: Range, { from = range.from, to = range.to }: Partial<Range>): Range {
+  return {
+    from: compareRows(from, range.from) > 0 ? from : range.from,
+    to: compareRows(to, range.to) < 0 ? to : range.to,
+  };
+}
+
+export function rangeOfKey<Key>(key: Key): Range<Key> {
+  return { from: { key, id: -Infinity }, to: { key, id: Infinity } };
+}
+
+/** The rows of several sorted sources in one order, each once. It takes a row from a source only when it needs it. */
+export function* merged(sources: readonly Iterator<Row, unknown>[]): Generator<Row, void> {
+  /** The next row of each source. The first in the order is the last here. */
+  const heads: { readonly row: Row; readonly source: Iterator<Row, unknown> }[] = [];
+  const advance = (source: Iterator<Row, unknown>): void => {
+    const next = source.next();
+    if (next.done === true) return;
+    const row = next.value;
+    let low = 0;
+    for (let high = heads.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if (compareRows(heads[middle]?.row ?? row, row) > 0) low = middle + 1;
+      else high = middle;
+    }
+    heads.splice(low, 0, { row, source });
+  };
+  sources.forEach(advance);
+  let last: Row | undefined;
+  for (let head = heads.pop(); head !== undefined; head = heads.pop()) {
+    if (last?.id !== head.row.id) yield head.row;
+    last = head.row;
+    advance(head.source);
+  }
+}
+
+function rowAt<Key>(chunk: Chunk<Key>, offset: number): Row<Key> {
+  return { key: chunk.keys[offset] ?? chunk.key, id: chunk.ids[offset] ?? 0 };
+}
+
+function isAt<Key>({ keys, ids }: Chunk<Key>, offset: number, row: Row<Key>): boolean {
+  return offset < ids.length && ids[offset] === row.id && keys[offset] === row.key;
+}
+
+/** The equal key of a row beside this gap. */
+function sharedKey<Key>({ keys }: Chunk<Key>, offset: number, key: Key): Key | undefined {
+  if (offset > 0 && keys[offset - 1] === key) return keys[offset - 1];
+  return offset < keys.length && keys[offset] === key ? keys[offset] : undefined;
+}
+
+function keyBytes(key: string | number): number {
+  return typeof key === 'string' ? bytesOf.string + key.length : 0;
+}

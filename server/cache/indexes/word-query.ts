@@ -1,0 +1,104 @@
+/** Answers a search from the index of words. It must agree with `server/store/find-branches.ts`. */
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { askedWords, positionOfWords, type AskedWord } from '#server/graph/query/found-position.ts';
+import { compareValues } from '#server/graph/query/scan.ts';
+import { indexParts, partBeginning } from '#server/graph/query/search-words.ts';
+import { searchedTexts, searchedWords, wordCandidatesMax } from '#server/graph/query/word-search.ts';
+import type { FindPosition, FindQuery, FindStage, SearchedType } from '#server/graph/query/word-search.ts';
+import type { IndexRead } from './index-read.ts';
+import { wordsShape } from './index-shapes.ts';
+import { idOf, type OrderedIndex } from './ordered-index.ts';
+import { rangeOfPrefix, wordKey } from './sort-keys.ts';
+import { narrowed, rangeOfKey, type Range } from './sorted-rows.ts';
+
+/** The ranges of the index that have all entities of one stage, by one word of the query. */
+interface Source {
+  readonly stage: FindStage;
+  readonly by: number;
+  readonly ranges: readonly Range[];
+}
+
+/** Reading so many rows, or splitting so many characters into words, is one step. */
+const perStep = { rows: 4, characters: 20 };
+
+export function foundPositions(read: IndexRead, query: FindQuery, searched: SearchedType): readonly FindPosition[] {
+  const { after, length, where = [], ofPosts = false } = query;
+  const index = read.indexOfType(wordsShape(searched));
+  if (index === undefined || length === 0) return [];
+  const asked = askedWords(query);
+  const by =
+    after?.stage === 'words' || after?.stage === 'beginnings'
+      ? after.by
+      : (query.by ?? rarest(read, index, query, asked));
+  const sources = sourcesOf(query, asked, by);
+  const first = after === null ? 0 : sources.findIndex((each) => each.stage === after.stage && each.by === after.by);
+  const [only] = asked.length === 1 && !query.isNear ? asked : [];
+  const onlyKey = only && wordKey(only.text);
+  /** An entity may have several rows in the ranges. It is listed at the one that is its position. */
+  const positionAt = (source: Source, key: string, id: EntityId): FindPosition | null => {
+    if (only !== undefined && key === onlyKey) return { stage: source.stage, by, word: only.text, id };
+    const position = positionOfWords(wordsOf(read, query, searched, id), { ...query, asked, by });
+    const isHere = position?.stage === source.stage && position.by === source.by && wordKey(position.word) === key;
+    return isHere ? { ...position, id } : null;
+  };
+  const found: FindPosition[] = [];
+  for (const [nth, source] of sources.slice(first < 0 ? sources.length : first).entries()) {
+    const step = ofPosts && source.stage === 'words' ? -1 : 1;
+    const start = nth === 0 && after !== null ? { key: wordKey(after.word), id: after.id } : null;
+    for (const range of source.ranges) {
+      const rest = start === null ? range : narrowed(range, step > 0 ? { from: start } : { to: start });
+      for (const row of index.within(rest, read.note, step)) {
+        if (!read.charge(1 / perStep.rows)) return found;
+        const position = positionAt(source, row.key, idOf(row));
+        if (position && read.meets(position.id, where) !== false && found.push(position) === length) return found;
+      }
+    }
+  }
+  return found;
+}
+
+/** The position of the word with the fewest rows. */
+function rarest(read: IndexRead, index: OrderedIndex, query: FindQuery, asked: readonly AskedWord[]): number {
+  if (asked.length < 2 || query.isNear) return 0;
+  const count = (text: string | null): number =>
+    text === null ? 0 : Math.min(index.count(rangeOfPrefix(wordKey(text)), read.note), wordCandidatesMax + 1);
+  const counts = asked.map((word) => count(word.text) + (query.hasParts === true ? count(partBeginning(word)) : 0));
+  return counts.indexOf(Math.min(...counts));
+}
+
+function sourcesOf(
+  { isNear, hasParts, ofPosts }: FindQuery,
+  asked: readonly AskedWord[],
+  by: number,
+): readonly Source[] {
+  const word = asked[by];
+  if (word === undefined) return [];
+  if (isNear)
+    return asked.map(({ near }, nth) => ({
+      stage: 'near',
+      by: nth,
+      ranges: [...near].map(wordKey).sort().map(rangeOfKey),
+    }));
+  const [exact, beginning] = [rangeOfKey(wordKey(word.text)), rangeOfPrefix(wordKey(word.text))];
+  const hasWords = asked.length > 1 || ofPosts === true;
+  // With one word, its own rows are all in the first stage.
+  const longer = hasWords && asked.length === 1 ? narrowed(beginning, { from: exact.to }) : beginning;
+  const parts = asked.flatMap((each, nth): readonly Source[] => {
+    const part = hasParts === true ? partBeginning(each) : null;
+    return part === null ? [] : [{ stage: 'parts', by: nth, ranges: [rangeOfPrefix(wordKey(part))] }];
+  });
+  return [
+    { stage: 'words', by, ranges: hasWords ? [exact] : [] },
+    { stage: 'beginnings', by, ranges: [longer] },
+    ...parts,
+  ];
+}
+
+function wordsOf(read: IndexRead, { hasParts }: FindQuery, searched: SearchedType, id: EntityId) {
+  const entity = read.entity(id);
+  const texts = entity ? searchedTexts(searched, entity) : [];
+  read.charge(texts.reduce((sum, text) => sum + text.length, 0) / perStep.characters);
+  const words = searchedWords(searched, texts);
+  const parts = hasParts === true ? indexParts(words, searched) : [];
+  return { words: words.toSorted(compareValues), parts: parts.toSorted(compareValues) };
+}

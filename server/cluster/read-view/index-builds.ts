@@ -1,0 +1,179 @@
+import type { IndexDefinition, OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
+import { edgesHeldMax } from '#server/cache/edge-lists.ts';
+import { bound } from '#server/graph/bound.ts';
+import type { CacheKey } from '#server/graph/cache-key.ts';
+import type { Association } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { NodeCore } from '../node-core.ts';
+import { fetchMsMax, loadAndWait, type Fills } from './fills.ts';
+import { PinnedValues } from './pinned-values.ts';
+
+export interface IndexBuildsOptions extends Pick<NodeCore, 'cache' | 'clock' | 'progress'> {
+  readonly fills: Pick<Fills, 'load' | 'query'>;
+  readonly log: Pick<NodeCore['log'], 'warn'>;
+}
+
+/** The work of all builds in one macrotask. */
+const stepsPerSlice = bound(1_500, { small: 4 });
+const entitiesPerFill = 250;
+const buildsMax = 256;
+/** For so long after a build has begun, queries wait for it. Then the database answers them until it is done. */
+const waitMsMax = 1_000;
+/** Longer lists get no index, since dropping one takes a step for each entity. */
+const listRowsMax = 50_000;
+
+interface Member {
+  readonly id: EntityId;
+  readonly edge: Association | null;
+}
+
+/** Builds indexes in time slices. Entries change an index from its beginning, so a build only adds the entities that no entry has changed since. */
+export class IndexBuilds {
+  readonly #options: IndexBuildsOptions;
+  /** By the names of their indexes. Each promise resolves when queries should wait no longer. */
+  readonly #builds = new Map<string, Promise<void>>();
+  #lastSlice = Promise.resolve();
+  #steps = 0;
+
+  constructor(options: IndexBuildsOptions) {
+    this.#options = options;
+  }
+
+  /** Call it when a query has missed an index. Resolves when it is built, has failed, or takes long. Null: it is not built now. */
+  request(definition: IndexDefinition, missCost = 1): Promise<void> | null {
+    const { cache, clock, log } = this.#options;
+    const { name } = definition;
+    const known = this.#builds.get(name);
+    if (known !== undefined) return known;
+    if (cache.indexes.find(definition) !== undefined) return Promise.resolve();
+    const loadedRows = this.#loadedRows(definition);
+    if (
+      loadedRows === null ||
+      this.#builds.size >= buildsMax ||
+      !cache.indexes.admits(definition, loadedRows, missCost)
+    )
+      return null;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const cancel = clock.after(waitMsMax, resolve);
+    this.#builds.set(name, promise);
+    const index = cache.indexes.begin(definition);
+    void this.#build(index)
+      .catch((error: unknown) => {
+        if (!(error instanceof GraphError)) log.warn({ err: error }, 'an index could not be built in memory');
+        cache.indexes.drop(index, Math.max(index.size, loadedRows));
+      })
+      .finally(() => {
+        this.#builds.delete(name);
+        cancel();
+        resolve();
+      });
+    return promise;
+  }
+
+  /** How many entities may have to be loaded. Null: the index cannot be built. */
+  #loadedRows({ shape, scope }: IndexDefinition): number | null {
+    const { coverage } = this.#options.cache;
+    if (scope.kind !== 'list') return scope.kind === 'head' ? scope.query.length : 0;
+    const isWhole = coverage.coversType(shape.type);
+    if (scope.count <= edgesHeldMax) return isWhole ? 0 : scope.count;
+    const { from, association } = scope.list;
+    return isWhole && scope.count <= listRowsMax && coverage.coversEdges(from, association) ? 0 : null;
+  }
+
+  async #build(index: OrderedIndex): Promise<void> {
+    const { cache } = this.#options;
+    const { scope } = index.definition;
+    let last: EntityId | undefined;
+    await this.#nextSlice(index);
+    if (scope.kind === 'head') last = await this.#putHead(index, scope.query);
+    else if (scope.kind === 'type') await this.#putCached(index, null);
+    else if (scope.count > edgesHeldMax) await this.#putCached(index, scope.list);
+    else await this.#putList(index, scope.list, scope.count);
+    cache.indexes.finish(index, cache.appliedIndex, last);
+  }
+
+  /** All entities of the type from a whole cache, or those of a list whose edges all have records of their own. */
+  async #putCached(index: OrderedIndex, list: IndexedList | null): Promise<void> {
+    const { cache } = this.#options;
+    const { type } = index.definition.shape;
+    for (const id of list === null ? cache.idsOfType(type) : cache.endsOfEdges(list.from, list.association)) {
+      const edge = id === null || list === null ? null : cache.association(list.from, list.association, id);
+      if (id !== null && (list === null || edge !== null)) {
+        const entity = cache.entity(id);
+        if (entity === undefined || edge === undefined) throw interrupted();
+        this.#steps += cache.indexes.put(index, id, entity, edge);
+      } else this.#steps += 1;
+      if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
+    }
+    if (!cache.coverage.coversType(type)) throw interrupted();
+  }
+
+  async #putList(index: OrderedIndex, { from, association: type }: IndexedList, count: number): Promise<void> {
+    const pinned = new PinnedValues(this.#options.cache);
+    // The list may have grown meanwhile.
+    const length = Math.min(2 * count, edgesHeldMax) + 1;
+    if (pinned.list(from, type, length) === undefined)
+      await loadAndWait(this.#options, pinned, [{ kind: 'list', from, type, length }]);
+    const prefix = pinned.list(from, type, length);
+    if (prefix?.complete !== true) throw interrupted();
+    const members = prefix.edges.map((edge) => ({ id: edge.to, edge }));
+    await this.#putMembers(index, members);
+  }
+
+  /**
+   * The database answers at a log index since the build began. So every entity up to the last unchanged one of its answer is in that answer, or was
+   * changed by an entry. Resolves to that last one; undefined: no more entities follow.
+   */
+  async #putHead(index: OrderedIndex, query: IndexedQuery): Promise<EntityId | undefined> {
+    const { cache, clock, fills, progress } = this.#options;
+    const [min, deadline] = [cache.appliedIndex, clock.monotonicMs() + fetchMsMax];
+    const { asOfIndex, results } = await fills.query([query], { min, deadline });
+    await progress.whenApplied(asOfIndex, deadline);
+    const [result] = results;
+    if (asOfIndex < min || result?.kind !== 'ids' || result.isPartial === true) throw interrupted();
+    const members = result.ids.map((id) => ({ id, edge: null }));
+    await this.#putMembers(index, members);
+    if (members.length < query.length) return undefined;
+    const last = result.ids.findLast((id) => !index.changed.has(id));
+    if (last === undefined) throw interrupted();
+    return last;
+  }
+
+  async #putMembers(index: OrderedIndex, members: readonly Member[]): Promise<void> {
+    const { cache } = this.#options;
+    const missing = await this.#putKnown(index, members, new PinnedValues(cache));
+    for (let start = 0; start < missing.length; start += entitiesPerFill) {
+      const some = missing.slice(start, start + entitiesPerFill);
+      const [pinned, keys] = [new PinnedValues(cache), some.map(({ id }): CacheKey => ({ kind: 'entity', id }))];
+      await loadAndWait(this.#options, pinned, keys);
+      if ((await this.#putKnown(index, some, pinned)).length > 0) throw interrupted();
+    }
+  }
+
+  /** Resolves to the members whose entities are not in memory. */
+  async #putKnown(index: OrderedIndex, members: readonly Member[], pinned: PinnedValues): Promise<readonly Member[]> {
+    const missing: Member[] = [];
+    for (const member of members) {
+      const entity = pinned.entity(member.id);
+      if (entity === undefined) missing.push(member);
+      this.#steps += entity === undefined ? 1 : this.#options.cache.indexes.put(index, member.id, entity, member.edge);
+      if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
+    }
+    return missing;
+  }
+
+  /** Builds take turns. Rejects if the index was evicted meanwhile. */
+  async #nextSlice(index: OrderedIndex): Promise<void> {
+    const { cache, clock } = this.#options;
+    cache.indexes.makeSpace();
+    await (this.#lastSlice = this.#lastSlice.then(() => new Promise((resolve) => clock.soon(resolve))));
+    this.#steps = 0;
+    if (!cache.indexes.holds(index)) throw interrupted();
+  }
+}
+
+function interrupted(): GraphError {
+  return new GraphError('BUSY', 'the cache has changed too much while an index was built');
+}

@@ -1,0 +1,150 @@
+import { reasons, type IndexedGraph, type IndexRead, type Reason } from '#server/cache/indexes/index-read.ts';
+import { answerInMemory, type MemoryAnswer } from '#server/cache/indexes/memory-answer.ts';
+import type { LastTouched } from '#server/cache/last-touched.ts';
+import type { CacheKey, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
+import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { IndexBuilds } from './index-builds.ts';
+
+/** What all operations of a read view share. */
+export interface NodeIndexes extends Omit<IndexedGraph, 'view'> {
+  readonly builds: Pick<IndexBuilds, 'request'>;
+  readonly isOff?: boolean;
+}
+
+/** The work of one run, and of one round of loading. */
+const stepsMax = 40_000;
+/** The values that one operation loads for its lists. Beyond them, it is cheaper to let the database choose. */
+const loadedKeysMax = 500;
+/** Of loading: for example the lists of the owners, the owners, their lists, and the entities of these. */
+const roundsMax = 5;
+/** Runs that fail because a range has changed during a pause. After them the database answers, whose results can be read at an earlier index. */
+const outdatedRunsMax = 2;
+/** An answer that has read more depends on whole types instead, which is cheaper to watch. */
+const dependenciesMax = 2_000;
+/** The cost of doing without an index in memory, against that of a query of the database. */
+const cheapMiss = 1 / 20;
+
+/** The queries of one operation that indexes in memory answer. Once a query is left to the database, it stays there, so that the runs come to an end. */
+export class MemoryQueries {
+  readonly #graph: IndexedGraph;
+  readonly #builds: NodeIndexes['builds'];
+  readonly #isOff: boolean;
+  readonly #touched: LastTouched;
+  /** By the text of their queries. Null: the query has missed something, which was then loaded. */
+  readonly #reasons = new Map<string, Reason | null>();
+  #steps = 0;
+  #loadedKeys = 0;
+  #outdatedRuns = 0;
+  #isRunOutdated = false;
+
+  constructor(shared: NodeIndexes, view: GraphView, touched: LastTouched) {
+    const { builds, declarations, indexes, isWhole, wasList, isOff = false } = shared;
+    this.#isOff = isOff;
+    this.#graph = { declarations, indexes, isWhole, wasList, view };
+    this.#builds = builds;
+    this.#touched = touched;
+  }
+
+  beginRun(): void {
+    this.#isRunOutdated = false;
+    this.#steps = 0;
+  }
+
+  /** `past`: the index of the run, if that is before P. */
+  answer(query: StoreQuery, past: LogIndex | null, note?: OnDependencies): StoreResult | undefined {
+    const answer = this.#attempt(query);
+    // What is missing at an earlier index may be known at P, so loading would not help.
+    if (answer !== null && past !== null && answer.result === undefined) this.#noteOutdated();
+    return answer === null ? undefined : this.#resultOf(query, answer, past, note);
+  }
+
+  /** As `answer`, for a caller that can do without. Missing indexes are built for later operations. */
+  answerIfIndexed(query: StoreQuery, past: LogIndex | null, note?: OnDependencies): StoreResult | undefined {
+    const answer = this.#attempt(query);
+    if (answer === null) return undefined;
+    for (const definition of answer.read.missingIndexes) void this.#builds.request(definition, cheapMiss);
+    return this.#resultOf(query, answer, past, note);
+  }
+
+  /** Null: it is not left to the database. */
+  reasonFor(query: StoreQuery): Reason | null {
+    if (this.#isOff) return reasons.off;
+    const reason = this.#reasons.size === 0 ? null : this.#reasons.get(queryJson(query));
+    return reason ?? (this.#outdatedRuns >= outdatedRunsMax ? reasons.changed : null);
+  }
+
+  /** Loads the values and builds the indexes that these queries have missed. Those for which that is not enough are left to the database. */
+  async prepare(queries: readonly StoreQuery[], load: (keys: readonly CacheKey[]) => Promise<void>): Promise<void> {
+    for (const text of new Set(queries.map(queryJson)))
+      this.#reasons.set(text, this.#reasons.has(text) ? (this.#reasons.get(text) ?? reasons.changed) : null);
+    const requested = new Map<string, number>();
+    for (let round = 1, open = queries; open.length > 0; round++) {
+      const keys: CacheKey[] = [];
+      const builds: Promise<void>[] = [];
+      this.#steps = 0;
+      open = open.filter((query) => {
+        const read = this.#attempt(query)?.read;
+        if (read === undefined || read.isAnswered) return false;
+        if (round > roundsMax || this.#loadedKeys + read.missingKeys.length > loadedKeysMax)
+          return this.#leave(query, reasons.notWhole);
+        const own = read.missingIndexes.map((definition) => {
+          if ((requested.get(definition.name) ?? round) < round) return null;
+          requested.set(definition.name, round);
+          return this.#builds.request(definition);
+        });
+        if (!own.every((build) => build !== null)) return this.#leave(query, reasons.notBuilt);
+        this.#loadedKeys += read.missingKeys.length;
+        keys.push(...read.missingKeys);
+        builds.push(...own);
+        return true;
+      });
+      await Promise.all(keys.length > 0 ? [load(keys), ...builds] : builds);
+    }
+    this.#steps = 0;
+  }
+
+  /** Null: the query is left to the database. */
+  #attempt(query: StoreQuery): MemoryAnswer | null {
+    if (this.reasonFor(query) !== null) return null;
+    const answer = this.#steps > stepsMax ? null : answerInMemory(this.#graph, query);
+    this.#steps += answer?.steps ?? 0;
+    const reason = answer === null ? reasons.tooMuch : answer.read.reason;
+    if (reason !== null) this.#leave(query, reason);
+    return reason === null ? answer : null;
+  }
+
+  #leave(query: StoreQuery, reason: Reason): false {
+    this.#reasons.set(queryJson(query), reason);
+    return false;
+  }
+
+  #resultOf(
+    query: StoreQuery,
+    { result, read }: MemoryAnswer,
+    past: LogIndex | null,
+    note?: OnDependencies,
+  ): StoreResult | undefined {
+    if (result === undefined) return undefined;
+    if (past !== null && (read.trueSince > past || this.#touched.isTouched(read.ofRanges, past)))
+      return this.#noteOutdated();
+    if (note !== undefined) noteRead(query, read, note);
+    return result;
+  }
+
+  #noteOutdated(): undefined {
+    if (!this.#isRunOutdated) this.#outdatedRuns += 1;
+    this.#isRunOutdated = true;
+  }
+}
+
+export function queryJson(query: StoreQuery): string {
+  return JSON.stringify(query);
+}
+
+function noteRead(query: StoreQuery, { ofRanges, ofValues }: IndexRead, note: OnDependencies): void {
+  if (ofRanges.length + ofValues.length > dependenciesMax) return note(dependenciesOfQuery(query));
+  note(ofRanges);
+  note(ofValues);
+}

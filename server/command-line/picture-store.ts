@@ -1,0 +1,29 @@
+import type { PictureStoreAddress } from '#server/config/config.ts';
+import { readSettings } from '#server/config/config-source.ts';
+import { defaultPictureStore, describePictureStore, readPictureStore } from '#server/config/picture-settings.ts';
+import type { ObjectStore } from '#server/modules/pictures/store/object-store.ts';
+import { openObjectStore } from '#server/modules/pictures/store/open-object-store.ts';
+
+export interface PictureStoreFlags {
+  readonly data: string;
+  readonly pictureStore?: string | undefined;
+}
+
+/** The given store, else INSTAFACE_PICTURE_STORE, else the default of a cluster with this database. */
+export function pictureStoreFor({ data, pictureStore }: PictureStoreFlags, databaseUrl: string): ObjectStore {
+  const named = readSettings({ flags: { pictureStore }, env: process.env }, readPictureStore);
+  return pictureStoreAt(named ?? defaultPictureStore(databaseUrl, data));
+}
+
+export function pictureStoreAt(address: PictureStoreAddress): ObjectStore {
+  return openObjectStore(address, (cause) => {
+    process.stderr.write(`${describePictureStore(address)} cannot be used: ${String(cause)}\n`);
+  });
+}
+
+/** The graph is worth having without them. So the command goes on, and fails at its end. */
+export function reportMissingPictures(count: number): void {
+  if (count === 0) return;
+  process.stderr.write(`Attention: large pictures are missing (${count}). Name their store with --picture-store.\n`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,127 @@
+/** Reads the argument `caller` of `@access` and `@deny`, and the rules of actions, which have no other. */
+import { Kind, print } from 'graphql';
+import type { ConstDirectiveNode, ConstValueNode, DocumentNode, ObjectTypeDefinitionNode } from 'graphql';
+import type { Declarations } from '#server/graph/declarations.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import { sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { isOpen, noRule } from '#server/graph/rules/access-rules.ts';
+import type { AccessRules, CallerCondition, Clause, Rule, SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import { anyChange, sendingPictures } from '#server/graph/rules/actions.ts';
+import { leafConditions } from '#server/graph/rules/logic.ts';
+import { entityTypeName, propertyName } from '#server/graph/schema-names.ts';
+import { builtInName } from './later-files.ts';
+import type { RuleWhere } from './rule-where.ts';
+import type { SchemaErrors } from './schema-errors.ts';
+import { accessOf, directiveValue } from './type-nodes.ts';
+
+/** It asks about the account, unless the type of people has a field of this name. */
+const ofAccount = 'hasConfirmedEmail';
+
+export const typesOfActions: ReadonlySet<string> = new Set(['Query', 'Mutation']);
+
+interface ActionStatement {
+  readonly directive: ConstDirectiveNode;
+  readonly action: string;
+}
+
+export function statementsOfActions({ definitions }: DocumentNode): readonly ActionStatement[] {
+  const at = (node: Parameters<typeof accessOf>[0], action: string) =>
+    accessOf(node).map((directive) => ({ directive, action }));
+  return definitions.flatMap((definition) => {
+    if (definition.kind === Kind.SCALAR_TYPE_DEFINITION) return at(definition, builtInName(definition.name.value));
+    if (definition.kind !== Kind.OBJECT_TYPE_DEFINITION || !typesOfActions.has(definition.name.value)) return [];
+    const { name, fields = [] } = definition;
+    return [
+      ...at(definition, name.value),
+      ...fields.flatMap((field) => at(field, `${name.value}.${field.name.value}`)),
+    ];
+  });
+}
+
+interface CallerOptions {
+  readonly declared: Pick<Declarations, 'entities' | 'associations'>;
+  readonly objects: ReadonlyMap<string, ObjectTypeDefinitionNode>;
+  readonly subject: SubjectProperty | null;
+  readonly where: RuleWhere;
+  readonly errors: SchemaErrors;
+}
+
+export class CallerReader {
+  readonly #options: CallerOptions;
+  readonly #read = new Map<ConstValueNode, CallerCondition>();
+
+  constructor(options: CallerOptions) {
+    this.#options = options;
+  }
+
+  /** What a directive asks of the caller, and the words for it. */
+  of(directive: ConstDirectiveNode): Pick<Clause, 'text' | 'caller'> {
+    const value = directiveValue(directive, 'caller');
+    if (value === undefined) return { text: '' };
+    const text = ` if the caller has ${print(value)}`;
+    try {
+      const stated = { ...this.#conditionsIn(value), isOfDenial: directive.name.value === 'deny' };
+      const caller = { ...stated, key: JSON.stringify(stated) };
+      this.#read.set(value, caller);
+      return { text, caller };
+    } catch (error) {
+      if (!(error instanceof GraphError)) throw error;
+      this.#options.errors.add(value, `caller of @${directive.name.value} is invalid: ${error.message}`);
+      return { text };
+    }
+  }
+
+  #conditionsIn(value: ConstValueNode): Pick<CallerCondition, 'where' | 'hasConfirmedEmail'> {
+    const { declared, objects, subject, where } = this.#options;
+    const person = subject && objects.get(entityTypeName(declared, subject.type));
+    if (!person) throw new GraphError('BAD_INPUT', 'mark the property that a token stands for with @subject');
+    const fields = value.kind === Kind.OBJECT ? value.fields : [];
+    const email = fields.find(({ name }) => name.value === ofAccount);
+    if (email === undefined || person.fields?.some(({ name }) => name.value === ofAccount))
+      return { where: where.read(value, person, subject.type), hasConfirmedEmail: null };
+    if (email.value.kind !== Kind.BOOLEAN) throw new GraphError('BAD_INPUT', `${ofAccount} must be true or false`);
+    const others = fields.filter((field) => field !== email);
+    return {
+      where: others.length === 0 ? [] : where.read({ kind: Kind.OBJECT, fields: others }, person, subject.type),
+      hasConfirmedEmail: email.value.value,
+    };
+  }
+
+  rulesOfActions(statements: readonly ActionStatement[]): ReadonlyMap<string, Rule> {
+    const rules = new Map<string, Rule>();
+    for (const { directive, action } of statements) {
+      const problem = problemOf({ directive, action });
+      if (problem !== null) this.#options.errors.add(directive, `@${directive.name.value} of ${action} ${problem}`);
+      const { text, ...caller } = this.of(directive);
+      const clause = { ...caller, text: `everybody${text}`, isFromTarget: false, steps: null, where: [] };
+      const { grants, denials } = rules.get(action) ?? noRule;
+      if (directive.name.value === 'deny') rules.set(action, { grants, denials: [...denials, clause] });
+      else rules.set(action, { grants: [...(grants ?? []), clause], denials });
+    }
+    return rules;
+  }
+
+  /** People who can set their own role make themselves moderators, at the latest when they sign up. */
+  warnOfUnprotected({ properties }: AccessRules): void {
+    const { declared, errors, subject } = this.#options;
+    if (subject === null) return;
+    for (const property of declared.entities.get(subject.type)?.properties.values() ?? []) {
+      if (!isOpen(properties.get(subject.type)?.get(property.name)?.write ?? noRule)) continue;
+      const indexes = new Set([valueForm(property).key, sortForm(property).key]);
+      const asks = ({ where }: CallerCondition) =>
+        leafConditions(where).some((each) => 'property' in each && indexes.has(each.property));
+      const [first] = this.#read.entries().find(([, caller]) => asks(caller)) ?? [];
+      if (first !== undefined && property.name !== subject.property)
+        errors.warn(first, `people can set their own ${propertyName(property)}: protect it with @access(write: [])`);
+    }
+  }
+}
+
+function problemOf({ directive, action }: ActionStatement): string | null {
+  if (!action.includes('.') && action !== anyChange && action !== sendingPictures)
+    return 'has no meaning: state it at an @entity type, at the field of a function, at Mutation or at Picture';
+  if (action === anyChange && directive.name.value === 'access')
+    return 'would let nobody sign up: state who is refused, with @deny';
+  const names = directive.arguments?.map(({ name }) => name.value).join();
+  return names === 'caller' ? null : 'is about no entity, so it takes caller and nothing else';
+}

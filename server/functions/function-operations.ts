@@ -1,0 +1,81 @@
+import { OperationTypeNode } from 'graphql';
+import * as is from '#consensus/collections/checks.ts';
+import type { MutationAnswer } from '#server/cluster/node-service.ts';
+import type { Caller } from '#server/gateway/context/caller.ts';
+import type { OperationEngine } from '#server/gateway/execution/operation-engine.ts';
+import { RequestIds } from '#server/gateway/http/request-ids.ts';
+import { refusalDetails, type ErrorCode } from '#server/graph/errors.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { JobError, SentByJob } from './job-client.ts';
+import { mutateOnce, type Receipts } from './job-receipts.ts';
+
+/** How long an operation of a function may take, since nobody can cancel it. */
+const deadlineMs = 60_000;
+const operator = { client: 'the jobs of the app', owner: 'jobs', role: 'operate' } as const;
+const none = 0 as LogIndex;
+const isReport = is.fields({ index: is.string });
+
+export interface OperationAnswer {
+  readonly data: unknown;
+  /** The first one. */
+  readonly error: JobError | null;
+  /** For the mutations that this operation has carried out, also if others have failed. */
+  readonly receipts: Receipts;
+  /** The latest commit that it includes. */
+  readonly index: LogIndex;
+}
+
+/** A function that is running for a caller. */
+export interface RunningCall {
+  readonly caller: Caller;
+  readonly mayMutate: boolean;
+  /** The latest commit that it has made or seen. */
+  index: LogIndex;
+}
+
+/** `known`: the receipts that a job has so far. */
+export type ExecuteOperation = (operation: SentByJob, known: Receipts, call?: RunningCall) => Promise<OperationAnswer>;
+
+/** Executes the operations of an app's async functions, with the rights of an operator or of their caller. */
+export function operationsAt(engine: OperationEngine, node: string): ExecuteOperation {
+  const requestIds = new RequestIds(node);
+  return async ({ query, variables, idempotencyKey, isOfCaller }, known, call) => {
+    const added = new Map<string, MutationAnswer>();
+    const client = isOfCaller ? call?.caller : operator;
+    if (!client?.role) return refused('UNAUTHENTICATED', 'the caller has no valid token');
+    const request = engine.prepare(
+      { query, variables },
+      {
+        ...client,
+        role: client.role,
+        isOfFunction: true,
+        atLeast: call?.index ?? none,
+        idempotencyKey,
+        requestId: call?.caller.requestId ?? requestIds.next(),
+        signal: AbortSignal.timeout(deadlineMs),
+        aroundMutation: (mutation, mutate) => mutateOnce(mutation, mutate, { known, added }),
+      },
+    );
+    if (call?.mayMutate === false && 'operation' in request && request.operation.type === OperationTypeNode.MUTATION)
+      return refused('FUNCTION_FAILED', 'the function of a query cannot execute a mutation');
+    const result =
+      'errors' in request ? { ...request, data: null, extensions: undefined } : await engine.answer(request, 'one');
+    const report = result.extensions?.['instaface'];
+    const made = {
+      receipts: Object.fromEntries(added),
+      index: isReport(report) ? (Number(report.index) as LogIndex) : none,
+    };
+    const [error] = result.errors ?? [];
+    if (error === undefined) return { ...made, data: JSON.parse(JSON.stringify(result.data)) as unknown, error: null };
+    const { code, field, reason } = error.extensions;
+    return {
+      ...made,
+      data: null,
+      error: { message: error.message, code: String(code), details: refusalDetails({ field, reason }) },
+    };
+  };
+}
+
+function refused(code: ErrorCode, message: string): OperationAnswer {
+  return { data: null, error: { code, message }, receipts: {}, index: none };
+}

@@ -1,0 +1,22 @@
+import type { ClientRole } from '#server/config/config.ts';
+import type { Session } from '#server/graph/evaluation/command.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
+import type { Actor } from '../rules/actors.ts';
+
+/** The client for whom an async function runs. The operations of the function are executed as if this client had sent them. */
+export interface Caller {
+  /** Under this key its calls are counted. */
+  readonly client: string;
+  /** Null: it has no valid token, and may execute nothing. */
+  readonly role: ClientRole | null;
+  readonly owner: string | null;
+  readonly subject: string | null;
+  readonly session: Session | undefined;
+  readonly actor: Actor | undefined;
+  /** The id of its entity. */
+  readonly me: string | null;
+  /** The commit that its reads must include. */
+  readonly atLeast: LogIndex;
+  readonly address: string;
+  readonly requestId: string;
+}

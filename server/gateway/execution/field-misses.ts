@@ -1,0 +1,77 @@
+import { Kind, type DocumentNode, type FieldNode, type SelectionSetNode } from 'graphql';
+import type { NodeRole, ReadSession } from '#server/cluster/node-service.ts';
+import type { CacheKey } from '#server/graph/cache-key.ts';
+import { askingField } from '../context/asking-field.ts';
+import type { Need } from '../context/reader.ts';
+
+/** Look-ups of one field that memory could not answer, for one reason. It holds names of the schema, but no arguments, aliases or ids. */
+export interface FieldMiss {
+  /** The names of the fields that lead to it: from the root, or from the type of its fragment. */
+  readonly field: string;
+  /** Its line in the document. */
+  readonly line: number;
+  /** `index`: one in the memory of this node, for which the field had to wait. */
+  readonly asked: 'leader' | 'database' | 'index';
+  readonly reason: string;
+  readonly count: number;
+}
+
+/** Only the first ones of an operation are noted. */
+export const fieldMissesMax = 32;
+
+const reasonsOfKeys: Readonly<Record<CacheKey['kind'], string>> = {
+  entity: 'the entity is not in the cache',
+  unique: 'the unique key is not in the cache',
+  association: 'the association is not in the cache',
+  count: 'the count is not in the cache',
+  list: 'this part of the list is not in the cache',
+};
+const prepared = 'an index in memory had to be built first, or its values had to be loaded';
+
+/** Notes which fields of one operation have asked the leader or the database, and why. */
+export class FieldMisses {
+  /** Bounded by the look-ups of the operation. Why a query was missed is only known after its fill. */
+  readonly #needs = new Map<FieldNode, Need[]>();
+
+  readonly note = (need: Need): void => {
+    const node = askingField.getStore();
+    if (node === undefined) return;
+    const needs = this.#needs.get(node);
+    if (needs !== undefined) needs.push(need);
+    else if (this.#needs.size < fieldMissesMax) this.#needs.set(node, [need]);
+  };
+
+  /** In the order of the first miss of each field. `role`: that of this node. */
+  list(document: DocumentNode, session: ReadSession, role: NodeRole): readonly FieldMiss[] {
+    const paths = pathsIn(document);
+    const reasonOf = (need: Need): string =>
+      'key' in need ? reasonsOfKeys[need.key.kind] : (session.reasonFor(need.query) ?? prepared);
+    const all = [...this.#needs].flatMap(([node, needs]) =>
+      [...Map.groupBy(needs, reasonOf)].map(([reason, same]): FieldMiss => {
+        const source = role === 'LEADER' || same.some((need) => 'query' in need) ? 'database' : 'leader';
+        const field = paths.get(node) ?? node.name.value;
+        const line = node.loc?.startToken.line ?? 1;
+        return { field, line, asked: reason === prepared ? 'index' : source, reason, count: same.length };
+      }),
+    );
+    return all.slice(0, fieldMissesMax);
+  }
+}
+
+function pathsIn({ definitions }: DocumentNode): ReadonlyMap<FieldNode, string> {
+  const paths = new Map<FieldNode, string>();
+  const walk = (prefix: string, set: SelectionSetNode | undefined): void => {
+    for (const selection of set?.selections ?? []) {
+      if (selection.kind === Kind.INLINE_FRAGMENT) walk(prefix, selection.selectionSet);
+      if (selection.kind !== Kind.FIELD) continue;
+      const path = prefix + selection.name.value;
+      paths.set(selection, path);
+      walk(`${path}.`, selection.selectionSet);
+    }
+  };
+  for (const each of definitions) {
+    if (each.kind === Kind.OPERATION_DEFINITION) walk('', each.selectionSet);
+    if (each.kind === Kind.FRAGMENT_DEFINITION) walk(`${each.typeCondition.name.value}.`, each.selectionSet);
+  }
+  return paths;
+}

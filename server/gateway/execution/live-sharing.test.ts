@@ -1,0 +1,118 @@
+// Goal: people who hold the same live query share its runs, and each still gets exactly their own answer. Method: while rights change at random, a
+// holder asks again only if one of its dependencies was touched. Its last answer is compared with a fresh one that shares nothing.
+import { assert, expect, test } from 'vitest';
+import type { LogIndex } from '#server/graph/identifiers.ts';
+import { CompiledDocument } from '../documents/compiled-document.ts';
+import { DocumentCache } from '../documents/document-cache.ts';
+import { Actors } from '../rules/actors.ts';
+import { ask, forum, logins, queries, randomHistory, served } from '../testing/changing-rights.ts';
+import type { MemoryNode } from '../testing/memory-node.ts';
+import { stopClock } from '../testing/stopped-clock.ts';
+import { noCounters, recordingLog } from '../testing/test-gateway.ts';
+import { LiveSharing, type Holders } from './live-sharing.ts';
+import { OperationExecutor } from './operation-executor.ts';
+import type { OperationRequest, WhatWasRead } from './operation-plan.ts';
+import { ResponseCache } from './response-cache.ts';
+
+const documents = new DocumentCache({ schema: served.schema, depthMax: 16 });
+const actors = new Actors(served.declarations);
+
+function requestOf(subject: string | null, query: string): OperationRequest {
+  const document = documents.compile(query);
+  assert(document instanceof CompiledDocument);
+  const client = { client: 'tester', role: 'write', actor: actors.of({ role: 'write', subject }) } as const;
+  const { signal } = new AbortController();
+  return {
+    ...client,
+    operation: document.operation(null),
+    atLeast: 0 as LogIndex,
+    asText: true,
+    requestId: 'r1',
+    signal,
+  };
+}
+
+function liveGateway(node: MemoryNode) {
+  const responseCache = new ResponseCache(2 ** 22);
+  const options = { moduleServices: [], readDeadlineMs: 1000, costMax: 1e12, counters: noCounters };
+  const executor = new OperationExecutor({ ...served, ...options, service: node, log: recordingLog(), responseCache });
+  const holders: Holders = new Map();
+  const isTouched = ({ dependencies, trueSince }: WhatWasRead): boolean =>
+    dependencies?.some((each) => (node.state.touched.get(each) ?? 0) > trueSince) ?? true;
+  const hold = (subject: string | null, query: string) => {
+    const sharing = new LiveSharing(requestOf(subject, query), holders);
+    let read: WhatWasRead | null = null;
+    let [text, record] = ['', node.storedSchema()];
+    const answer = async (): Promise<string> => {
+      if (read !== null && !isTouched(read) && record === node.storedSchema()) return text;
+      record = node.storedSchema();
+      const { data } = await executor.execute(sharing.nextRequest((now) => void (read = now)));
+      return (text = JSON.stringify(data));
+    };
+    return { subject, query, sharing, answer };
+  };
+  return { hold, holders, hits: () => responseCache.stats().hits };
+}
+
+/** Few verdicts decide these, so that people often agree. They also show a value that changes in each step. */
+function narrowQueries({ notes, clubs, people }: Awaited<ReturnType<typeof forum>>, clock: string): readonly string[] {
+  return [
+    ...notes.map((id) => `note(id: "${id}") { stars }`),
+    ...clubs.map((id) => `club(id: "${id}") { properties notes { nodes { stars } } }`),
+    ...people.map((id) => `person(id: "${id}") { blocked { totalCount } }`),
+    `person(id: "${people[0]}") { phone }`,
+    ...people.map((id) => `person(id: "${id}") { notes { totalCount } }`),
+    'notes { totalCount }',
+  ].map((field) => `{ ${field} clock: club(id: "${clock}") { isOpen } }`);
+}
+
+stopClock();
+
+test.each([
+  { seed: 1, stepMs: 0, steps: 36 },
+  { seed: 2, stepMs: 0.4, steps: 15 },
+])('everybody has their own answer, if a step of work takes $stepMs ms', { timeout: 180_000 }, async (options) => {
+  let nowMs = performance.now();
+  performance.now = () => (nowMs += options.stepMs);
+  const graph = await forum();
+  const [clock = ''] = await graph.create([{ createClub: { isOpen: true } }]);
+  const { any, changeAt } = randomHistory(graph, options.seed);
+  const { hold, holders, hits } = liveGateway(graph.alone.node);
+  const wide = queries.filter((_, position) => position % 2 === options.seed % 2);
+  const all = [...wide, ...narrowQueries(graph, clock)].flatMap((query) =>
+    [...logins, null].map((subject) => hold(subject, query)),
+  );
+  for (let step = 0; step < options.steps; step++) {
+    await changeAt(step);
+    if (any([true, true, false]) === true) await graph.change({ updateClub: { id: clock, isOpen: step % 2 === 0 } });
+    for (const { subject, query, answer } of any([all, all.toReversed()]) ?? [])
+      expect(await answer(), `${step} ${subject} ${query}`).toBe(
+        JSON.stringify(await ask(graph.alone, subject, query)),
+      );
+  }
+  expect(hits()).toBeGreaterThan(options.steps);
+  for (const { sharing } of all) sharing.leave();
+  expect(holders.size).toBe(0);
+});
+
+test('a page runs once for all who see it alike, and no longer for somebody who has lost a right', async () => {
+  const { alone, create, change, clubs, notes } = await forum();
+  const members = ['dan', 'eve', 'fay'];
+  const ids = await create(members.map((login) => ({ createPerson: { login, clubs } })));
+  const { hold, hits } = liveGateway(alone.node);
+  const all = members.map((login) => hold(login, '{ notes(orderBy: { stars: DESC }) { nodes { stars } } }'));
+  const whoSees = async (stars: number): Promise<readonly unknown[]> => {
+    const seeing = [];
+    for (const { subject, answer } of all) if ((await answer()).includes(`${stars}`)) seeing.push(subject);
+    return seeing;
+  };
+  let before = 0;
+  for (const stars of [7, 8, 9]) {
+    before = hits();
+    await change({ updateNote: { id: notes[1], stars } });
+    expect(await whoSees(stars)).toEqual(members);
+  }
+  expect(hits() - before).toBe(2);
+  await change({ removeAssociation: { from: clubs[1], type: 'has', to: ids[2] } });
+  expect(await whoSees(9)).toEqual(['dan', 'eve']);
+});

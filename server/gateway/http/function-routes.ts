@@ -1,0 +1,179 @@
+/** Serves the routes of an app: an async function gets the request, and returns the response. */
+import { hash } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
+import type { LogIndex } from '#server/graph/identifiers.ts';
+import { anyChange } from '#server/graph/rules/actions.ts';
+import { callKey } from '../context/async-functions.ts';
+import type { AsyncFunctions, FunctionRoute, SentRequest, SentResponse } from '../context/async-functions.ts';
+import type { Caller } from '../context/caller.ts';
+import type { GatewayOptions } from '../gateway-options.ts';
+import { Actors } from '../rules/actors.ts';
+import { admitCaller } from '../rules/admit-caller.ts';
+import { lackOfRole } from '../rules/roles.ts';
+import { bearerToken, stranger, type Access } from './access.ts';
+import { clientAt } from './client-addresses.ts';
+import type { Client } from './client.ts';
+import type { RateLimit } from './rate-limit.ts';
+import { commonHeaders, refuse, refuseHaste, refuseLarge, refuseStranger, type Exchange } from './reply.ts';
+import { wholeBody } from './request-body.ts';
+
+interface RoutesOptions extends Pick<GatewayOptions, 'config' | 'declarations' | 'service'> {
+  readonly asyncFunctions: AsyncFunctions;
+  readonly access: Access;
+  readonly rate: RateLimit;
+}
+
+interface Asked {
+  /** Those of its path, the most exact one first. */
+  readonly routes: readonly FunctionRoute[];
+  readonly address: string | undefined;
+  readonly requestId: string;
+}
+
+/** All other errors may pass, and get 503. */
+const statusOf: Partial<Record<ErrorCode, number>> = {
+  BAD_INPUT: 400,
+  LIMIT_EXCEEDED: 400,
+  REFUSED: 400,
+  UNAUTHENTICATED: 401,
+  FORBIDDEN: 403,
+  NOT_FOUND: 404,
+  CONFLICT: 409,
+  IDEMPOTENCY_MISMATCH: 409,
+  KEY_EXPIRED: 409,
+  TOO_LARGE: 413,
+  FUNCTION_FAILED: 500,
+  INTERNAL_SERVER_ERROR: 500,
+};
+
+/** A response can replace them. The web client has the same origin, so by default a page of a route runs no script. */
+const defaultHeaders = {
+  ...commonHeaders,
+  'cache-control': 'no-store',
+  'content-security-policy': 'sandbox allow-forms',
+};
+/** They are about one connection (RFC 9110, 7.6.1), or about how the body is sent. */
+const connectionHeaders =
+  /^(connection|keep-alive|proxy-connection|te|trailer|transfer-encoding|upgrade|content-length)$/;
+
+/** The routes that have this path, the most exact one first. */
+export function routesAt(path: string, all: readonly FunctionRoute[]): readonly FunctionRoute[] {
+  const wider = all.filter((each) => each.path.endsWith('*') && path.startsWith(each.path.slice(0, -1)));
+  return [...all.filter((each) => each.path === path), ...wider.sort((a, b) => b.path.length - a.path.length)];
+}
+
+export function methodsOf(routes: readonly FunctionRoute[]): string {
+  return [...new Set(routes.map(({ method }) => method))].join(', ');
+}
+
+export class FunctionRoutes {
+  readonly #options: RoutesOptions;
+  readonly #actors: Actors;
+
+  constructor(options: RoutesOptions) {
+    this.#options = options;
+    this.#actors = new Actors(options.declarations);
+  }
+
+  async serve(exchange: Exchange, asked: Asked): Promise<void> {
+    const { request, response } = exchange;
+    const { config, rate } = this.#options;
+    const route = asked.routes.find(({ method }) => method === request.method);
+    if (route === undefined) {
+      const allow = methodsOf(asked.routes);
+      return refuse(exchange, {
+        status: 405,
+        code: 'BAD_INPUT',
+        message: `only ${allow} is allowed here`,
+        headers: { allow },
+      });
+    }
+    const early = await this.#clientOf(request, asked);
+    if (request.destroyed) return;
+    const retryAfterSeconds = rate.take(early.name);
+    if (retryAfterSeconds > 0) return refuseHaste(exchange, retryAfterSeconds);
+    if (isRefused(exchange, route, early)) return;
+    const bytesMax = config.limits.requestBodyBytesMax;
+    if (Number(request.headers['content-length'] ?? 0) > bytesMax) return refuseLarge(exchange, bytesMax);
+    const body = await wholeBody(exchange, bytesMax);
+    if (body === null) return;
+    // The token may have been revoked while the body was on its way.
+    const client = await this.#clientOf(request, asked);
+    if (isRefused(exchange, route, client)) return;
+    response.setHeader('x-request-id', asked.requestId);
+    try {
+      const caller = await this.#admit(client, route, asked);
+      const identity = [caller.owner, route.function, request.url, hash('sha256', body)];
+      const key = callKey(request.headers['idempotency-key']?.toString() ?? null, identity);
+      const sent = sentRequest(request, body, config.siteUrl ?? config.publicUrl);
+      respond(
+        exchange,
+        await this.#options.asyncFunctions.callRoute({ function: route.function, key, caller, request: sent }),
+      );
+    } catch (error) {
+      if (!(error instanceof GraphError)) throw error;
+      const { code, details, message } = error;
+      refuse(exchange, { status: statusOf[code] ?? 503, code, message, details, headers: defaultHeaders });
+    }
+  }
+
+  /** Without tokens every client is an operator. A link or an image in a foreign page must not get these rights. */
+  async #clientOf(request: IncomingMessage, { address }: Asked): Promise<Client> {
+    const client = await this.#options.access.clientOf(bearerToken(request), address);
+    const isForeign = request.headers['sec-fetch-site'] === 'cross-site' && request.headers.origin === undefined;
+    return isForeign && client.role === 'operate' ? stranger(address, 'TOKEN_MISSING') : client;
+  }
+
+  #admit(client: Client, route: FunctionRoute, { address, requestId }: Asked): Promise<Caller> {
+    const { access, config, declarations, service } = this.#options;
+    const { name, owner, role, session, subject } = client;
+    const actor = client.role === null ? undefined : this.#actors.of(client);
+    return admitCaller(
+      { declarations, service, sessions: access.sessions, readDeadlineMs: config.timings.readDeadlineMs },
+      {
+        client: name,
+        role,
+        owner,
+        subject,
+        session,
+        actor,
+        atLeast: 0 as LogIndex,
+        address: clientAt(address),
+        requestId,
+      },
+      // A webhook is nobody whom the rules know.
+      route.method === 'GET' || (route.visitors && subject === null) ? null : anyChange,
+    );
+  }
+}
+
+/** Answers a client that may not use the route. Other services send tokens of their own, so an open route also takes an unknown one. */
+function isRefused(exchange: Exchange, { visitors }: FunctionRoute, client: Client): boolean {
+  if (visitors && !(client.problem instanceof GraphError)) return false;
+  if (client.role === null) {
+    refuseStranger(exchange, client.problem);
+    return true;
+  }
+  const message = lackOfRole('write', client.role);
+  if (message !== null) refuse(exchange, { status: 403, code: 'FORBIDDEN', message });
+  return message !== null;
+}
+
+function sentRequest(
+  { headersDistinct, method = 'GET', url = '' }: IncomingMessage,
+  body: Buffer,
+  site: string,
+): SentRequest {
+  const headers = Object.entries(headersDistinct).flatMap(([name, values = []]) =>
+    values.map((value): [string, string] => [name, value]),
+  );
+  return { method, url: site.replace(/\/$/, '') + url, headers, body: new Uint8Array(body) };
+}
+
+function respond({ response }: Exchange, { status, headers, body }: SentResponse): void {
+  response.statusCode = status;
+  response.setHeaders(new Map(Object.entries(defaultHeaders)));
+  response.setHeaders(new Headers(headers.filter(([name]) => !connectionHeaders.test(name))));
+  response.end(body);
+}

@@ -1,0 +1,92 @@
+import { bound } from '#server/graph/bound.ts';
+import { idsIn } from '#server/graph/cache-key.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import type { Condition, Conditions, IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
+import { edgeTime, indexValue } from '#server/graph/query/property-indexes.ts';
+import { allOf, andThen, waitFor, type Waiting } from '../context/maybe-promise.ts';
+import type { Reader } from '../context/reader.ts';
+import { entryOf, type Entry, type List, type Position, type Sorted } from './entries.ts';
+import type { Walk } from './walk.ts';
+
+/** Each list is asked for a whole page, so with more of them it is cheaper to read the lists themselves. */
+const listsMax = 32;
+/** The same holds for so few entries. */
+const fewEntries = bound(32, { small: 1 });
+/** The most entries that one page reads in this way. Beyond them, most are hidden or fail other conditions. */
+const entriesMax = bound(2_000, { small: 40 });
+
+const newestFirst: IndexOrder = { property: edgeTime.name, isOfAssociation: true, isDescending: true };
+
+interface Wanted {
+  readonly where: Conditions;
+  /** Only by properties of the entities. Entries with the same values are newest first. */
+  readonly orders: readonly IndexOrder[];
+  readonly since: number | null;
+  readonly until: number | null;
+}
+
+/** Reads the last step of a path from the indexes in memory that ordinary lists use, so that a page need not look at every entry. */
+export class IndexedEntries {
+  readonly #reader: Reader;
+  readonly #lists: readonly List[];
+  readonly #query: Omit<IndexedQuery, 'within' | 'after' | 'length'>;
+  #left = entriesMax;
+
+  /** Null: indexes would not help, or would find other entries than the walk. */
+  static *of(walk: Walk, reader: Reader, wanted: Wanted): Waiting<IndexedEntries | null> {
+    const { itemType, repeats, width } = walk.field;
+    const where = wanted.where.filter((each) => each.kind === undefined && each.operator === '=');
+    const isSorted = wanted.orders.length > 0;
+    if (repeats || (!isSorted && where.length === 0)) return null;
+    const ends = yield* waitFor(walk.ends());
+    const { lists, entries } = ends;
+    if (entries.length > 0 || lists.length > listsMax || (lists.length > 1 && walk.mayOverlap(ends))) return null;
+    // Newest first, several lists are merged lazily anyway.
+    if (lists.some(({ step }) => step.toType !== itemType) || (!isSorted && lists.length > 1)) return null;
+    const counts = yield* waitFor(allOf(lists.map(({ from, step }) => reader.count(from, step.type))));
+    const longest = Math.max(0, ...counts);
+    if (longest <= fewEntries || (isSorted && longest > width)) return null;
+    return new IndexedEntries(reader, lists, itemType, { ...wanted, where });
+  }
+
+  private constructor(reader: Reader, lists: readonly List[], type: string, wanted: Wanted) {
+    this.#reader = reader;
+    this.#lists = lists;
+    this.#query = {
+      kind: 'indexed',
+      type,
+      where: [...wanted.where, ...inTime(wanted)],
+      order: [...wanted.orders, newestFirst],
+    };
+  }
+
+  /** The next `length` entries of each list, hidden ones too. Null: the indexes do not have them now. */
+  *after(position: Sorted<Position> | null, length: number): Waiting<readonly Entry[] | null> {
+    if ((this.#left -= length * this.#lists.length) < 0) return null;
+    const reader = this.#reader;
+    const after = position && {
+      value: [...(position.values ?? []).map(String), indexValue(edgeTime, position.time)],
+      id: position.to,
+    };
+    // All lists are asked, so that all missing indexes are built.
+    const found = this.#lists.map((list) => {
+      const within = { from: list.from, association: list.step.type };
+      const result = reader.queryIfIndexed({ ...this.#query, within, after, length });
+      return result && idsIn(result).map((to) => ({ list, to }));
+    });
+    if (!found.every((each) => each !== undefined)) return null;
+    const entryAt = ({ list, to }: { readonly list: List; readonly to: EntityId }) =>
+      andThen(reader.association(list.from, list.step.type, to), (edge) => edge && entryOf(edge, list));
+    return (yield* waitFor(reader.work.map(found.flat(), entryAt))).filter((entry) => entry !== null);
+  }
+}
+
+/** In the order of time, the bounds are those of a range. */
+function inTime({ orders, since, until }: Wanted): Conditions {
+  if (orders.length > 0) return since === null && until === null ? [] : [{ kind: 'time', since, until }];
+  const compared = (operator: '>=' | '<', time: number | null): readonly Condition[] =>
+    time === null
+      ? []
+      : [{ property: edgeTime.name, isOfAssociation: true, operator, values: [indexValue(edgeTime, time)] }];
+  return [...compared('>=', since), ...compared('<', until)];
+}

@@ -1,0 +1,41 @@
+/** Lets `where` name the caller with `isMe`. Their entity may have to be loaded, so it is put into the conditions before a resolver reads them. */
+import { IsCaller, type Where } from '#server/graph/query/where.ts';
+import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import type { OperationContext } from '../context/operation-context.ts';
+import { idOfCaller } from '../rules/id-of-caller.ts';
+import { withTraits, type Resolver } from './resolver.ts';
+
+/** For the resolver of a field with the argument `where`. */
+export function knowingCaller(resolver: Resolver): Resolver {
+  return withTraits(resolver, (parent, args: { readonly where?: Where | null }, context, info) => {
+    if (!args.where || !namesCaller(args.where)) return resolver(parent, args, context, info);
+    return andThen(withCaller(args.where, context), (where) => resolver(parent, { ...args, where }, context, info));
+  });
+}
+
+export function withCaller(where: Where, context: OperationContext): MaybePromise<Where> {
+  return namesCaller(where)
+    ? andThen(idOfCaller(context.client, context.unfiltered, context.declarations), (id) => replaced(where, id))
+    : where;
+}
+
+/** The filter of a property with the name `isMe` is an object. */
+function namesCaller(value: unknown): value is Where {
+  if (!isObject(value)) return false;
+  for (const name in value) if (namesCaller(value[name])) return true;
+  return typeof value['isMe'] === 'boolean';
+}
+
+function replaced(where: Where, id: string | null): Where {
+  const inner = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(inner);
+    return namesCaller(value) ? replaced(value, id) : value;
+  };
+  const { isMe } = where;
+  if (typeof isMe === 'boolean') return { ...where, isMe: new IsCaller(id, isMe) };
+  return Object.fromEntries(Object.entries(where).map(([name, value]) => [name, inner(value)]));
+}
+
+function isObject(value: unknown): value is Where {
+  return typeof value === 'object' && value !== null;
+}

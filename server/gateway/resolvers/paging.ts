@@ -1,0 +1,104 @@
+/** What `first`, `after`, `last` and `before` mean (https://relay.dev/graphql/connections.htm), for any list that can be read both ways. */
+import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { pageLength } from './arguments.ts';
+import type { Page } from './pages.ts';
+
+export interface PagingArguments {
+  readonly first?: number | null;
+  readonly after?: string | null;
+  readonly last?: number | null;
+  readonly before?: string | null;
+}
+
+export interface TwoWayList<Item, Position> {
+  /** Throws BAD_INPUT. `argument`: its name, for the message. */
+  positionOf(cursor: string, argument: string): Position;
+  /** Negative if the edge comes before the position. */
+  compare(edge: Item, position: Position): number;
+  /** The entries after a position, or from the start. */
+  forwards(length: number, after: Position | null): MaybePromise<Page<Item>>;
+  /** The same for the reversed list: the nearest entry comes first, and the next page is the one nearer to the start. */
+  backwards(length: number, before: Position | null): MaybePromise<Page<Item>>;
+}
+
+/** Most lists have few unread entries, so a count begins with a short page. */
+const countedAtFirst = 4;
+const growth = 5;
+
+/** Checks the arguments, and returns a function that reads their page. */
+export function pageReader<Item, Position>(
+  list: TwoWayList<Item, Position>,
+  { first = null, after = null, last = null, before = null }: PagingArguments,
+): () => MaybePromise<Page<Item>> {
+  const [firstLength, lastLength] = [pageLength(first), pageLength(last, 'last')];
+  const start = after === null ? null : list.positionOf(after, 'after');
+  const end = before === null ? null : list.positionOf(before, 'before');
+  const isBackwards = first === null && (last !== null || (end !== null && start === null));
+  if (isBackwards) return () => andThen(between(mirrored(list), lastLength, end, start), turned);
+  if (last === null) return () => between(list, firstLength, start, end);
+  return () =>
+    andThen(between(list, Math.max(firstLength, lastLength), start, end), (page) => {
+      const edges = page.edges.slice(0, firstLength);
+      return {
+        ...(edges.length < page.edges.length ? endingWith(edges, page, true) : page),
+        edges: edges.slice(Math.max(0, edges.length - lastLength)),
+        hasPreviousPage: page.hasNextPage || page.edges.length > lastLength,
+      };
+    });
+}
+
+/** The number of entries before a cursor, up to `max`. Null: the list gave up its search for them. */
+export function countBefore<Item, Position>(
+  list: TwoWayList<Item, Position>,
+  cursor: string | null,
+  max: number,
+): MaybePromise<number | null> {
+  const end = cursor === null ? null : list.positionOf(cursor, 'cursor');
+  const countUpTo = (length: number): MaybePromise<number | null> =>
+    andThen(between(list, length, null, end), ({ edges, hasNextPage }) => {
+      if (!hasNextPage || edges.length === max) return edges.length;
+      return length === max ? null : countUpTo(Math.min(max, growth * length));
+    });
+  return countUpTo(Math.min(max, countedAtFirst));
+}
+
+type OneWayList<Item, Position> = Pick<TwoWayList<Item, Position>, 'forwards' | 'compare'>;
+
+/** The first entries between two positions. Only these count for `hasNextPage`. */
+function between<Item, Position>(
+  list: OneWayList<Item, Position>,
+  length: number,
+  start: Position | null,
+  end: Position | null,
+): MaybePromise<Page<Item>> {
+  if (end === null) return list.forwards(length, start);
+  return andThen(list.forwards(length + 1, start), (page) => {
+    const edges = page.edges.filter((edge) => list.compare(edge, end) < 0);
+    if (edges.length > length) return endingWith(edges.slice(0, length), page, true);
+    const farthest = page.lastChecked ?? page.edges.at(-1);
+    return farthest !== undefined && list.compare(farthest, end) >= 0 ? endingWith(edges, page, false) : page;
+  });
+}
+
+/** The beginning of a page. How far the search went behind it no longer matters. */
+function endingWith<Item>(edges: readonly Item[], page: Page<Item>, hasNextPage: boolean): Page<Item> {
+  return { ...page, edges, hasNextPage, lastChecked: undefined };
+}
+
+function mirrored<Item, Position>(list: TwoWayList<Item, Position>): OneWayList<Item, Position> {
+  return {
+    forwards: (length, position) => list.backwards(length, position),
+    compare: (edge, position) => -list.compare(edge, position),
+  };
+}
+
+/** A page of the reversed list, in the order of the list. */
+function turned<Item>({ edges, hasNextPage, hasPreviousPage, lastChecked, ...rest }: Page<Item>): Page<Item> {
+  return {
+    ...rest,
+    edges: edges.toReversed(),
+    hasNextPage: hasPreviousPage,
+    hasPreviousPage: hasNextPage,
+    firstChecked: lastChecked,
+  };
+}

@@ -1,0 +1,200 @@
+/**
+ * Lets people share the cached parts of answers. A part follows from the graph, and from what the rules have decided for its client. So it keeps
+ * these decisions. It is also true for another client, or later, if each of them has the same outcome again.
+ *
+ * The rules read their values outside of the part, which therefore depends on nothing about its first client. A decision that is not recorded here
+ * keeps the part from being cached, since it goes through a `RunMemo`.
+ */
+import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import { dependencyOnKey } from '#server/graph/dependencies.ts';
+import type { Association } from '#server/graph/entity.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
+import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
+import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import type { Reader } from '../context/reader.ts';
+import type { AuthorizerOptions, VisibleEntity } from './read-authorizer.ts';
+import { RecordingAuthorizer, type OnVerdicts } from './verdicts.ts';
+import { unreadableOf } from './visible-entities.ts';
+import { VisibleGraph } from './visible-graph.ts';
+
+/** All that may differ between clients about a value. */
+type Outcome = boolean | number | string | readonly number[];
+
+/** It outlives its operation, so it must not refer to anything of it. */
+interface Question<Value> {
+  readonly ask: (graph: VisibleGraph) => MaybePromise<Value>;
+  outcomeOf(value: Value): Outcome;
+  /** The memory of its arguments, if they can be large. */
+  readonly bytes?: number;
+}
+
+export interface Decision extends Question<unknown> {
+  readonly outcome: Outcome;
+  readonly bytes: number;
+}
+
+type EdgeName = Pick<Association, 'from' | 'type' | 'to'>;
+
+/** The memory of a decision with small arguments, without its outcome. */
+const decisionBytes = 200;
+
+const itself = (value: Outcome): Outcome => value;
+const shownOf = (entity: VisibleEntity | null): Outcome => entity !== null && unreadableOf(entity);
+const endsOf = ({ edges, complete }: ListPrefix): Outcome =>
+  edges.length === 0 ? complete : [Number(complete), ...edges.map(({ to }) => to)];
+const bytesOf = (value: object): number => 4 * JSON.stringify(value).length;
+
+const questions = {
+  entity: (id: EntityId): Question<VisibleEntity | null> => ({ ask: (graph) => graph.entity(id), outcomeOf: shownOf }),
+  isVisible: (id: EntityId, types: string): Question<boolean> => ({
+    ask: (graph) => graph.isVisible(id, types),
+    outcomeOf: itself,
+  }),
+  sees: (edge: EdgeName): Question<boolean> => ({ ask: (graph) => graph.sees(edge), outcomeOf: itself }),
+  allows: (rule: Rule, id: EntityId): Question<boolean> => ({
+    ask: (graph) => graph.allows(rule, id),
+    outcomeOf: itself,
+  }),
+  count: (from: EntityId, type: AssociationType): Question<number> => ({
+    ask: (graph) => graph.count(from, type),
+    outcomeOf: itself,
+  }),
+  list: (from: EntityId, type: AssociationType, length: number): Question<ListPrefix> => ({
+    ask: (graph) => graph.list(from, type, length),
+    outcomeOf: endsOf,
+  }),
+  asSeen: (where: Conditions): Question<Conditions> => ({
+    ask: (graph) => graph.asSeen(where),
+    outcomeOf: JSON.stringify,
+    bytes: bytesOf(where),
+  }),
+  query: (query: StoreQuery): Question<StoreResult> => ({
+    ask: (graph) => graph.query(query),
+    outcomeOf: JSON.stringify,
+    bytes: bytesOf(query),
+  }),
+};
+
+/** The graph as a client sees it. While the reader is in a part of the answer, it records the decisions. */
+export class RecordingGraph extends VisibleGraph {
+  readonly #reader: Reader;
+  readonly #rights: ReadRights;
+  #decisions: Decision[] = [];
+  /** The entities that the recorded decisions show to be visible. */
+  #visible: Set<EntityId> | null = null;
+
+  constructor(options: AuthorizerOptions<Reader>, onVerdicts?: OnVerdicts) {
+    super(options, onVerdicts && new RecordingAuthorizer(options, onVerdicts));
+    this.#reader = options.reader;
+    this.#rights = rightsOf(options.declarations);
+  }
+
+  /** Call it before the part of an entity that is visible. Returns the list to which its other decisions are added. */
+  beginPart(id: EntityId): readonly Decision[] {
+    this.#visible = new Set<EntityId>().add(id);
+    return (this.#decisions = []);
+  }
+
+  /**
+   * Whether all decisions have the same outcome for this client. It stops at the first that differs, so it reads nothing that the client's own
+   * answer would not read.
+   */
+  agreesWith(decisions: readonly Decision[], start = 0): MaybePromise<boolean> {
+    if (this.#reader.isInPart) return this.#reader.outsidePart(() => this.agreesWith(decisions));
+    for (let at = start, decision; (decision = decisions[at]) !== undefined; at++) {
+      const value = decision.ask(this);
+      if (isPromise(value)) return this.#agreesLater(value, decisions, at);
+      if (!hasOutcome(decision, value)) return false;
+    }
+    return true;
+  }
+
+  #agreesLater(value: Promise<unknown>, decisions: readonly Decision[], at: number): MaybePromise<boolean> {
+    const decision = decisions[at];
+    return andThen(
+      value,
+      (ready) => decision !== undefined && hasOutcome(decision, ready) && this.agreesWith(decisions, at + 1),
+    );
+  }
+
+  /** The decisions of a cached part are also those of the part around it. */
+  adopt(decisions: readonly Decision[]): void {
+    if (this.#reader.isInPart) for (const decision of decisions) this.#decisions.push(decision);
+  }
+
+  override entity(id: EntityId): MaybePromise<VisibleEntity | null> {
+    if (!this.#reader.isInPart) return super.entity(id);
+    const entity = this.#recorded(questions.entity(id), { kind: 'entity', id });
+    if (entity === null || isPromise(entity)) return entity;
+    const isKnown = this.#rights.isOpen(entity.type) || this.#visible?.has(id) === true;
+    if (isKnown && this.#rights.guardedOf(entity.type) === undefined) this.#decisions.pop();
+    this.#visible?.add(id);
+    return entity;
+  }
+
+  override isVisible(id: EntityId, types: string): MaybePromise<boolean> {
+    if (!this.#reader.isInPart) return super.isVisible(id, types);
+    if (this.#rights.isOpen(types) || this.#visible?.has(id) === true) return true;
+    const isVisible = this.#recorded(questions.isVisible(id, types));
+    if (isVisible === true) this.#visible?.add(id);
+    return isVisible;
+  }
+
+  override sees(edge: EdgeName): MaybePromise<boolean> {
+    const { from, type, to } = edge;
+    return this.#reader.isInPart ? this.#recorded(questions.sees({ from, type, to })) : super.sees(edge);
+  }
+
+  override allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
+    return this.#reader.isInPart && !isOpen(rule) ? this.#recorded(questions.allows(rule, id)) : super.allows(rule, id);
+  }
+
+  override asSeen(where: Conditions): MaybePromise<Conditions> {
+    return this.#reader.isInPart ? this.#recorded(questions.asSeen(where)) : super.asSeen(where);
+  }
+
+  override count(from: EntityId, type: AssociationType): MaybePromise<number> {
+    return this.#records(type) ? this.#recorded(questions.count(from, type)) : super.count(from, type);
+  }
+
+  override list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
+    if (!this.#records(type)) return super.list(from, type, length);
+    return this.#recorded(questions.list(from, type, length), { kind: 'list', from, type, length });
+  }
+
+  override query(query: StoreQuery): MaybePromise<StoreResult> {
+    return this.#reader.isInPart ? this.#recorded(questions.query(query)) : super.query(query);
+  }
+
+  /** Of a list whose entries have no rules, only the owner is decided on. */
+  #records(type: AssociationType): boolean {
+    return this.#reader.isInPart && !this.#rights.listOf(type).hasOpenEntries;
+  }
+
+  /** `rest`: has all of the value that is not in the outcome. */
+  #recorded<Value>(question: Question<Value>, rest?: CacheKey): MaybePromise<Value> {
+    if (rest !== undefined) this.#reader.noteRead([dependencyOnKey(rest)]);
+    try {
+      const value = this.#reader.outsidePart(() => question.ask(this));
+      if (isPromise(value)) this.#reader.dropPart();
+      else this.#decisions.push(decisionOf(question, question.outcomeOf(value)));
+      return value;
+    } catch (error) {
+      this.#reader.dropPart();
+      throw error;
+    }
+  }
+}
+
+function decisionOf(question: Question<unknown>, outcome: Outcome): Decision {
+  const held = typeof outcome === 'object' ? 8 * outcome.length : String(outcome).length;
+  return { ...question, bytes: decisionBytes + (question.bytes ?? 0) + held, outcome };
+}
+
+function hasOutcome(decision: Decision, value: unknown): boolean {
+  const [before, now] = [decision.outcome, decision.outcomeOf(value)];
+  if (typeof before !== 'object' || typeof now !== 'object') return before === now;
+  return before.length === now.length && before.every((each, at) => each === now[at]);
+}

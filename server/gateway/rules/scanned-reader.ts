@@ -1,0 +1,134 @@
+import type { ListPrefix } from '#server/graph/cache-key.ts';
+import type { Declarations } from '#server/graph/declarations.ts';
+import type { Association, Entity } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { AssociatedCondition, Conditions } from '#server/graph/query/indexed-query.ts';
+import { Scan, tooManyAssociated, type ScannedGraph, type Truth } from '#server/graph/query/scan.ts';
+import type { SubjectProperty } from '#server/graph/rules/access-rules.ts';
+import { subjectEntity } from '#server/graph/rules/subject-entity.ts';
+import { allOf, andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import type { GraphReader, Reader } from '../context/reader.ts';
+import type { MemoReader } from '../context/run-memo.ts';
+import type { Actor } from './actors.ts';
+
+/** Reads the whole graph, including hidden entities. */
+export type UnfilteredReader = GraphReader & MemoReader & Pick<Reader, 'work' | 'charge' | 'queryIfIndexed'>;
+
+/** The part of it by which rules are decided. */
+export type RuleReader = Omit<UnfilteredReader, 'count' | 'queryIfIndexed'>;
+
+/** Lets `Scan` decide conditions in a query. It works on the values that are in memory, and begins again when the missing ones are loaded. */
+export class ScannedReader implements ScannedGraph {
+  readonly #reader: RuleReader;
+  readonly #scan: Scan;
+  /** Null as a result: it depends on `lostProperties`. */
+  #searched: Map<AssociatedCondition, Map<string, MaybePromise<boolean | null>>> | null = null;
+  #searchedInRun = -1;
+  /** Of the present attempt at a decision. */
+  #loading: Promise<unknown>[] | null = null;
+  #lookups = 0;
+
+  constructor(reader: RuleReader, declarations: Declarations) {
+    this.#reader = reader;
+    this.#scan = new Scan(declarations, this);
+  }
+
+  /** Whether an entity is known to meet the conditions. */
+  holdsFor(id: EntityId, where: Conditions): MaybePromise<boolean> {
+    return where.length === 0 || this.decide(() => this.#scan.holdsFor(id, where), false);
+  }
+
+  /** The same for an entity that is loaded already. */
+  meets(entity: Entity, where: Conditions): MaybePromise<boolean> {
+    return where.length === 0 || this.decide(() => this.#scan.meets({ entity, edge: null }, where), false);
+  }
+
+  /** The entity that a client acts as. Null: it has none. */
+  personOf(client: Pick<Actor, 'person' | 'subject'>, property: SubjectProperty): MaybePromise<EntityId | null> {
+    return client.person ?? this.decide(() => subjectEntity(this, property, client.subject), null);
+  }
+
+  /** Calls `attempt`, and again after each load, until all values that it needs are in memory. `ifUnknown`: the decision if it depends on `lostProperties`. */
+  decide<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
+    return this.#reader.work.step(() => {
+      // The search of a list is an attempt within another one.
+      const [outerLoading, outerLookups] = [this.#loading, this.#lookups];
+      this.#loading = null;
+      this.#lookups = 0;
+      try {
+        const decision = attempt();
+        return decision === undefined ? this.#decideWhenLoaded(attempt, ifUnknown) : decision;
+      } finally {
+        this.#loading = outerLoading;
+        this.#lookups = outerLookups;
+      }
+    });
+  }
+
+  #decideWhenLoaded<Decision>(attempt: () => Decision | undefined, ifUnknown: Decision): MaybePromise<Decision> {
+    if (this.#loading === null) return ifUnknown;
+    // The next attempt repeats them. A query that is within the limit with a full cache must also be with an empty one.
+    this.#reader.charge(-this.#lookups);
+    return andThen(allOf(this.#loading), () => this.decide(attempt, ifUnknown));
+  }
+
+  entity(id: EntityId): Entity | null | undefined {
+    return this.#lookedUp(this.#reader.entity(id));
+  }
+
+  unique(type: EntityType, key: string): EntityId | null | undefined {
+    return this.#lookedUp(this.#reader.unique(type, key));
+  }
+
+  association(from: EntityId, type: AssociationType, to: EntityId): Association | null | undefined {
+    return this.#lookedUp(this.#reader.association(from, type, to));
+  }
+
+  list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined {
+    return this.#lookedUp(this.#reader.list(from, type, length));
+  }
+
+  once(condition: AssociatedCondition, part: string, search: () => Truth): Truth {
+    if (this.#searched === null || this.#searchedInRun !== this.#reader.run) this.#searched = new Map();
+    this.#searchedInRun = this.#reader.run;
+    const results = this.#searched.get(condition) ?? new Map<string, MaybePromise<boolean | null>>();
+    this.#searched.set(condition, results);
+    let result = results.get(part);
+    if (result === undefined) {
+      result = andThen(this.decide(search, null), (value) => {
+        // The result replaces its promise, since the next attempt must find it without waiting.
+        results.set(part, value);
+        return value;
+      });
+      results.set(part, result);
+    }
+    return this.#inMemory(result) ?? undefined;
+  }
+
+  askDatabase(from: EntityId, condition: AssociatedCondition): Truth {
+    const entity = this.entity(from);
+    if (!entity) return entity === null ? false : undefined;
+    const where: Conditions = [{ kind: 'ids', ids: [from] }, condition];
+    const result = this.#lookedUp(
+      this.#reader.query({ kind: 'count-indexed', type: entity.type, within: null, where }),
+    );
+    if (result === undefined || result.kind === 'number') return result && result.value > 0;
+    throw result.kind === 'index-missing' ? indexMissing() : tooManyAssociated();
+  }
+
+  #lookedUp<Value>(value: MaybePromise<Value>): Value | undefined {
+    this.#lookups += 1;
+    return this.#inMemory(value);
+  }
+
+  #inMemory<Value>(value: MaybePromise<Value>): Value | undefined {
+    if (!isPromise(value)) return value;
+    (this.#loading ??= []).push(value);
+    return undefined;
+  }
+}
+
+export function indexMissing(): GraphError {
+  return new GraphError('DATABASE_BEHIND', 'the database is still building an index that this list needs: try again');
+}

@@ -1,0 +1,75 @@
+import type { Entity } from '#server/graph/entity.ts';
+import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
+import { unparsedProperties, withoutProperties } from '#server/graph/payload/large-properties.ts';
+import { isOpen } from '#server/graph/rules/access-rules.ts';
+import type { GuardedProperty, ReadRights } from '#server/graph/rules/read-rights.ts';
+import { propertyName } from '#server/graph/schema-names.ts';
+import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { RunMemo, type MemoReader } from '../context/run-memo.ts';
+import type { Authorizer, VisibleEntity } from './read-authorizer.ts';
+
+/** The same text for entities of a type of which the same properties are hidden. */
+export function unreadableOf({ unreadable }: VisibleEntity): string {
+  return unreadable === undefined ? '' : [...unreadable].join();
+}
+
+/** Which entities and properties a client may read. It asks about each entity once in each run of an operation. */
+export class VisibleEntities {
+  readonly #rights: ReadRights;
+  readonly #authorizer: Authorizer;
+  readonly #decisions: RunMemo<EntityId, boolean>;
+  /** The client may read these entities if they have this type. An older association may lead to another one. */
+  readonly #allowed: RunMemo<EntityId, EntityType>;
+  readonly #readable: RunMemo<EntityId, VisibleEntity>;
+
+  constructor(reader: MemoReader, rights: ReadRights, authorizer: Authorizer) {
+    this.#rights = rights;
+    this.#authorizer = authorizer;
+    this.#decisions = new RunMemo(reader);
+    this.#allowed = new RunMemo(reader);
+    this.#readable = new RunMemo(reader);
+  }
+
+  /** Undefined: it has not been decided yet. */
+  known(id: EntityId, types: string): MaybePromise<boolean> | undefined {
+    return this.#allowed.known(id) === types || this.#decisions.known(id);
+  }
+
+  mayRead({ id, type }: Entity): MaybePromise<boolean> {
+    const rule = this.#rights.ruleOf(type);
+    return isOpen(rule) || (this.known(id, type) ?? this.#decisions.set(id, this.#authorizer.allows(rule, id)));
+  }
+
+  /** Records that the client may read an entity, because it may read all of a list. */
+  allow(id: EntityId, type: EntityType): void {
+    void this.#allowed.set(id, type);
+  }
+
+  /** The entity without the properties that the client may not read. */
+  readable(entity: Entity): MaybePromise<VisibleEntity> {
+    const guarded = this.#rights.guardedOf(entity.type);
+    if (guarded === undefined) return entity;
+    return this.#readable.get(entity.id, () =>
+      andThen(allOf(guarded.map(({ rule }) => this.#authorizer.allows(rule, entity.id))), (isAllowed) =>
+        without(
+          entity,
+          guarded.filter((_, position) => isAllowed[position] === false),
+        ),
+      ),
+    );
+  }
+}
+
+function without(entity: Entity, hidden: readonly GuardedProperty[]): VisibleEntity {
+  if (hidden.length === 0) return entity;
+  const unreadable = new Set(hidden.map(({ property }) => property.name));
+  // A value may also be stored under the present name of the property, or follow from an accumulator.
+  const names = new Set(
+    hidden.flatMap(({ property }) => [property.name, propertyName(property), property.computed?.key]),
+  );
+  const shown = (): Entity['properties'] =>
+    Object.fromEntries(Object.entries(entity.properties).filter(([name]) => !names.has(name)));
+  if (unparsedProperties(entity) === undefined) return { ...entity, properties: shown(), unreadable };
+  // Large properties are parsed only when they are read, and are not kept.
+  return Object.defineProperty({ ...withoutProperties(entity), unreadable }, 'properties', { get: shown });
+}

@@ -1,0 +1,65 @@
+// Goal: where the owner of a list decides who reads its entities, these are not checked one by one. Method: the cache is empty, so fills show all look-ups.
+import { expect, test } from 'vitest';
+import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
+
+const types = (listed: string): string => `
+  type Person @entity(key: "login") {
+    login: String! @subject
+    blocked: [Person!]! @association(type: "bars", inverse: "barredby")
+  }
+  type Club @entity(key: "slug") {
+    slug: String!
+    isOpen: Boolean! @index
+    members: [Person!]! @association(type: "has", inverse: "in")
+    notes: [${listed}!]! @association(type: "holds", inverse: "heldby")
+    news: [${listed}!]! @through(paths: ["notes"])
+  }
+  type ${listed} @entity
+    @access(read: ["everybody"], where: { club: { isOpen: { eq: true } } })
+    @access(read: ["club.members"])
+    @deny(read: ["author.barredby"]) {
+    stars: Int! @index
+    author: Person @association(type: "writtenby", inverse: "wrote")
+    club: Club @association(type: "heldby", inverse: "holds")
+  }`;
+const served = schemaWith(types('Note'));
+
+/** Ada and Bob are members, and each has written a note. Bob has blocked Ada. */
+async function club(isOpen: boolean) {
+  const gateway = new TestGateway(served);
+  const operations = [
+    { createPerson: { login: 'ada' } },
+    { createPerson: { login: 'bob', blocked: ['#0'] } },
+    { createClub: { slug: 'chess', isOpen, members: ['#0', '#1'] } },
+    { createNote: { stars: 1, author: '#0', club: '#2' } },
+    { createNote: { stars: 2, author: '#1', club: '#2' } },
+    { createPerson: { login: 'cyd' } },
+  ];
+  const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+  return { gateway, note: textAt(await gateway.data(batch, { operations }), 'batch', 'ids', 3) };
+}
+
+test.each([
+  { isOpen: true, subject: null, seen: [2, 1], checksEach: false },
+  { isOpen: false, subject: 'ada', seen: [2, 1], checksEach: false },
+  { isOpen: false, subject: 'cyd', seen: [], checksEach: false },
+  { isOpen: true, subject: 'bob', seen: [2], checksEach: true },
+])('$subject reads the notes of a club (open: $isOpen)', async ({ isOpen, subject, seen, checksEach }) => {
+  const { gateway } = await club(isOpen);
+  gateway.subject = subject;
+  gateway.node.forget();
+  for (const list of ['notes', 'notes(orderBy: { stars: DESC })', 'news'])
+    expect(await gateway.data(`{ club(slug: "chess") { list: ${list} { totalCount nodes { stars } } } }`)).toEqual({
+      club: { list: { totalCount: seen.length, nodes: seen.map((stars) => ({ stars })) } },
+    });
+  const read = gateway.node.state.fills.flatMap(({ keys }) => keys);
+  expect(read.some((key) => key.kind === 'list' && key.type === 'heldby')).toBe(checksEach);
+});
+
+test('an entity from before the list had its type keeps its own rule', async () => {
+  const { gateway, note } = await club(true);
+  const later = schemaWith(`${types('Memo')} type Note @entity @access(read: []) { stars: Int! }`);
+  const ada = Object.assign(new TestGateway(later, gateway.node), { subject: 'ada' });
+  const data = await ada.data(`{ club(slug: "chess") { notes { edges { time } } } note(id: "${note}") { stars } }`);
+  expect(data['note']).toBeNull();
+});

@@ -1,0 +1,99 @@
+import type { CacheKey } from '../cache-key.ts';
+import type { Declarations } from '../declarations.ts';
+import type { EntityId } from '../identifiers.ts';
+import type { AssociatedCondition } from '../query/indexed-query.ts';
+import { Scan, type ScannedGraph, type Truth } from '../query/scan.ts';
+import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '../rules/callers.ts';
+import { deletionUnderWay, watchesDeletions } from '../rules/during-deletion.ts';
+import { RuleConditions } from '../rules/rule-conditions.ts';
+import type { GraphOverlay } from './graph-overlay.ts';
+import { KeysMissing, type GraphView } from './graph-view.ts';
+
+/** The leader serves nobody and sends no heartbeat while it checks a command. So a check may only read so many values and edges. */
+export interface Budget {
+  readonly readsMax: number;
+  readonly exceeded: () => Error;
+}
+
+/** The graph on which the leader checks conditions and rules. It counts what is read, and notes what the view lacks. */
+export class CheckedGraph implements GraphView, ScannedGraph {
+  readonly declarations: Declarations;
+  readonly scan: Scan;
+  readonly #view: GraphOverlay;
+  readonly #budget: Budget;
+  readonly #missing: CacheKey[] = [];
+  readonly #searched = new Map<AssociatedCondition, Map<string, Truth>>();
+  #reads = 0;
+
+  constructor(view: GraphOverlay, declarations: Declarations, budget: Budget) {
+    this.declarations = declarations;
+    this.scan = new Scan(declarations, this);
+    this.#view = view;
+    this.#budget = budget;
+  }
+
+  /**
+   * What the rules mean for a client. Call it again after the graph has changed: it forgets the results of searches. `callers`: by default, those that the
+   * subject meets now.
+   */
+  rulesFor(subject: EntityId | null, callers?: MetCallers): RuleConditions {
+    const { declarations } = this;
+    this.#searched.clear();
+    const isDeleting =
+      watchesDeletions(declarations) && typeof this.unique(deletionUnderWay.type, deletionUnderWay.key) === 'number';
+    return new RuleConditions(declarations, {
+      subject,
+      callers: callers ?? this.#callersMetBy(subject, isDeleting),
+      isDeleting,
+      isPaired: (type) => declarations.associations.get(type)?.formerInverses === undefined,
+    });
+  }
+
+  #callersMetBy(subject: EntityId | null, isDeleting: boolean): MetCallers {
+    const { declarations, scan } = this;
+    if (subject === null || callersOf(declarations).length === 0) return noCallers;
+    const proofs = proofsFor(declarations, this.entity(subject) ?? null, isDeleting);
+    return metCallers(
+      declarations,
+      proofs.map((proof) => scan.holdsFor(subject, proof) === true),
+    );
+  }
+
+  /** Throws KeysMissing with all that the view has lacked so far. */
+  needAll(): void {
+    if (this.#missing.length > 0) throw new KeysMissing(this.#missing);
+  }
+
+  readonly entity: GraphView['entity'] = (id) => this.#noted(this.#view.entity(id), { kind: 'entity', id });
+
+  readonly unique: GraphView['unique'] = (type, key) =>
+    this.#noted(this.#view.unique(type, key), { kind: 'unique', type, key });
+
+  readonly association: GraphView['association'] = (from, type, to) =>
+    this.#noted(this.#view.association(from, type, to), { kind: 'association', from, type, to });
+
+  readonly count: GraphView['count'] = (from, type) =>
+    this.#noted(this.#view.count(from, type), { kind: 'count', from, type });
+
+  readonly list: GraphView['list'] = (from, type, length) => {
+    const prefix = this.#view.list(from, type, length);
+    if (length > 1) this.#reads += prefix?.edges.length ?? 0;
+    // The changes in flight may have shortened the list that is loaded.
+    return this.#noted(prefix, { kind: 'list', from, type, length: this.#view.lengthBelow(from, type, length) });
+  };
+
+  once(condition: AssociatedCondition, part: string, search: () => Truth): Truth {
+    const results = this.#searched.get(condition) ?? new Map<string, Truth>();
+    this.#searched.set(condition, results);
+    if (!results.has(part)) results.set(part, search());
+    return results.get(part);
+  }
+
+  #noted<Value>(value: Value | undefined, key: CacheKey): Value | undefined {
+    if (value === undefined) this.#missing.push(key);
+    if (++this.#reads <= this.#budget.readsMax) return value;
+    // With the missing values, the check may end sooner.
+    this.needAll();
+    throw this.#budget.exceeded();
+  }
+}

@@ -1,0 +1,51 @@
+/** Decides the conditions that rules have on the caller. They are the same at every entity, so each is decided once, before any rule is. */
+import type { Declarations } from '../declarations.ts';
+import { credentialsProperty, type Entity } from '../entity.ts';
+import { oncePer } from '../once-per.ts';
+import type { Conditions } from '../query/indexed-query.ts';
+import { lostProperties, precompiled } from '../query/scan.ts';
+import { allRules, clausesOf, type CallerCondition } from './access-rules.ts';
+import { amongStaying, staying } from './during-deletion.ts';
+import { mapAssociated, never, not } from './logic.ts';
+
+/** The keys of the conditions that hold for one client. A client without an entity meets none. */
+export type MetCallers = ReadonlySet<string>;
+
+export const noCallers: MetCallers = new Set();
+
+/** All conditions on the caller in a schema, each once. */
+export const callersOf = oncePer(({ rules }: Declarations): readonly CallerCondition[] => {
+  const stated = (rules === undefined ? [] : allRules(rules)).flatMap(clausesOf).flatMap(({ caller }) => caller ?? []);
+  return [...new Map(stated.map((caller) => [caller.key, caller])).values()];
+});
+
+/**
+ * For each of `callersOf`, what a person must be known to meet to get its grant, or to escape its denial. So rules fail closed where a value is unknown,
+ * and for a person who is being deleted, whose bans may be gone already.
+ */
+export function proofsFor(declarations: Declarations, person: Entity | null, isDeleting: boolean): Conditions[] {
+  return callersOf(declarations).map((caller) => {
+    if (person === null || person.properties === lostProperties || person.deletingKey !== null) return never;
+    const { hasConfirmedEmail: wanted, isOfDenial } = caller;
+    if (wanted !== null && wanted !== hasConfirmedEmail(person)) return isOfDenial ? [] : never;
+    const proof = proofOf(caller);
+    return isDeleting ? [...amongStaying(declarations, proof), ...staying(declarations, person.type)] : proof;
+  });
+}
+
+/** `areProven`: for each of `proofsFor`, whether the person is known to meet it. */
+export function metCallers(declarations: Declarations, areProven: readonly boolean[]): MetCallers {
+  const met = callersOf(declarations).filter(({ isOfDenial }, at) => areProven[at] !== isOfDenial);
+  return new Set(met.map(({ key }) => key));
+}
+
+const proofOf = oncePer(({ where, isOfDenial }: CallerCondition): Conditions => {
+  // An association may be older than its inverse.
+  const forward = mapAssociated(where, (condition) => [{ ...condition, inverse: null }]);
+  return precompiled(isOfDenial ? not(forward) : forward);
+});
+
+function hasConfirmedEmail({ properties }: Entity): boolean {
+  const account = properties[credentialsProperty];
+  return typeof account === 'object' && account !== null && 'email' in account && typeof account['email'] === 'string';
+}

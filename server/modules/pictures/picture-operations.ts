@@ -1,0 +1,151 @@
+/** The operations that add and remove pictures, at the leader. See `stored-pictures.ts`. */
+import type { Properties } from '#server/graph/entity.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { PropertyChanges } from '#server/graph/evaluation/command.ts';
+import type { EvaluationContext } from '#server/graph/evaluation/evaluation-context.ts';
+import type { ModuleOperation } from '#server/graph/evaluation/graph-module.ts';
+import { Refusal } from '#server/graph/evaluation/refusal.ts';
+import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
+import { identify, leaseOf, leases, putLease, usesOf } from './evaluate-pictures.ts';
+import type { Dimensions } from './picture-sizes.ts';
+import {
+  checkedMediaType,
+  keyOfPicture,
+  leasesId,
+  objectName,
+  pictureAddress,
+  pictureBytesMax,
+  pictureKey,
+  pictureLease,
+  pictureTombstone,
+  pictureType,
+  pictureUse,
+  privateKeyOf,
+  signingKey,
+} from './stored-pictures.ts';
+
+/** For mixed nodes of 0.3.0: they know only the first two, and would ignore a field that makes a picture private. */
+export const pictureOperations: Readonly<Record<string, ModuleOperation>> = {
+  'add-picture': { check: checkSmall, evaluate: addSmall((hash) => hash) },
+  'expire-pictures': { check: checkExpiry, evaluate: expirePictures },
+  'add-private-picture': { check: checkSmall, evaluate: addSmall(privateKeyOf) },
+  'begin-picture': { check: checkLarge, evaluate: beginLarge },
+  'finish-picture': { check: checkFinished, evaluate: finishLarge },
+  'forget-pictures': { check: checkIds, evaluate: removeTombstones },
+};
+
+/** Given for a private picture. */
+type Privacy = { readonly secret?: string; readonly sender?: string };
+
+/** `data`: the bytes in base64. */
+function checkSmall({ data }: PropertyChanges): void {
+  if (typeof data !== 'string') throw new GraphError('BAD_INPUT', 'a picture must be sent as base64');
+  const bytes = Buffer.from(data, 'base64');
+  if (bytes.length > pictureBytesMax)
+    throw new GraphError('TOO_LARGE', `the picture has ${bytes.length} bytes; at most ${pictureBytesMax} are allowed`);
+  checkedMediaType(bytes);
+}
+
+function checkLarge({ key }: PropertyChanges): void {
+  if (typeof key !== 'string' || pictureKey(pictureAddress(key)) === null)
+    throw new GraphError('BAD_INPUT', 'the mutation must name a picture');
+}
+
+function checkFinished(input: PropertyChanges): void {
+  checkLarge(input);
+  const { id, type, width, height } = input;
+  if (typeof type !== 'string' || ![id, width, height].every(Number.isSafeInteger))
+    throw new GraphError('BAD_INPUT', 'the mutation must describe a picture');
+}
+
+function checkExpiry({ before, hashes }: PropertyChanges): void {
+  if (typeof before !== 'number' || !Array.isArray(hashes) || hashes.some((each) => typeof each !== 'string'))
+    throw new GraphError('BAD_INPUT', 'the mutation must name pictures and a time');
+}
+
+function checkIds({ ids }: PropertyChanges): void {
+  if (!Array.isArray(ids) || !ids.every(Number.isSafeInteger))
+    throw new GraphError('BAD_INPUT', 'the mutation must name pictures');
+}
+
+function addSmall(keyOf: (hash: string) => string) {
+  return (input: { readonly data: string } & Partial<Dimensions> & Privacy, context: EvaluationContext): void => {
+    const { data, width, height } = input;
+    const properties = width === undefined || height === undefined ? { data } : { data, width, height };
+    add({ ...input, key: keyOf(keyOfPicture(Buffer.from(data, 'base64'))) }, properties, context);
+  };
+}
+
+/** The lease keeps the picture, and so the name of its object, while the bytes are written. */
+function beginLarge(input: { readonly key: string } & Privacy, context: EvaluationContext): void {
+  add(input, {}, context);
+}
+
+/** The bytes are durable, so entities may refer to the picture from now on. */
+function finishLarge(
+  { key, id, type, width, height }: { readonly key: string; readonly id: EntityId; readonly type: string } & Dimensions,
+  { draft }: EvaluationContext,
+): void {
+  const begun = draft.unique(pictureType, key) === id ? draft.entity(id) : null;
+  if (begun === null) throw new Refusal('NOT_FOUND', 'the picture was removed during its upload: send it again');
+  const properties = { type, width, height };
+  draft.putEntity({ ...begun, properties, updatedAt: draft.now, version: draft.index }, { created: false });
+}
+
+/** A picture that is there already only gets a new lease. */
+function add(
+  { key, secret, sender }: { readonly key: string } & Privacy,
+  properties: Properties,
+  context: EvaluationContext,
+): void {
+  if (secret !== undefined) createIfMissing(signingKey, { secret }, context);
+  const id = createIfMissing({ type: pictureType, key }, properties, context);
+  context.draft.need([leases, leaseOf(id)]);
+  putLease(context.draft, { id, key }, sender);
+}
+
+function createIfMissing(
+  { type, key }: { readonly type: EntityType; readonly key: string },
+  properties: Properties,
+  { draft, nextId }: EvaluationContext,
+): EntityId {
+  const present = draft.unique(type, key);
+  if (present !== null) return present;
+  const { index: version, now } = draft;
+  const entity = { id: nextId(), type, properties, createdAt: now, updatedAt: now, version, deletingKey: null };
+  draft.putEntity(entity, { created: true });
+  draft.putKey(type, key, entity.id);
+  return entity.id;
+}
+
+const tombstones = { kind: 'count', from: leasesId, type: pictureTombstone.type } as const;
+
+/** Ends the leases that began before a time. The pictures to which nothing refers are removed. */
+function expirePictures(
+  { hashes, before }: { readonly hashes: readonly string[]; readonly before: number },
+  { draft }: EvaluationContext,
+): void {
+  const pictures = identify(draft, hashes);
+  draft.need([leases, tombstones, ...pictures.flatMap(({ id }) => [leaseOf(id), usesOf(id)])]);
+  const ended = pictures.filter(
+    ({ id }) => (draft.association(leasesId, pictureLease.type, id)?.time ?? before) < before,
+  );
+  const unused = ended.filter(({ id }) => draft.count(id, pictureUse.type) === 0);
+  draft.need(unused.map(({ id }) => ({ kind: 'entity', id })));
+  for (const { id } of ended) draft.removeEdge({ from: leasesId, declaration: pictureLease, to: id });
+  for (const { id, key } of unused) {
+    if (draft.entity(id)?.properties['data'] === undefined) {
+      const edge = { from: leasesId, declaration: pictureTombstone, to: id };
+      draft.putEdge(edge, { time: draft.now, properties: { name: objectName(key, id) }, isNew: true });
+    }
+    draft.removeKey(pictureType, key);
+    draft.removeEntity({ id, type: pictureType });
+  }
+}
+
+function removeTombstones({ ids }: { readonly ids: readonly EntityId[] }, { draft }: EvaluationContext): void {
+  draft.need([tombstones, ...ids.map((to) => ({ ...tombstones, kind: 'association', to }) as const)]);
+  for (const to of ids)
+    if (draft.association(leasesId, pictureTombstone.type, to) !== null)
+      draft.removeEdge({ from: leasesId, declaration: pictureTombstone, to });
+}

@@ -1,0 +1,155 @@
+import { createHash, randomBytes } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import type { Actor } from '#server/gateway/rules/actors.ts';
+import { authorizeAction } from '#server/gateway/rules/authorize-action.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { PropertyChanges, Session } from '#server/graph/evaluation/command.ts';
+import { sendingPictures } from '#server/graph/rules/actions.ts';
+import { decoder } from './decoder.ts';
+import { readAs, readPicture, type PictureStorage } from './picture-files.ts';
+import { senderName } from './private-pictures.ts';
+import { withScratchFile } from './store/scratch-folder.ts';
+import {
+  checkedMediaType,
+  keyOfPicture,
+  largePictureBytesMax,
+  objectName,
+  pictureAddress,
+  pictureBytesMax,
+  privateKeyOf,
+  sizedName,
+} from './stored-pictures.ts';
+
+/** How many small pictures a gateway sends to the leader at once. Each takes its size several times until it is in the log. */
+const smallUploadsMax = 16;
+/** Large ones take space in the scratch folder, and may arrive slowly. */
+const largeUploadsMax = { all: 64, ofClient: 16 };
+
+export interface Upload {
+  readonly isPrivate: boolean;
+  /** The name under which the uploads of a client are counted. */
+  readonly client: string;
+  /** Undefined: no rules bind the client. */
+  readonly actor: Actor | undefined;
+  readonly session?: Session | undefined;
+  readonly requestId: string;
+  readonly traceparent: string | null;
+  /** Called when the rest of a large picture is awaited. */
+  readonly onLarge?: () => void;
+}
+
+type UploadHost = PictureStorage & Parameters<typeof authorizeAction>[0];
+type Chunks = AsyncIterator<Uint8Array>;
+
+/** Adds pictures: small ones to the log, and large ones to the store. */
+export class PictureUploads {
+  readonly #storage: UploadHost;
+  readonly #small = new Set<Upload>();
+  readonly #large = new Set<Upload>();
+
+  constructor(storage: UploadHost) {
+    this.#storage = storage;
+  }
+
+  /** Resolves to the address of the picture, once it is committed. Rejects with GraphError, and may then leave chunks unread. */
+  async add(chunks: Chunks, upload: Upload): Promise<string> {
+    await authorizeAction(this.#storage, upload.actor, sendingPictures);
+    const head = await readHead(chunks);
+    checkedMediaType(head);
+    try {
+      const isSmall = head.length <= pictureBytesMax;
+      return pictureAddress(await (isSmall ? this.#addSmall(head, upload) : this.#addLarge(head, chunks, upload)));
+    } finally {
+      this.#small.delete(upload);
+      this.#large.delete(upload);
+    }
+  }
+
+  async #addSmall(input: Buffer, upload: Upload): Promise<string> {
+    if (this.#small.size >= smallUploadsMax)
+      throw new GraphError('OVERLOADED', `${smallUploadsMax} pictures wait for the leader already`);
+    this.#small.add(upload);
+    const [data, key] = [input.toString('base64'), keyOfPicture(input)];
+    if (upload.isPrivate) {
+      const { original } = await decoder.decode({ input, size: 'tiny' });
+      await this.#commit('add-private-picture', { data, ...original, ...privateInput(upload) }, upload);
+      return privateKeyOf(key);
+    }
+    // For clients of 0.3.0: it has checked only the first bytes of such a file, and has not needed sharp.
+    const decoded = await decoder.decode({ input, size: null }).catch(() => null);
+    await this.#commit('add-picture', { data, ...decoded?.original }, upload);
+    return key;
+  }
+
+  /** The graph learns of an object before it is written, so that it can remove what an interrupted upload has left. */
+  async #addLarge(head: Buffer, rest: Chunks, upload: Upload): Promise<string> {
+    const { scratch, service, store } = this.#storage;
+    if (scratch === null)
+      throw new GraphError(
+        'TOO_LARGE',
+        `pictures of more than ${pictureBytesMax} bytes need a store that all nodes share: set INSTAFACE_PICTURE_STORE`,
+      );
+    this.#admitLarge(upload);
+    return withScratchFile(scratch, async (input) => {
+      const hash = await receive(head, rest, input);
+      const key = upload.isPrivate ? privateKeyOf(hash) : hash;
+      // Only decoding all of it shows whether a file is damaged.
+      const { original, webp } = await decoder.decode({ input, size: 'tiny' });
+      await this.#commit('begin-picture', { key, ...(upload.isPrivate && privateInput(upload)) }, upload);
+      const begun = await readAs(service, 'LINEARIZABLE', (reader) => readPicture(reader, key));
+      if (begun === null) throw new GraphError('BUSY', 'the picture was removed during its upload: send it again');
+      const name = objectName(key, begun.id);
+      await store.put(name, input);
+      await store.put(sizedName(name, 'tiny'), webp);
+      await this.#commit('finish-picture', { key, id: begun.id, type: checkedMediaType(head), ...original }, upload);
+      return key;
+    });
+  }
+
+  #admitLarge(upload: Upload): void {
+    const ofClient = [...this.#large].filter(({ client }) => client === upload.client);
+    if (this.#large.size >= largeUploadsMax.all || ofClient.length >= largeUploadsMax.ofClient)
+      throw new GraphError('OVERLOADED', 'too many large pictures are being sent at once');
+    this.#large.add(upload);
+    upload.onLarge?.();
+  }
+
+  async #commit(name: string, input: PropertyChanges, { session, requestId, traceparent }: Upload): Promise<void> {
+    const command = { operations: [{ kind: 'module', name, input }], ...(session && { session }) } as const;
+    await this.#storage.service.mutate({ command, idempotencyKey: null, requestId, traceparent });
+  }
+}
+
+/** The leader evaluates without random numbers. So each upload offers a secret, and the first one is kept. */
+function privateInput({ actor }: Upload): PropertyChanges {
+  return { secret: randomBytes(32).toString('base64url'), ...(actor && { sender: senderName(actor) }) };
+}
+
+/** All of a small picture, or enough to know that it is a large one. */
+async function readHead(chunks: Chunks): Promise<Buffer> {
+  const parts: Uint8Array[] = [];
+  for (let bytes = 0; bytes <= pictureBytesMax;) {
+    const next = await chunks.next();
+    if (next.done === true) break;
+    parts.push(next.value);
+    bytes += next.value.length;
+  }
+  return Buffer.concat(parts);
+}
+
+/** Writes the picture into a file, and returns its hash. */
+async function receive(head: Uint8Array, rest: Chunks, path: string): Promise<string> {
+  const hash = createHash('sha256');
+  async function* counted(): AsyncGenerator<Uint8Array> {
+    let bytes = 0;
+    for (let next: IteratorResult<Uint8Array> = { value: head }; next.done !== true; next = await rest.next()) {
+      bytes += next.value.length;
+      if (bytes > largePictureBytesMax)
+        throw new GraphError('TOO_LARGE', `a picture may have at most ${largePictureBytesMax} bytes`);
+      hash.update(next.value);
+      yield next.value;
+    }
+  }
+  await writeFile(path, counted(), { mode: 0o600 });
+  return hash.digest('base64url');
+}

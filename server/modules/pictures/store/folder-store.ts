@@ -1,0 +1,50 @@
+import { copyFile, open, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { syncFolder } from '#consensus/storage/disk.ts';
+import type { ObjectStore, StoredObject } from './object-store.ts';
+import { withScratchFile } from './scratch-folder.ts';
+import { WorkQueue } from './work-queue.ts';
+
+export class FolderStore implements ObjectStore {
+  readonly #folder: string;
+  /** Node has few threads for files, and the log needs one of them. */
+  readonly #writes = new WorkQueue();
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  put(name: string, content: Uint8Array | string): Promise<void> {
+    const write = async (path: string): Promise<void> => {
+      await (typeof content === 'string' ? copyFile(content, path) : writeFile(path, content, { mode: 0o600 }));
+      const file = await open(path, 'r+');
+      try {
+        await file.sync();
+      } finally {
+        await file.close();
+      }
+      await rename(path, join(this.#folder, name));
+      await syncFolder(this.#folder);
+      // The folder itself may be new.
+      await syncFolder(dirname(this.#folder));
+    };
+    return this.#writes.run(() => withScratchFile(join(this.#folder, '.unfinished'), write));
+  }
+
+  async get(name: string): Promise<StoredObject | null> {
+    const file = await open(join(this.#folder, name)).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'ENOENT') return null;
+      throw error;
+    });
+    try {
+      return file && { bytes: (await file.stat()).size, body: file.createReadStream() };
+    } catch (error) {
+      await file?.close();
+      throw error;
+    }
+  }
+
+  remove(name: string): Promise<void> {
+    return rm(join(this.#folder, name), { force: true });
+  }
+}

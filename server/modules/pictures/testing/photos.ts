@@ -1,0 +1,21 @@
+import sharp from 'sharp';
+
+/**
+ * A JPEG file as from a phone that was held upright: stored sideways, and with its location. Upright it has 400 × 600 pixels. It is filled up to `bytes`
+ * with `name`, which decoders ignore.
+ */
+export async function photo(name: string, bytes = 400_000): Promise<Buffer<ArrayBuffer>> {
+  const file = await sharp({ create: { width: 600, height: 400, channels: 3, background: 'teal' } })
+    .withMetadata({ orientation: 6 })
+    .withExifMerge({ IFD3: { GPSLatitudeRef: 'N', GPSLatitude: '51/1 30/1 3230/100' } })
+    .jpeg()
+    .toBuffer();
+  return Buffer.concat([file, Buffer.alloc(bytes - file.length, name)]);
+}
+
+/** The status for an address, or `same` if the answer is this file. */
+export async function download(origin: string, address: string, file?: Buffer): Promise<number | 'same'> {
+  const response = await fetch(`${origin}/${address}`);
+  const body = Buffer.from(await response.arrayBuffer());
+  return file?.equals(body) === true ? 'same' : response.status;
+}

@@ -1,0 +1,64 @@
+import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
+import type { Config } from '#server/config/config.ts';
+import { Deliveries } from '#server/functions/deliveries.ts';
+import type { ExecuteOperation } from '#server/functions/function-operations.ts';
+import type { FunctionsOfApp } from '#server/functions/functions-of-app.ts';
+import type { Jobs } from '#server/functions/jobs.ts';
+import type { AsyncFunctions } from '#server/gateway/context/async-functions.ts';
+import type { Log } from '#server/observability/logger.ts';
+
+interface AsyncOptions {
+  readonly config: Config;
+  readonly functions: FunctionsOfApp | null;
+  readonly service: InstafaceNode;
+  readonly log: Log;
+  readonly say?: (line: string) => void;
+}
+
+/** What is added last is closed first. */
+type Opened = { add(close: () => unknown): void };
+
+/** Runs the async functions of the app. A gateway calls them with `forGateway`. Their operations wait until `executeWith` has that gateway. */
+export async function openAsyncFunctions(options: AsyncOptions, opened: Opened) {
+  const { config, functions, log, say, service } = options;
+  let jobs: Jobs | null = null;
+  const run: Jobs['runUnstored'] = async (call) => jobs?.runUnstored(call) ?? { kind: 'interrupted' };
+  const deliveries = new Deliveries({ names: functions?.loaded.jobs ?? [], run, say, log });
+  opened.add(() => deliveries.close());
+  const gateway = Promise.withResolvers<ExecuteOperation>();
+  const asyncFunctions = await openCalls(options, async (...given) => (await gateway.promise)(...given), opened);
+  const executeWith = async (execute: ExecuteOperation): Promise<void> => {
+    gateway.resolve(execute);
+    if (functions === null || !config.doesJobs) return;
+    const { Jobs } = await import('#server/functions/jobs.ts');
+    jobs = new Jobs({ functions, service, execute, timings: config.timings, log });
+    opened.add(() => jobs?.close());
+  };
+  return {
+    forGateway: { deliver: deliveries.deliver, asyncFunctions, routes: functions?.loaded.routes ?? [] },
+    executeWith,
+  };
+}
+
+async function openCalls(
+  { config, functions, log }: AsyncOptions,
+  execute: ExecuteOperation,
+  opened: Opened,
+): Promise<AsyncFunctions | undefined> {
+  if (functions === null) return undefined;
+  const [{ Calls }, { JobStore }, { Migrations }] = await Promise.all([
+    import('#server/functions/calls.ts'),
+    import('#server/functions/job-store.ts'),
+    import('#server/functions/migrations.ts'),
+  ]);
+  const calls = new Calls({
+    functions,
+    execute,
+    log,
+    deadlineMs: config.timings.callDeadlineMs,
+    atOnceMax: config.limits.callsMax,
+  });
+  opened.add(() => calls.close());
+  const { start, progress } = new Migrations(functions, new JobStore(functions.jobs, execute));
+  return { callField: calls.callField, callRoute: calls.callRoute, startMigration: start, migrationProgress: progress };
+}

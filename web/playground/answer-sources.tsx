@@ -1,0 +1,59 @@
+import type { ReactNode } from 'react';
+import { useGraphiQL } from '@graphiql/react';
+import { readAnswer, type Answer, type FieldMiss } from '../connection/answers.ts';
+import { formatCount, formatMs } from '../parts/format.ts';
+
+/** Says where the answer in the open tab came from: which of its fields asked the leader or the database, and why. */
+export function AnswerSources(): ReactNode {
+  const answer = answerIn(useGraphiQL(({ tabs, activeTabIndex }) => tabs[activeTabIndex]?.response));
+  if (answer === null || answer.hidesFigures) return null;
+  return (
+    <section className="answer-sources" aria-label="Where the answer came from" tabIndex={0}>
+      <p>{summaryOf(answer)}</p>
+      {answer.misses ? <Misses misses={answer.misses} /> : null}
+    </section>
+  );
+}
+
+function Misses({ misses }: { readonly misses: readonly FieldMiss[] }): ReactNode {
+  return (
+    <table>
+      <thead>
+        <tr>
+          <th scope="col">Field</th>
+          <th scope="col">Asked</th>
+          <th scope="col">Why</th>
+        </tr>
+      </thead>
+      <tbody>
+        {misses.map(({ field, line, asked, reason, count }, position) => (
+          <tr key={position}>
+            <td>
+              <code>{field}</code> <span className="faint">line&nbsp;{line}</span>
+            </td>
+            <td>
+              {asked}&nbsp;×&nbsp;{formatCount(count)}
+            </td>
+            <td>{reason}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
+function summaryOf({ runs, cacheMisses, ms }: Answer): string {
+  const total = `${formatMs(ms.total)} ms`;
+  if (runs === 0) return `${total}, from the cache of responses. Change the query to run it anew.`;
+  if (cacheMisses === 0) return `${total}. Nothing was missing in memory.`;
+  return `${total}, with ${formatMs(ms.fetch)} ms of waiting for what was not in memory.`;
+}
+
+function answerIn(response: string | null | undefined): Answer | null {
+  try {
+    return readAnswer((JSON.parse(response ?? '') as { readonly extensions?: object }).extensions);
+  } catch {
+    // The tab has no answer yet, or shows why the request failed.
+    return null;
+  }
+}
