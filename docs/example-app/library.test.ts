@@ -14,8 +14,9 @@ import {
 } from './generated/graphql.ts';
 import { forgetLoans } from './instaface.functions.ts';
 
-test('of all neighbours who want a tool at once, one gets it, until it is back', async () => {
-  await using graph = await start({ memory: true });
+test('of all neighbours who want a tool at once, one gets it, until it is back', async (context) => {
+  const graph = await start({ memory: true });
+  context.after(() => graph.stop());
   const { ada, bob, cyd, drill } = await neighbours(graph);
   const attempts = await Promise.allSettled([bob, cyd].map((person) => borrow(person, drill)));
   assert.deepEqual(attempts.map(({ status }) => status).sort(), ['fulfilled', 'rejected']);
@@ -26,16 +27,18 @@ test('of all neighbours who want a tool at once, one gets it, until it is back',
   await assert.rejects(cyd.mutate(GiveBackDocument, { loan }), { message: 'only Bob and Ada can do this' });
 });
 
-test('the owner of a tool reads the phone number of who has it', async () => {
-  await using graph = await start({ memory: true });
+test('the owner of a tool reads the phone number of who has it', async (context) => {
+  const graph = await start({ memory: true });
+  context.after(() => graph.stop());
   const { ada, bob, cyd, drill } = await neighbours(graph);
   await borrow(bob, drill);
   const phones = [ada, bob, cyd].map(async (reader) => (await lastLoan(reader))?.borrower.phone);
   assert.deepEqual(await Promise.all(phones), ['555-bob', '555-bob', null]);
 });
 
-test('borrowers give one to five stars, and nobody else does', async () => {
-  await using graph = await start({ memory: true });
+test('borrowers give one to five stars, and nobody else does', async (context) => {
+  const graph = await start({ memory: true });
+  context.after(() => graph.stop());
   const { bob, cyd, drill } = await neighbours(graph);
   await borrow(bob, drill);
   const review = (person: Neighbour, stars: number) =>
@@ -48,8 +51,9 @@ test('borrowers give one to five stars, and nobody else does', async () => {
   assert.partialDeepStrictEqual(tools?.nodes, [{ name: 'Drill', rating: 4.5, reviewCount: 2 }]);
 });
 
-test('the owner gets a message, also if the mail service fails at first', async () => {
-  await using graph = await start({ memory: true });
+test('the owner gets a message, also if the mail service fails at first', async (context) => {
+  const graph = await start({ memory: true });
+  context.after(() => graph.stop());
   const { bob, drill } = await neighbours(graph);
   const keys: unknown[] = [];
   const mail = createServer((request, response) => {
@@ -66,8 +70,9 @@ test('the owner gets a message, also if the mail service fails at first', async 
   assert.equal(keys[0], keys[1]);
 });
 
-test('old loans are forgotten, and others are not', async () => {
-  await using graph = await start({ memory: true });
+test('old loans are forgotten, and others are not', async (context) => {
+  const graph = await start({ memory: true });
+  context.after(() => graph.stop());
   const { ada, bob, drill } = await neighbours(graph);
   await borrow(bob, drill);
   const old = { tool: drill, borrower: bob.id, start: '2020-01-01T00:00:00Z', end: '2020-01-02T00:00:00Z' };

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { start } from 'instaface';
 
-await test('a note has a text, and only its author reads it', async () => {
-  await using graph = await start({ memory: true, social: false });
+await test('a note has a text, and only its author reads it', async (context) => {
+  const graph = await start({ memory: true, social: false });
+  context.after(() => graph.stop());
   for (const handle of ['ada', 'bob'])
     await graph.mutate(`mutation { createPerson(input: { handle: "${handle}" }) { person { id } } }`);
   const [ada, bob] = [graph.as('ada'), graph.as('bob')];
