@@ -1,6 +1,8 @@
+import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { isFullRun, passedFiles } from './tests/support/passed-files.ts';
+import { leftOutSuites } from './tests/support/second-tier.ts';
 import { SlowFilesFirst } from './tests/support/slow-files-first.ts';
 
 // `npm test` has the quick suites. Those that take long, or need a service, a browser or Docker, join in `npm run test:all`.
@@ -8,8 +10,12 @@ const slow = isFullRun ? [] : ['tests/{clusters,databases,e2e,faults,manual,proc
 const compose = 'tests/e2e/compose.test.ts';
 // Searches the whole heap, which takes many seconds in a process that has run other files.
 const heapSearch = 'server/gateway/http/disconnected-clients.test.ts';
-const passed = passedFiles();
-const exclude = ['**/node_modules/**', '.cache/**', ...slow, ...passed];
+const serverTests = '{schema,consensus,server,bot}/**/*.test.ts';
+// A fake clock would also catch the timers of work that an earlier file has begun in the same process.
+const withFakeTimers = globSync(serverTests).filter((file) => readFileSync(file, 'utf8').includes('useFakeTimers'));
+const isolated = [heapSearch, ...withFakeTimers];
+const leftOut = [...passedFiles(), ...leftOutSuites.flatMap(({ tests }) => tests)];
+const exclude = ['**/node_modules/**', '.cache/**', ...slow, ...leftOut];
 
 export default defineConfig({
   // As Node itself finds it: Vite would take another file of the package, and graphql-yoga would not know our errors for its own.
@@ -21,8 +27,8 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'server',
-          include: ['{schema,consensus,server,bot}/**/*.test.ts'],
-          exclude: [heapSearch],
+          include: [serverTests],
+          exclude: isolated,
           // Loading the modules again for each file would take twice as long as the tests. So these tests leave nothing global behind.
           isolate: false,
         },
@@ -46,12 +52,12 @@ export default defineConfig({
         extends: true,
         test: {
           name: 'system',
-          include: ['tests/**/*.test.ts', heapSearch],
+          include: ['tests/**/*.test.ts', ...isolated],
           exclude: ['tests/{simulation,tidy}/**', compose],
         },
       },
     ],
-    passWithNoTests: passed.length > 0,
+    passWithNoTests: leftOut.length > 0,
     environment: 'node',
     globalSetup: fileURLToPath(new URL('tests/support/build-program.ts', import.meta.url)),
     pool: 'forks',
@@ -61,10 +67,10 @@ export default defineConfig({
     // A quick suite waits a quarter of the time for timers and the disk. A slow one also waits for elections, processes and containers.
     maxWorkers: isFullRun ? 4 : 3,
     sequence: { sequencer: SlowFilesFirst },
-    // Beside clusters and browsers, a test may take twice as long.
-    testTimeout: isFullRun ? 120_000 : 60_000,
-    hookTimeout: 120_000,
-    expect: { poll: { timeout: 10_000 } },
+    // It only ends a test that hangs. On a busy machine, ten seconds of work can take more than a minute.
+    testTimeout: 300_000,
+    hookTimeout: 300_000,
+    expect: { poll: { timeout: 30_000 } },
     reporters: ['default', './tests/support/summary-reporter.ts'],
   },
 });

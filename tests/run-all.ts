@@ -1,6 +1,7 @@
 // `npm run test:all`: runs every suite, including the slow ones and those that need a service. A missing service is a failure.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { leftOutSuites, prepareRecord } from './support/second-tier.ts';
 import { isMissing, privateDatabase } from './support/services/services.ts';
 
 async function run(options: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<boolean> {
@@ -21,9 +22,13 @@ async function runWithSharedDatabase(options: readonly string[]): Promise<boolea
   return passed;
 }
 
+async function runEverything(): Promise<boolean> {
+  const recordPass = prepareRecord();
+  const results = [await run(['--project', 'compose']), await runWithSharedDatabase(['--project', '!compose'])];
+  const passed = results.every(Boolean);
+  if (passed && leftOutSuites.length === 0) recordPass();
+  return passed;
+}
+
 const chosen = process.argv.slice(2);
-const results =
-  chosen.length > 0
-    ? [await run(chosen)]
-    : [await run(['--project', 'compose']), await runWithSharedDatabase(['--project', '!compose'])];
-process.exit(results.every(Boolean) ? 0 : 1);
+process.exit((await (chosen.length > 0 ? run(chosen) : runEverything())) ? 0 : 1);

@@ -2,10 +2,9 @@
  * What the archive costs mutations. Two clusters get the load at the same time, because the speed of a shared machine changes within seconds.
  * All three nodes of one of them archive, to the disk of their logs.
  */
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { statSync } from 'node:fs';
 import { listSegments, pathOf } from '#consensus/storage/archive-format.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
@@ -17,7 +16,7 @@ import { atMost, type BenchRow } from './support/row.ts';
 const inFlight = 64;
 
 export async function run(): Promise<readonly BenchRow[]> {
-  const archive = mkdtempSync(join(tmpdir(), 'instaface-archive-'));
+  const archive = testFolder();
   const posts = new KeepAlivePost();
   const clusters: TestCluster[] = [];
   try {
@@ -43,7 +42,6 @@ export async function run(): Promise<readonly BenchRow[]> {
   } finally {
     posts.close();
     for (const cluster of clusters) await cluster.stop();
-    rmSync(archive, { recursive: true, force: true });
   }
 }
 

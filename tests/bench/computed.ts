@@ -1,8 +1,8 @@
 // A rating is added to 100,000 tools with 900,000 reviews, on three nodes. Measures how long it takes to compute, what it adds to a review, how fast
 // the best tools are found, and whether other clients notice a sum over all reviews.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, type Client } from '#server/client/client.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { idsPerEntryMax } from '#server/graph/identifiers.ts';
@@ -43,7 +43,7 @@ export function run(): Promise<readonly BenchRow[]> {
 }
 
 async function measure(databaseUrl: string | null): Promise<readonly BenchRow[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-computed-'));
+  const folder = testFolder();
   const schema = join(folder, 'instaface.graphql');
   writeFileSync(schema, types(''));
   const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0' };
@@ -65,7 +65,6 @@ async function measure(databaseUrl: string | null): Promise<readonly BenchRow[]>
   } finally {
     posts.close();
     await cluster.stop();
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 

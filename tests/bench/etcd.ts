@@ -6,7 +6,6 @@ import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
 import { costOf, measureLoad } from '#tests/support/load/measured-load.ts';
 import { median } from '#tests/support/load/statistics.ts';
 import { findProgram } from '#tests/support/services/service-process.ts';
-import { waitFor } from '#tests/support/wait.ts';
 import { startEtcd } from './support/etcd-cluster.ts';
 import { leftOut } from './support/on-each-database.ts';
 import { roundsOf, secondsOf } from './support/parameters.ts';
@@ -82,9 +81,9 @@ async function startNodes(): Promise<WrittenCluster> {
     findLeader: async () => {
       const leader = await cluster.leader();
       return () => {
-        leader.signal('SIGKILL');
+        const killed = leader.kill();
         return async () => {
-          await waitFor('the killed process to be gone', () => !leader.running);
+          await killed;
           leader.start();
           await cluster.waitUntilReady();
           await untilPreloaded(leader.url);

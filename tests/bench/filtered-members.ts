@@ -1,6 +1,5 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { PropertyDeclaration } from '#server/graph/declarations.ts';
 import type { EntityId, LogIndex, NodeId, Term } from '#server/graph/identifiers.ts';
@@ -41,7 +40,7 @@ const isOfAssociation = true;
 /** The database time of a page that is filtered or sorted by properties of its associations, as a multiple of that of the newest page. */
 export function run(): Promise<readonly BenchRow[]> {
   return onEachDatabase(async (name, databaseUrl) => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-bench-'));
+    const folder = testFolder();
     const store = openStore(databaseUrl ?? `sqlite:${join(folder, 'graph.db')}`, { timeoutMs: 60_000, log, indexes });
     try {
       await store.open();
@@ -49,7 +48,6 @@ export function run(): Promise<readonly BenchRow[]> {
       return await measure(name, store);
     } finally {
       await store.close();
-      rmSync(folder, { recursive: true, force: true });
     }
   });
 }

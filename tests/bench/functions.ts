@@ -1,6 +1,6 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { withWatchedCluster, type WatchedCluster } from '#tests/support/cluster/watched-cluster.ts';
 import { elapse } from '#tests/support/elapse.ts';
@@ -32,17 +32,13 @@ const kinds = [
 
 /** What functions of an app add to a mutation on three nodes, and what a function without end costs the cluster. */
 export async function run(): Promise<readonly BenchRow[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-functions-'));
-  try {
-    writeFileSync(join(folder, 'instaface.graphql'), schema);
-    writeFileSync(join(folder, 'instaface.functions.ts'), functions);
-    return await withWatchedCluster(
-      async (cluster) => [...(await compare(cluster)), ...(await loopWithoutEnd(cluster))],
-      { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql') },
-    );
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  const folder = testFolder();
+  writeFileSync(join(folder, 'instaface.graphql'), schema);
+  writeFileSync(join(folder, 'instaface.functions.ts'), functions);
+  return await withWatchedCluster(
+    async (cluster) => [...(await compare(cluster)), ...(await loopWithoutEnd(cluster))],
+    { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql') },
+  );
 }
 
 /** The kinds alternate, so that other work on the machine slows all of them. */

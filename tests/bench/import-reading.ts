@@ -1,10 +1,10 @@
 // The first phase of an import, before it sends anything: it reads the whole file and finds repetitions. Memory must not grow with the
 // file.
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { closeSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { atLeast, atMost, type BenchRow } from './support/row.ts';
 
 const lines = 10_000_000;
@@ -18,36 +18,32 @@ interface Reading {
 }
 
 export async function run(): Promise<readonly BenchRow[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-reading-'));
-  try {
-    const [short, long] = [lines / 10, lines].map((count) => read(writeEdges(join(folder, `${count}.txt`), count)));
-    if (short === undefined || long === undefined) throw new Error('nothing was read');
-    const perSecond = lines / long.seconds;
-    const growth = long.megabytes - short.megabytes;
-    return [
-      {
-        name: 'lines of an edge list read before an import',
-        measured: perSecond,
-        unit: '/s',
-        target: atLeast({ goal: 250_000, bound: 750_000 }),
-        note: `${lines} lines in ${long.seconds.toFixed(1)} s, ${lines / 10} in ${short.seconds.toFixed(1)} s`,
-      },
-      {
-        name: 'memory of the import meanwhile',
-        measured: long.megabytes,
-        unit: 'MB',
-        target: atMost({ goal: 400, bound: 350 }),
-      },
-      {
-        name: 'memory beyond that for a tenth of the lines',
-        measured: growth,
-        unit: 'MB',
-        target: atMost({ goal: 50, bound: 50 }),
-      },
-    ];
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  const folder = testFolder();
+  const [short, long] = [lines / 10, lines].map((count) => read(writeEdges(join(folder, `${count}.txt`), count)));
+  if (short === undefined || long === undefined) throw new Error('nothing was read');
+  const perSecond = lines / long.seconds;
+  const growth = long.megabytes - short.megabytes;
+  return [
+    {
+      name: 'lines of an edge list read before an import',
+      measured: perSecond,
+      unit: '/s',
+      target: atLeast({ goal: 250_000, bound: 750_000 }),
+      note: `${lines} lines in ${long.seconds.toFixed(1)} s, ${lines / 10} in ${short.seconds.toFixed(1)} s`,
+    },
+    {
+      name: 'memory of the import meanwhile',
+      measured: long.megabytes,
+      unit: 'MB',
+      target: atMost({ goal: 400, bound: 350 }),
+    },
+    {
+      name: 'memory beyond that for a tenth of the lines',
+      measured: growth,
+      unit: 'MB',
+      target: atMost({ goal: 50, bound: 50 }),
+    },
+  ];
 }
 
 /** Some people have many more friends than others, and the lines are in no order. */

@@ -6,6 +6,7 @@ import { openFileLog } from '#consensus/storage/file-log.ts';
 import { NodeDisk } from '#consensus/storage/disk.ts';
 import { atLeast, type BenchRow } from './support/row.ts';
 
+/** The log is measured on the disk of the clone, because temporary folders may be in memory. */
 const cache = path.resolve(import.meta.dirname, '../../.cache');
 const dataBytes = 200;
 const runMs = 3000;

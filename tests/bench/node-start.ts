@@ -1,10 +1,10 @@
 // Measures the start of one node, and that of an embedded graph. Compiled program and sources alternate, since only ratios within a run
 // can be compared. The lowest processor time of all rounds counts, because on a busy machine everything else includes waiting.
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { elapse } from '#tests/support/elapse.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
@@ -66,7 +66,7 @@ function bestOf(starts: readonly Start[]): Start {
 
 /** Starts a new cluster of one node in an empty folder, and stops it again. */
 async function startOf(program: string, idleMs: number): Promise<Start> {
-  const dataFolder = mkdtempSync(join(tmpdir(), 'instaface-node-start-'));
+  const dataFolder = testFolder();
   const [port = 0, peerPort = 0] = await freePorts(2);
   const node = new NodeProcess({
     id: 'n1',
@@ -88,7 +88,6 @@ async function startOf(program: string, idleMs: number): Promise<Start> {
     return { cpuMs, idleMb: residentMegabytes(node.pid ?? 0) };
   } finally {
     await node.stop(10_000);
-    rmSync(dataFolder, { recursive: true, force: true });
   }
 }
 

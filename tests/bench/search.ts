@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { sql } from 'kysely';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import type { FindQuery, SearchedType } from '#server/graph/query/word-search.ts';
@@ -37,25 +36,21 @@ const claim = claimOf(1);
 /** Measures searches among a million people, and how much their index slows down writing. */
 export function run(): Promise<readonly BenchRow[]> {
   return onEachDatabase(async (name, _url, server) => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-bench-'));
+    const folder = testFolder();
     let files = 0;
     const freshUrl = (): string => server?.freshUrl() ?? `sqlite:${join(folder, `graph-${++files}.db`)}`;
-    try {
-      const without = await withStore(freshUrl(), [], write);
-      const perSecond = await withStore(freshUrl(), searched, write);
-      const row: BenchRow = {
-        name: `${name}: people written with their search words, against without them`,
-        measured: perSecond / without,
-        unit: '×',
-        target: atLeast({ goal: 0.3, bound: 0.15 }),
-        note: `${perSecond.toFixed(0)}/s against ${without.toFixed(0)}/s`,
-      };
-      const url = freshUrl();
-      await load(url);
-      return [row, ...(await withStore(url, searched, (store) => measure(name, store)))];
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+    const without = await withStore(freshUrl(), [], write);
+    const perSecond = await withStore(freshUrl(), searched, write);
+    const row: BenchRow = {
+      name: `${name}: people written with their search words, against without them`,
+      measured: perSecond / without,
+      unit: '×',
+      target: atLeast({ goal: 0.3, bound: 0.15 }),
+      note: `${perSecond.toFixed(0)}/s against ${without.toFixed(0)}/s`,
+    };
+    const url = freshUrl();
+    await load(url);
+    return [row, ...(await withStore(url, searched, (store) => measure(name, store)))];
   });
 }
 

@@ -1,10 +1,11 @@
 // A new clone, as a first-time user has it: `npm ci`, the first `npm start`, Ctrl-C, and `npm start` again. Then the package, in an empty
 // folder.
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
-import { loadavg, tmpdir } from 'node:os';
+import { readFileSync, rmSync, statSync } from 'node:fs';
+import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { environmentOutsideNpm, installPackage, packProject } from '#tests/support/installed-package.ts';
@@ -19,64 +20,60 @@ const stopBoundMs = 20_000;
 const nodes = 3;
 
 export async function run(): Promise<readonly BenchRow[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-start-'));
+  const folder = testFolder();
   const clone = join(folder, 'clone');
-  try {
-    execFileSync('git', ['clone', '--quiet', root, clone]);
-    const installS = await seconds(() =>
-      execFileSync('npm', ['ci', '--include=dev', '--include=optional'], { cwd: clone, stdio: 'ignore' }),
-    );
-    rmSync(join(clone, 'node_modules'), { recursive: true });
-    const first = await startAndStop(clone);
-    const again = await startAndStop(clone);
-    const beyondS = first.readyS - installS;
-    const packed = packProject(clone, folder);
-    const app = join(folder, 'app');
-    installPackage(app, packed);
-    const installed = await startInEmptyFolder(app);
-    if (first.people.length === 0) throw new Error('the first start has no people');
-    const all = [first, again, ...installed];
-    return [
-      ...(await startOfNode()),
-      {
-        name: 'npm start on a fresh clone, beyond npm ci',
-        measured: beyondS,
-        unit: 's',
-        target: atMost({ goal: 30, bound: 15 }),
-        note: `npm ci alone ${installS.toFixed(1)} s`,
-      },
-      {
-        name: 'npm start again',
-        measured: again.readyS,
-        unit: 's',
-        target: atMost({ goal: 10, bound: 5.2 }),
-      },
-      {
-        name: `npx instaface up in an empty folder with the package, the longest of ${installed.length}`,
-        measured: Math.max(...installed.map(({ readyS }) => readyS)),
-        unit: 's',
-        target: atMost({ goal: 5, bound: 10 }),
-        note: `${installed.map(({ readyS }) => readyS.toFixed(1)).join(', ')} s; load ${loadavg()[0]?.toFixed(1)}`,
-      },
-      {
-        name: 'the packed file',
-        measured: statSync(packed).size / 1e6,
-        unit: 'MB',
-        target: atMost({ goal: 7.5, bound: 9 }),
-      },
-      noneOf('addresses that did not answer', 'addresses', sum(all.map(({ silent }) => silent))),
-      noneOf('processes left after Ctrl-C', 'processes', sum(all.map(({ left }) => left))),
-      {
-        name: 'people of the first start missing in the second',
-        measured: missing(first.people, again.people),
-        unit: 'people',
-        target: zero,
-        note: `${first.people.length} people`,
-      },
-    ];
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  execFileSync('git', ['clone', '--quiet', root, clone]);
+  const installS = await seconds(() =>
+    execFileSync('npm', ['ci', '--include=dev', '--include=optional'], { cwd: clone, stdio: 'ignore' }),
+  );
+  rmSync(join(clone, 'node_modules'), { recursive: true });
+  const first = await startAndStop(clone);
+  const again = await startAndStop(clone);
+  const beyondS = first.readyS - installS;
+  const packed = packProject(clone, folder);
+  const app = join(folder, 'app');
+  installPackage(app, packed);
+  const installed = await startInEmptyFolder(app);
+  if (first.people.length === 0) throw new Error('the first start has no people');
+  const all = [first, again, ...installed];
+  return [
+    ...(await startOfNode()),
+    {
+      name: 'npm start on a fresh clone, beyond npm ci',
+      measured: beyondS,
+      unit: 's',
+      target: atMost({ goal: 30, bound: 15 }),
+      note: `npm ci alone ${installS.toFixed(1)} s`,
+    },
+    {
+      name: 'npm start again',
+      measured: again.readyS,
+      unit: 's',
+      target: atMost({ goal: 10, bound: 5.2 }),
+    },
+    {
+      name: `npx instaface up in an empty folder with the package, the longest of ${installed.length}`,
+      measured: Math.max(...installed.map(({ readyS }) => readyS)),
+      unit: 's',
+      target: atMost({ goal: 5, bound: 10 }),
+      note: `${installed.map(({ readyS }) => readyS.toFixed(1)).join(', ')} s; load ${loadavg()[0]?.toFixed(1)}`,
+    },
+    {
+      name: 'the packed file',
+      measured: statSync(packed).size / 1e6,
+      unit: 'MB',
+      target: atMost({ goal: 7.5, bound: 9 }),
+    },
+    noneOf('addresses that did not answer', 'addresses', sum(all.map(({ silent }) => silent))),
+    noneOf('processes left after Ctrl-C', 'processes', sum(all.map(({ left }) => left))),
+    {
+      name: 'people of the first start missing in the second',
+      measured: missing(first.people, again.people),
+      unit: 'people',
+      target: zero,
+      note: `${first.people.length} people`,
+    },
+  ];
 }
 
 /** The first start comes right after the installation, when nothing is compiled yet. */

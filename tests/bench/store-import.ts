@@ -1,6 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { Effect, AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
 import { openStore } from '#server/store/open-store.ts';
@@ -15,19 +15,15 @@ const log = { info: () => {}, warn: () => {} };
 
 /** How fast the store writes a graph of friendships: both directions of each, the counts, and one record per commit. */
 export async function run(): Promise<readonly BenchRow[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-bench-'));
-  try {
-    const { file } = writeSocialGraph(folder, { people, friendships });
-    // In the order of an edge list.
-    const lines = readFileSync(file, 'utf8')
-      .trim()
-      .split('\n')
-      .sort((a, b) => Number.parseInt(a) - Number.parseInt(b));
-    const entries = friendshipEntries(lines);
-    return await onEachDatabase((name, url) => measure(name, url ?? `sqlite:${join(folder, 'graph.db')}`, entries));
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
-  }
+  const folder = testFolder();
+  const { file } = writeSocialGraph(folder, { people, friendships });
+  // In the order of an edge list.
+  const lines = readFileSync(file, 'utf8')
+    .trim()
+    .split('\n')
+    .sort((a, b) => Number.parseInt(a) - Number.parseInt(b));
+  const entries = friendshipEntries(lines);
+  return await onEachDatabase((name, url) => measure(name, url ?? `sqlite:${join(folder, 'graph.db')}`, entries));
 }
 
 async function measure(name: string, url: string, entries: readonly AppliedEntry[]): Promise<readonly BenchRow[]> {

@@ -162,8 +162,7 @@ async function manyMutations(cluster: TestCluster): Promise<readonly BenchRow[]>
 
 async function failOver(cluster: TestCluster): Promise<void> {
   const leader = await cluster.leader();
-  leader.signal('SIGKILL');
-  await waitFor(`${leader.options.id} to be gone`, () => !leader.running);
+  await leader.kill();
   await elapse(betweenFailoversMs);
   leader.start();
   await cluster.waitUntilReady();

@@ -1,7 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ask, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { median } from '#tests/support/load/statistics.ts';
-import { waitFor } from '#tests/support/wait.ts';
 import { roundsOf } from './support/parameters.ts';
 import { atMost, type BenchRow } from './support/row.ts';
 
@@ -28,7 +27,7 @@ export async function run(): Promise<readonly BenchRow[]> {
 async function killLeader(cluster: TestCluster, round: number): Promise<number> {
   const leader = await cluster.leader();
   const url = cluster.nodes.find((node) => node !== leader)?.url ?? '';
-  leader.signal('SIGKILL');
+  const killed = leader.kill();
   const killedMs = performance.now();
   for (let attempt = 0; ; attempt += 1) {
     const answer = await ask(url, `{ search(text: "r${round}a${attempt}") { __typename } }`).catch(() => null);
@@ -36,7 +35,7 @@ async function killLeader(cluster: TestCluster, round: number): Promise<number> 
     await pause(pollMs);
   }
   const ms = performance.now() - killedMs;
-  await waitFor('the killed process to be gone', () => !leader.running);
+  await killed;
   leader.start();
   await cluster.waitUntilReady();
   return ms;

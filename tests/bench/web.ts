@@ -290,7 +290,7 @@ async function onPage<Result>(
   options: BrowserContextOptions,
   act: (page: Page) => Promise<Result>,
 ): Promise<Result> {
-  const { page, close } = await openPage(browser, options);
+  const { page, close } = await openPage(browser, { reducedMotion: 'no-preference', ...options });
   try {
     return await act(page);
   } finally {

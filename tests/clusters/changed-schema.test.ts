@@ -48,7 +48,7 @@ async function byKey(node: InstafaceNode, key: string, type = 'Photo'): Promise<
   return value;
 }
 
-test('deleting an entity also deletes its edges of types that are not declared', { timeout: boundMs }, async () => {
+test('deleting an entity also deletes its edges of types that are not declared', async () => {
   const changing = await ChangingCluster.start(withPhotos(null));
   const node = await changing.cluster.leader();
   const [user, other] = [idOf(await createUser(node, 'ann')), idOf(await createUser(node, 'bob'))];
@@ -80,71 +80,63 @@ test('deleting an entity also deletes its edges of types that are not declared',
   await mutate(again, [own(other)]);
 });
 
-test(
-  'a key property that is declared or changed later also applies to stored entities',
-  { timeout: 2 * boundMs },
-  async () => {
-    const changing = await ChangingCluster.start(withPhotos(null));
-    const { cluster } = changing;
-    const names = Array.from({ length: 1_100 }, (_, position) => `p${position}`);
-    for (let from = 0; from < names.length; from += 550)
-      await createPhotos(await cluster.leader(), names.slice(from, from + 550));
-    const [double] = await createPhotos(await cluster.leader(), ['p7']);
+test('a key property that is declared or changed later also applies to stored entities', async () => {
+  const changing = await ChangingCluster.start(withPhotos(null));
+  const { cluster } = changing;
+  const names = Array.from({ length: 1_100 }, (_, position) => `p${position}`);
+  for (let from = 0; from < names.length; from += 550)
+    await createPhotos(await cluster.leader(), names.slice(from, from + 550));
+  const [double] = await createPhotos(await cluster.leader(), ['p7']);
 
-    // While one node runs without the key, no node enforces it.
-    const mixed = await changing.restartWith(withPhotos('url'), ['n1', 'n2']);
-    await createPhotos(mixed, ['p8']);
-    await changing.restartWith(withPhotos('url'), ['n3']);
-    const leader = await cluster.leader();
-    await waitFor('the last photo to have its key', async () => (await byKey(leader, 'p0')) !== null, boundMs);
-    await expect(createPhotos(leader, ['p1099'])).rejects.toMatchObject({ code: 'CONFLICT' });
-    for (const name of ['p7', 'p8'])
-      await expect(createPhotos(leader, [name])).rejects.toMatchObject({ code: 'CONFLICT' });
-    expect(cluster.messages.filter((text) => text.includes('KEY_CONFLICTS'))).toHaveLength(1);
-    expect(await byKey(leader, 'p7')).not.toBe(double);
+  // While one node runs without the key, no node enforces it.
+  const mixed = await changing.restartWith(withPhotos('url'), ['n1', 'n2']);
+  await createPhotos(mixed, ['p8']);
+  await changing.restartWith(withPhotos('url'), ['n3']);
+  const leader = await cluster.leader();
+  await waitFor('the last photo to have its key', async () => (await byKey(leader, 'p0')) !== null, boundMs);
+  await expect(createPhotos(leader, ['p1099'])).rejects.toMatchObject({ code: 'CONFLICT' });
+  for (const name of ['p7', 'p8'])
+    await expect(createPhotos(leader, [name])).rejects.toMatchObject({ code: 'CONFLICT' });
+  await expect.poll(() => cluster.messages.filter((text) => text.includes('KEY_CONFLICTS'))).toHaveLength(1);
+  expect(await byKey(leader, 'p7')).not.toBe(double);
 
-    const next = await changing.restartWith(withPhotos('code'));
-    await waitFor('the other key', async () => (await byKey(next, 'code-p0')) !== null, boundMs);
-    for (const name of names.slice(0, 20)) expect(await byKey(next, name)).toBeNull();
-    const [first] = await createPhotos(next, ['new']);
-    expect(await byKey(next, 'code-new')).toBe(first);
-  },
-);
+  const next = await changing.restartWith(withPhotos('code'));
+  await waitFor('the other key', async () => (await byKey(next, 'code-p0')) !== null, boundMs);
+  for (const name of names.slice(0, 20)) expect(await byKey(next, name)).toBeNull();
+  const [first] = await createPhotos(next, ['new']);
+  expect(await byKey(next, 'code-new')).toBe(first);
+});
 
-test(
-  'a property can become unique for stored entities, and later allow duplicates again',
-  { timeout: 2 * boundMs },
-  async () => {
-    const changing = await ChangingCluster.start(withPhotos('url'));
-    const names = Array.from({ length: 600 }, (_, position) => `p${position}`);
-    const [first] = await createPhotos(await changing.cluster.leader(), names);
-    const leader = await changing.restartWith(withPhotos('url', ['code']));
-    await waitFor('the oldest code', async () => (await byKey(leader, 'code-p0', 'Photo.code')) === first, boundMs);
-    const create = (node: InstafaceNode, url: string, code: string) =>
-      mutate(node, [{ kind: 'create-entity', type: 'Photo', properties: { url, code } }]);
-    await expect(create(leader, 'other', 'code-p599')).rejects.toMatchObject({
-      code: 'CONFLICT',
-      message: 'another Photo already has the code "code-p599"',
-    });
-    const { results } = await create(leader, 'other', 'free');
-    expect(await byKey(leader, 'free', 'Photo.code')).toBe(results[0]?.id);
-    expect(await byKey(leader, 'p0')).toBe(first);
+test('a property can become unique for stored entities, and later allow duplicates again', async () => {
+  const changing = await ChangingCluster.start(withPhotos('url'));
+  const names = Array.from({ length: 600 }, (_, position) => `p${position}`);
+  const [first] = await createPhotos(await changing.cluster.leader(), names);
+  const leader = await changing.restartWith(withPhotos('url', ['code']));
+  await waitFor('the oldest code', async () => (await byKey(leader, 'code-p0', 'Photo.code')) === first, boundMs);
+  const create = (node: InstafaceNode, url: string, code: string) =>
+    mutate(node, [{ kind: 'create-entity', type: 'Photo', properties: { url, code } }]);
+  await expect(create(leader, 'other', 'code-p599')).rejects.toMatchObject({
+    code: 'CONFLICT',
+    message: 'another Photo already has the code "code-p599"',
+  });
+  const { results } = await create(leader, 'other', 'free');
+  expect(await byKey(leader, 'free', 'Photo.code')).toBe(results[0]?.id);
+  expect(await byKey(leader, 'p0')).toBe(first);
 
-    const after = await changing.restartWith(withPhotos('url'));
-    const isFree = (): Promise<boolean> =>
-      create(after, 'again', 'free').then(
-        () => true,
-        (error: { readonly code?: string }) => {
-          if (error.code !== 'CONFLICT') throw error;
-          return false;
-        },
-      );
-    await waitFor('every node to report that codes need not be unique', isFree, boundMs);
-    await expect(create(after, 'p0', 'x')).rejects.toMatchObject({ code: 'CONFLICT' });
-  },
-);
+  const after = await changing.restartWith(withPhotos('url'));
+  const isFree = (): Promise<boolean> =>
+    create(after, 'again', 'free').then(
+      () => true,
+      (error: { readonly code?: string }) => {
+        if (error.code !== 'CONFLICT') throw error;
+        return false;
+      },
+    );
+  await waitFor('every node to report that codes need not be unique', isFree, boundMs);
+  await expect(create(after, 'p0', 'x')).rejects.toMatchObject({ code: 'CONFLICT' });
+});
 
-test('an index for stored entities is built during a rolling upgrade', { timeout: 2 * boundMs }, async () => {
+test('an index for stored entities is built during a rolling upgrade', async () => {
   const before = withPhotos(null);
   const photo = before.entities.get('Photo');
   const properties = [...(photo?.properties ?? [])].map(
@@ -177,62 +169,58 @@ test('an index for stored entities is built during a rolling upgrade', { timeout
   }
 });
 
-test(
-  'an index on properties of associations covers stored ones, and every node can use it',
-  { timeout: 2 * boundMs },
-  async () => {
-    const before = withPhotos(null);
-    const owning = (isIndexed: boolean): Declarations => {
-      const since = { name: 'since', kind: 'Int', list: false, required: false, defaultValue: undefined } as const;
-      const properties = new Map([['since', isIndexed ? { ...since, isIndexed } : since]]);
-      const both = [...before.associations.values()].filter(({ type }) => ['owns', 'ownedby'].includes(type));
-      const changed = both.map((each): [string, AssociationDeclaration] => [
-        each.type,
-        { ...each, properties: { type: 'Owning', properties } },
-      ]);
-      return { ...before, associations: new Map([...before.associations, ...changed]), digest: `owning ${isIndexed}` };
-    };
-    const changing = await ChangingCluster.start(owning(false));
-    const node = await changing.cluster.leader();
-    const user = idOf(await createUser(node, 'ann'));
-    const photos = await createPhotos(node, ['a', 'b', 'c']);
-    const own = (leader: InstafaceNode, to: EntityId | undefined, since: number) =>
-      mutate(leader, [
-        {
-          kind: 'add-association',
-          from: user,
-          type: 'owns',
-          to: to ?? user,
-          time: null,
-          properties: { since },
-          ifPresent: 'merge',
-        },
-      ]);
-    for (const [position, to] of photos.entries()) await own(node, to, position);
-    const leader = await changing.restartWith(owning(true));
-    await own(leader, photos[0], 5);
-    const query = {
-      kind: 'indexed',
-      type: 'Photo',
-      within: { from: user, association: 'owns' },
-      where: [],
-      order: { property: 'since', isOfAssociation: true, isDescending: false },
-      after: null,
-      length: 10,
-    } as const;
-    const [a, b, c] = photos;
-    for (const each of changing.cluster.running)
-      await waitFor(
-        `${each.nodeId} to find all by the index`,
-        async () => {
-          const { value } = await read(each, (session, misses) => {
-            const found = session.query(query);
-            if (found === undefined) misses.queries.push(query);
-            return found;
-          });
-          return JSON.stringify(value) === JSON.stringify({ kind: 'ids', ids: [b, c, a] });
-        },
-        boundMs,
-      );
-  },
-);
+test('an index on properties of associations covers stored ones, and every node can use it', async () => {
+  const before = withPhotos(null);
+  const owning = (isIndexed: boolean): Declarations => {
+    const since = { name: 'since', kind: 'Int', list: false, required: false, defaultValue: undefined } as const;
+    const properties = new Map([['since', isIndexed ? { ...since, isIndexed } : since]]);
+    const both = [...before.associations.values()].filter(({ type }) => ['owns', 'ownedby'].includes(type));
+    const changed = both.map((each): [string, AssociationDeclaration] => [
+      each.type,
+      { ...each, properties: { type: 'Owning', properties } },
+    ]);
+    return { ...before, associations: new Map([...before.associations, ...changed]), digest: `owning ${isIndexed}` };
+  };
+  const changing = await ChangingCluster.start(owning(false));
+  const node = await changing.cluster.leader();
+  const user = idOf(await createUser(node, 'ann'));
+  const photos = await createPhotos(node, ['a', 'b', 'c']);
+  const own = (leader: InstafaceNode, to: EntityId | undefined, since: number) =>
+    mutate(leader, [
+      {
+        kind: 'add-association',
+        from: user,
+        type: 'owns',
+        to: to ?? user,
+        time: null,
+        properties: { since },
+        ifPresent: 'merge',
+      },
+    ]);
+  for (const [position, to] of photos.entries()) await own(node, to, position);
+  const leader = await changing.restartWith(owning(true));
+  await own(leader, photos[0], 5);
+  const query = {
+    kind: 'indexed',
+    type: 'Photo',
+    within: { from: user, association: 'owns' },
+    where: [],
+    order: { property: 'since', isOfAssociation: true, isDescending: false },
+    after: null,
+    length: 10,
+  } as const;
+  const [a, b, c] = photos;
+  for (const each of changing.cluster.running)
+    await waitFor(
+      `${each.nodeId} to find all by the index`,
+      async () => {
+        const { value } = await read(each, (session, misses) => {
+          const found = session.query(query);
+          if (found === undefined) misses.queries.push(query);
+          return found;
+        });
+        return JSON.stringify(value) === JSON.stringify({ kind: 'ids', ids: [b, c, a] });
+      },
+      boundMs,
+    );
+});

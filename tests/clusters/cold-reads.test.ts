@@ -17,7 +17,7 @@ const handOvers = 6;
 let cluster: InProcessCluster;
 const ids: EntityId[] = [];
 beforeAll(async () => {
-  cluster = await InProcessCluster.start({ limits: { cacheBytesMax: 1024 * 1024 } });
+  cluster = await InProcessCluster.startSteady({ limits: { cacheBytesMax: 1024 * 1024 } });
   const leader = await cluster.leader();
   const text = 'x'.repeat(textLength);
   while (ids.length < people) {
@@ -29,7 +29,7 @@ beforeAll(async () => {
     ids.push(...results.flatMap(({ id }) => id ?? []));
   }
   await waitFor('the database to have them', () => leader.databaseReport().behind === 0, boundMs);
-}, boundMs);
+});
 afterAll(async () => {
   await cluster.close();
   expect(cluster.ends).toEqual([]);
@@ -48,11 +48,11 @@ async function found(node: InstafaceNode, wanted: readonly EntityId[]): Promise<
   return value;
 }
 
-test('a follower can fetch more data than fits into one message', { timeout: boundMs }, async () => {
+test('a follower can fetch more data than fits into one message', async () => {
   for (const node of await cluster.followers()) expect(await found(node, ids)).toBe(people);
 });
 
-test(`${handOvers} leadership transfers fail no read of data that is not cached`, { timeout: boundMs }, async () => {
+test(`${handOvers} leadership transfers fail no read of data that is not cached`, async () => {
   let reads = 0;
   const over = new AbortController();
   const look = async (node: InstafaceNode, from: number): Promise<void> => {

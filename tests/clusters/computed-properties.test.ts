@@ -82,80 +82,72 @@ const times = (length: number, make: (nth: number) => string): string[] =>
 const review = (tool: string | undefined, nth: number): string =>
   `createReview: { tool: "${tool}", stars: ${1 + (nth % 5)} }`;
 
-test(
-  'ratings are computed beside changes of their lists, and the next leader goes on',
-  { timeout: 2 * boundMs },
-  async () => {
-    /** Called when the database has answered with a part of a list, before the leader gets it. */
-    let onPart: ((isContinued: boolean) => Promise<void>) | null = null;
-    const wrapStore = (store: GraphStore): GraphStore => {
-      const read = store.read.bind(store);
-      store.read = async (request) => {
-        const answer = await read(request);
-        const long = request.queries.find((query, nth) => query.kind === 'page' && isCut(answer.results[nth]));
-        if (long?.kind === 'page') await onPart?.(long.after !== null);
-        return answer;
-      };
-      return store;
+test('ratings are computed beside changes of their lists, and the next leader goes on', async () => {
+  /** Called when the database has answered with a part of a list, before the leader gets it. */
+  let onPart: ((isContinued: boolean) => Promise<void>) | null = null;
+  const wrapStore = (store: GraphStore): GraphStore => {
+    const read = store.read.bind(store);
+    store.read = async (request) => {
+      const answer = await read(request);
+      const long = request.queries.find((query, nth) => query.kind === 'page' && isCut(answer.results[nth]));
+      if (long?.kind === 'page') await onPart?.(long.after !== null);
+      return answer;
     };
-    const changing = await ChangingCluster.start(plain.declarations, { wrapStore });
-    const library = new Library(changing);
-    const tools = await library.batch(times(250, () => 'createTool: {}'));
-    const popular = tools[100];
-    await library.batch(times(300, (nth) => review(tools[(nth * 7) % 200], nth)));
-    const reviews = await library.batch(times(3_500, (nth) => review(popular, nth)));
+    return store;
+  };
+  const changing = await ChangingCluster.start(plain.declarations, { wrapStore, limits: { memoryIndexes: 0 } });
+  const library = new Library(changing);
+  const tools = await library.batch(times(250, () => 'createTool: {}'));
+  const popular = tools[100];
+  await library.batch(times(300, (nth) => review(tools[(nth * 7) % 200], nth)));
+  const reviews = await library.batch(times(3_500, (nth) => review(popular, nth)));
 
-    const parts: { readonly isContinued: boolean; readonly go: () => void }[] = [];
-    onPart = (isContinued) => new Promise((go) => parts.push({ isContinued, go }));
-    await changing.restartWith(rated.declarations, ['n1', 'n2']);
-    expect(parts).toEqual([]);
-    const restarted = changing.restartWith(rated.declarations, ['n3']);
-    for (let turn = 0; turn < 3; turn++) {
-      const part = await waitFor('a part of the long list', () => parts.shift() ?? null, boundMs);
-      expect(part.isContinued).toBe(turn > 0);
-      // These are before, within and after the part. The leader has them in memory, and the part lacks the changes.
-      const some = reviews.filter((_, nth) => nth % 100 === turn);
-      await library.batch([
-        ...some.map((id, nth) =>
-          nth % 2 === 0 ? `deleteReview: { id: "${id}" }` : `updateReview: { id: "${id}", stars: 9 }`,
-        ),
-        ...[popular, tools[0], tools[249]].map((tool) => review(tool, turn)),
-      ]);
-      if (turn === 2) {
-        onPart = null;
-        await restarted;
-        const leader = await changing.cluster.leader();
-        const stopped = changing.cluster.stopNode(leader.nodeId);
-        part.go();
-        await stopped;
-      } else part.go();
-    }
-    await library.expectTrueRatings(tools.length);
-  },
-);
+  const parts: { readonly isContinued: boolean; readonly go: () => void }[] = [];
+  onPart = (isContinued) => new Promise((go) => parts.push({ isContinued, go }));
+  await changing.restartWith(rated.declarations, ['n1', 'n2']);
+  expect(parts).toEqual([]);
+  const restarted = changing.restartWith(rated.declarations, ['n3']);
+  for (let turn = 0; turn < 3; turn++) {
+    const part = await waitFor('a part of the long list', () => parts.shift() ?? null, boundMs);
+    expect(part.isContinued).toBe(turn > 0);
+    // These are before, within and after the part. The leader has them in memory, and the part lacks the changes.
+    const some = reviews.filter((_, nth) => nth % 100 === turn);
+    await library.batch([
+      ...some.map((id, nth) =>
+        nth % 2 === 0 ? `deleteReview: { id: "${id}" }` : `updateReview: { id: "${id}", stars: 9 }`,
+      ),
+      ...[popular, tools[0], tools[249]].map((tool) => review(tool, turn)),
+    ]);
+    if (turn === 2) {
+      onPart = null;
+      await restarted;
+      const leader = await changing.cluster.leader();
+      const stopped = changing.cluster.stopNode(leader.nodeId);
+      part.go();
+      await stopped;
+    } else part.go();
+  }
+  await library.expectTrueRatings(tools.length);
+});
 
 function isCut(result: Awaited<ReturnType<GraphStore['read']>>['results'][number] | undefined): boolean {
   return result?.kind === 'page' && !result.complete;
 }
 
-test(
-  'ratings are computed again after a leader without them has changed reviews',
-  { timeout: 2 * boundMs },
-  async () => {
-    const changing = await ChangingCluster.start(rated.declarations);
-    const library = new Library(changing);
-    const tools = await library.batch(times(3, () => 'createTool: {}'));
-    const reviews = await library.batch(times(6, (nth) => review(tools[nth % 3], nth)));
-    await library.expectTrueRatings(3);
+test('ratings are computed again after a leader without them has changed reviews', async () => {
+  const changing = await ChangingCluster.start(rated.declarations);
+  const library = new Library(changing);
+  const tools = await library.batch(times(3, () => 'createTool: {}'));
+  const reviews = await library.batch(times(6, (nth) => review(tools[nth % 3], nth)));
+  await library.expectTrueRatings(3);
 
-    await changing.restartWith(plain.declarations);
-    await library.batch([review(tools[1], 4), ...[0, 3].map((nth) => `deleteReview: { id: "${reviews[nth]}" }`)]);
-    await changing.restartWith(rated.declarations);
-    await library.expectTrueRatings(3);
-  },
-);
+  await changing.restartWith(plain.declarations);
+  await library.batch([review(tools[1], 4), ...[0, 3].map((nth) => `deleteReview: { id: "${reviews[nth]}" }`)]);
+  await changing.restartWith(rated.declarations);
+  await library.expectTrueRatings(3);
+});
 
-test('reviews of the same tool share entries of the log', { timeout: boundMs }, async () => {
+test('reviews of the same tool share entries of the log', async () => {
   const changing = await ChangingCluster.start(rated.declarations);
   const library = new Library(changing);
   const [tool] = await library.batch(['createTool: {}']);
@@ -172,4 +164,23 @@ test('reviews of the same tool share entries of the log', { timeout: boundMs }, 
     );
     expect(data).toEqual({ tool: { n: 50 } });
   }
+});
+
+test('the first query after a restart with a shortened log has the ratings', async () => {
+  const changing = await ChangingCluster.start(rated.declarations, { limits: { retainedEntries: 10 } });
+  const { cluster } = changing;
+  const library = new Library(changing);
+  const [tool] = await library.batch(['createTool: {}']);
+  await library.expectTrueRatings(1);
+  const recorded = (await cluster.leader()).health().appliedIndex;
+  const isShortened = async (): Promise<boolean> => {
+    await library.batch([review(tool, 3)]);
+    return cluster.running.every((node) => node.report().firstIndex > recorded);
+  };
+  await waitFor('the logs to be shortened', isShortened, boundMs);
+  await Promise.all(cluster.ids.map((id) => cluster.stopNode(id)));
+  const restartAndAsk = async (id: string) =>
+    gatewayOf(await cluster.startNode(id), rated)(undefined, `{ tool(id: "${tool}") { rating } }`);
+  for (const answer of await Promise.all(cluster.ids.map(restartAndAsk)))
+    expect(answer, String(answer.errors)).toMatchObject({ data: { tool: { rating: 4 } } });
 });

@@ -7,7 +7,7 @@ import { Writers } from '#tests/support/load/writers.ts';
 const handOvers = 30;
 
 test(`${handOvers} leadership transfers fail no mutation`, async () => {
-  const cluster = await InProcessCluster.start();
+  const cluster = await InProcessCluster.startSteady();
   onTestFinished(async () => {
     await cluster.close();
     expect(cluster.ends).toEqual([]);
@@ -15,7 +15,7 @@ test(`${handOvers} leadership transfers fail no mutation`, async () => {
   const writers = await Writers.start(cluster);
   for (let turn = 0; turn < handOvers; turn++) {
     const leader = await cluster.leader();
-    const others = cluster.running.filter((node) => node !== leader);
+    const others = await cluster.followers();
     const to = others[turn % others.length];
     // The request goes to another node each time. Whichever node gets it, the leader hands over.
     await cluster.running[turn % 3]?.transferLeadership(to?.nodeId ?? leader.nodeId);

@@ -9,7 +9,6 @@ import { Writers } from '#tests/support/load/writers.ts';
 
 const voters = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const learners = Array.from({ length: 10 }, (_, nth) => `n${nth + 6}`);
-const testBoundMs = 180_000;
 const changeBoundMs = 60_000;
 
 async function join(cluster: InProcessCluster, name: string, { voter }: { readonly voter: boolean }): Promise<void> {
@@ -18,8 +17,8 @@ async function join(cluster: InProcessCluster, name: string, { voter }: { readon
   await Promise.all([cluster.startNode(name), added]);
 }
 
-test('ten learners serve requests, and commits wait only for the five voters', { timeout: testBoundMs }, async () => {
-  const cluster = await InProcessCluster.start();
+test('ten learners serve requests, and commits wait only for the five voters', async () => {
+  const cluster = await InProcessCluster.startSteady();
   onTestFinished(async () => {
     await cluster.close();
     expect(cluster.ends).toEqual([]);
@@ -54,26 +53,22 @@ test('ten learners serve requests, and commits wait only for the five voters', {
   for (const node of cluster.running) await writers.check(node);
 });
 
-test(
-  'a node that was added is ready once it has what the leader had committed before',
-  { timeout: testBoundMs },
-  async () => {
-    const cluster = await InProcessCluster.start();
-    onTestFinished(() => cluster.close());
-    // Few entries, but large ones.
-    const text = 'x'.repeat(200);
-    const statuses = Array.from(
-      { length: 1_000 },
-      () => ({ kind: 'create-entity', type: 'Status', properties: { text } }) as const,
-    );
-    for (let entry = 0; entry < 20; entry++) await mutate(cluster.node('n1'), statuses);
-    const { appliedIndex: committed } = (await cluster.leader()).health();
-    await join(cluster, 'n4', { voter: false });
-    const node = cluster.node('n4');
-    const ready = await waitFor('n4 to be ready', () => {
-      const health = node.health();
-      return health.ready ? health : null;
-    });
-    expect(ready.appliedIndex).toBeGreaterThanOrEqual(committed);
-  },
-);
+test('a node that was added is ready once it has what the leader had committed before', async () => {
+  const cluster = await InProcessCluster.startSteady();
+  onTestFinished(() => cluster.close());
+  // Few entries, but large ones.
+  const text = 'x'.repeat(200);
+  const statuses = Array.from(
+    { length: 1_000 },
+    () => ({ kind: 'create-entity', type: 'Status', properties: { text } }) as const,
+  );
+  for (let entry = 0; entry < 20; entry++) await mutate(cluster.node('n1'), statuses);
+  const { appliedIndex: committed } = (await cluster.leader()).health();
+  await join(cluster, 'n4', { voter: false });
+  const node = cluster.node('n4');
+  const ready = await waitFor('n4 to be ready', () => {
+    const health = node.health();
+    return health.ready ? health : null;
+  });
+  expect(ready.appliedIndex).toBeGreaterThanOrEqual(committed);
+});

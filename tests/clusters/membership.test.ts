@@ -11,7 +11,7 @@ import { Writers } from '#tests/support/load/writers.ts';
 const id = (name: string): NodeId => name as NodeId;
 
 async function startCluster(options: ClusterOptions = {}): Promise<InProcessCluster> {
-  const cluster = await InProcessCluster.start(options);
+  const cluster = await InProcessCluster.startSteady(options);
   onTestFinished(async () => {
     await cluster.close();
     expect(cluster.ends).toEqual([]);
@@ -31,7 +31,7 @@ let sharedCluster: Promise<InProcessCluster> | null = null;
 
 /** One cluster for all tests that change nothing. */
 function shared(): Promise<InProcessCluster> {
-  return (sharedCluster ??= InProcessCluster.start());
+  return (sharedCluster ??= InProcessCluster.startSteady());
 }
 afterAll(async () => {
   await (await sharedCluster)?.close();

@@ -1,7 +1,10 @@
 // Goal: every node shows a picture as soon as one has answered that it has it, also one that joins when the log no longer has it, and a picture to
 // which nothing refers is removed everywhere. Method: real nodes in one process, where leases end at once.
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { addPicture, findPicture } from '#server/modules/pictures/picture-files.ts';
+import { socialDeclarations as declarations } from '#server/graph/testing/social-declarations.ts';
+import { PictureFiles } from '#server/modules/pictures/picture-files.ts';
+import { storageOf } from '#server/modules/pictures/picture-storage.ts';
+import { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { NodeId } from '#server/graph/identifiers.ts';
 import { keyOfPicture } from '#server/modules/pictures/stored-pictures.ts';
@@ -15,11 +18,14 @@ vi.mock('#server/modules/pictures/stored-pictures.ts', async (importOriginal) =>
 }));
 
 const boundMs = 120_000;
-const origin = { requestId: 'test', traceparent: null };
+const upload = { isPrivate: false, client: 'test', actor: undefined, requestId: 'test', traceparent: null };
+const storage = (service: InstafaceNode) => ({ service, declarations, ...storageOf({}, { warn: () => undefined }) });
+const addPicture = (node: InstafaceNode, file: Buffer): Promise<string> =>
+  new PictureUploads(storage(node)).add(ReadableStream.from([file]).values(), upload);
 const picture = (name: string): Buffer => Buffer.concat([Buffer.from(`GIF89a${name}`), Buffer.alloc(200_000, name)]);
 
-test('a picture is on every node while something refers to it', { timeout: boundMs }, async () => {
-  const cluster = await InProcessCluster.start({ limits: { retainedEntries: 0, retainedBytes: 0 } });
+test('a picture is on every node while something refers to it', async () => {
+  const cluster = await InProcessCluster.startSteady({ limits: { retainedEntries: 0, retainedBytes: 0 } });
   onTestFinished(async () => {
     await cluster.close();
     expect(cluster.ends).toEqual([]);
@@ -27,15 +33,18 @@ test('a picture is on every node while something refers to it', { timeout: bound
   const [first, second] = await cluster.followers();
   if (first === undefined || second === undefined) throw new Error('two nodes should follow');
   const [face, unused] = [picture('face'), picture('unused')];
-  const address = await addPicture(first, face, origin);
+  const address = await addPicture(first, face);
   const user = { handle: 'ann', name: 'Ann', picture: address };
   await mutate(second, [{ kind: 'create-entity', type: 'User', properties: user }]);
-  await addPicture(second, unused, origin);
-  const has = async (node: InstafaceNode, file: Buffer): Promise<boolean> =>
-    (await findPicture(node, keyOfPicture(file)))?.equals(file) ?? false;
+  await addPicture(second, unused);
+  const has = async (node: InstafaceNode, file: Buffer): Promise<boolean> => {
+    const found = await new PictureFiles(storage(node)).find(keyOfPicture(file), null);
+    return found?.kind === 'small' && found.data === file.toString('base64');
+  };
   for (const node of cluster.running) expect(await has(node, face), node.nodeId).toBe(true);
 
-  const isGone = async (): Promise<boolean> => !(await has(first, unused));
+  const isGone = async (): Promise<boolean> =>
+    !(await Promise.all(cluster.running.map((node) => has(node, unused)))).includes(true);
   await waitFor('the unused picture to be removed', isGone, boundMs / 2);
   for (const node of cluster.running) expect([await has(node, face), await has(node, unused)]).toEqual([true, false]);
 

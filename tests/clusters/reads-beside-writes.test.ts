@@ -1,7 +1,7 @@
 // Goal: an answer belongs to one moment, also in what only the database can answer, and on every node, while others write all the time.
 // Method: each commit closes one task, opens another one, and exchanges the ranks of two. So at every moment half of the tasks are open, and
 // each rank is taken once. An answer that mixes two moments breaks this.
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { schemaWith } from '#server/gateway/testing/test-gateway.ts';
 import { gatewayOf, type Execute } from '#tests/support/cluster/gateway-of-node.ts';
 import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
@@ -15,12 +15,13 @@ const served = schemaWith(`
   type Task @entity { word: String! @search rank: Int! @index state: String! @index board: Board @association(type: "ison", inverse: "holds") }
 `);
 const open = 'where: { state: { eq: "open" } }, first: 50';
-const query = `{
+const lists = `
   open: tasks(${open}) { totalCount nodes { id state word } }
   ranked: tasks(orderBy: { rank: ASC }, first: 50) { nodes { id rank state } }
   found: searchTasks(text: "open", first: 50) { totalCount nodes { id word } }
-  boards { nodes { tasks(${open}) { totalCount nodes { id state } } } }
-}`;
+  boards { nodes { tasks(${open}) { totalCount nodes { id state } } } }`;
+/** Only the database answers this. It lags, so the lists must then be read at an earlier index too. */
+const sum = 'tasksAggregate { sum { rank } }';
 
 interface List {
   readonly totalCount: number;
@@ -34,15 +35,6 @@ interface List {
 type Answer = Readonly<Record<'open' | 'ranked' | 'found', List>> & {
   readonly boards: { readonly nodes: readonly { readonly tasks: List }[] };
 };
-
-let cluster: InProcessCluster;
-beforeAll(async () => {
-  cluster = await InProcessCluster.start({ declarations: () => served.declarations });
-}, boundMs);
-afterAll(async () => {
-  await cluster.close();
-  expect(cluster.ends).toEqual([]);
-});
 
 /** For what the test prepares. */
 async function dataOf(execute: Execute, text: string): Promise<Readonly<Record<string, unknown>>> {
@@ -61,8 +53,8 @@ const propertiesOf = (isOpen: boolean, rank: number): string => {
   return `properties: { state: "${state}", word: "${state}", rank: ${rank} }`;
 };
 
-/** Writes until it is stopped. Returns the function that stops it, which resolves to the number of commits. */
-async function startWriting(execute: Execute): Promise<() => Promise<number>> {
+/** Writes until it is stopped. */
+async function startWriting(execute: Execute) {
   const boards = await batch(execute, [
     '{ createEntity: { type: "Board", properties: {} } }',
     '{ createEntity: { type: "Board", properties: {} } }',
@@ -74,9 +66,10 @@ async function startWriting(execute: Execute): Promise<() => Promise<number>> {
   ]);
   const ids = (await batch(execute, created)).filter((id) => id !== null);
   let isOver = false;
-  const writing = (async (): Promise<number> => {
-    for (let commits = 0; ; commits += 1) {
-      if (isOver) return commits;
+  let commits = 0;
+  const writing = (async (): Promise<void> => {
+    for (; ; commits += 1) {
+      if (isOver) return;
       const one = (commits * 7) % tasks;
       const other = state.findIndex(({ isOpen }, position) => isOpen !== state[one]?.isOpen && position > commits % 9);
       const [first, second] = [state[one], state[other]];
@@ -89,10 +82,11 @@ async function startWriting(execute: Execute): Promise<() => Promise<number>> {
       await batch(execute, changes);
     }
   })();
-  return () => {
+  const stop = (): Promise<void> => {
     isOver = true;
     return writing;
   };
+  return { stop, commits: () => commits };
 }
 
 function check({ open: listed, ranked, found, boards }: Answer): void {
@@ -110,16 +104,28 @@ function check({ open: listed, ranked, found, boards }: Answer): void {
   expect(new Set([...words, ...listed.nodes.map(({ state }) => state)])).toEqual(new Set(['open']));
 }
 
-test('every answer of every node belongs to one moment, and none fails', { timeout: boundMs }, async () => {
+test.each([
+  { source: 'memory', memoryIndexes: 1, query: `{ ${lists} }` },
+  { source: 'the database', memoryIndexes: 0, query: `{ ${lists} }` },
+  { source: 'both', memoryIndexes: 1, query: `{ ${lists} ${sum} }` },
+])('every answer from $source belongs to one moment', async ({ memoryIndexes, query }) => {
+  const cluster = await InProcessCluster.startSteady({
+    declarations: () => served.declarations,
+    limits: { memoryIndexes },
+  });
+  onTestFinished(async () => {
+    await cluster.close();
+    expect(cluster.ends).toEqual([]);
+  });
   const leader = await cluster.leader();
   const [follower] = await cluster.followers();
   const write = gatewayOf(leader, served);
-  const stop = await startWriting(write);
+  const { stop, commits } = await startWriting(write);
   const read = async (node: typeof leader): Promise<void> => {
     const ask = gatewayOf(node, served);
     const whole = `query @read(consistency: LINEARIZABLE) ${query}`;
     await waitFor('the new database', async () => (await ask(undefined, whole)).errors === undefined, boundMs);
-    for (let answers = 0; answers < answersWanted;) {
+    for (let answers = 0; answers < answersWanted || commits() <= answersWanted;) {
       const consistency = answers % 2 === 0 ? 'SESSION' : 'LINEARIZABLE';
       const { data, errors = [] } = await ask(undefined, `query @read(consistency: ${consistency}) ${query}`);
       // A busy machine may take longer than a node waits for another.
@@ -131,5 +137,5 @@ test('every answer of every node belongs to one moment, and none fails', { timeo
     }
   };
   await Promise.all([read(leader), read(follower ?? leader)]);
-  expect(await stop()).toBeGreaterThan(answersWanted);
+  await stop();
 });

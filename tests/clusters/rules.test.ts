@@ -10,7 +10,7 @@ const boundMs = 180_000;
 const { declarations } = clubSchema;
 
 async function started(declarationsOf: (node: string) => Declarations): Promise<InProcessCluster> {
-  const cluster = await InProcessCluster.start({ declarations: declarationsOf });
+  const cluster = await InProcessCluster.startSteady({ declarations: declarationsOf });
   onTestFinished(async () => {
     await cluster.close();
     expect(cluster.ends).toEqual([]);
@@ -18,7 +18,7 @@ async function started(declarationsOf: (node: string) => Declarations): Promise<
   return cluster;
 }
 
-test('a leader without the rules refuses mutations that need them', { timeout: boundMs }, async () => {
+test('a leader without the rules refuses mutations that need them', async () => {
   const { rules: _, ...withoutRules } = declarations;
   const restarted = new Set<string>();
   const cluster = await started((id) => (restarted.has(id) ? declarations : withoutRules));

@@ -1,25 +1,22 @@
 // Goal: a backup holds the graph as it was at one moment, although the database is written to all the time, and can be restored into every
 // kind of database. An incomplete backup is refused, and changes nothing.
-import { execFile } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { promisify } from 'node:util';
-import { afterAll, expect, it } from 'vitest';
-import { ownProgram } from '#server/config/program-folder.ts';
-import type { LogIndex } from '#server/graph/identifiers.ts';
+import { expect, it } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { valueForm } from '#server/graph/query/property-indexes.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { restore } from '#server/node/backup.ts';
 import { backUpStore, markAt, restoreStore } from '#server/store/backup-store.ts';
+import { runCommand } from '#tests/support/command-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { countPut, entryWith, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
 
 const options = { timeoutMs: 10_000, log: { info: () => {}, warn: () => {} } };
-const folder = mkdtempSync(join(tmpdir(), 'instaface-backup-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = testFolder();
 let files = 0;
 const newFile = (): string => join(folder, `backup-${++files}.db`);
 
@@ -58,6 +55,30 @@ function rowsOf(backup: string): Readonly<Record<string, unknown>> {
 }
 
 await describeEveryStore('a backup', (databases) => {
+  it('has nothing of deleted entities, not even in an index that has left the schema', async () => {
+    const [url, file] = [databases.freshUrl(), newFile()];
+    const ids = Array.from({ length: 200 }, (_, nth) => (nth + 1) as EntityId);
+    const entries = [
+      entryWith(
+        1,
+        ids.map((id) => userPut(id, { handle: `p${id}`, name: id === 1 ? 'stays' : 'secret' })),
+      ),
+      entryWith(
+        2,
+        ids.slice(1).map((id) => ({ kind: 'entity-removed', id, type: 'User' })),
+      ),
+    ];
+    for (const [after, each] of entries.entries()) {
+      const write = async (store: GraphStore): Promise<void> => {
+        await store.claim(owner);
+        await store.materialize({ ...owner, after: after as LogIndex, entries: [each] });
+      };
+      await withStore(url, write, after === 0 ? { indexes } : {});
+    }
+    await backUpStore(url, file, options);
+    expect(['stays', 'secret'].filter((text) => readFileSync(file).includes(text))).toEqual(['stays']);
+  });
+
   it('holds the graph of one moment while it is written to, and can be restored into this database and into SQLite', async () => {
     const url = databases.freshUrl();
     const backup = newFile();
@@ -108,15 +129,9 @@ await describeEveryStore('a backup', (databases) => {
     const nowhere = `http://127.0.0.1:${(await freePorts(1))[0]}`;
     const [backup, copy] = [newFile(), databases.freshUrl()];
     const run = (...words: readonly string[]) =>
-      promisify(execFile)(process.execPath, [
-        `--max-old-space-size=${heapMegabytes}`,
-        ownProgram,
-        ...words,
-        '--data',
-        folder,
-        '--url',
-        nowhere,
-      ]);
+      runCommand([...words, '--data', folder, '--url', nowhere], {
+        nodeOptions: [`--max-old-space-size=${heapMegabytes}`],
+      });
     await run('backup', backup, '--database', url);
     expect(statSync(backup).size).toBeGreaterThan(pictures * 400_000);
     await run('restore', backup, '--database', copy);

@@ -11,8 +11,8 @@ import { InProcessCluster } from '../support/cluster/in-process-cluster.ts';
 import type { ClusterOptions } from '../support/cluster/in-process-cluster.ts';
 import { waitFor } from '../support/wait.ts';
 
-/** Only the database can answer this. */
-const newestUsers = { kind: 'entities-of-type', type: 'User', before: null, length: 5 } as const;
+/** Only the database answers this. */
+const randomUsers = { kind: 'random', type: 'User', seed: 0, length: 5 } as const;
 
 /** Controls the stores of all nodes: the error with which their next calls fail, and a false answer to a claim. */
 class Faults {
@@ -78,7 +78,9 @@ async function start(
   faults: Faults,
   options: ClusterOptions = {},
 ): Promise<{ readonly cluster: InProcessCluster; readonly leader: InstafaceNode }> {
-  const cluster = await InProcessCluster.start({ timings, ...options, wrapStore: faults.wrapStore });
+  // A node that has preloaded its graph needs no database, and its preloading could be the first to notice a failure.
+  const limits = { preloadPercent: 0, ...options.limits };
+  const cluster = await InProcessCluster.startSteady({ timings, ...options, limits, wrapStore: faults.wrapStore });
   onTestFinished(async () => {
     await cluster.close();
     expect(cluster.ends).toEqual([]);
@@ -97,7 +99,7 @@ const handOverMsMax = 25_000;
 
 test('if the database hangs only for the leader, leadership moves once, to a node that can use the database', async () => {
   let hung: string | null = null;
-  const cluster = await InProcessCluster.start({
+  const cluster = await InProcessCluster.startSteady({
     timings: { ...timings, databaseTimeoutMs: 2_000 },
     probeDatabase: async (node) => {
       if (node === hung) throw new Error('the probe hangs as well');
@@ -139,6 +141,8 @@ test('cached data can be read and changed while the database is unavailable, and
   const faults = new Faults();
   const { leader } = await start(faults);
   const known = await createUser(leader, 'known');
+  // Otherwise this write could be the first to notice the failure.
+  await materialized(leader, known.commit.index);
   faults.failure = 'unavailable';
   // No node has looked up this handle before, so the leader asks the database, and notices that it is away.
   await expect(createUser(leader, 'never-seen')).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' });
@@ -161,8 +165,8 @@ test('cached data can be read and changed while the database is unavailable, and
   expect(update.commit.index).toBeGreaterThan(known.commit.index);
   expect(await handleOf(leader, idOf(known))).toBe('known');
   const search = read(leader, (session, misses) => {
-    const found = session.query(newestUsers);
-    if (found === undefined) misses.queries.push(newestUsers);
+    const found = session.query(randomUsers);
+    if (found === undefined) misses.queries.push(randomUsers);
     return found;
   });
   await expect(search).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' });
@@ -265,17 +269,17 @@ test('a query waits until the database has the commits that the reader needs, up
   const faults = new Faults();
   const { leader } = await start(faults);
   await createUser(leader, 'query-me');
-  const look = () =>
+  const look = (deadlineMs = 2_000) =>
     read(
       leader,
       (session, misses) => {
-        const found = session.query(newestUsers);
-        if (found === undefined) misses.queries.push(newestUsers);
+        const found = session.query(randomUsers);
+        if (found === undefined) misses.queries.push(randomUsers);
         return found;
       },
-      { deadlineMs: 2_000 },
+      { deadlineMs },
     );
-  const { value } = await look();
+  const { value } = await look(30_000);
   expect(value).toMatchObject({ kind: 'ids' });
   faults.failure = 'unavailable';
   await waitFor('the failure to be seen', async () => {

@@ -1,11 +1,10 @@
 // Goal: with tls=on the user and the password are sent only to the server that the URL names. Method: a server that sends MySQL's greeting,
 // switches to TLS, and records whether a client logs in.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { getCACertificates, setDefaultCACertificates, TLSSocket } from 'node:tls';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { authorityIn, hasOpenssl, textsOf } from '#consensus/transport/testing/test-certificates.ts';
 import type { CertificateFiles } from '#consensus/transport/testing/test-certificates.ts';
 import { openStore } from '#server/store/open-store.ts';
@@ -57,8 +56,7 @@ describe.skipIf(!hasOpenssl())('a database with a certificate (made with openssl
     { altName: 'DNS:localhost', isReceived: true },
     { altName: 'DNS:elsewhere.example', isReceived: false },
   ])('for $altName receives the password for localhost: $isReceived', async ({ altName, isReceived }) => {
-    const folder = mkdtempSync(join(tmpdir(), 'database-certificate-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = testFolder();
     const files = authorityIn(folder, altName)('database');
     const known = getCACertificates();
     setDefaultCACertificates([readFileSync(files.ca, 'utf8')]);
@@ -70,8 +68,7 @@ describe.skipIf(!hasOpenssl())('a database with a certificate (made with openssl
     { tls: 'unverified', isReceived: true },
     { tls: 'authority', isReceived: false },
   ])('of an unknown authority receives the password with tls=$tls: $isReceived', async ({ tls, isReceived }) => {
-    const folder = mkdtempSync(join(tmpdir(), 'database-certificate-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = testFolder();
     expect(await logsInAt(authorityIn(folder, 'DNS:localhost')('database'), tls)).toBe(isReceived);
   });
 });

@@ -25,7 +25,8 @@ describeWithService('a cluster over MySQL', database, (service) => {
     const connection = await createConnection(new URL('/', databaseUrl).href);
     onTestFinished(() => connection.end());
     await connection.query(`drop database ${schema}`);
-    await connection.query(`create database ${schema}`);
+    // The leader may be quicker.
+    await connection.query(`create database if not exists ${schema}`);
     const look = () =>
       read(leader, (session, misses) => {
         const found = session.query(users);

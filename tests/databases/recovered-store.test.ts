@@ -2,13 +2,13 @@
 // it. This holds for every kind of database.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { openFileLog } from '#consensus/storage/file-log.ts';
 import { NodeDisk } from '#consensus/storage/disk.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { gapEntries } from '#server/graph/cluster-identity.ts';
 import type { LogIndex, Term } from '#server/graph/identifiers.ts';
 import { recoverCommand, restoreCommand } from '#server/command-line/database-commands.ts';
@@ -19,8 +19,6 @@ import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
 
 const options = { timeoutMs: 10_000, log: { info: () => {}, warn: () => {} } };
-const root = mkdtempSync(join(tmpdir(), 'instaface-recover-'));
-afterAll(() => rmSync(root, { recursive: true }));
 
 const at = (index: number): LogIndex => index as LogIndex;
 const owner = claimOf(4);
@@ -38,7 +36,7 @@ async function writeGraph(url: string): Promise<void> {
 }
 
 function recovery(databaseUrl: string, over: Partial<RecoverOptions> = {}): RecoverOptions {
-  const dataFolder = mkdtempSync(join(root, 'data-'));
+  const dataFolder = testFolder();
   return { databaseUrl, dataFolder, members: ['n1', 'n2'], confirm: () => Promise.resolve(true), ...over };
 }
 
@@ -152,7 +150,7 @@ await describeEveryStore('a recovered database', (databases) => {
   it('is not taken from a leader that is idle, and whose address is not known', async () => {
     const url = databases.freshUrl();
     await writeGraph(url);
-    const file = join(mkdtempSync(join(root, 'backup-')), 'backup.db');
+    const file = join(testFolder(), 'backup.db');
     await backUpStore(url, file, options);
     const leader = spawn(process.execPath, ['--input-type=module', '-e', idleLeader, url], {
       cwd: import.meta.dirname,
@@ -176,7 +174,7 @@ await describeEveryStore('a recovered database', (databases) => {
   it('is not taken for a folder whose backup was restored into another database', async () => {
     const url = databases.freshUrl();
     await writeGraph(url);
-    const folder = mkdtempSync(join(root, 'copy-'));
+    const folder = testFolder();
     const [file, data, database] = [join(folder, 'backup.db'), join(folder, 'copy'), `sqlite:${folder}/copy.db`];
     await backUpStore(url, file, options);
     vi.stubEnv('DATABASE_URL', url);

@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { ConfigError } from '#server/config/config.ts';
 import { type MemberAddress } from '#server/config/member-directory.ts';
@@ -37,7 +36,7 @@ async function open(
     warn: (_fields: object, message: string): void => void logged.push(message),
   };
   const all = { redis: redisUrl, cluster, ...flags };
-  const opened = await openConfig({ flags: all, env: {}, log, deadlineMs: 2_000, renewMs, ...options });
+  const opened = await openConfig({ flags: all, env: {}, log, deadlineMs: 15_000, renewMs, ...options });
   onTestFinished(() => opened.directory?.close());
   return { ...opened, received: [], logged };
 }
@@ -66,7 +65,7 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
 }
 
 // A registration expires after three times this interval, since a busy machine may delay its renewal.
-const renewMs = 500;
+const renewMs = 1_000;
 const members = 'n1,n2,n3';
 /** On a machine that is busy with other tests. */
 const processMsMax = 60_000;
@@ -184,8 +183,8 @@ describeWithService('configuration in Redis', service, () => {
     await starting;
   });
 
-  it('does not keep a process running after its start has failed', { timeout: 2 * processMsMax }, async () => {
-    const dataFolder = mkdtempSync(join(tmpdir(), 'instaface-redis-'));
+  it('does not keep a process running after its start has failed', async () => {
+    const dataFolder = testFolder();
     const taken = createServer().listen(0, '127.0.0.1');
     await once(taken, 'listening');
     const { port: peerPort } = taken.address() as AddressInfo;
@@ -199,7 +198,6 @@ describeWithService('configuration in Redis', service, () => {
     onTestFinished(async () => {
       taken.close();
       await process.stop(10_000);
-      rmSync(dataFolder, { recursive: true, force: true });
     });
     process.start();
     await waitFor('its end', () => !process.running, processMsMax);

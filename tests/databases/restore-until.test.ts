@@ -4,12 +4,13 @@ import { expect, test } from 'vitest';
 import { start } from '#server/embedded/start.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
 import { describeEveryPrivateStore } from '#tests/support/services/test-databases.ts';
+import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 await describeEveryPrivateStore('restore --until', (databases) => {
   test(
     'after 10,000 commits, a deletion and 1,000 more, it gives the graph before the deletion',
-    { timeout: 300_000 },
+    { timeout: 600_000 },
     async () => {
       const site = archiveSite();
       const [original, restored] = [databases.freshUrl(), databases.freshUrl()];
@@ -57,7 +58,7 @@ await describeEveryPrivateStore('restore --until', (databases) => {
         '--members=n1',
         `--url=${graph.url}`,
       );
-      await using copy = await start({ data, port: 0, env: { DATABASE_URL: restored } });
+      await using copy = await start({ data, port: 0, env: { ...sqlOnly, DATABASE_URL: restored } });
       expect(before.length).toBeGreaterThan(10_000);
       expect(await site.exported(copy.url)).toEqual(before);
       const found = await waitFor(

@@ -1,11 +1,11 @@
 // Goal: restoring an incomplete backup does not destroy the graph. Method: the operators' script with a private server. Only the address,
 // the password and the name of the database are replaced by those of this test.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { createConnection } from 'mysql2/promise';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { findProgram } from '#tests/support/services/service-process.ts';
 import { describeWithService, sharedDatabase } from '#tests/support/services/services.ts';
 
@@ -14,8 +14,7 @@ const script = join(import.meta.dirname, '..', '..', 'server', 'operations', 'da
 /** Runs a command of the script; returns what it printed. */
 function operatorOf(url: string): (command: string, input: string) => string {
   const { hostname, port, username, password, pathname } = new URL(url);
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-restore-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, 'mysql-root-password'), password);
   const text = readFileSync(script, 'utf8').replaceAll('/run/secrets', folder);
   writeFileSync(join(folder, 'databases'), text.replace('database=instaface', `database=${pathname.slice(1)}`));

@@ -7,13 +7,16 @@ import type { AssociationDeclaration, EntityDeclaration, PropertyDeclaration } f
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import {
+  deletingType,
   ordersOf,
   type Condition,
   type Conditions,
   type IndexedQuery,
   type IndexOrder,
+  reversed,
 } from '#server/graph/query/indexed-query.ts';
 import { entityTimes, indexedProperties, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import { indexedValue, Scan, type ScannedGraph } from '#server/graph/query/scan.ts';
@@ -75,16 +78,24 @@ const is = (of: PropertyDeclaration, operator: '=' | '<' | '>', value: string | 
   return { property: form.key, operator, values: [form.valueOf(value)] };
 };
 /** The owner has a tool in this state among the newest ones. */
-const ownerHas = (value: string, newest: number): Condition => {
-  const owns = { kind: 'associated', association: 'owns', inverse: 'ownedby', type: 'Tool', newest } as const;
+const ownerHas = (value: string, newest?: number): Condition => {
+  const owns = {
+    kind: 'associated',
+    association: 'owns',
+    inverse: 'ownedby',
+    type: 'Tool',
+    ...(newest && { newest }),
+  } as const;
   const where = [{ ...owns, where: [is(state, '=', value)] }];
-  return { kind: 'associated', association: 'ownedby', inverse: 'owns', type: 'Person', where };
+  return { kind: 'associated', association: 'ownedby', inverse: 'owns', type: 'Person', where, newest: 1 };
 };
 const operators = fc.constantFrom('=' as const, '<' as const, '>' as const);
 const ofPeople = fc.array(
   fc.tuple(operators, fc.constantFrom(...cities)).map(([operator, value]) => is(city, operator, value)),
   { maxLength: 2 },
 );
+const time = fc.option(fc.nat({ max: 7 }), { freq: 3 });
+const inTime = fc.tuple(time, time).map(([since, until]): Condition => ({ kind: 'time', since, until }));
 const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions }>((tie) => ({
   conditions: fc.array(tie('condition'), { maxLength: 3, depthIdentifier: 'conditions' }),
   condition: fc.oneof(
@@ -101,10 +112,11 @@ const { conditions } = fc.letrec<{ condition: Condition; conditions: Conditions 
     fc
       .array(fc.integer({ min: 1, max: 40 }))
       .map((ids): Condition => ({ kind: 'ids', ids: ids.map((id) => (id * 10) as EntityId) })),
-    fc.tuple(ofPeople, fc.constantFrom('owns', null)).map(([where, inverse]): Condition => {
+    inTime,
+    fc.tuple(fc.oneof(ofPeople, fc.tuple(inTime)), fc.constantFrom('owns', null)).map(([where, inverse]): Condition => {
       return { kind: 'associated', association: 'ownedby', inverse, type: 'Person', where };
     }),
-    fc.constantFrom('Tool', 'Person').map((type): Condition => ({ kind: 'type', type })),
+    fc.constantFrom('Tool', 'Person', deletingType).map((type): Condition => ({ kind: 'type', type })),
     fc.tuple(fc.constantFrom('NEW', 'USED'), fc.integer({ min: 1, max: 4 })).map((drawn) => ownerHas(...drawn)),
     fc.array(tie('conditions'), { maxLength: 3 }).map((of): Condition => ({ kind: 'any', of })),
     tie('conditions').map((where): Condition => ({ kind: 'not', where })),
@@ -119,7 +131,10 @@ const orders = fc.uniqueArray(
 );
 const queries = fc.array(
   fc.record({
-    where: conditions,
+    where: fc.oneof(
+      { arbitrary: conditions, weight: 4 },
+      fc.tuple(inTime, conditions).map((parts) => parts.flat()),
+    ),
     orders,
     within: fc.option(fc.constantFrom(0, 1)),
     by: fc.uniqueArray(fc.constantFrom('state', 'name'), { maxLength: 2 }),
@@ -143,7 +158,7 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
       createdAt: id % 3,
       updatedAt,
       version,
-      deletingKey: null,
+      deletingKey: id % 7 === 3 ? 'a deletion' : null,
     };
   };
   const owners = citiesOfPeople.map((value, number) => entityOf(personId(number), 'Person', { city: value }));
@@ -169,7 +184,10 @@ function play(made: Made, citiesOfPeople: readonly (string | undefined)[]) {
   const lists = Map.groupBy(edges.toSorted(comparePositions), ({ from, type }) => `${from} ${type}`);
   const listOf = (from: EntityId, type: string) => lists.get(`${from} ${type}`) ?? [];
   const byId = new Map(entities.map((entity) => [entity.id, entity]));
+  const resultsOf = oncePer((_condition: Condition) => new Map<string, boolean | undefined>());
   const graph: ScannedGraph = {
+    once: (condition, part, search) =>
+      resultsOf(condition).get(part) ?? resultsOf(condition).set(part, search()).get(part),
     entity: (id) => byId.get(id) ?? null,
     association: (from, type, to) => listOf(from, type).find((edge) => edge.to === to) ?? null,
     list: (from, type) => ({ edges: listOf(from, type), complete: true }),
@@ -204,6 +222,8 @@ await describeEveryPrivateStore('a store', (databases) => {
           for (const entity of entities.filter((each) => each.type === type).slice(0, 4)) {
             const next = { ...page, after: positionOf(entity, ordersOf(page)) };
             expect(await ask(store, next), JSON.stringify(next)).toEqual(expected(next));
+            if (order === null)
+              expect(await ask(store, reversed(next)), JSON.stringify(next)).toEqual(expected(reversed(next)));
           }
           const count = { kind: 'count-indexed', type, within, where } as const;
           if (where.length > 0) expect(await ask(store, count), JSON.stringify(count)).toEqual(expected(count));
@@ -253,6 +273,8 @@ await describeEveryPrivateStore('a store', (databases) => {
         [{ kind: 'not', where: [used] }],
         // This exceeds the timeout if the database reads the whole list of the owner for each tool.
         [ownerHas('USED', 2), { kind: 'not', where: [ownerHas('NEW', 2)] }],
+        // So does this, if the database searches that list again for each tool.
+        [{ kind: 'not', where: [ownerHas('LOST')] }],
       ];
       await withStore(
         databases.freshUrl(),

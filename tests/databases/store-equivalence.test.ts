@@ -113,9 +113,10 @@ function pagesOf(graph: NaiveGraph, from: EntityId): readonly CheckedQuery[] {
   const positions = [null, { time: 2, to: noId }, ...edges.map(({ time, to }) => ({ time, to }))];
   return positions.flatMap((after) =>
     [1, edges.length].flatMap((length) =>
-      [null, 1, 2].map((since, nth) => {
+      [null, 1, 2].flatMap((since, nth) => {
         const until = [3, null, 3][nth] ?? null;
-        return { kind: 'page', from, type: 'friend', after, since, until, length } as const;
+        const page = { kind: 'page', from, type: 'friend', after, since, until, length } as const;
+        return [page, { ...page, isOldestFirst: true }];
       }),
     ),
   );

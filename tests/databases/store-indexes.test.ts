@@ -261,6 +261,38 @@ await describeEveryStore('the indexes of a store', (databases) => {
     );
   });
 
+  it('follow a computed property, whose entity keeps its version, its words and its other values', async () => {
+    const computed = { kind: 'count', key: '__tally likes', type: 'Photo', association: 'likedby' } as const;
+    const [place, likes] = [declared('place', 'String')[1], { ...declared('likes', 'Int')[1], computed }];
+    const properties = new Map([place, likes].map((each) => [each.name, each]));
+    const store = openStore(databases.freshUrl(), {
+      timeoutMs: 10_000,
+      log,
+      indexes: indexedProperties({ entities: new Map([['Photo', { ...photo, properties }]]) }),
+      searched: [{ type: 'Photo', properties: [place] }],
+    });
+    onTestFinished(() => store.close());
+    await store.open();
+    await store.claim(claimOf(1));
+    for (const [after, counts] of [
+      [3, 2, 1],
+      [5, 7],
+    ].entries()) {
+      const effects = counts.map((count, position): Effect => {
+        const own = { id: (position + 1) as EntityId, properties: { place: 'Rome', [computed.key]: [count, '0'] } };
+        return { kind: 'entity-put', created: after === 0, entity: { ...ownerEntity, type: 'Photo', ...own } };
+      });
+      await store.materialize({ ...claimOf(1), after: after as LogIndex, entries: [entryWith(after + 1, effects)] });
+    }
+    const sorted = ['likes', 'place'].map((property): IndexedQuery => {
+      const order = { property, isDescending: true };
+      return { kind: 'indexed', type: 'Photo', within: null, where: [], order, after: null, length: 9 };
+    });
+    const search = { kind: 'search', type: 'Photo', text: 'rome', length: 9 } as const;
+    const { results } = await store.read({ keys: [], queries: [...sorted, search], mutations: [] });
+    expect(results).toMatchObject([{ ids: [2, 1, 3] }, { ids: [3, 2, 1] }, { ids: [1, 2, 3] }]);
+  });
+
   it('are also built for lists that take more than one step', { timeout: 120_000 }, async () => {
     const url = databases.freshUrl();
     const older = openStore(url, { timeoutMs: 10_000, log });

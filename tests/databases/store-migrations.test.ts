@@ -4,7 +4,7 @@ import { sql } from 'kysely';
 import { expect, it, onTestFinished } from 'vitest';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { StoreError } from '#server/graph/store-port.ts';
-import type { Statement } from '#server/store/engine.ts';
+import { insertInto } from '#server/store/engine.ts';
 import type { Migration } from '#server/store/migrations.ts';
 import { engineAt, openStore } from '#server/store/open-store.ts';
 import { entryWith, userPut } from '#tests/support/graphs/store-entries.ts';
@@ -24,18 +24,17 @@ function titles(stepsMax = Number.POSITIVE_INFINITY): Migration & { steps: numbe
       if (migration.steps === stepsMax) throw new Error('killed');
       const page = await db
         .selectFrom('entity')
-        .select('id')
+        .select(['id', 'properties'])
         .where('id', '>', after as never)
         .orderBy('id')
         .limit(rowsPerStep)
         .execute();
       const position = page.at(-1)?.id;
-      if (position === undefined) return { statements: [], position: null };
+      if (position === undefined) return { rows: [], position: null };
       migration.steps += 1;
-      const replace = sql.raw(flavour === 'sqlite' ? 'insert or replace into' : 'replace into');
-      const query = sql`${replace} entity_title (id, title)
-        select id, properties from entity where id > ${after} and id <= ${position}`.compile(db);
-      return { statements: [{ sql: query.sql, parameters: query.parameters as Statement['parameters'] }], position };
+      const head = `${flavour === 'sqlite' ? 'insert or replace' : 'replace'} into entity_title (id, title) values `;
+      const values = page.flatMap(({ id, properties }) => [id, properties]);
+      return { rows: [{ ...insertInto('entity_title', ['id', 'title'], values), head }], position };
     },
   };
   return migration;

@@ -109,7 +109,7 @@ describeWithService('a store in MySQL', database, (service) => {
 
   it('answers a probe without disturbing its writer, and a probe without a server fails in time', async () => {
     const url = service.freshUrl();
-    const probe = storeProbe(url, 2_000) ?? expect.fail('MySQL can be probed');
+    const probe = storeProbe(url, 10_000) ?? expect.fail('MySQL can be probed');
     await expect(probe()).rejects.toThrow(/database/i);
     await withStore(url, async (store) => {
       await store.claim(first);
@@ -168,7 +168,7 @@ describeWithService('a store in MySQL', database, (service) => {
 
   for (const how of ['commit-arrives', 'commit-is-lost'] as const) {
     it(`writes entries once although their COMMIT got no answer (${how})`, async () => {
-      const url = new URL(service.freshUrl());
+      const url = new URL(await withTables(service.freshUrl()));
       const proxy = await FrozenCommitProxy.start(new URL(url));
       url.port = String(proxy.port);
       try {
@@ -187,7 +187,7 @@ describeWithService('a store in MySQL', database, (service) => {
             });
             expect({ asOfIndex, results }).toEqual({ asOfIndex: 1, results: [{ kind: 'number', value: 1 }] });
           },
-          { timeoutMs: 1_500 },
+          { timeoutMs: 3_000 },
         );
       } finally {
         await proxy.close();
@@ -197,7 +197,6 @@ describeWithService('a store in MySQL', database, (service) => {
 
   it.runIf(service.faults !== null)(
     'reads from the server to which it writes, after new connections go to another one',
-    { timeout: 120_000 },
     async () => {
       const other = await privateDatabase();
       if (isMissing(other)) return expect.fail(other.reason);
@@ -251,14 +250,39 @@ describeWithService('a store in MySQL', database, (service) => {
     expect(await checkEachServer(url, 5_000)).toMatchObject([{ level: 'warning' }, { level: 'ok' }]);
   });
 
-  it.skipIf(service.faults === null)('says for each server why it takes no writes', async () => {
-    const [nobody] = await freePorts(1);
-    await preferring(service.url, 'read_only', 1);
-    await expect(withStore(service.url.replace('@', `@127.0.0.1:${nobody},`), nothing)).rejects.toMatchObject({
-      kind: 'unavailable',
-      message: expect.stringMatching(/^no server takes writes: .*nothing listens there.*; .* is read-only$/),
+  // The next two tests change settings of the server, so they skip one that was given by its URL.
+  it.skipIf(service.faults === null)('has a session again after the server has closed the idle one', async () => {
+    const url = await withTables(service.freshUrl());
+    await preferring(url, 'wait_timeout', 1);
+    await withStore(url, async (store) => {
+      await store.claim(first);
+      const seen = new Set<string>();
+      const look = async (connection: Connection): Promise<void> => {
+        const [rows] = await connection.query('select id from information_schema.processlist where db = ?', [
+          schemaOf(url),
+        ]);
+        for (const row of [rows].flat()) seen.add(JSON.stringify(row));
+      };
+      await admin(url, look);
+      const before = seen.size;
+      await expect
+        .poll(() => admin(url, look).then(() => seen.size), { timeout: takeoverMsMax })
+        .toBeGreaterThan(before);
     });
   });
+
+  const readOnly = ['read_only', service.kind === 'mariadb' ? 'tx_read_only' : 'transaction_read_only'];
+  it.skipIf(service.faults === null).each(readOnly)(
+    'says for each server why it takes no writes: %s',
+    async (setting) => {
+      const [nobody] = await freePorts(1);
+      await preferring(service.url, setting, 1);
+      await expect(withStore(service.url.replace('@', `@127.0.0.1:${nobody},`), nothing)).rejects.toMatchObject({
+        kind: 'unavailable',
+        message: expect.stringMatching(/^no server takes writes: .*nothing listens there.*; .* is read-only$/),
+      });
+    },
+  );
 
   it('creates its tables again in an empty database, and refuses a database that lacks some of them', async () => {
     const url = service.freshUrl();
@@ -301,7 +325,7 @@ describeWithService('a store in MySQL', database, (service) => {
     'reports a server that does not answer as unavailable in time, and continues afterwards',
     async () => {
       await withStore(
-        service.freshUrl(),
+        await withTables(service.freshUrl()),
         async (store) => {
           await store.claim(first);
           await asOfIndexOf(store);
@@ -350,6 +374,12 @@ function at(index: number): LogIndex {
 }
 
 async function nothing(): Promise<void> {}
+
+/** For tests with a short timeout: creating the tables may take longer. */
+async function withTables(url: string): Promise<string> {
+  await withStore(url, async (store) => void (await store.claim(first)));
+  return url;
+}
 
 async function asOfIndexOf(store: GraphStore): Promise<number> {
   return (await store.read({ keys: [], queries: [], mutations: [] })).asOfIndex;

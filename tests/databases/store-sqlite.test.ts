@@ -3,11 +3,11 @@
  * ago.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
-import { afterAll, expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { sqliteUrlOf } from '#server/config/service-url.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { FileHolders } from '#server/store/sqlite/file-holders.ts';
@@ -15,8 +15,7 @@ import { entryWith, expiryEntry, friendPut } from '#tests/support/graphs/store-e
 import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'instaface-sqlite-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = testFolder();
 /** A takeover takes one or two seconds, and more on a busy machine. It would wait for ever if the other process were not ended. */
 const takeoverMsMax = 15_000;
 /** How long a Node process may take to start and get the lock on a busy machine. */
@@ -63,7 +62,7 @@ it('does not kill a process that only has the same pid as an earlier owner', asy
   } finally {
     holder.process.kill('SIGKILL');
   }
-}, 20_000);
+});
 
 it('does not take the owners of a folder for those of its copy', async () => {
   const original = join(folder, 'original');
@@ -89,7 +88,7 @@ it('does not kill an owner with a later term', async () => {
   } finally {
     holder.process.kill('SIGKILL');
   }
-}, 20_000);
+});
 
 it('reports what is wrong with a file that is not a database, a folder, and an unwritable path', async () => {
   const text = join(folder, 'text.db');

@@ -147,7 +147,7 @@ await describeEveryStore('a store', (databases) => {
       }
       expect(met.map(({ to }) => to)).toEqual(Array.from({ length: 10_000 }, (_, position) => 10_009 - position));
     });
-  }, 60_000);
+  });
 
   it('returns each read with the log index at which it is true, even during writes', async () => {
     await withStore(databases.freshUrl(), async (store) => {
@@ -176,7 +176,7 @@ await describeEveryStore('a store', (databases) => {
       };
       await Promise.all([reading(readers[0]), reading(readers[1]), writing()]);
     });
-  }, 60_000);
+  });
 
   it('forgets expired mutations at once, although their rows are deleted in batches', async () => {
     await withStore(databases.freshUrl(), async (store) => {

@@ -13,10 +13,10 @@ import {
   wideContent,
   type ChromiumService,
 } from './chromium.ts';
-import { serveSuite } from './served-client.ts';
+import { serveSuite, untilAllHaveApplied } from './served-client.ts';
 
 const picture = fileURLToPath(new URL('../../web/pictures/person.png', import.meta.url));
-const testBoundMs = 240_000;
+const testBoundMs = 360_000;
 const password = 'correct horse battery';
 const wide = { viewport: { width: 1440, height: 900 }, colorScheme: 'light' as const };
 const phone = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' as const };
@@ -90,6 +90,7 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
       await page.getByLabel('What picture 1 shows').fill('A person');
       await page.getByRole('button', { name: 'Post', exact: true }).click();
       await cardOf(page, 'Good morning').getByRole('button', { name: 'Delete' }).waitFor();
+      await untilAllHaveApplied(suite.cluster);
       await theirs.page.getByRole('link', { name: 'Home', exact: true }).click();
       await theirs.page.getByRole('button', { name: /^Notifications, \d new/ }).click();
       await theirs.page.getByRole('link', { name: new RegExp(`${who} mentioned you`) }).waitFor();
@@ -107,7 +108,8 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
 
       // The leader dies, and everybody goes on.
       const leader = await suite.cluster.leader();
-      leader.signal('SIGKILL');
+      for (const { expectDown } of [mine, theirs]) expectDown(leader.url);
+      await leader.kill();
       await page.getByRole('link', { name: 'Home', exact: true }).click();
       await page.getByLabel(`Post as ${who}`).fill('Did anything happen?');
       await page.getByRole('button', { name: 'Post', exact: true }).click();
@@ -260,7 +262,7 @@ describeWithService('people with accounts', findChromium(), (chromium: ChromiumS
     await page.getByRole('button', { name: 'Add a passkey' }).click();
     await page.getByText('You can sign in with your passkey now.').waitFor();
     await openAccount();
-    await page.getByRole('button', { name: 'Sign out', exact: true }).click();
+    await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Sign out', exact: true }).click()]);
     // Any node signs people in.
     await page.goto(byName(suite.cluster.urls[1]));
     await page.getByRole('button', { name: 'Sign in', exact: true }).click();

@@ -1,9 +1,9 @@
 // Goal: the developer of an app tries its rules and functions in the page. Method: the example app in Chromium, without and with accounts.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
@@ -24,8 +24,7 @@ const operations = [
 ];
 
 async function serveApp(chromium: ChromiumService, nodes: number, more: Readonly<Record<string, string>>) {
-  const folder = mkdtempSync(join(tmpdir(), 'app-pages-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   const example = (file: string) => readFileSync(new URL(`../../docs/example-app/${file}`, import.meta.url), 'utf8');
   const schema = join(folder, 'instaface.graphql');
   writeFileSync(schema, example('instaface.graphql') + manuals);

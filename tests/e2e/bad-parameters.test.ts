@@ -5,8 +5,6 @@ import { describeWithService } from '../support/services/services.ts';
 import { type ChromiumService, findChromium, openPage } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 
-const testBoundMs = 60_000;
-
 describeWithService('a URL with parameters that are not valid', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, createAuthor);
 
@@ -19,7 +17,7 @@ describeWithService('a URL with parameters that are not valid', findChromium(), 
     ['/u/PERSON?view=graph&at=x&hops=9&sel=[1]&pin=5&hide=[2]&zoom=x&as=x', 'An author'],
     ['/path/PERSON/PERSON?far=x', 'That is the same person'],
     ['/playground?q=5&v=[1]&op={"a":1}', 'runs it'],
-  ])('shows its page: %s', { timeout: testBoundMs }, async (path, words) => {
+  ])('shows its page: %s', async (path, words) => {
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[0]}${path.replaceAll('PERSON', encodeURIComponent(suite.graph))}`);
     await page.locator('main').getByText(words).first().waitFor();

@@ -5,10 +5,16 @@ import { runBot } from '#bot/bot.ts';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
-import { axeViolations, findChromium, openPage, sidewaysOverflow, type ChromiumService } from './chromium.ts';
+import {
+  axeViolations,
+  findChromium,
+  openPage,
+  pressSequence,
+  sidewaysOverflow,
+  type ChromiumService,
+} from './chromium.ts';
 import { serveClient, startBoundMs, type ServedClient } from './served-client.ts';
 
-const testBoundMs = 120_000;
 /** axe is slow on a busy machine. */
 const allPagesBoundMs = 300_000;
 const botRate = 20;
@@ -52,13 +58,12 @@ describeWithService('the page of the bot', findChromium(), (chromium: ChromiumSe
     return bot?.settings.rate;
   };
 
-  it('shows whether a bot runs and what it does, and can pause and change it', { timeout: testBoundMs }, async () => {
+  it('shows whether a bot runs and what it does, and can pause and change it', async () => {
     const { cluster, browser } = served;
-    const { page, troubles, close } = await openPage(browser, { reducedMotion: 'reduce' });
+    const { page, troubles, close } = await openPage(browser);
     await page.goto(`${cluster.urls[0]}/`);
     await page.locator('h1').waitFor();
-    await page.keyboard.press('g');
-    await page.keyboard.press('b');
+    await pressSequence(page, 'g', 'b');
     await page.waitForURL('**/bot*');
     await page.getByText('No bot is running.').waitFor();
     startBot();
@@ -110,7 +115,7 @@ describeWithService('the page of the bot', findChromium(), (chromium: ChromiumSe
     startBot();
     for (const viewport of sizes) {
       for (const colorScheme of ['dark', 'light'] as const) {
-        const { page, troubles, close } = await openPage(browser, { viewport, colorScheme, reducedMotion: 'reduce' });
+        const { page, troubles, close } = await openPage(browser, { viewport, colorScheme });
         await page.goto(`${cluster.urls[1]}/bot`);
         await page.locator('[data-figure=committed]').waitFor();
         await page.locator('.dot-ok').first().waitFor();

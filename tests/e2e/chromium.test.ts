@@ -27,8 +27,10 @@ describeWithService('a page of a test', findChromium(), (chromium) => {
       await page.goto(`http://page.test/${loads}`);
       expect(await page.textContent('body')).toBe(`load ${loads}`);
     }
-    await page.reload();
-    expect(await page.textContent('body')).toBe('load 11');
+    for (let loads = 11; loads <= 20; loads++) {
+      await page.reload();
+      expect(await page.textContent('body')).toBe(`load ${loads}`);
+    }
   });
 
   it('is loaded again if its script was lost', async () => {

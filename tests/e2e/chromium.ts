@@ -48,14 +48,29 @@ export function launch({ program }: ChromiumService): Promise<Browser> {
  */
 const networkChanged = 'net::ERR_NETWORK_CHANGED';
 
+/** The page has given up an attempt to connect, as it does when a node is slow. Like an aborted request, this is no error. */
+const attemptGivenUp = 'WebSocket is closed before the connection is established';
+
 const loadsMax = 5;
+
+/** Chromium reports a new document a moment before that becomes the active one, and refuses to reload in between. No event tells when. */
+function onceActive(reload: Page['reload']): Page['reload'] {
+  return async (how) => {
+    const { loading } = await waitFor('an active page', async () => {
+      const attempt = reload(how);
+      const failure = await attempt.then(() => '', String);
+      return !failure.includes('Not attached to an active page') && { loading: attempt };
+    });
+    return loading;
+  };
+}
 
 /**
  * Makes `goto` and `reload` load a page again after this error, as people do. If it hits the document, the browser shows it. If it hits a
  * script or style, the page stays empty or plain.
  */
 export function loadAgainAfter(reason: string, page: Page): void {
-  const [goto, reload] = [page.goto.bind(page), page.reload.bind(page)];
+  const [goto, reload] = [page.goto.bind(page), onceActive(page.reload.bind(page))];
   const seen = { errorPages: 0, lostFiles: 0 };
   page.on('framenavigated', (frame) => void (frame.url().startsWith('chrome-error:') && seen.errorPages++));
   page.on('requestfailed', (request) => {
@@ -86,26 +101,40 @@ export interface WatchedPage {
   readonly page: Page;
   /** Console errors and warnings, exceptions, requests that failed. */
   readonly troubles: string[];
+  /** Call it before a node is killed: the page may try that node, and the browser reports each connection that fails. */
+  readonly expectDown: (nodeUrl: string) => void;
   readonly close: () => Promise<void>;
 }
 
+/** Motion is reduced unless a test asks for it. Without a GPU it takes much of a core, and axe would measure colours while they fade in. */
 export async function openPage(browser: Browser, options: BrowserContextOptions = {}): Promise<WatchedPage> {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
-  context.setDefaultTimeout(30_000);
+  const context = await browser.newContext({
+    viewport: { width: 1440, height: 900 },
+    reducedMotion: 'reduce',
+    ...options,
+  });
+  context.setDefaultTimeout(60_000);
   const page = await context.newPage();
   loadAgainAfter(networkChanged, page);
   const troubles: string[] = [];
+  const downPorts: string[] = [];
+  const note = (text: string): void => {
+    const isOfDownNode =
+      /net::ERR_|^WebSocket connection/.test(text) && downPorts.some((port) => text.includes(`:${port}/`));
+    if (!isOfDownNode && !text.includes(networkChanged) && !text.includes(attemptGivenUp)) troubles.push(text);
+  };
   page.on('console', (message) => {
-    const isTrouble = message.type() === 'error' || message.type() === 'warning';
-    if (isTrouble && !message.text().includes(networkChanged)) troubles.push(message.text());
+    if (message.type() === 'error' || message.type() === 'warning')
+      note(`${message.text()} (${message.location().url})`);
   });
   page.on('pageerror', (error) => troubles.push(String(error)));
   page.on('requestfailed', (request) => {
     const reason = request.failure()?.errorText ?? '';
     // Leaving a page aborts its pending requests.
-    if (reason !== 'net::ERR_ABORTED' && reason !== networkChanged) troubles.push(`${request.url()}: ${reason}`);
+    if (reason !== 'net::ERR_ABORTED') note(`${request.url()}: ${reason}`);
   });
-  return { page, troubles, close: () => context.close() };
+  const expectDown = (nodeUrl: string): void => void downPorts.push(new URL(nodeUrl).port);
+  return { page, troubles, expectDown, close: () => context.close() };
 }
 
 const axeFile = new URL(import.meta.resolve('axe-core/axe.min.js'));
@@ -142,6 +171,15 @@ export function runningAnimations(page: Page): Promise<number> {
   return page.evaluate(
     'new Promise((done) => setTimeout(() => done(document.getAnimations().filter((one) => one.playState === "running").length), 1000))',
   );
+}
+
+/** Presses the keys of a shortcut such as `g c`. They count only within a second, so all carry the same time, however busy the page is. */
+export async function pressSequence(page: Page, ...keys: readonly string[]): Promise<void> {
+  const keyboard = await page.context().newCDPSession(page);
+  const timestamp = Date.now() / 1_000;
+  for (const key of keys)
+    for (const type of ['keyDown', 'keyUp'] as const)
+      await keyboard.send('Input.dispatchKeyEvent', { type, key, timestamp });
 }
 
 /** Clicks a button that asks for a file, and gives it this one. */

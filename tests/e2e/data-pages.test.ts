@@ -1,12 +1,19 @@
 // Goal: the data of the types that an app declares can be found, read and changed in the client, within the rules. Method: a node with such types,
 // and Chromium. What the pages change is compared with the answers of the node.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
-import { axeViolations, findChromium, openPage, sidewaysOverflow, type ChromiumService } from './chromium.ts';
+import {
+  axeViolations,
+  findChromium,
+  openPage,
+  pressSequence,
+  sidewaysOverflow,
+  type ChromiumService,
+} from './chromium.ts';
 import { serveClient, startBoundMs, type ServedClient } from './served-client.ts';
 
 /** Every page is checked by axe. */
@@ -31,7 +38,7 @@ const add = `mutation ($operations: [BatchOperation!]!) { batch(input: { operati
 const tools = 30;
 
 describeWithService('the pages of declared types', findChromium(), (chromium: ChromiumService) => {
-  const folder = mkdtempSync(join(tmpdir(), 'data-pages-'));
+  const folder = testFolder();
   let served: ServedClient;
   let ada = '';
 
@@ -54,10 +61,7 @@ describeWithService('the pages of declared types', findChromium(), (chromium: Ch
     const { batch } = await askForData<{ batch: { ids: string[] } }>(urlOf(served), add, { operations });
     ada = batch.ids[0] ?? '';
   }, startBoundMs);
-  afterAll(async () => {
-    await served.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => served.close());
 
   it('are complete at each width, in both themes', { timeout: boundMs }, async () => {
     const { tool } = await askForData<{ tool: { id: string } }>(urlOf(served), '{ tool(code: "t1") { id } }');
@@ -69,7 +73,6 @@ describeWithService('the pages of declared types', findChromium(), (chromium: Ch
         const { page, troubles, close } = await openPage(served.browser, {
           viewport: { width, height: 844 },
           colorScheme,
-          reducedMotion: 'reduce',
         });
         await page.goto(`${urlOf(served)}${path}`);
         await page.locator('h1').waitFor();
@@ -83,8 +86,8 @@ describeWithService('the pages of declared types', findChromium(), (chromium: Ch
   it('lists are filtered, sorted, searched and continued', { timeout: boundMs }, async () => {
     const { page, troubles, close } = await openPage(served.browser);
     await page.goto(`${urlOf(served)}/`);
-    await page.keyboard.press('g');
-    await page.keyboard.press('d');
+    await page.locator('h1').waitFor();
+    await pressSequence(page, 'g', 'd');
     await page.getByRole('link', { name: /^Tool/ }).click();
     const rows = page.locator('tbody th');
     await expect.poll(() => rows.count()).toBe(20);

@@ -1,11 +1,11 @@
 // Goal: docs/deploying.md leads from the packed file to an app that stays alive. Method: its blocks run in an empty folder, with other ports and
 // names. The three machines are three loopback addresses of one Docker engine, and `ssh` runs its command in a folder for each.
 import { execFile } from 'node:child_process';
-import { appendFileSync, copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, sessionFields, type Client } from '#server/client/client.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
@@ -115,7 +115,7 @@ async function onThreeMachines(app: App): Promise<void> {
 
 /** A folder with only the packed file, and a shell in it. */
 async function newApp() {
-  const parent = mkdtempSync(join(tmpdir(), 'instaface-deploying-'));
+  const parent = testFolder();
   const folder = join(parent, name);
   mkdirSync(folder);
   copyFileSync((await sharedPackage()).file, join(folder, 'instaface-0.tgz'));
@@ -141,7 +141,6 @@ async function newApp() {
   onTestFinished(async () => {
     await run(`set +e; docker rm --force my-app-n{1,2,3}; docker volume rm my-app-n{1,2,3}
       docker compose down --volumes --timeout 0; docker image rm my-app my-app-node; true`);
-    rmSync(parent, { recursive: true, force: true });
   }, stepMsMax);
   return { folder, local, ports, run };
 }

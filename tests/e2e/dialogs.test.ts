@@ -7,7 +7,6 @@ import { findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 120_000;
 /** A point beside every dialog. */
 const outside = { x: 20, y: 300 };
 
@@ -15,7 +14,7 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
   const openEditor = async () => {
-    const watched = await openPage(suite.browser, { reducedMotion: 'reduce' });
+    const watched = await openPage(suite.browser);
     const me = suite.graph.people[0];
     const value = JSON.stringify(JSON.stringify(me));
     await watched.page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
@@ -27,39 +26,35 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
 
   const clickOutside = (page: Page) => page.mouse.click(outside.x, outside.y);
 
-  it(
-    'stay open when a selection of text ends outside, or a click misses a changed form',
-    { timeout: testBoundMs },
-    async () => {
-      const { page, troubles, close } = await openEditor();
-      const dialog = page.getByRole('dialog');
-      const text = dialog.getByLabel('Text of the status');
-      await text.and(page.locator(':focus')).waitFor();
-      const box = await text.boundingBox();
-      if (box === null) throw new Error('the field is not shown');
-      await page.mouse.move(box.x + box.width - 10, box.y + 15);
-      await page.mouse.down();
-      await page.mouse.move(outside.x, box.y + 15, { steps: 4 });
-      await page.mouse.up();
-      await page.keyboard.type('Ada King');
-      expect(await text.inputValue()).toBe('Ada King');
-      await clickOutside(page);
-      // A dialog that closes is gone with the next frame.
-      await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
-      expect(await text.inputValue()).toBe('Ada King');
-      await page.keyboard.press('Escape');
-      await dialog.waitFor({ state: 'detached' });
+  it('stay open when a selection of text ends outside, or a click misses a changed form', async () => {
+    const { page, troubles, close } = await openEditor();
+    const dialog = page.getByRole('dialog');
+    const text = dialog.getByLabel('Text of the status');
+    await text.and(page.locator(':focus')).waitFor();
+    const box = await text.boundingBox();
+    if (box === null) throw new Error('the field is not shown');
+    await page.mouse.move(box.x + box.width - 10, box.y + 15);
+    await page.mouse.down();
+    await page.mouse.move(outside.x, box.y + 15, { steps: 4 });
+    await page.mouse.up();
+    await page.keyboard.type('Ada King');
+    expect(await text.inputValue()).toBe('Ada King');
+    await clickOutside(page);
+    // A dialog that closes is gone with the next frame.
+    await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
+    expect(await text.inputValue()).toBe('Ada King');
+    await page.keyboard.press('Escape');
+    await dialog.waitFor({ state: 'detached' });
 
-      await page.getByRole('button', { name: 'Edit' }).first().click();
-      await dialog.waitFor();
-      await clickOutside(page);
-      await dialog.waitFor({ state: 'detached' });
-      expect(troubles).toEqual([]);
-      await close();
-    },
-  );
+    await page.getByRole('button', { name: 'Edit' }).first().click();
+    await dialog.waitFor();
+    await clickOutside(page);
+    await dialog.waitFor({ state: 'detached' });
+    expect(troubles).toEqual([]);
+    await close();
+  });
 
-  it('keep what was typed, however they are closed', { timeout: testBoundMs }, async () => {
+  it('keep what was typed, however they are closed', async () => {
     const { page, troubles, close } = await openEditor();
     const dialog = page.getByRole('dialog');
     const text = dialog.getByLabel('Text of the status');
@@ -99,7 +94,7 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('go on with a newer version when somebody else has changed the status', { timeout: testBoundMs }, async () => {
+  it('go on with a newer version when somebody else has changed the status', async () => {
     const { page, close } = await openEditor();
     const dialog = page.getByRole('dialog');
     const text = dialog.getByLabel('Text of the status');
@@ -127,8 +122,8 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('create and delete once, also if the first answers are lost', { timeout: testBoundMs }, async () => {
-    const { page, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('create and delete once, also if the first answers are lost', async () => {
+    const { page, close } = await openPage(suite.browser);
     let lost = 0;
     /** Every node carries the mutation out, but its answer does not arrive. */
     const loseAnswersTo = async (mutation: string): Promise<void> => {

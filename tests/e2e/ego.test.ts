@@ -10,7 +10,6 @@ import { drawnNames, watchNames } from './drawn-names.ts';
 import { serveSuite } from './served-client.ts';
 import { writeWideGraph } from './wide-graph.ts';
 
-const testBoundMs = 120_000;
 const sizes = [
   { width: 1440, height: 900 },
   { width: 390, height: 844 },
@@ -32,6 +31,9 @@ async function pointAt(page: Page, who: 'somebody' | 'nobody'): Promise<{ readon
   for (let step = 0; step < 400; step += 1) {
     const [x, y] = [box.x + box.width * (0.6 + 0.015 * (step % 20)), box.y + box.height * (0.3 + 0.025 * (step / 20))];
     await page.mouse.move(x, y);
+    if (!(await found.isVisible())) continue;
+    // The page may still show what was below the pointer a step before.
+    await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
     if (await found.isVisible()) return { x, y };
   }
   throw new Error(`the pointer was never over ${who}`);
@@ -44,7 +46,6 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
 
   it.each(sizes)(
     'is the same for the same address, $width pixels wide, whether people moved to their positions or not',
-    { timeout: testBoundMs },
     async (viewport) => {
       const search = `&sel=${suite.graph.friends.at(-1)}&zoom=2&pin=${suite.graph.friends.at(-2)}:-60,40`;
       const pictures: string[] = [];
@@ -64,8 +65,8 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
     },
   );
 
-  it.each(sizes)('has names that do not touch, $width pixels wide', { timeout: testBoundMs }, async (viewport) => {
-    const { page, close } = await openPage(suite.browser, { viewport, reducedMotion: 'reduce' });
+  it.each(sizes)('has names that do not touch, $width pixels wide', async (viewport) => {
+    const { page, close } = await openPage(suite.browser, { viewport });
     await page.addInitScript(watchNames);
     for (const search of ['', '&hops=1', '&zoom=3', `&sel=${suite.graph.friends[30]}`]) {
       await page.goto(address(search));
@@ -77,8 +78,8 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
     await close();
   });
 
-  it('is zoomed and dragged by mouse, and opens people in new tabs', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('is zoomed and dragged by mouse, and opens people in new tabs', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(address(''));
     const { x, y } = await pointAt(page, 'somebody');
     for (const act of [{ button: 'middle' }, {}] as const) {
@@ -104,35 +105,31 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
     await close();
   });
 
-  it(
-    'is zoomed by two fingers, and leaves wheel and finger to a page that scrolls',
-    { timeout: testBoundMs },
-    async () => {
-      const viewport = { width: 390, height: 844 };
-      const { page, troubles, close } = await openPage(suite.browser, { viewport, hasTouch: true, isMobile: true });
-      await page.goto(address(''));
-      await picture(page).waitFor();
-      const touch = await page.context().newCDPSession(page);
-      const touches = (type: string, ...xs: readonly number[]) =>
-        touch.send('Input.dispatchTouchEvent', { type, touchPoints: xs.map((x, id) => ({ x, y: 500, id })) } as never);
-      await touches('touchStart', 180, 210);
-      for (const apart of [20, 40, 60]) await touches('touchMove', 180 - apart, 210 + apart);
-      await touches('touchEnd');
-      await page.waitForURL(/zoom=[345]/);
-      await page.setViewportSize({ width: 1000, height: 420 });
-      await page.goto(address(''));
-      await picture(page).waitFor();
-      await page.mouse.move(500, 380);
-      await page.mouse.wheel(0, 100);
-      await expect.poll(() => page.evaluate('scrollY')).toBeGreaterThan(50);
-      expect(page.url()).not.toContain('zoom');
-      expect(troubles).toEqual([]);
-      await close();
-    },
-  );
+  it('is zoomed by two fingers, and leaves wheel and finger to a page that scrolls', async () => {
+    const viewport = { width: 390, height: 844 };
+    const { page, troubles, close } = await openPage(suite.browser, { viewport, hasTouch: true, isMobile: true });
+    await page.goto(address(''));
+    await picture(page).waitFor();
+    const touch = await page.context().newCDPSession(page);
+    const touches = (type: string, ...xs: readonly number[]) =>
+      touch.send('Input.dispatchTouchEvent', { type, touchPoints: xs.map((x, id) => ({ x, y: 500, id })) } as never);
+    await touches('touchStart', 180, 210);
+    for (const apart of [20, 40, 60]) await touches('touchMove', 180 - apart, 210 + apart);
+    await touches('touchEnd');
+    await page.waitForURL(/zoom=[345]/);
+    await page.setViewportSize({ width: 1000, height: 420 });
+    await page.goto(address(''));
+    await picture(page).waitFor();
+    await page.mouse.move(500, 380);
+    await page.mouse.wheel(0, 100);
+    await expect.poll(() => page.evaluate('scrollY')).toBeGreaterThan(50);
+    expect(page.url()).not.toContain('zoom');
+    expect(troubles).toEqual([]);
+    await close();
+  });
 
-  it('can be explored by mouse: select, drag, open a person, and return', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('can be explored by mouse: select, drag, open a person, and return', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(address(''));
     await page.getByText('181 people, ').waitFor();
     const { x, y } = await pointAt(page, 'somebody');
@@ -157,8 +154,8 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
     await close();
   });
 
-  it('can be explored by keyboard only', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('can be explored by keyboard only', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(address(''));
     await page.getByRole('button', { name: 'Show as list' }).focus();
     await picture(page).waitFor();
@@ -187,8 +184,8 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
     await close();
   });
 
-  it('adds new friendships when the reader asks for them', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('adds new friendships when the reader asks for them', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
     const url = suite.cluster.urls[1] ?? '';
     const [, one, other] = suite.graph.friends;
     await page.goto(`${url}/u/${one}?view=graph`);
@@ -206,7 +203,7 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
     await close();
   });
 
-  it('has a list of the same people, as links to their graphs', { timeout: testBoundMs }, async () => {
+  it('has a list of the same people, as links to their graphs', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(address(''));
     await page.getByRole('button', { name: 'Show as list' }).click();

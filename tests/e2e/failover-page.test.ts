@@ -7,9 +7,8 @@ import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
 import { axeViolations, findChromium, openPage, sidewaysOverflow, type ChromiumService } from './chromium.ts';
 import { checkEveryLook } from './every-look.ts';
-import { serveSuite } from './served-client.ts';
+import { cutOffEnv, serveSuite } from './served-client.ts';
 
-const testBoundMs = 180_000;
 const phone = { width: 390, height: 844 };
 
 /** From now on, records every position that a switch of the table has. */
@@ -64,96 +63,88 @@ async function writeAlone(cluster: TestCluster): Promise<{ readonly id: string; 
 }
 
 describeWithService('the page during a failover', findChromium(), (chromium: ChromiumService) => {
-  const suite = serveSuite(chromium, async () => undefined);
+  const suite = serveSuite(chromium, async () => undefined, { env: cutOffEnv });
 
   it.each([
     { path: '/cluster', width: 1440 },
     { path: '/?monitor=ring', width: 1440 },
     { path: '/cluster', width: 390 },
-  ])(
-    'keeps the plug switches of $path in their positions, $width pixels wide',
-    { timeout: testBoundMs },
-    async (view) => {
-      const [other] = await suite.cluster.followers();
-      const otherId = String(other?.options.id);
-      const leaderId = (await suite.cluster.leader()).options.id;
-      const url = String(other?.url);
-      const plug = (id: string, plugged: boolean) =>
-        askForData(url, `mutation { setPlugged(node: "${id}", plugged: ${plugged}) { id } }`);
-      const { page, close } = await openPage(suite.browser, { viewport: { width: view.width, height: 900 } });
-      await page.goto(`${url}${view.path}`);
-      await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
-      await page.evaluate(watchSwitches);
-      await plug(leaderId, false);
-      await page.locator('[data-node-row] .role-leader').waitFor();
-      // Without a majority there are several notices, and long ones.
-      await plug(otherId, false);
-      await page.getByText(/^1 of 3 voters/).waitFor();
-      expect(await cutRoles(page)).toEqual([]);
-      await plug(otherId, true);
-      await plug(leaderId, true);
-      await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
-      const positions = await positionsOf(page);
-      expect(Object.keys(positions)).toHaveLength(3);
-      expect(Object.entries(positions).filter(([, all]) => all.length > 1)).toEqual([]);
-      await close();
-      await suite.cluster.waitUntilReady();
-    },
-  );
+  ])('keeps the plug switches of $path in their positions, $width pixels wide', async (view) => {
+    const [other] = await suite.cluster.followers();
+    const otherId = String(other?.options.id);
+    const leaderId = (await suite.cluster.leader()).options.id;
+    const url = String(other?.url);
+    const plug = (id: string, plugged: boolean) =>
+      askForData(url, `mutation { setPlugged(node: "${id}", plugged: ${plugged}) { id } }`);
+    const { page, close } = await openPage(suite.browser, {
+      viewport: { width: view.width, height: 900 },
+      reducedMotion: 'no-preference',
+    });
+    await page.goto(`${url}${view.path}`);
+    await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
+    await page.evaluate(watchSwitches);
+    await plug(leaderId, false);
+    await page.locator('[data-node-row] .role-leader').waitFor();
+    // Without a majority there are several notices, and long ones.
+    await plug(otherId, false);
+    await page.getByText(/^1 of 3 voters/).waitFor();
+    expect(await cutRoles(page)).toEqual([]);
+    await plug(otherId, true);
+    await plug(leaderId, true);
+    await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
+    const positions = await positionsOf(page);
+    expect(Object.keys(positions)).toHaveLength(3);
+    expect(Object.entries(positions).filter(([, all]) => all.length > 1)).toEqual([]);
+    await close();
+    await suite.cluster.waitUntilReady();
+  });
 
-  it('names the role of a dead node in full beside the graph', { timeout: testBoundMs }, async () => {
+  it('names the role of a dead node in full beside the graph', async () => {
     const [follower] = await suite.cluster.followers();
     const id = String(follower?.options.id);
     const { page, close } = await openPage(suite.browser, { viewport: { width: 1200, height: 900 } });
     await page.goto(`${(await suite.cluster.leader()).url}/?monitor=ring`);
-    follower?.signal('SIGKILL');
+    await follower?.kill();
     await page.locator(`[data-node-row=${id}]`).getByText('unreachable').waitFor();
     expect(await cutRoles(page)).toEqual([]);
     await close();
-    await waitFor('the process to be gone', () => follower?.running !== true);
     follower?.start();
     await suite.cluster.waitUntilReady();
   });
 
-  it(
-    'moves on when its own leader is unplugged, says who took over, and lets the reader stay',
-    { timeout: testBoundMs },
-    async () => {
-      const {
-        url,
-        options: { id },
-      } = await suite.cluster.leader();
-      const { page, troubles, close } = await openPage(suite.browser);
-      await page.goto(`${url}/?monitor=ring`);
-      await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
-      await page.getByRole('switch', { name: `${id} plugged in` }).click();
-      await page.getByText(new RegExp(`${id} is unplugged. You are connected to n\\d now.`)).waitFor();
-      await page.getByRole('button', { name: new RegExp(`^Connection: live via (?!${id})`) }).waitFor();
-      await page.getByRole('button', { name: `Stay with ${id}` }).click();
-      await page
-        .getByText(
-          new RegExp(
-            `^n\\d took over from ${id}: writes paused for about [\\d.]+ m?s, and no confirmed change was lost`,
-          ),
-        )
-        .waitFor();
-      const offer = page.getByRole('button', { name: /^Switch to n\d$/ });
-      await offer.waitFor();
-      await page.reload();
-      await page.getByText(`You are connected to ${id}, which is unplugged.`).waitFor();
-      await checkEveryLook(page);
-      await offer.click();
-      await page.waitForURL(new RegExp(`via=(?!${id})`));
-      await page.getByText(`You are connected to ${id}`).waitFor({ state: 'detached' });
-      await page.getByRole('button', { name: new RegExp(`^Connection: live via (?!${id})`) }).waitFor();
-      await askForData(url, `mutation { setPlugged(node: "${id}", plugged: true) { id } }`);
-      await suite.cluster.waitUntilReady();
-      expect(troubles).toEqual([]);
-      await close();
-    },
-  );
+  it('moves on when its own leader is unplugged, says who took over, and lets the reader stay', async () => {
+    const {
+      url,
+      options: { id },
+    } = await suite.cluster.leader();
+    const { page, troubles, close } = await openPage(suite.browser);
+    await page.goto(`${url}/?monitor=ring`);
+    await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
+    await page.getByRole('switch', { name: `${id} plugged in` }).click();
+    await page.getByText(new RegExp(`${id} is unplugged. You are connected to n\\d now.`)).waitFor();
+    await page.getByRole('button', { name: new RegExp(`^Connection: live via (?!${id})`) }).waitFor();
+    await page.getByRole('button', { name: `Stay with ${id}` }).click();
+    await page
+      .getByText(
+        new RegExp(`^n\\d took over from ${id}: writes paused for about [\\d.]+ m?s, and no confirmed change was lost`),
+      )
+      .waitFor();
+    const offer = page.getByRole('button', { name: /^Switch to n\d$/ });
+    await offer.waitFor();
+    await page.reload();
+    await page.getByText(`You are connected to ${id}, which is unplugged.`).waitFor();
+    await checkEveryLook(page);
+    await offer.click();
+    await page.waitForURL(new RegExp(`via=(?!${id})`));
+    await page.getByText(`You are connected to ${id}`).waitFor({ state: 'detached' });
+    await page.getByRole('button', { name: new RegExp(`^Connection: live via (?!${id})`) }).waitFor();
+    await askForData(url, `mutation { setPlugged(node: "${id}", plugged: true) { id } }`);
+    await suite.cluster.waitUntilReady();
+    expect(troubles).toEqual([]);
+    await close();
+  });
 
-  it('shows how the entry of a former leader is replaced, and keeps its charts', { timeout: testBoundMs }, async () => {
+  it('shows how the entry of a former leader is replaced, and keeps its charts', async () => {
     const { page, close } = await openPage(suite.browser);
     await page.goto(`${(await suite.cluster.followers())[0]?.url}/cluster`);
     type Created = { createUser: { commit: { index: string } } };
@@ -186,25 +177,25 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     await suite.cluster.waitUntilReady();
   });
 
-  it('says on a phone that it is not connected, until it is again', { timeout: testBoundMs }, async () => {
+  it('says on a phone that it is not connected, until it is again', async () => {
     const { page, close } = await openPage(suite.browser, { viewport: phone });
     let requests = 0;
     page.on('request', () => (requests += 1));
     page.on('requestfinished', () => (requests -= 1));
     page.on('requestfailed', () => (requests -= 1));
     // The notice is loaded soon after the page. Later no node can send it.
-    const notice = page.waitForResponse('**/assets/cluster-pages*.js');
+    const notice = page.waitForResponse('**/assets/later*.js');
     await page.goto(`${suite.cluster.urls[0]}/`);
     await notice;
     await waitFor('the page to be loaded as a whole', () => requests === 0);
-    const { nodes } = suite.cluster;
-    for (const node of nodes) node.signal('SIGKILL');
+    // The page says that its data is old only if it has seen the cluster.
+    await page.locator('.crumbs [title]').waitFor({ state: 'attached' });
+    await Promise.all(suite.cluster.nodes.map((node) => node.kill()));
     await page.getByText('Not connected. You see old data').waitFor();
     await page.getByRole('button', { name: 'Surprise me' }).click();
     await page.getByText('No node of the cluster answered.').first().waitFor();
     expect(await axeViolations(page)).toEqual([]);
     expect(await sidewaysOverflow(page)).toBeLessThanOrEqual(0);
-    await waitFor('the processes to be gone', () => nodes.every((node) => !node.running));
     suite.cluster.start();
     await suite.cluster.waitUntilReady();
     await page.getByText('Not connected.').waitFor({ state: 'detached' });
@@ -212,7 +203,7 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     await close();
   });
 
-  it('moves to another node by itself when its node has lost the leader', { timeout: testBoundMs }, async () => {
+  it('moves to another node by itself when its node has lost the leader', async () => {
     const [follower] = await suite.cluster.followers();
     const id = String(follower?.options.id);
     const leader = await suite.cluster.leader();
@@ -244,7 +235,7 @@ describeWithService('the page during a failover', findChromium(), (chromium: Chr
     await suite.cluster.waitUntilReady();
   });
 
-  it('says that its node is alone when the others are silent', { timeout: testBoundMs }, async () => {
+  it('says that its node is alone when the others are silent', async () => {
     const [follower, ...others] = await suite.cluster.followers();
     const silent = [await suite.cluster.leader(), ...others];
     const { page, close } = await openPage(suite.browser);

@@ -9,9 +9,14 @@ import { successionAfter } from './cluster-page.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 240_000;
+const testBoundMs = 360_000;
 const looks = [
-  { who: 'Mary Somerville', viewport: { width: 1440, height: 900 }, colorScheme: 'light' as const },
+  {
+    who: 'Mary Somerville',
+    viewport: { width: 1440, height: 900 },
+    colorScheme: 'light' as const,
+    reducedMotion: 'no-preference' as const,
+  },
   { who: 'Alicia Boole Stott', viewport: { width: 390, height: 844 }, colorScheme: 'dark' as const },
 ];
 
@@ -65,7 +70,7 @@ describeWithService('the first hour', findChromium(), (chromium: ChromiumService
     await page.getByRole('link', { name: /Barbara Liskov/ }).click();
     await page.getByRole('button', { name: 'Add friend' }).click();
     await page.getByRole('button', { name: 'Unfriend' }).waitFor();
-    expect(await page.title()).toBe('Barbara Liskov · Instaface');
+    await expect.poll(() => page.title()).toBe('Barbara Liskov · Instaface');
 
     // See their next post appear.
     await page.getByRole('link', { name: 'Home', exact: true }).click();

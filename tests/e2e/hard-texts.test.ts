@@ -26,7 +26,7 @@ describeWithService('long, right-to-left and emoji texts', findChromium(), (chro
   it.each(looks)('fit into every page, $viewport.width pixels wide', { timeout: testBoundMs }, async (look) => {
     const { people, statuses } = suite.graph;
     const [long, , arabic] = people;
-    const { page, troubles, close } = await openPage(suite.browser, { ...look, reducedMotion: 'reduce' });
+    const { page, troubles, close } = await openPage(suite.browser, look);
     const me = JSON.stringify(JSON.stringify(long));
     await page.addInitScript(`localStorage.setItem('instaface.acting-person', ${me})`);
     const paths = [
@@ -74,7 +74,7 @@ describeWithService('long, right-to-left and emoji texts', findChromium(), (chro
   );
 
   it('stand before what is said about them, in the direction of the page', { timeout: testBoundMs }, async () => {
-    const { page, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+    const { page, close } = await openPage(suite.browser);
     const [long, , arabic] = suite.graph.people;
     await page.goto(`${suite.cluster.urls[0]}/u/${long?.id}?view=graph&sel=${arabic?.id}`);
     const said = page.locator('.ego-selection p').first();

@@ -18,13 +18,15 @@ describeWithService('an idle cluster of one node', findChromium(), (chromium: Ch
       );
       return cluster.nodes[0]?.uptimeSeconds;
     };
-    await expect.poll(uptime, { timeout: startBoundMs }).toBeGreaterThanOrEqual(6);
+    const uptimeAsLeader = (await uptime()) ?? 0;
+    await expect.poll(uptime, { timeout: startBoundMs }).toBeGreaterThanOrEqual(uptimeAsLeader + 6);
     await page.goto(`${served.cluster.urls[0]}/cluster`);
     const elected = page.locator('[data-figure=elected] dd');
     await elected.getByText(/ ago$/).waitFor();
     // The election was before the page was opened. The first value that the page shows may not know that yet.
-    const isOld = (text: string): boolean => text.includes('min') || Number.parseFloat(text) >= 4;
-    await expect.poll(async () => isOld(await elected.innerText()), { timeout: 2_500 }).toBe(true);
+    const secondsBeforePage = () =>
+      elected.evaluate((figure) => Number.parseFloat(figure.textContent) - performance.now() / 1_000);
+    await expect.poll(secondsBeforePage).toBeGreaterThanOrEqual(3);
     // From now on, the page receives no new state of the cluster.
     served.cluster.nodes[0]?.signal('SIGSTOP');
     const shown = await elected.innerText();

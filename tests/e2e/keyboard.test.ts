@@ -8,7 +8,6 @@ import { findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 180_000;
 const electionBoundMs = 30_000;
 const tabsMax = 120;
 
@@ -34,8 +33,8 @@ async function open(page: Page, role: Role, name: string | RegExp): Promise<void
 describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
-  it('goes on in the page after a profile was chosen', { timeout: testBoundMs }, async () => {
-    const { page, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('goes on in the page after a profile was chosen', async () => {
+    const { page, close } = await openPage(suite.browser);
     await page.goto(suite.cluster.urls[0] ?? '');
     await open(page, 'button', /^Choose a profile to post/);
     await page.getByLabel('Find a profile').and(page.locator(':focus')).waitFor();
@@ -47,8 +46,8 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
     await close();
   });
 
-  it('finds a friend of a friend, and likes what they wrote', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('finds a friend of a friend, and likes what they wrote', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
     const me = suite.graph.people[5];
     const value = JSON.stringify(JSON.stringify(me));
     await page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
@@ -86,45 +85,41 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
   it.each([
     { width: 1440, height: 900 },
     { width: 390, height: 844 },
-  ])(
-    'finds all of a dialog, and itself where it was afterwards, $width pixels wide',
-    { timeout: testBoundMs },
-    async (viewport) => {
-      const { page, troubles, close } = await openPage(suite.browser, { viewport, reducedMotion: 'reduce' });
-      await page.goto(suite.cluster.urls[0] ?? '');
-      await page.locator('[data-card]').first().waitFor();
-      const dialog = page.getByRole('dialog');
-      const isWhole = async (last: Locator): Promise<void> => {
-        await last.scrollIntoViewIfNeeded();
-        const [inner, outer] = [await last.boundingBox(), await dialog.boundingBox()];
-        if (inner === null || outer === null) throw new Error('nothing is shown');
-        expect(inner.y + inner.height).toBeLessThan(outer.y + outer.height);
-        expect(await dialog.evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
-      };
-      await page.keyboard.press('?');
-      await isWhole(dialog.getByLabel('Enable single-key shortcuts'));
-      await page.keyboard.press('Escape');
-      await dialog.waitFor({ state: 'detached' });
-      // Nothing had the focus before the dialog, so the page gets it.
-      await page.locator('main:focus').waitFor();
-      await page.getByRole('link', { name: 'Skip to content' }).focus();
+  ])('finds all of a dialog, and itself where it was afterwards, $width pixels wide', async (viewport) => {
+    const { page, troubles, close } = await openPage(suite.browser, { viewport });
+    await page.goto(suite.cluster.urls[0] ?? '');
+    await page.locator('[data-card]').first().waitFor();
+    const dialog = page.getByRole('dialog');
+    const isWhole = async (last: Locator): Promise<void> => {
+      await last.scrollIntoViewIfNeeded();
+      const [inner, outer] = [await last.boundingBox(), await dialog.boundingBox()];
+      if (inner === null || outer === null) throw new Error('nothing is shown');
+      expect(inner.y + inner.height).toBeLessThan(outer.y + outer.height);
+      expect(await dialog.evaluate((box) => box.scrollWidth - box.clientWidth)).toBe(0);
+    };
+    await page.keyboard.press('?');
+    await isWhole(dialog.getByLabel('Enable single-key shortcuts'));
+    await page.keyboard.press('Escape');
+    await dialog.waitFor({ state: 'detached' });
+    // Nothing had the focus before the dialog, so the page gets it.
+    await page.locator('main:focus').waitFor();
+    await page.getByRole('link', { name: 'Skip to content' }).focus();
 
-      await open(page, 'button', 'Choose a profile');
-      await page.getByRole('combobox', { name: 'Find a profile' }).and(page.locator(':focus')).waitFor();
-      // Anyone may be suggested.
-      await dialog.getByRole('button', { name: /@/ }).first().waitFor();
-      await isWhole(dialog.getByRole('button', { name: 'Create profile' }));
-      await page.keyboard.type('grace');
-      await page.keyboard.press('Enter');
-      await page.getByRole('link', { name: 'Your profile: Grace Hopper' }).waitFor();
-      await page.getByRole('button', { name: 'Switch profile' }).and(page.locator(':focus')).waitFor();
-      expect(troubles).toEqual([]);
-      await close();
-    },
-  );
+    await open(page, 'button', 'Choose a profile');
+    await page.getByRole('combobox', { name: 'Find a profile' }).and(page.locator(':focus')).waitFor();
+    // Anyone may be suggested.
+    await dialog.getByRole('button', { name: /@/ }).first().waitFor();
+    await isWhole(dialog.getByRole('button', { name: 'Create profile' }));
+    await page.keyboard.type('grace');
+    await page.keyboard.press('Enter');
+    await page.getByRole('link', { name: 'Your profile: Grace Hopper' }).waitFor();
+    await page.getByRole('button', { name: 'Switch profile' }).and(page.locator(':focus')).waitFor();
+    expect(troubles).toEqual([]);
+    await close();
+  });
 
-  it('leaves Enter to an input method while a word is composed', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('leaves Enter to an input method while a word is composed', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
     const me = suite.graph.people[5];
     const value = JSON.stringify(JSON.stringify(me));
     await page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
@@ -145,8 +140,8 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
     await compose('ネット');
     await keyboard.send('Input.insertText', { text: 'ネットワーク' });
     await page.keyboard.press('Enter');
-    await page.locator('.properties').getByText('ネットワーク', { exact: true }).waitFor();
     await page.getByText(/Changed field committed #\d+/).waitFor();
+    await page.locator('.properties').getByText('ネットワーク', { exact: true }).waitFor();
 
     for (const [key, box] of [
       ['/', 'Search people'],
@@ -166,10 +161,10 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
     await close();
   });
 
-  it('unplugs the leader, learns who leads now, and plugs it in again', { timeout: testBoundMs }, async () => {
+  it('unplugs the leader, learns who leads now, and plugs it in again', async () => {
     // The page is opened at a node that stays plugged in.
     const [follower] = await suite.cluster.followers();
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+    const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(follower?.url ?? '');
     await open(page, 'link', 'Cluster');
     const announced = page.getByRole('status').filter({ hasText: /n\d is the leader; / });

@@ -2,25 +2,18 @@
 // whose requests for code fail once the page has loaded what it loads ahead.
 import { expect, it } from 'vitest';
 import { describeWithService } from '../support/services/services.ts';
-import { waitFor } from '../support/wait.ts';
 import { findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
-
-const testBoundMs = 120_000;
+import { untilLaterCodeIsLoaded } from './later-code.ts';
 
 describeWithService('a page that can load no more code', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph, { nodes: 1 });
 
-  it('still opens every other page', { timeout: testBoundMs }, async () => {
+  it('still opens every other page', async () => {
     const { page, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[0]}/`);
-    await waitFor('the code of the other pages', async () => {
-      const loaded = await page.evaluate<string>(
-        'performance.getEntriesByType("resource").map(({ name }) => name).join()',
-      );
-      return ['notifications', 'replies', 'bot-page', 'dialogs'].every((name) => loaded.includes(name));
-    });
+    await untilLaterCodeIsLoaded(page);
     await page.route('**/assets/**', (route) => route.abort());
 
     await page.getByRole('button', { name: 'Choose a profile to post' }).click();

@@ -9,10 +9,6 @@ import { waitFor } from '../support/wait.ts';
 import { axeViolations, findChromium, openPage, sidewaysOverflow, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 
-const testBoundMs = 120_000;
-/** A new node copies the log first, and a leader hands leadership over before it is removed. */
-const changeBoundMs = 45_000;
-
 describeWithService('the members of the cluster', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, async () => undefined);
   let fourth: NodeProcess | undefined;
@@ -34,7 +30,7 @@ describeWithService('the members of the cluster', findChromium(), (chromium: Chr
     return node;
   }
 
-  it('can be made leader, added and removed', { timeout: testBoundMs }, async () => {
+  it('can be made leader, added and removed', async () => {
     const { cluster, browser } = suite;
     const url = String(cluster.urls[0]);
     const members = async (): Promise<string> => {
@@ -45,7 +41,6 @@ describeWithService('the members of the cluster', findChromium(), (chromium: Chr
       return `${state.leader?.id} leads: ${nodes.toSorted().join(', ')}`;
     };
     const { page, troubles, close } = await openPage(browser);
-    page.setDefaultTimeout(changeBoundMs);
     await page.goto(`${url}/cluster`);
     const dialog = page.getByRole('dialog', { name: 'Nodes of the cluster' });
     await page.getByRole('button', { name: 'Manage nodes' }).click();
@@ -84,7 +79,7 @@ describeWithService('the members of the cluster', findChromium(), (chromium: Chr
     await close();
   });
 
-  it('fit a phone', { timeout: testBoundMs }, async () => {
+  it('fit a phone', async () => {
     const phone = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' as const };
     const { page, close } = await openPage(suite.browser, phone);
     await page.goto(`${suite.cluster.urls[0]}/cluster`);

@@ -8,7 +8,6 @@ import { findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 120_000;
 /** More than one page of a list. */
 const more = 30;
 
@@ -33,8 +32,8 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
       { author, text },
     );
 
-  it('have the same lists after Back, and say how much is new since then', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('have the same lists after Back, and say how much is new since then', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
     for (const path of ['/', `/u/${suite.graph.people[0]?.id}`]) {
       await page.goto(`${suite.cluster.urls[0]}${path}`);
       await page.getByRole('button', { name: 'Show older' }).click();
@@ -57,46 +56,42 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it(
-    'of a person go on counting new posts after the node has dropped their history',
-    { timeout: testBoundMs },
-    async () => {
-      const { page, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
-      /** The variables of the subscription whose commits are gone. The client asks for them twice. */
-      let lost = '';
-      let refusals = 0;
-      await page.routeWebSocket('**/graphql', (socket) => {
-        const node = socket.connectToServer();
-        socket.onMessage((message) => {
-          const { id, type, payload } = JSON.parse(String(message)) as {
-            readonly id?: string;
-            readonly type: string;
-            readonly payload?: { readonly query: string; readonly variables?: object };
-          };
-          const asked = JSON.stringify(payload?.variables);
-          const isMeant = type === 'subscribe' && payload?.query.includes('associationsChanged') === true;
-          if (lost === '' && isMeant && asked.includes(`"${suite.graph.people[0]?.id}"`)) lost = asked;
-          if (!isMeant || asked !== lost || refusals === 2) return node.send(message);
-          refusals += 1;
-          const errors = [{ message: 'These commits are gone.', extensions: { code: 'HISTORY_GONE' } }];
-          socket.send(JSON.stringify({ id, type: 'error', payload: errors }));
-        });
+  it('of a person go on counting new posts after the node has dropped their history', async () => {
+    const { page, close } = await openPage(suite.browser);
+    /** The variables of the subscription whose commits are gone. The client asks for them twice. */
+    let lost = '';
+    let refusals = 0;
+    await page.routeWebSocket('**/graphql', (socket) => {
+      const node = socket.connectToServer();
+      socket.onMessage((message) => {
+        const { id, type, payload } = JSON.parse(String(message)) as {
+          readonly id?: string;
+          readonly type: string;
+          readonly payload?: { readonly query: string; readonly variables?: object };
+        };
+        const asked = JSON.stringify(payload?.variables);
+        const isMeant = type === 'subscribe' && payload?.query.includes('associationsChanged') === true;
+        if (lost === '' && isMeant && asked.includes(`"${suite.graph.people[0]?.id}"`)) lost = asked;
+        if (!isMeant || asked !== lost || refusals === 2) return node.send(message);
+        refusals += 1;
+        const errors = [{ message: 'These commits are gone.', extensions: { code: 'HISTORY_GONE' } }];
+        socket.send(JSON.stringify({ id, type: 'error', payload: errors }));
       });
-      // Only what was committed after the list was read is new.
-      const isReadAgain = page.waitForResponse(
-        (response) => refusals === 2 && (response.request().postData()?.includes('query PersonTimeline') ?? false),
-      );
-      await page.goto(`${suite.cluster.urls[0]}/u/${suite.graph.people[0]?.id}`);
-      await page.locator('[data-card]').first().waitFor();
-      await isReadAgain;
-      await post(suite.graph.people[0]?.id, 'Three');
-      await page.getByRole('button', { name: /^1 new/ }).waitFor();
-      await close();
-    },
-  );
+    });
+    // Only what was committed after the list was read is new.
+    const isReadAgain = page.waitForResponse(
+      (response) => refusals === 2 && (response.request().postData()?.includes('query PersonTimeline') ?? false),
+    );
+    await page.goto(`${suite.cluster.urls[0]}/u/${suite.graph.people[0]?.id}`);
+    await page.locator('[data-card]').first().waitFor();
+    await isReadAgain;
+    await post(suite.graph.people[0]?.id, 'Three');
+    await page.getByRole('button', { name: /^1 new/ }).waitFor();
+    await close();
+  });
 
-  it('are left by a click on a node in the ring beside them, and Back returns', { timeout: testBoundMs }, async () => {
-    const { page, troubles, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+  it('are left by a click on a node in the ring beside them, and Back returns', async () => {
+    const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[0]}/?monitor=ring`);
     await page.getByRole('link', { name: 'Ada Lovelace' }).first().click();
     await page.getByRole('heading', { name: 'Ada Lovelace', level: 1 }).waitFor();
@@ -108,7 +103,7 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('do not keep the name of the person before', { timeout: testBoundMs }, async () => {
+  it('do not keep the name of the person before', async () => {
     const url = suite.cluster.urls[0] ?? '';
     const friend = suite.graph.people[3];
     const { createUser: made } = await askForData<{ createUser: { user: { id: string } } }>(
@@ -121,7 +116,7 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
       'mutation ($user: ID!, $friend: ID!) { befriend(input: { user: $user, friend: $friend }) { changed } }',
       { user: id, friend: friend?.id },
     );
-    const { page, close } = await openPage(suite.browser, { reducedMotion: 'reduce' });
+    const { page, close } = await openPage(suite.browser);
     await page.goto(`${url}/u/${friend?.id}?view=friends`);
     const link = page.getByRole('link', { name: /Soon Gone/ });
     await link.waitFor();
@@ -129,7 +124,7 @@ describeWithService('pages', findChromium(), (chromium: ChromiumService) => {
     await askForData(url, 'mutation ($id: ID!) { deleteUser(input: { id: $id }) { commit { index } } }', { id });
     await link.click();
     await page.getByRole('heading', { name: 'User not found' }).waitFor();
-    expect(await page.title()).toBe('Person · Instaface');
+    await expect.poll(() => page.title()).toBe('Person · Instaface');
     await close();
   });
 });

@@ -9,12 +9,10 @@ import { findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 120_000;
-
 describeWithService('an open page', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
-  it('shows the new cluster at its address', { timeout: testBoundMs }, async () => {
+  it('shows the new cluster at its address', async () => {
     const { cluster, browser } = suite;
     const { page, close } = await openPage(browser);
     await page.goto(`${cluster.urls[0]}/?at=5`);

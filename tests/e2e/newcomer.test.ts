@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Page } from 'playwright-core';
 import { connect, sessionFields } from '#server/client/client.ts';
-import { startCluster } from '../support/cluster/cluster-process.ts';
+import { startSteadyCluster } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { chooseFile, findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { checkEveryLook } from './every-look.ts';
@@ -142,6 +142,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     expect(await cardOf(question).count()).toBe(0);
     await page.goBack();
     await press('Block');
+    await page.getByRole('button', { name: 'Unblock', disabled: false }).waitFor();
     await follow('Settings');
     await page.getByText('Delete your account').click();
     await page.getByRole('button', { name: 'Unblock' }).waitFor();
@@ -174,7 +175,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     expect(await suite.graph.query(all)).toEqual(before);
 
     // Another cluster has neither her pictures nor Bob.
-    const other = await startCluster({ nodes: 1, env: { INSTAFACE_ACCOUNTS: '1' } });
+    const other = await startSteadyCluster({ nodes: 1, env: { INSTAFACE_ACCOUNTS: '1' } });
     onTestFinished(() => other.stop());
     await page.goto(`${other.urls[0]}/settings`);
     await signUp();

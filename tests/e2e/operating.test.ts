@@ -1,12 +1,12 @@
-// Goal: the commands that docs/operating.md gives for containers work as written, and lose nothing. Method: the shell blocks of that chapter,
+// Goal: the commands that the manual gives for containers work as written, and lose nothing. Method: the shell blocks of two chapters,
 // one after the other, in a copy of the project that contains nothing else. A client writes and records every answer, also during the blocks
 // that must not interrupt it. After each block, every node must hold everything that was acknowledged.
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { buildImage, composeNodes, root } from '#tests/support/services/compose-stack.ts';
 import { dockerMissing } from '#tests/support/services/docker-engine.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
@@ -21,7 +21,9 @@ const buildBoundMs = 600_000;
 const blockBoundMs = 300_000;
 const stepBoundMs = 60_000;
 const outputBytesMax = 64 * 2 ** 20;
-const blocks = [...codeBlocks(join(root, 'docs/operating.md'), { chapter: 'Containers', language: 'sh' })];
+const blocks = ['docs/operating.md', 'docs/backups.md'].flatMap((page) =>
+  codeBlocks(join(root, page), { chapter: 'Containers', language: 'sh' }),
+);
 
 const reason = await dockerMissing();
 const engine = reason === null ? { kind: 'docker', name: 'Docker' } : ({ kind: 'none', reason } as const);
@@ -31,14 +33,14 @@ interface Indexes {
   readonly database: { readonly available: boolean; readonly materializedIndex: string };
 }
 
-describeWithService('the containers chapter of docs/operating.md', engine, () => {
+describeWithService('the containers chapters of the manual', engine, () => {
   let folder = '';
   let env: NodeJS.ProcessEnv = {};
   let urls: readonly string[] = [];
   let author = '';
 
   beforeAll(async () => {
-    folder = mkdtempSync(join(tmpdir(), 'instaface-operating-'));
+    folder = testFolder();
     const { stdout } = await execute('git', ['ls-files', '--cached', '--others', '--exclude-standard'], { cwd: root });
     for (const file of stdout.trim().split('\n')) cpSync(join(root, file), join(folder, file));
     const ports = await freePorts(composeNodes.length);
@@ -54,7 +56,6 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
 
   afterAll(async () => {
     await shell('docker compose --profile recover down --volumes --timeout 10');
-    rmSync(folder, { recursive: true, force: true });
   }, blockBoundMs);
 
   async function shell(text: string): Promise<string> {
@@ -73,9 +74,10 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
     }
   }
 
-  /** Takes the next block of the chapter, which must have this title. */
-  function nextBlock(title: string): string {
-    const block = blocks.shift();
+  /** Takes the block with this title, which must not have run yet. */
+  function takeBlock(title: string): string {
+    const index = blocks.findIndex((each) => each.title.includes(title));
+    const [block] = blocks.splice(index, 1);
     expect(block?.title).toContain(title);
     return block?.text ?? '';
   }
@@ -123,14 +125,14 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
   const databases = 'docker compose run --rm --no-deps -T databases';
 
   test('the cluster starts', slow, async () => {
-    await run(nextBlock('Start'));
+    await run(takeBlock('Start'));
     // The bot edits statuses and deletes people, which the checker would take for lost writes.
     await run('docker compose stop bot');
     author = await createAuthor(urls[0] ?? '');
     await expectWritableAndNothingLost();
   });
 
-  test('every node is replaced, one after the other', slow, () => whileWriting(nextBlock('Upgrade')));
+  test('every node is replaced, one after the other', slow, () => whileWriting(takeBlock('Upgrade')));
 
   test('one node is killed, another suspended and a third restarted, and all come back', slow, () =>
     whileWriting(`
@@ -140,15 +142,15 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
   );
 
   test('the secrets are changed', slow, async () => {
-    await run(nextBlock('Change secrets'));
+    await run(takeBlock('Change secrets'));
     await expectWritableAndNothingLost();
   });
 
-  test('a node that lost its volume is removed and added again', slow, () => whileWriting(nextBlock('Replace a node')));
+  test('a node that lost its volume is removed and added again', slow, () => whileWriting(takeBlock('Replace a node')));
 
   test('a backup is restored, and the nodes write what is newer', slow, async () => {
-    await whileWriting(nextBlock('Back up'));
-    await run(nextBlock('Restore'));
+    await whileWriting(takeBlock('Back up'));
+    await run(takeBlock('Restore'));
     await expectWritableAndNothingLost();
   });
 
@@ -158,7 +160,7 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
     const stopReceiving = `MYSQL_PWD=$(cat /run/secrets/mysql-root-password) mysql --user=root --execute="stop replica io_thread"`;
     await whileWriting(`docker compose exec -T mysql2 sh -c '${stopReceiving}'`);
     await untilMaterialized();
-    await whileWriting(`${nextBlock('Replace a failed primary')}docker compose restart mysql2`);
+    await whileWriting(`${takeBlock('Replace a failed primary')}docker compose restart mysql2`);
     await untilMaterialized();
   });
 
@@ -166,13 +168,13 @@ describeWithService('the containers chapter of docs/operating.md', engine, () =>
     await run('docker compose up --detach --no-deps --wait mysql1');
     await expect(shell(`${databases} follow mysql1 mysql2`)).rejects.toThrow('writes of its own');
     // Starting the whole file again keeps these changes.
-    await whileWriting(`${nextBlock('Make the old primary')}docker compose up --detach --no-build --scale bot=0`);
+    await whileWriting(`${takeBlock('Make the old primary')}docker compose up --detach --no-build --scale bot=0`);
     expect(await run(`${databases} status`)).toMatch(/mysql1: .*read-only, follows mysql2.*\nmysql2: .*takes writes/);
   });
 
   test('a new cluster is founded from the database', slow, async () => {
     await untilMaterialized();
-    await run(nextBlock('Recover'));
+    await run(takeBlock('Recover'));
     await expectWritableAndNothingLost();
   });
 

@@ -1,9 +1,9 @@
 // Goal: the web client works with any types that an app declares, even if they replace users and statuses. Method: a node with such types,
 // and Chromium.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
@@ -14,15 +14,12 @@ const create = 'mutation ($input: CreateEntityInput!) { createEntity(input: $inp
 
 describeWithService('the client beside types of an app', findChromium(), (chromium: ChromiumService) => {
   it('shows them, and nothing about people if the app has none', { timeout: boundMs }, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'own-types-'));
+    const folder = testFolder();
     const schema = join(folder, 'shop.graphql');
     writeFileSync(schema, 'type Product @entity(key: "code") { code: String! } type Order @entity { total: Int }');
     const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0' };
     const served = await serveClient(chromium, { nodes: 1, env });
-    onTestFinished(async () => {
-      await served.close();
-      rmSync(folder, { recursive: true, force: true });
-    });
+    onTestFinished(() => served.close());
     const url = served.cluster.urls[0] ?? '';
     await askForData(url, create, { input: { type: 'Product', properties: { code: 'tea-1' } } });
 
@@ -84,14 +81,11 @@ describeWithService('the client beside types of an app', findChromium(), (chromi
   });
 
   it('shows no replies if the app declares `replies` as something else', { timeout: boundMs }, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'own-replies-'));
+    const folder = testFolder();
     const schema = join(folder, 'forum.graphql');
     writeFileSync(schema, 'extend type Status { replies: Int }');
     const served = await serveClient(chromium, { nodes: 1, env: { INSTAFACE_SCHEMA: schema } });
-    onTestFinished(async () => {
-      await served.close();
-      rmSync(folder, { recursive: true, force: true });
-    });
+    onTestFinished(() => served.close());
     const url = served.cluster.urls[0] ?? '';
     const post = 'mutation { createStatus(input: { text: "Hello", replies: 3 }) { status { id replies } } }';
     const { createStatus } = await askForData<{ createStatus: { status: { id: string; replies: number } } }>(url, post);

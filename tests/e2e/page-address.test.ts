@@ -6,7 +6,6 @@ import { waitFor } from '../support/wait.ts';
 import { type ChromiumService, findChromium, openPage } from './chromium.ts';
 import { serveClient, startBoundMs, type ServedClient } from './served-client.ts';
 
-const testBoundMs = 120_000;
 const nginx = findNginx();
 
 describeWithService(
@@ -19,7 +18,7 @@ describeWithService(
     }, startBoundMs);
     afterAll(() => served.close());
 
-    it('may be localhost: the page uses another node when its own dies', { timeout: testBoundMs }, async () => {
+    it('may be localhost: the page uses another node when its own dies', async () => {
       const [follower] = await served.cluster.followers();
       const { id = '', port } = follower?.options ?? {};
       const { page, close } = await openPage(served.browser);
@@ -27,18 +26,18 @@ describeWithService(
       await page.getByText(`live via ${id}`).waitFor();
       // The page must know the other nodes before it can switch to one.
       await page.getByText(/is the leader; 2 of 2 followers/).waitFor();
-      follower?.signal('SIGKILL');
+      const killed = follower?.kill();
       await page
         .getByText(/live via n\d/)
         .filter({ hasNotText: id })
         .waitFor();
       await close();
-      await waitFor('the process to be gone', () => follower?.running === false);
+      await killed;
       follower?.start();
       await served.cluster.waitUntilReady();
     });
 
-    it('may be that of a proxy with TLS: the page reconnects through it', { timeout: testBoundMs }, async () => {
+    it('may be that of a proxy with TLS: the page reconnects through it', async () => {
       const proxy = await startProxy(nginx as NginxProgram, { nodes: served.cluster.urls, tls: true });
       onTestFinished(() => proxy.stop());
       const { page, close } = await openPage(served.browser, { ignoreHTTPSErrors: true });

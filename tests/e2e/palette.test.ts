@@ -8,12 +8,10 @@ import { axeViolations, findChromium, openPage, type ChromiumService } from './c
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 120_000;
-
 describeWithService('the palette', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
-  it('finds people and runs commands', { timeout: testBoundMs }, async () => {
+  it('finds people and runs commands', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[0]}/`);
     await page.locator('.dot-ok').first().waitFor();
@@ -52,7 +50,7 @@ describeWithService('the palette', findChromium(), (chromium: ChromiumService) =
     await close();
   });
 
-  it('opens the match of the current text, however soon Enter comes', { timeout: testBoundMs }, async () => {
+  it('opens the match of the current text, however soon Enter comes', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[0]}/`);
     await page.locator('.dot-ok').first().waitFor();
@@ -76,10 +74,10 @@ describeWithService('the palette', findChromium(), (chromium: ChromiumService) =
     await close();
   });
 
-  it('takes no shortcut for what is typed before it appears', { timeout: testBoundMs }, async () => {
+  it('takes no shortcut for what is typed before it appears', async () => {
     const { page, close } = await openPage(suite.browser);
     const code = Promise.withResolvers<void>();
-    await page.route('**/assets/dialogs*.js', async (route) => {
+    await page.route('**/assets/later*.js', async (route) => {
       await code.promise;
       await route.continue();
     });
@@ -94,7 +92,7 @@ describeWithService('the palette', findChromium(), (chromium: ChromiumService) =
     await close();
   });
 
-  it('finds people by the name in the address', { timeout: testBoundMs }, async () => {
+  it('finds people by the name in the address', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[2]}/u/grace.hopper`);
     await page.getByRole('heading', { name: 'Grace Hopper', level: 1 }).waitFor();
@@ -106,7 +104,7 @@ describeWithService('the palette', findChromium(), (chromium: ChromiumService) =
     await page.getByRole('heading', { name: 'Status not found', level: 1 }).waitFor();
     await page.goto(`${suite.cluster.urls[2]}/nowhere`);
     await page.getByRole('heading', { name: 'Page not found', level: 1 }).waitFor();
-    expect(await page.title()).toBe('Page not found · Instaface');
+    await expect.poll(() => page.title()).toBe('Page not found · Instaface');
     expect(troubles).toEqual([]);
     await close();
   });

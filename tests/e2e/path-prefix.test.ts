@@ -8,9 +8,8 @@ import { findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveClient, startBoundMs, type ServedClient } from './served-client.ts';
 import { type SmallGraph, writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 120_000;
 /** The editor is two megabytes of script. */
-const slowMs = 30_000;
+const slowMs = 120_000;
 
 const found = findChromium();
 const nginx = findNginx();
@@ -45,7 +44,7 @@ describeWithService('the client below a path', isMissing(nginx) ? nginx : found,
   };
   const isConnected = (page: Page) => page.getByRole('button', { name: /^Connection.*n1/ }).waitFor();
 
-  it('opens at its root, leads to its pages, and comes back after a reload', { timeout: testBoundMs }, async () => {
+  it('opens at its root, leads to its pages, and comes back after a reload', async () => {
     const { page, troubles, outside, close } = await visit('/');
     await page.locator('h1').waitFor();
     await isConnected(page);
@@ -60,7 +59,7 @@ describeWithService('the client below a path', isMissing(nginx) ? nginx : found,
     await close();
   });
 
-  it('opens a person by a deep link, and leads on from there', { timeout: testBoundMs }, async () => {
+  it('opens a person by a deep link, and leads on from there', async () => {
     const [ada] = graph.people;
     const { page, troubles, outside, close } = await visit(`/u/${ada?.id}?view=friends`);
     await page.getByRole('heading', { name: 'Ada Lovelace' }).waitFor();
@@ -72,24 +71,20 @@ describeWithService('the client below a path', isMissing(nginx) ? nginx : found,
     await close();
   });
 
-  it(
-    'redirects from the API address to the playground, which can query and subscribe',
-    { timeout: testBoundMs },
-    async () => {
-      const { page, troubles, outside, close } = await visit('/graphql');
-      await page.waitForURL(`${proxy.url}/playground*`);
-      await page.locator('.graphiql-query-editor .view-lines').first().waitFor({ timeout: slowMs });
-      const result = page.locator('.graphiql-response .view-lines').first();
-      for (const [tab, text] of [
-        ['Read', '"mostConnected"'],
-        ['WatchCluster', '"appliedIndex"'],
-      ] as const) {
-        await page.getByRole('tab', { name: tab, exact: true }).click();
-        await page.locator('.graphiql-execute-button').click();
-        await expect.poll(() => result.innerText(), { timeout: slowMs }).toContain(text);
-      }
-      expect([troubles, outside]).toEqual([[], []]);
-      await close();
-    },
-  );
+  it('redirects from the API address to the playground, which can query and subscribe', async () => {
+    const { page, troubles, outside, close } = await visit('/graphql');
+    await page.waitForURL(`${proxy.url}/playground*`);
+    await page.locator('.graphiql-query-editor .view-lines').first().waitFor({ timeout: slowMs });
+    const result = page.locator('.graphiql-response .view-lines').first();
+    for (const [tab, text] of [
+      ['Read', '"mostConnected"'],
+      ['WatchCluster', '"appliedIndex"'],
+    ] as const) {
+      await page.getByRole('tab', { name: tab, exact: true }).click();
+      await page.locator('.graphiql-execute-button').click();
+      await expect.poll(() => result.innerText(), { timeout: slowMs }).toContain(text);
+    }
+    expect([troubles, outside]).toEqual([[], []]);
+    await close();
+  });
 });

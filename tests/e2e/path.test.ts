@@ -3,15 +3,13 @@ import { expect, it } from 'vitest';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { axeViolations, findChromium, openPage, sidewaysOverflow, type ChromiumService } from './chromium.ts';
-import { serveSuite } from './served-client.ts';
+import { serveSuite, untilAllHaveApplied } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
-
-const testBoundMs = 120_000;
 
 describeWithService('paths between people', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
-  it('can be opened from the search', { timeout: testBoundMs }, async () => {
+  it('can be opened from the search', async () => {
     const [ada, grace, , , , radia] = suite.graph.people.map(({ id }) => id);
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[1]}/u/${grace}`);
@@ -34,13 +32,14 @@ describeWithService('paths between people', findChromium(), (chromium: ChromiumS
     await close();
   });
 
-  it.each([1440, 390])('explain why no path is shown, %i pixels wide', { timeout: testBoundMs }, async (width) => {
+  it.each([1440, 390])('explain why no path is shown, %i pixels wide', async (width) => {
     const ada = suite.graph.people[0]?.id ?? '';
     const alone = `mutation { createUser(input: { name: "Emmy Noether", handle: "emmy${width}" }) { user { id } } }`;
     const { createUser } = await askForData<{ createUser: { user: { id: string } } }>(
       (await suite.cluster.leader()).url,
       alone,
     );
+    await untilAllHaveApplied(suite.cluster);
     const { page, close } = await openPage(suite.browser, { viewport: { width, height: 844 } });
     await page.goto(`${suite.cluster.urls[0]}/path/${ada}`);
     await page.getByText('Choose a second person.').waitFor();

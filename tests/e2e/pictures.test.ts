@@ -1,10 +1,10 @@
 // Goal: a photograph as phones write it becomes a small picture, upright and without the place where it was taken, and every node shows it. Method: a
 // JPEG whose metadata says that it lies on its side; its left half is red as it should be seen.
-import { writeFileSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import {
@@ -15,12 +15,10 @@ import {
   sidewaysOverflow,
   type ChromiumService,
 } from './chromium.ts';
-import { serveSuite } from './served-client.ts';
+import { serveSuite, untilAllHaveApplied } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 120_000;
-const folder = mkdtempSync(join(tmpdir(), 'instaface-pictures-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = testFolder();
 
 /** EXIF 2.32, 4.6: turned by 90 degrees, and a GPS directory with the latitude. */
 function withMetadata(jpeg: Buffer): Buffer {
@@ -78,7 +76,7 @@ function seen(page: Page, address: string): Promise<unknown> {
 describeWithService('pictures', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
-  it('are small and upright, and have a text; other files are refused', { timeout: testBoundMs }, async () => {
+  it('are small and upright, and have a text; other files are refused', async () => {
     const [url = '', other = ''] = suite.cluster.urls;
     const me = suite.graph.people[0];
     const { page, troubles, close } = await openPage(suite.browser, { viewport: { width: 390, height: 844 } });
@@ -106,6 +104,7 @@ describeWithService('pictures', findChromium(), (chromium: ChromiumService) => {
     await page.keyboard.press('Escape');
     expect(await sidewaysOverflow(page)).toBeLessThanOrEqual(0);
 
+    await untilAllHaveApplied(suite.cluster);
     const query = '{ statuses(first: 1) { nodes { pictures pictureTexts } } }';
     const { statuses } = await askForData<{
       statuses: { nodes: readonly { pictures: readonly string[]; pictureTexts: readonly string[] }[] };
@@ -132,7 +131,7 @@ describeWithService('pictures', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('stay transparent in a browser that writes no WebP, and hide the initials', { timeout: testBoundMs }, async () => {
+  it('stay transparent in a browser that writes no WebP, and hide the initials', async () => {
     const me = suite.graph.people[1];
     const { page, close } = await openPage(suite.browser);
     await page.addInitScript(`

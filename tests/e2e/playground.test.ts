@@ -6,13 +6,19 @@ import { expect, it } from 'vitest';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
-import { axeViolations, findChromium, openPage, sidewaysOverflow, type ChromiumService } from './chromium.ts';
-import { serveSuite } from './served-client.ts';
+import {
+  axeViolations,
+  findChromium,
+  openPage,
+  pressSequence,
+  sidewaysOverflow,
+  type ChromiumService,
+} from './chromium.ts';
+import { serveSuite, untilAllHaveApplied } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 120_000;
 /** The editor is two megabytes of script, and axe is slow on a busy machine. */
-const slowMs = 30_000;
+const slowMs = 120_000;
 
 const packed = (text: string): string => deflateRawSync(text).toString('base64url');
 const unpacked = (text: string | null): string => inflateRawSync(Buffer.from(text ?? '', 'base64url')).toString();
@@ -40,12 +46,11 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
   };
   const openTab = (page: Page, name: string) => page.getByRole('tab', { name, exact: true }).click();
 
-  it('runs a query with Ctrl+Enter', { timeout: testBoundMs }, async () => {
+  it('runs a query with Ctrl+Enter', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[1]}/`);
     await page.locator('h1').waitFor();
-    await page.keyboard.press('g');
-    await page.keyboard.press('p');
+    await pressSequence(page, 'g', 'p');
     await page.waitForURL('**/playground*');
     await editor(page).click({ timeout: slowMs });
     await page.keyboard.press('Control+Enter');
@@ -54,11 +59,31 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('runs mutations, and subscribes to the cluster and to a person', { timeout: testBoundMs }, async () => {
+  it('follows a live query, and says which fields asked the database', async () => {
+    const query = 'query @live { user(handle: "newcomer") { name }\n  randomUsers(count: 2) { name }\n}';
+    const { page, troubles, close } = await visit(`/playground?q=${packed(query)}`);
+    await run(page);
+    await shows(page, '"user": null');
+    const create = 'mutation { createUser(input: { handle: "newcomer", name: "Newcomer" }) { commit { index } } }';
+    await askForData(String(suite.cluster.urls[0]), create);
+    await shows(page, '"Newcomer"');
+    const sources = page.getByRole('region', { name: 'Where the answer came from' });
+    await sources
+      .getByRole('row', { name: /randomUsers line\s2 database/ })
+      .first()
+      .waitFor({ timeout: slowMs });
+    await openTab(page, 'Write');
+    await sources.waitFor({ state: 'detached' });
+    expect(troubles).toEqual([]);
+    await close();
+  });
+
+  it('runs mutations, and subscribes to the cluster and to a person', async () => {
     const { page, troubles, close } = await visit('/playground');
     await openTab(page, 'Write');
     await run(page);
     await shows(page, '"commit"');
+    await untilAllHaveApplied(suite.cluster);
     const { user } = await askForData<{ user: { name: string } }>(
       String(suite.cluster.urls[0]),
       '{ user(handle: "ada") { name } }',
@@ -86,7 +111,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('can be shared by its address, which contains the text of the editors', { timeout: testBoundMs }, async () => {
+  it('can be shared by its address, which contains the text of the editors', async () => {
     const query =
       'query One { nobody: user(handle: "nobody") { id } }\nquery Two($handle: String!) { user(handle: $handle) { name } }';
     const variables = JSON.stringify({ handle: 'ada.lovelace' });
@@ -107,8 +132,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     // Links and shortcuts to the playground lead to where the reader already is.
     const shared = second.page.url();
     await second.page.getByRole('link', { name: 'Playground', exact: true }).click();
-    await second.page.keyboard.press('g');
-    await second.page.keyboard.press('p');
+    await pressSequence(second.page, 'g', 'p');
     await second.page.getByRole('link', { name: 'Home', exact: true }).click();
     await second.page.waitForURL((next) => next.pathname === '/');
     await second.page.goBack();
@@ -118,7 +142,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await second.close();
   });
 
-  it('can be left by keyboard: Escape, then Tab', { timeout: testBoundMs }, async () => {
+  it('can be left by keyboard: Escape, then Tab', async () => {
     const { page, close } = await visit('/playground');
     await editor(page).click();
     const isInside = (): Promise<boolean> =>
@@ -131,7 +155,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('has space for variables on a phone', { timeout: testBoundMs }, async () => {
+  it('has space for variables on a phone', async () => {
     const { page, close } = await visit('/playground', { viewport: { width: 360, height: 740 } });
     await page.getByRole('button', { name: 'Variables', exact: true }).click();
     // Fails if the response covers the editor.
@@ -141,7 +165,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('does not scroll while the address follows the text', { timeout: testBoundMs }, async () => {
+  it('does not scroll while the address follows the text', async () => {
     const { page, close } = await visit('/playground', { viewport: { width: 390, height: 500 } });
     await editor(page).click();
     const address = page.url();
@@ -154,7 +178,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('opens with the query of the page that leads to it', { timeout: testBoundMs }, async () => {
+  it('opens with the query of the page that leads to it', async () => {
     const { page, close } = await openPage(suite.browser);
     await page.goto(`${suite.cluster.urls[1]}/u/${suite.graph.people[0]?.id}`);
     await page.getByTitle('Opens its query in the playground').click();
@@ -171,7 +195,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     { colorScheme: 'dark', width: 1440, height: 900 },
     { colorScheme: 'light', width: 390, height: 844 },
     { colorScheme: 'dark', width: 390, height: 844 },
-  ] as const)('can be read by anyone: $colorScheme, $width px', { timeout: testBoundMs }, async (look) => {
+  ] as const)('can be read by anyone: $colorScheme, $width px', async (look) => {
     const { colorScheme, ...viewport } = look;
     const { page, close } = await visit('/playground', { colorScheme, viewport });
     await run(page);

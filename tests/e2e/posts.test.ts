@@ -5,10 +5,8 @@ import { askForData } from '../support/cluster/cluster-process.ts';
 import { writeBatch } from '../support/load/write-batch.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
-import { serveSuite } from './served-client.ts';
+import { serveSuite, untilAllHaveApplied } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
-
-const testBoundMs = 120_000;
 
 describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
@@ -26,39 +24,35 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await page.getByRole('article').filter({ hasText: text }).waitFor();
   };
 
-  it(
-    'tell whom they mention, and lead to the person and to posts with the same hashtag',
-    { timeout: testBoundMs },
-    async () => {
-      const [ada, grace] = [await openAs(0), await openAs(1)];
-      await ada.page.getByRole('button', { name: 'Notifications', exact: true }).waitFor();
-      await post(grace, 'The first #bug, and no #bugbear');
-      await post(grace, 'Another #Bug for @ada.lovelace.');
-      await post(grace, 'A bug without a sign');
-      await ada.page.getByRole('button', { name: 'Notifications, 1 new' }).click();
-      await ada.page.getByRole('link', { name: /Grace Hopper mentioned you/ }).click();
-      await ada.page.getByRole('heading', { name: 'Another #Bug' }).getByRole('link', { name: '#Bug' }).click();
-      await ada.page.getByRole('heading', { name: 'Statuses with #Bug', level: 1 }).waitFor();
-      await expect
-        .poll(() => ada.page.locator('.card-text').allTextContents())
-        .toEqual(['Another #Bug for @ada.lovelace.', 'The first #bug, and no #bugbear']);
-      expect(await axeViolations(ada.page)).toEqual([]);
+  it('tell whom they mention, and lead to the person and to posts with the same hashtag', async () => {
+    const [ada, grace] = [await openAs(0), await openAs(1)];
+    await ada.page.getByRole('button', { name: 'Notifications', exact: true }).waitFor();
+    await post(grace, 'The first #bug, and no #bugbear');
+    await post(grace, 'Another #Bug for @ada.lovelace.');
+    await post(grace, 'A bug without a sign');
+    await ada.page.getByRole('button', { name: 'Notifications, 1 new' }).click();
+    await ada.page.getByRole('link', { name: /Grace Hopper mentioned you/ }).click();
+    await ada.page.getByRole('heading', { name: 'Another #Bug' }).getByRole('link', { name: '#Bug' }).click();
+    await ada.page.getByRole('heading', { name: 'Statuses with #Bug', level: 1 }).waitFor();
+    await expect
+      .poll(() => ada.page.locator('.card-text').allTextContents())
+      .toEqual(['Another #Bug for @ada.lovelace.', 'The first #bug, and no #bugbear']);
+    expect(await axeViolations(ada.page)).toEqual([]);
 
-      await ada.page.getByRole('combobox', { name: 'Search people' }).fill('bug');
-      await ada.page.getByRole('option', { name: 'Statuses with bug' }).click();
-      await ada.page.getByRole('heading', { name: 'Statuses with bug', level: 1 }).waitFor();
-      await expect.poll(() => ada.page.locator('.card').count()).toBe(3);
-      expect(await axeViolations(ada.page)).toEqual([]);
-      await ada.page.getByRole('link', { name: '@ada.lovelace' }).click();
-      await ada.page.getByRole('heading', { name: 'Ada Lovelace', level: 1 }).waitFor();
-      for (const { troubles, close } of [ada, grace]) {
-        expect(troubles).toEqual([]);
-        await close();
-      }
-    },
-  );
+    await ada.page.getByRole('combobox', { name: 'Search people' }).fill('bug');
+    await ada.page.getByRole('option', { name: 'Statuses with bug' }).click();
+    await ada.page.getByRole('heading', { name: 'Statuses with bug', level: 1 }).waitFor();
+    await expect.poll(() => ada.page.locator('.card').count()).toBe(3);
+    expect(await axeViolations(ada.page)).toEqual([]);
+    await ada.page.getByRole('link', { name: '@ada.lovelace' }).click();
+    await ada.page.getByRole('heading', { name: 'Ada Lovelace', level: 1 }).waitFor();
+    for (const { troubles, close } of [ada, grace]) {
+      expect(troubles).toEqual([]);
+      await close();
+    }
+  });
 
-  it('can be shared, and deleted with a way back', { timeout: testBoundMs }, async () => {
+  it('can be shared, and deleted with a way back', async () => {
     const watched = await openAs(2);
     const { page, troubles, close } = watched;
     await post(watched, 'Not for long');
@@ -67,9 +61,13 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await page.getByText('Link copied').waitFor();
     const link = await page.evaluate<string>('navigator.clipboard.readText()');
     const status = link.split('/').at(-1) ?? '';
-    const exists = async (): Promise<boolean> =>
-      (await askForData<{ status: unknown }>(suite.cluster.urls[0] ?? '', `{ status(id: "${status}") { id } }`))
-        .status !== null;
+    const exists = async (): Promise<boolean> => {
+      await untilAllHaveApplied(suite.cluster);
+      return (
+        (await askForData<{ status: unknown }>(suite.cluster.urls[0] ?? '', `{ status(id: "${status}") { id } }`))
+          .status !== null
+      );
+    };
     expect(await exists()).toBe(true);
 
     const remove = async (): Promise<void> => {
@@ -88,7 +86,7 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('are deleted at once when the page is closed', { timeout: testBoundMs }, async () => {
+  it('are deleted at once when the page is closed', async () => {
     const watched = await openAs(3);
     const { page, close } = watched;
     await post(watched, 'Gone with the page');
@@ -99,12 +97,12 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await card.getByRole('button', { name: 'Delete' }).click();
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click();
     await card.waitFor({ state: 'detached' });
-    await page.close({ runBeforeUnload: true });
-    await expect.poll(found, { timeout: 5_000 }).toEqual({ searchStatuses: { totalCount: 0 } });
+    await Promise.all([page.waitForEvent('close'), page.close({ runBeforeUnload: true })]);
+    await expect.poll(found).toEqual({ searchStatuses: { totalCount: 0 } });
     await close();
   });
 
-  it('and all other data of a person can be saved as a file, and read again', { timeout: testBoundMs }, async () => {
+  it('and all other data of a person can be saved as a file, and read again', async () => {
     const { page, troubles, close } = await openAs(4, `/u/${suite.graph.people[4]?.id}?view=props`);
     const [download] = await Promise.all([
       page.waitForEvent('download'),
@@ -144,7 +142,7 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('and friends are found by their names, among those of one person', { timeout: testBoundMs }, async () => {
+  it('and friends are found by their names, among those of one person', async () => {
     const { page, troubles, close } = await openAs(0, `/u/${suite.graph.people[0]?.id}?view=friends`);
     await page.getByRole('link', { name: /Radia Perlman/ }).waitFor();
     await page.getByLabel('Search friends').fill('lamp');
@@ -158,18 +156,18 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('can be answered while the number of their replies cannot be read', { timeout: testBoundMs }, async () => {
+  it('can be answered while the number of their replies cannot be read', async () => {
     const { page, close } = await openPage(suite.browser);
     const errors = [{ message: 'nobody leads', extensions: { code: 'NO_LEADER' } }];
     await page.route('**/graphql', (route) =>
       route.request().postData()?.includes('Conversations') ? route.fulfill({ json: { errors } }) : route.fallback(),
     );
     await page.goto(suite.cluster.urls[0] ?? '');
-    await expect.poll(() => page.getByRole('link', { name: 'Reply', exact: true }).count()).toBeGreaterThan(0);
+    await page.getByRole('link', { name: 'Reply', exact: true }).first().waitFor();
     await close();
   });
 
-  it('stand beside a graph that has the new friend of the reader', { timeout: testBoundMs }, async () => {
+  it('stand beside a graph that has the new friend of the reader', async () => {
     const url = suite.cluster.urls[0] ?? '';
     const people = ['Kim', 'Lou'].map((name) => ({
       createEntity: { type: 'User', properties: { name, handle: name } },

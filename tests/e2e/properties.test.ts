@@ -8,8 +8,6 @@ import { axeViolations, findChromium, openPage, type ChromiumService } from './c
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
-const testBoundMs = 120_000;
-
 describeWithService('properties', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, writeSmallGraph);
 
@@ -20,7 +18,7 @@ describeWithService('properties', findChromium(), (chromium: ChromiumService) =>
     return watched;
   };
 
-  it('show changes at once, and revert those that are refused', { timeout: testBoundMs }, async () => {
+  it('show changes at once, and revert those that are refused', async () => {
     const id = suite.graph.people[5]?.id;
     const url = suite.cluster.urls[1] ?? '';
     const { page, troubles, close } = await openAs(suite.graph.people[5]);
@@ -30,8 +28,8 @@ describeWithService('properties', findChromium(), (chromium: ChromiumService) =>
     await page.keyboard.press('Control+A');
     await page.keyboard.type('spanning trees');
     await page.keyboard.press('Enter');
-    await properties.getByText('spanning trees').waitFor();
     await page.getByText(/Changed field committed #\d+/).waitFor();
+    await properties.getByText('spanning trees').waitFor();
     await page.locator('[data-edit=field]:focus').waitFor();
 
     await page.getByRole('button', { name: 'Add a property' }).click();
@@ -92,15 +90,15 @@ describeWithService('properties', findChromium(), (chromium: ChromiumService) =>
     await close();
   });
 
-  it('include the text of a status, which can be changed too', { timeout: testBoundMs }, async () => {
+  it('include the text of a status, which can be changed too', async () => {
     const id = suite.graph.statuses[2] ?? '';
     const { page, troubles, close } = await openAs(suite.graph.people[2]);
     await page.goto(`${suite.cluster.urls[0]}/s/${id}`);
     await page.getByRole('button', { name: 'Change text' }).press('Enter');
     await page.getByLabel('Value', { exact: true }).fill('Written anew');
     await page.keyboard.press('Enter');
-    await page.getByRole('heading', { name: 'Written anew', level: 1 }).waitFor();
     await page.getByText(/Changed text committed #\d+/).waitFor();
+    await page.getByRole('heading', { name: 'Written anew', level: 1 }).waitFor();
     await waitFor('every node to answer it', async () => {
       const query = `{ status(id: "${id}") { text } }`;
       const answers = await Promise.all(
@@ -112,7 +110,7 @@ describeWithService('properties', findChromium(), (chromium: ChromiumService) =>
     await close();
   });
 
-  it('show their controls only to the owner', { timeout: testBoundMs }, async () => {
+  it('show their controls only to the owner', async () => {
     for (const reader of [undefined, suite.graph.people[1]]) {
       const { page, close } = reader === undefined ? await openPage(suite.browser) : await openAs(reader);
       for (const path of [`/u/${suite.graph.people[5]?.id}`, `/s/${suite.graph.statuses[5]}`, '/']) {

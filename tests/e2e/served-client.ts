@@ -1,11 +1,24 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll } from 'vitest';
 import { updateClient } from '#server/command-line/start/prepare-folder.ts';
-import { startCluster, type StartClusterOptions, type TestCluster } from '../support/cluster/cluster-process.ts';
+import {
+  startSteadyCluster,
+  untilCurrent,
+  type StartClusterOptions,
+  type TestCluster,
+} from '../support/cluster/cluster-process.ts';
 import { launch, type ChromiumService } from './chromium.ts';
 
 /** How long the cluster and the browser of a suite may take to start. */
 export const startBoundMs = 120_000;
+
+/** For pages whose node is cut off. They try a request for 10 s, so the node must refuse it soon enough for another one to answer. */
+export const cutOffEnv = { INSTAFACE_MUTATION_DEADLINE_MS: '4000', INSTAFACE_READ_DEADLINE_MS: '5000' };
+
+/** Waits until every node answers with all that was acknowledged so far. */
+export async function untilAllHaveApplied({ urls }: TestCluster): Promise<void> {
+  await Promise.all(urls.map((url) => untilCurrent(url)));
+}
 
 export interface ServedClient {
   readonly cluster: TestCluster;
@@ -16,7 +29,7 @@ export interface ServedClient {
 /** A cluster that serves the client as it is now, and a browser in front of it. */
 export async function serveClient(chromium: ChromiumService, options: StartClusterOptions = {}): Promise<ServedClient> {
   updateClient();
-  const cluster = await startCluster(options);
+  const cluster = await startSteadyCluster(options);
   const browser = await launch(chromium).catch(async (error: unknown) => {
     await cluster.stop();
     throw error;
@@ -50,6 +63,7 @@ export function serveSuite<Graph>(
   beforeAll(async () => {
     served = await serveClient(chromium, options);
     graph = await write((await served.cluster.leader()).url);
+    await untilAllHaveApplied(served.cluster);
   }, startBoundMs);
   afterAll(() => served?.close());
   const begun = (): ServedClient => {

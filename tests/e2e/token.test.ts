@@ -1,19 +1,18 @@
 // Goal: if a cluster requires tokens, the client asks for one, uses it, and explains which actions it does not allow.
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { TestCluster } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveClient, startBoundMs, type ServedClient } from './served-client.ts';
 
-const testBoundMs = 120_000;
 const tokens = { read: 'reader-'.repeat(4), operate: 'operator-'.repeat(4), next: 'successor-'.repeat(4) };
 
 describeWithService('a token', findChromium(), (chromium: ChromiumService) => {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-token-'));
+  const folder = testFolder();
   let served: ServedClient | undefined;
   let cluster: TestCluster;
   let browser: Browser;
@@ -25,12 +24,9 @@ describeWithService('a token', findChromium(), (chromium: ChromiumService) => {
     ({ cluster, browser } = served);
   }, startBoundMs);
 
-  afterAll(async () => {
-    await served?.close();
-    rmSync(folder, { recursive: true, force: true });
-  });
+  afterAll(() => served?.close());
 
-  it('can be entered, replaced and forgotten, and missing rights are explained', { timeout: testBoundMs }, async () => {
+  it('can be entered, replaced and forgotten, and missing rights are explained', async () => {
     const { page, close } = await openPage(browser);
     await page.goto(`${cluster.urls[0]}/cluster`);
     const dialog = page.getByRole('dialog', { name: 'Access token' });
@@ -82,7 +78,7 @@ describeWithService('a token', findChromium(), (chromium: ChromiumService) => {
     await close();
   });
 
-  it('that has expired is replaced without losing what is being written', { timeout: testBoundMs }, async () => {
+  it('that has expired is replaced without losing what is being written', async () => {
     const { page, close } = await openPage(browser);
     await page.goto(`${cluster.urls[1]}/`);
     const form = page.getByRole('form', { name: 'Access token' });

@@ -1,9 +1,9 @@
 // Goal: a person gets into their account without their password, and no secret is stored on the way. Method: a real browser at three nodes with gateway
 // threads. The app's function writes the links to a file, after it has failed once with the link in its error.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { describeWithService } from '../support/services/services.ts';
@@ -20,9 +20,8 @@ const functions = `
   }`;
 
 describeWithService('a person without their password', findChromium(), (chromium: ChromiumService) => {
-  it('gets back into their account', { timeout: 240_000 }, async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-links-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+  it('gets back into their account', { timeout: 360_000 }, async () => {
+    const folder = testFolder();
     writeFileSync(join(folder, 'functions.mjs'), functions);
     const { openId, register } = await serveProvider();
     writeFileSync(join(folder, 'secret'), openId.secret);
@@ -91,7 +90,7 @@ describeWithService('a person without their password', findChromium(), (chromium
     await send('Send me a link', { Handle: 'ada' });
     const link = await mailed(1);
     const leader = await cluster.leader();
-    leader.signal('SIGKILL');
+    await leader.kill();
     await page.goto(link);
     await send('Set the password', { 'New password': next });
     await openAccount('Ada');

@@ -8,18 +8,19 @@ import {
   axeViolations,
   findChromium,
   openPage,
+  pressSequence,
   runningAnimations,
   sidewaysOverflow,
   type ChromiumService,
 } from './chromium.ts';
 import { firstLoadBytes, firstLoadScriptBytes } from './first-load.ts';
 import { nodesByThemselves, nodesOnPage } from './cluster-page.ts';
-import { serveSuite } from './served-client.ts';
+import { cutOffEnv, serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
+import { untilLaterCodeIsLoaded } from './later-code.ts';
 
-const testBoundMs = 120_000;
 /** Every page is checked by axe. */
-const allPagesBoundMs = 300_000;
+const allPagesBoundMs = 480_000;
 const newLeaderBoundMs = 5_000;
 const looks = [
   { viewport: { width: 1440, height: 900 }, colorScheme: 'dark', otherScheme: 'light' },
@@ -38,7 +39,9 @@ interface LinkReport {
 }
 
 describeWithService('the web client', findChromium(), (chromium: ChromiumService) => {
-  const suite = serveSuite(chromium, writeSmallGraph);
+  // An election begins after one second, or two, which leaves time within `newLeaderBoundMs`.
+  const env = { ...cutOffEnv, INSTAFACE_ELECTION_TIMEOUT_TICKS: '40' };
+  const suite = serveSuite(chromium, writeSmallGraph, { env });
 
   const person = (index: number) => {
     const found = suite.graph.people[index];
@@ -110,58 +113,54 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
     },
   );
 
-  it(
-    'can be navigated by mouse from a person to a friend, a status and a liker, and back',
-    { timeout: testBoundMs },
-    async () => {
-      const { page, troubles, close } = await visit({ at: suite.cluster.urls[1] ?? '', path: `/u/${person(0).id}` });
-      await page.getByRole('heading', { name: 'Ada Lovelace', level: 1 }).waitFor();
-      await page.getByRole('link', { name: /^Friends/ }).click();
-      await page.getByRole('link', { name: /Grace Hopper/ }).click();
-      await page.getByRole('heading', { name: 'Grace Hopper', level: 1 }).waitFor();
-      // Grace posted statuses 1, 7 and 13, and likes those of Ada.
-      await page.getByRole('link', { name: 'Status 13 of Grace Hopper' }).click();
-      await page.getByRole('heading', { name: 'Status 13 of Grace Hopper', level: 1 }).waitFor();
-      await page.getByRole('link', { name: /Barbara Liskov/ }).click();
-      await page.getByRole('heading', { name: 'Barbara Liskov', level: 1 }).waitFor();
-      await page.getByRole('link', { name: 'Details' }).click();
-      await page.locator('.properties').getByText('[ 1, 2, 3 ]').waitFor();
-      for (const name of ['Status 13 of Grace Hopper', 'Grace Hopper', 'Ada Lovelace']) {
-        await page.goBack();
-        await page.getByRole('heading', { name, level: 1 }).waitFor();
-      }
-      expect(troubles).toEqual([]);
-      await close();
-    },
-  );
+  it('can be navigated by mouse from a person to a friend, a status and a liker, and back', async () => {
+    const { page, troubles, close } = await visit({ at: suite.cluster.urls[1] ?? '', path: `/u/${person(0).id}` });
+    await page.getByRole('heading', { name: 'Ada Lovelace', level: 1 }).waitFor();
+    await page.getByRole('link', { name: /^Friends/ }).click();
+    await page.getByRole('link', { name: /Grace Hopper/ }).click();
+    await page.getByRole('heading', { name: 'Grace Hopper', level: 1 }).waitFor();
+    // Grace posted statuses 1, 7 and 13, and likes those of Ada.
+    await page.getByRole('link', { name: 'Status 13 of Grace Hopper' }).click();
+    await page.getByRole('heading', { name: 'Status 13 of Grace Hopper', level: 1 }).waitFor();
+    await page.getByRole('link', { name: /Barbara Liskov/ }).click();
+    await page.getByRole('heading', { name: 'Barbara Liskov', level: 1 }).waitFor();
+    await page.getByRole('link', { name: 'Details' }).click();
+    await page.locator('.properties').getByText('[ 1, 2, 3 ]').waitFor();
+    for (const name of ['Status 13 of Grace Hopper', 'Grace Hopper', 'Ada Lovelace']) {
+      await page.goBack();
+      await page.getByRole('heading', { name, level: 1 }).waitFor();
+    }
+    expect(troubles).toEqual([]);
+    await close();
+  });
 
-  it('can be navigated by keyboard only', { timeout: testBoundMs }, async () => {
+  it('can be navigated by keyboard only', async () => {
     const { page, troubles, close } = await visit({ at: suite.cluster.urls[0] ?? '', path: '/', actingAs: 5 });
     await page.locator('[data-card]').first().waitFor();
     for (const key of ['j', 'j', 'o']) await page.keyboard.press(key);
     await page.waitForURL('**/s/**');
-    for (const key of ['g', 'c']) await page.keyboard.press(key);
+    await pressSequence(page, 'g', 'c');
     await page.getByRole('heading', { name: 'Cluster', level: 1 }).waitFor();
     await page.keyboard.press('/');
     await page.keyboard.type('grace');
     await page.getByRole('option', { name: /Grace Hopper/ }).waitFor();
     await page.keyboard.press('Enter');
     await page.getByRole('heading', { name: 'Grace Hopper', level: 1 }).waitFor();
-    for (const key of ['g', 'g']) await page.keyboard.press(key);
+    await pressSequence(page, 'g', 'g');
     await page.getByRole('heading', { name: 'Recent statuses', level: 1 }).waitFor();
     expect(troubles).toEqual([]);
     await close();
   });
 
-  it('likes and befriends at once, and every node answers the same afterwards', { timeout: testBoundMs }, async () => {
+  it('likes and befriends at once, and every node answers the same afterwards', async () => {
     const { page, troubles, close } = await visit({
       at: suite.cluster.urls[2] ?? '',
       path: `/u/${person(4).id}`,
       actingAs: 3,
     });
     await page.getByRole('button', { name: 'Add friend' }).click();
-    await page.getByRole('button', { name: 'Unfriend' }).waitFor();
     await page.getByText(/committed #\d+/).waitFor();
+    await page.getByRole('button', { name: 'Unfriend' }).waitFor();
     await everyNodeAnswers(`{ of: user(id: "${person(3).id}") { list: friends { totalCount } } }`, 2);
     await everyNodeAnswers(`{ of: user(id: "${person(4).id}") { list: friends { totalCount } } }`, 2);
     await page.getByRole('link', { name: 'Friends 2' }).waitFor();
@@ -186,7 +185,7 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
       { author },
     );
 
-  it('announces new posts of others without moving the page', { timeout: testBoundMs }, async () => {
+  it('announces new posts of others without moving the page', async () => {
     const { page, troubles, close } = await visit({ at: suite.cluster.urls[0] ?? '', path: '/', actingAs: 0 });
     await page.getByLabel('Post as Ada Lovelace').fill('Written on the page');
     await page.getByRole('button', { name: 'Post', exact: true }).click();
@@ -214,102 +213,94 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it(
-    'unplugs the leader by its switch, shows the next one, and plugs it in again',
-    { timeout: testBoundMs },
-    async () => {
-      const old = await suite.cluster.leader();
-      const oldId = old.options.id;
-      const { page, troubles, close } = await visit({
-        at: old.url,
-        path: `/s/${suite.graph.statuses[8]}`,
-        actingAs: 0,
+  it('unplugs the leader by its switch, shows the next one, and plugs it in again', async () => {
+    const old = await suite.cluster.leader();
+    const oldId = old.options.id;
+    const { page, troubles, close } = await visit({
+      at: old.url,
+      path: `/s/${suite.graph.statuses[8]}`,
+      actingAs: 0,
+    });
+    // The status is now in the node's memory. Once unplugged, the node can serve only what it has there.
+    await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).waitFor();
+    await page.getByRole('link', { name: 'Cluster', exact: true }).click();
+    const agrees = () =>
+      waitFor('the table to say what each node says of itself', async () => {
+        const [shown, own] = [await nodesOnPage(page), await nodesByThemselves(suite.cluster)];
+        return JSON.stringify(shown) === JSON.stringify(own);
       });
-      // The status is now in the node's memory. Once unplugged, the node can serve only what it has there.
-      await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).waitFor();
-      await page.getByRole('link', { name: 'Cluster', exact: true }).click();
-      const agrees = () =>
-        waitFor('the table to say what each node says of itself', async () => {
-          const [shown, own] = [await nodesOnPage(page), await nodesByThemselves(suite.cluster)];
-          return JSON.stringify(shown) === JSON.stringify(own);
-        });
-      await page.locator(`[data-node=${oldId}][data-status=leader]`).waitFor();
-      await agrees();
-      const oldTerm = Number(await page.locator(`[data-node-row=${oldId}] [data-cell=term]`).innerText());
+    await page.locator(`[data-node=${oldId}][data-status=leader]`).waitFor();
+    await agrees();
+    const oldTerm = Number(await page.locator(`[data-node-row=${oldId}] [data-cell=term]`).innerText());
 
-      const plug = page.getByRole('switch', { name: `${oldId} plugged in` });
-      await plug.click();
-      // The switch changes with the next frame that is drawn.
-      await page.getByRole('switch', { name: `${oldId} plugged in`, checked: false }).waitFor();
-      const next = page.locator(`[data-status=leader]:not([data-node=${oldId}])`);
-      await next.waitFor({ timeout: newLeaderBoundMs });
-      await page.locator(`[data-node=${oldId}][data-status=unreachable]`).waitFor();
-      await page.getByText(`${oldId} is unplugged. You are connected to`).waitFor();
-      await agrees();
-      const nextId = await next.getAttribute('data-node');
-      expect(Number(await page.locator(`[data-node-row=${nextId}] [data-cell=term]`).innerText())).toBeGreaterThan(
-        oldTerm,
-      );
+    const plug = page.getByRole('switch', { name: `${oldId} plugged in` });
+    await plug.click();
+    // The switch changes with the next frame that is drawn.
+    await page.getByRole('switch', { name: `${oldId} plugged in`, checked: false }).waitFor();
+    const next = page.locator(`[data-status=leader]:not([data-node=${oldId}])`);
+    await next.waitFor({ timeout: newLeaderBoundMs });
+    await page.locator(`[data-node=${oldId}][data-status=unreachable]`).waitFor();
+    await page.getByText(`${oldId} is unplugged. You are connected to`).waitFor();
+    await agrees();
+    const nextId = await next.getAttribute('data-node');
+    expect(Number(await page.locator(`[data-node-row=${nextId}] [data-cell=term]`).innerText())).toBeGreaterThan(
+      oldTerm,
+    );
 
-      // The unplugged node refuses the like, so the page sends it to another one.
-      await page.goto(`${old.url}/s/${suite.graph.statuses[8]}?via=${oldId}`);
-      await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).click();
-      await page.locator('.toast-ok').getByText('Liked').waitFor();
-      await page.getByRole('button', { name: 'Like, 2 likes', pressed: true }).waitFor();
+    // The unplugged node refuses the like, so the page sends it to another one.
+    await page.goto(`${old.url}/s/${suite.graph.statuses[8]}?via=${oldId}`);
+    await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).click();
+    await page.locator('.toast-ok').getByText('Liked').waitFor();
+    await page.getByRole('button', { name: 'Like, 2 likes', pressed: true }).waitFor();
 
-      await page.goto(`${old.url}/cluster`);
-      await plug.click();
-      await page.locator(`[data-node=${oldId}][data-status=follower]`).waitFor();
-      await waitFor('it to have caught up', async () => {
-        return (await page.locator(`[data-node-row=${oldId}] [data-cell=lag]`).innerText()) === '0';
-      });
-      await page.getByText(new RegExp(`${nextId} is the leader; 2 of 2 followers connected`)).waitFor();
-      await agrees();
-      await everyNodeAnswers(`{ of: status(id: "${suite.graph.statuses[8]}") { list: likedBy { totalCount } } }`, 2);
-      expect(troubles).toEqual([]);
-      await close();
-    },
-  );
+    await page.goto(`${old.url}/cluster`);
+    await plug.click();
+    await page.locator(`[data-node=${oldId}][data-status=follower]`).waitFor();
+    await waitFor('it to have caught up', async () => {
+      return (await page.locator(`[data-node-row=${oldId}] [data-cell=lag]`).innerText()) === '0';
+    });
+    await page.getByText(new RegExp(`${nextId} is the leader; 2 of 2 followers connected`)).waitFor();
+    await agrees();
+    await everyNodeAnswers(`{ of: status(id: "${suite.graph.statuses[8]}") { list: likedBy { totalCount } } }`, 2);
+    expect(troubles).toEqual([]);
+    await close();
+  });
 
-  it(
-    'cuts one direction of a link beside the ring, shows it there, and joins it again',
-    { timeout: testBoundMs },
-    async () => {
-      const [one] = await suite.cluster.followers();
-      if (one === undefined) throw new Error('no follower');
-      const [from, to] = [one.options.id, (await suite.cluster.leader()).options.id];
-      const { page, troubles, close } = await visit({ at: one.url, path: `/cluster?sel=${from}` });
-      const itSays = async (connected: boolean): Promise<boolean> => {
-        const query = '{ cluster { links { from to connected } } }';
-        const data = await askForData<{ cluster: { links: readonly LinkReport[] } }>(one.url, query);
-        return data.cluster.links.find((link) => link.from === from && link.to === to)?.connected === connected;
-      };
-      const there = page.getByRole('switch', { name: `${from} reaches ${to}` });
-      const back = page.getByRole('switch', { name: `${to} reaches ${from}` });
-      await there.and(page.locator('[data-state=open]')).focus();
-      await page.keyboard.press('Space');
-      await page.getByRole('switch', { name: `${from} reaches ${to}`, checked: false }).waitFor();
-      await waitFor('the node to have cut it', () => itSays(false));
-      await there.and(page.locator('[aria-busy=false]')).waitFor();
-      await back.and(page.locator('[aria-checked=true]')).waitFor();
-      await page.getByText(`${from} → ${to} is disconnected`).waitFor();
-      await page.getByText(`${from} cannot reply to the leader`).waitFor();
+  it('cuts one direction of a link beside the ring, shows it there, and joins it again', async () => {
+    const [one] = await suite.cluster.followers();
+    if (one === undefined) throw new Error('no follower');
+    const [from, to] = [one.options.id, (await suite.cluster.leader()).options.id];
+    const { page, troubles, close } = await visit({ at: one.url, path: `/cluster?sel=${from}` });
+    const itSays = async (connected: boolean): Promise<boolean> => {
+      const query = '{ cluster { links { from to connected } } }';
+      const data = await askForData<{ cluster: { links: readonly LinkReport[] } }>(one.url, query);
+      return data.cluster.links.find((link) => link.from === from && link.to === to)?.connected === connected;
+    };
+    const there = page.getByRole('switch', { name: `${from} reaches ${to}` });
+    const back = page.getByRole('switch', { name: `${to} reaches ${from}` });
+    await there.and(page.locator('[data-state=open]')).focus();
+    await page.keyboard.press('Space');
+    await page.getByRole('switch', { name: `${from} reaches ${to}`, checked: false }).waitFor();
+    await waitFor('the node to have cut it', () => itSays(false));
+    await there.and(page.locator('[aria-busy=false]')).waitFor();
+    await back.and(page.locator('[aria-checked=true]')).waitFor();
+    await page.getByText(`${from} → ${to} is disconnected`).waitFor();
+    await page.getByText(`${from} cannot reply to the leader`).waitFor();
 
-      await page.locator(`[data-lane="${from} ${to}"][data-state=cut]`).waitFor({ state: 'attached' });
-      await page.locator(`[data-lane="${to} ${from}"][data-state=open]`).waitFor({ state: 'attached' });
-      await page.getByRole('link', { name: new RegExp(`^${to} leader T\\d+ · #[\\d,]+, hears 1 of 2`) }).press('Enter');
-      await page.waitForURL(`**/cluster?sel=${to}`);
-      const says = page.getByRole('region', { name: 'Selected node' });
-      await says.getByRole('heading', { name: to }).waitFor();
-      await there.click();
-      await waitFor('the node to have joined it', () => itSays(true));
-      await page.locator(`[data-lane="${from} ${to}"][data-state=open]`).waitFor({ state: 'attached' });
-      expect(troubles).toEqual([]);
-      await close();
-    },
-  );
+    await page.locator(`[data-lane="${from} ${to}"][data-state=cut]`).waitFor({ state: 'attached' });
+    await page.locator(`[data-lane="${to} ${from}"][data-state=open]`).waitFor({ state: 'attached' });
+    await page.getByRole('link', { name: new RegExp(`^${to} leader T\\d+ · #[\\d,]+, hears 1 of 2`) }).press('Enter');
+    await page.waitForURL(`**/cluster?sel=${to}`);
+    const says = page.getByRole('region', { name: 'Selected node' });
+    await says.getByRole('heading', { name: to }).waitFor();
+    await there.click();
+    await waitFor('the node to have joined it', () => itSays(true));
+    await page.locator(`[data-lane="${from} ${to}"][data-state=open]`).waitFor({ state: 'attached' });
+    expect(troubles).toEqual([]);
+    await close();
+  });
 
-  it('explains the loss of a quorum, keeps showing data, and recovers', { timeout: testBoundMs }, async () => {
+  it('explains the loss of a quorum, keeps showing data, and recovers', async () => {
     const own = await suite.cluster.leader();
     const others = suite.cluster.nodes.filter((node) => node !== own);
     const { page, troubles, close } = await visit({
@@ -343,39 +334,38 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it(
-    'loads what its node lacks from another one while its node is cut off, and keeps its data',
-    { timeout: testBoundMs },
-    async () => {
-      const [follower] = await suite.cluster.followers();
-      if (follower === undefined) throw new Error('no follower');
-      const { id } = follower.options;
-      const plug = (plugged: boolean) =>
-        askForData(follower.url, `mutation { setPlugged(node: "${id}", plugged: ${plugged}) { id } }`);
-      await plug(false);
-      const { page, close } = await visit({ at: follower.url, path: `/?via=${id}` });
-      // This node does not have the statuses in memory, and cannot ask the leader for them.
-      await page.getByRole('link', { name: 'Ada Lovelace' }).first().waitFor();
-      await waitFor('nothing to be wrong', async () => (await page.getByRole('alert').count()) === 0);
+  it('loads what its node lacks from another one while its node is cut off, and keeps its data', async () => {
+    const [follower] = await suite.cluster.followers();
+    if (follower === undefined) throw new Error('no follower');
+    const { id } = follower.options;
+    const plug = (plugged: boolean) =>
+      askForData(follower.url, `mutation { setPlugged(node: "${id}", plugged: ${plugged}) { id } }`);
+    await plug(false);
+    const { page, close } = await visit({ at: follower.url, path: `/?via=${id}` });
+    // This node does not have the statuses in memory, and cannot ask the leader for them.
+    await page.getByRole('link', { name: 'Ada Lovelace' }).first().waitFor();
+    await waitFor('nothing to be wrong', async () => (await page.getByRole('alert').count()) === 0);
 
-      await page.getByText(`${id} is unplugged`).first().waitFor();
-      await page.getByRole('link', { name: 'Cluster', exact: true }).click();
-      await page.getByRole('heading', { level: 1 }).waitFor();
-      await page.getByRole('link', { name: 'Home', exact: true }).click();
-      await page.getByRole('link', { name: 'Ada Lovelace' }).first().waitFor();
-      await plug(true);
-      await suite.cluster.waitUntilReady();
-      await close();
-    },
-  );
+    await page.getByText(`${id} is unplugged`).first().waitFor();
+    await page.getByRole('link', { name: 'Cluster', exact: true }).click();
+    await page.getByRole('heading', { level: 1 }).waitFor();
+    await page.getByRole('link', { name: 'Home', exact: true }).click();
+    await page.getByRole('link', { name: 'Ada Lovelace' }).first().waitFor();
+    await plug(true);
+    await suite.cluster.waitUntilReady();
+    await close();
+  });
 
-  it('switches to another node by itself when its own dies', { timeout: testBoundMs }, async () => {
+  it('switches to another node by itself when its own dies', async () => {
     const [follower] = await suite.cluster.followers();
     if (follower === undefined) throw new Error('no follower');
     const { page, close } = await visit({ at: follower.url, path: '/' });
     await page.getByText(`live via ${follower.options.id}`).waitFor();
     await page.locator('[data-card]').first().waitFor();
-    follower.signal('SIGKILL');
+    // The page learns the other nodes with the name of the cluster.
+    await page.locator('.crumbs [title]').waitFor();
+    await untilLaterCodeIsLoaded(page);
+    await follower.kill();
     await page
       .getByText(/live via n\d/)
       .filter({ hasNotText: follower.options.id })
@@ -385,13 +375,12 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
     await page.getByRole('link', { name: 'Home', exact: true }).click();
     await page.getByRole('link', { name: 'Ada Lovelace' }).first().click();
     await page.getByRole('heading', { name: 'Ada Lovelace', level: 1 }).waitFor();
-    await waitFor('the process to be gone', () => !follower.running);
     follower.start();
     await suite.cluster.waitUntilReady();
     await close();
   });
 
-  it('takes back the end of a friendship, which then has its properties again', { timeout: testBoundMs }, async () => {
+  it('takes back the end of a friendship, which then has its properties again', async () => {
     const [me, friend] = [person(1), person(2)];
     const url = suite.cluster.urls[0] ?? '';
     const ends = `user: "${me.id}", friend: "${friend.id}"`;

@@ -8,19 +8,18 @@ import { axeViolations, findChromium, openPage, sidewaysOverflow, type ChromiumS
 import { successionAfter } from './cluster-page.ts';
 import { serveSuite } from './served-client.ts';
 
-const testBoundMs = 120_000;
-
 describeWithService('the events of the cluster page', findChromium(), (chromium: ChromiumService) => {
   const suite = serveSuite(chromium, async () => undefined);
 
-  it('tell of an election, on its page and on one that is opened later', { timeout: testBoundMs }, async () => {
+  it('tell of an election, on its page and on one that is opened later', async () => {
     const old = await suite.cluster.leader();
     const oldId = old.options.id;
     const [watched, other] = await suite.cluster.followers();
-    const { page, troubles, close } = await openPage(suite.browser);
+    const { page, troubles, expectDown, close } = await openPage(suite.browser);
     await page.goto(`${watched?.url}/cluster`);
     await page.locator(`[data-node=${oldId}][data-status=leader]`).waitFor();
-    old.signal('SIGKILL');
+    expectDown(old.url);
+    await old.kill();
     const election = successionAfter(page, oldId);
     await election.waitFor();
     const elsewhere = await openPage(suite.browser, { viewport: { width: 390, height: 844 } });
@@ -38,12 +37,11 @@ describeWithService('the events of the cluster page', findChromium(), (chromium:
     await expect.poll(() => page.evaluate('document.activeElement.innerText')).toBe(await election.innerText());
     expect(troubles).toEqual([]);
     await close();
-    await waitFor('the process to be gone', () => !old.running);
     old.start();
     await suite.cluster.waitUntilReady();
   });
 
-  it('do not move while a reader has scrolled down', { timeout: testBoundMs }, async () => {
+  it('do not move while a reader has scrolled down', async () => {
     const { url } = await suite.cluster.leader();
     const [follower] = await suite.cluster.followers();
     const other = follower?.options.id ?? '';

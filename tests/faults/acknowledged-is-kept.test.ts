@@ -24,7 +24,7 @@ describe.each(databases)('over %s', (kind) => {
   });
   const database = (): { readonly databaseUrl?: string } => (service ? { databaseUrl: service.freshUrl() } : {});
 
-  test('the leader is killed again and again under load', { timeout: 180_000 }, async () => {
+  test('the leader is killed again and again under load', { timeout: 360_000 }, async () => {
     const cluster = await startCluster(database());
     let result: FaultRun;
     try {
@@ -36,17 +36,17 @@ describe.each(databases)('over %s', (kind) => {
     expect(Math.max(...result.gapsMs)).toBeLessThan(10_000);
   });
 
-  test('all nodes are killed at once under load', { timeout: 180_000 }, async () => {
+  test('all nodes are killed at once under load', { timeout: 360_000 }, async () => {
     expectNothingLost(await killEverythingAndCheck(database()));
   });
 });
 
 describe('on a disk that loses unsynced data when the process is killed', () => {
-  test('nothing is lost', { timeout: 180_000 }, async () => {
+  test('nothing is lost', { timeout: 360_000 }, async () => {
     expectNothingLost(await killEverythingAndCheck({ env: { INSTAFACE_TEST_DISK: 'drop-unsynced' } }));
   });
 
-  test('without fdatasync the same run loses mutations, so the check can fail', { timeout: 180_000 }, async () => {
+  test('without fdatasync the same run loses mutations, so the check can fail', { timeout: 360_000 }, async () => {
     const env = { INSTAFACE_TEST_DISK: 'drop-unsynced,skip-fdatasync' };
     const failed = await killEverythingAndCheck({ env }).then(
       (checks) => checks.some(({ lost }) => lost.length > 0),

@@ -59,11 +59,9 @@ export async function inject(fault: Fault, stage: Stage): Promise<Heal> {
   }
 }
 
-function kill({ cluster, keptDown }: Stage, ids: readonly string[]): Heal {
-  for (const id of ids) {
-    keptDown.add(id);
-    cluster.node(id).signal('SIGKILL');
-  }
+async function kill({ cluster, keptDown }: Stage, ids: readonly string[]): Promise<Heal> {
+  for (const id of ids) keptDown.add(id);
+  await Promise.all(nodesOf(cluster, ids).map((node) => node.kill()));
   return () => {
     for (const id of ids) {
       keptDown.delete(id);

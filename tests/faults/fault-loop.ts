@@ -2,7 +2,7 @@
 import type { Random } from '../simulation/random.ts';
 import type { TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { brokenDisks, describeFault, type DrawnFault, type FaultKind, FaultPlan } from './fault-kinds.ts';
+import { brokenDisks, describeFault, type DrawnFault, type Fault, type FaultKind, FaultPlan } from './fault-kinds.ts';
 import { type Heal, inject, netFaults, setLink, setPlugged, type Stage } from './fault-injection.ts';
 import type { NodeExits } from './node-exits.ts';
 
@@ -55,9 +55,7 @@ export async function breakAgainAndAgain(
     active = active.filter(({ fault }) => familyOf(fault.kind) !== familyOf(drawn.fault.kind));
     const atS = ((performance.now() - startedAtMs) / 1_000).toFixed(1);
     try {
-      exits.excuse(brokenDisks(drawn.fault), drawn.lastsMs);
-      if (drawn.fault.kind === 'pause') exits.excuseKill(drawn.fault.nodes, drawn.lastsMs);
-      const heal = await inject(drawn.fault, stage);
+      const heal = await injectAndExcuse(drawn.fault, stage, exits);
       faults += 1;
       say(`${atS} s: ${describeFault(drawn.fault)}, ${drawn.lastsMs} ms; ${answered()} operations answered so far`);
       active = [...active, { ...drawn, heal, endAtMs: performance.now() + drawn.lastsMs }];
@@ -68,6 +66,20 @@ export async function breakAgainAndAgain(
   }
   await healDue(active, { untilMs: Math.max(0, ...active.map(({ endAtMs }) => endAtMs)), signal, say });
   return { faults, notInjected };
+}
+
+/** The ends of nodes that a fault causes are excused until it is healed, which may be later than planned. */
+async function injectAndExcuse(fault: Fault, stage: Stage, exits: NodeExits): Promise<Heal> {
+  const excuseFor = (lastsMs: number): void => {
+    exits.excuse(brokenDisks(fault), lastsMs);
+    if (fault.kind === 'pause') exits.excuseKill(fault.nodes, lastsMs);
+  };
+  const heal = await inject(fault, stage);
+  excuseFor(Infinity);
+  return () => {
+    excuseFor(0);
+    return heal();
+  };
 }
 
 /** Heals faults when they are due, until the given time. Returns those that are still active. */

@@ -165,7 +165,7 @@ async function breakAndCheck(stage: Stage, { options, exits, clients }: Run): Pr
   const calmFromMs = performance.now();
   await waitFor(
     'mutations to be acknowledged after all faults are healed',
-    () => clients.recording.acknowledgedAtMs.some((atMs) => atMs > calmFromMs),
+    () => clients.registers.answered > 0 && clients.recording.acknowledgedAtMs.some((atMs) => atMs > calmFromMs),
     healedBoundMs,
   );
   const bot = await clients.stop();

@@ -1,9 +1,9 @@
 // Goal: the commands of this version work with nodes of the former release, which an operator may not have replaced yet. Method: the original
 // program of that release.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { status } from '#server/command-line/cluster-commands.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
@@ -14,9 +14,7 @@ import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 
 test('nodes of the former release can be imported into, exported from, checked and shown', async () => {
   const old = unpackProgram(readFixture(formerRelease).program);
-  onTestFinished(() => old.remove());
-  const folder = mkdtempSync(join(tmpdir(), 'former-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = testFolder();
   const cluster = await startCluster({ nodes: 1, program: old.program });
   onTestFinished(() => cluster.stop());
   const { urls } = cluster;

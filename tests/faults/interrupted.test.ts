@@ -1,21 +1,16 @@
 // Goal: after a command was killed halfway, the next command continues without manual repair. Method: `kill -9` at chosen calls of the file
 // system, then the same command, or `up`, again.
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
+import { CommandProcess, nodeArguments, startUp, upArguments } from '#tests/support/command-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { Acknowledged, CommandProcess, nodeArguments, startUp, upArguments } from './command-process.ts';
+import { Acknowledged } from './acknowledged.ts';
 
 /** On a machine that is busy with other tests; alone each takes some seconds. */
 const testMsMax = 300_000;
-
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'interrupted-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 async function stop(up: CommandProcess): Promise<void> {
   up.signal('SIGTERM');
@@ -31,7 +26,7 @@ test(
   'if `up --fresh` is killed, it has removed nothing, or the next start finishes it',
   { timeout: testMsMax },
   async () => {
-    const data = join(newFolder(), 'data');
+    const data = join(testFolder(), 'data');
     const first = await startUp(data);
     const people = new Acknowledged();
     await people.add(first.url);
@@ -64,7 +59,7 @@ test(
 );
 
 test('`up` can be stopped while it writes the demo graph, and the next start completes the graph', async () => {
-  const data = join(newFolder(), 'data');
+  const data = join(testFolder(), 'data');
   const first = await startUp(data, { demo: true });
   first.up.signal('SIGINT');
   // The client of the demo graph would try for 30 s to reach a node.
@@ -75,7 +70,7 @@ test('`up` can be stopped while it writes the demo graph, and the next start com
 });
 
 test('a killed recovery can be repeated', { timeout: testMsMax }, async () => {
-  const data = join(newFolder(), 'data');
+  const data = join(testFolder(), 'data');
   const first = await startUp(data);
   const people = new Acknowledged();
   await people.add(first.url);
@@ -90,14 +85,14 @@ test('a killed recovery can be repeated', { timeout: testMsMax }, async () => {
 });
 
 test('a killed import or export is completed by the same command', { timeout: testMsMax }, async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   const { url } = await startUp(join(folder, 'data'));
   const people = 3_000;
   const edges = join(folder, 'edges');
   writeFileSync(edges, Array.from({ length: people - 1 }, (_, nth) => `${nth} ${nth + 1}`).join('\n'));
   const load = ['import', edges, '--url', url, '--json'];
   const loading = new CommandProcess(load);
-  await expect.poll(() => peopleAt(url)).toBeGreaterThan(0);
+  await expect.poll(() => peopleAt(url), { timeout: 60_000 }).toBeGreaterThan(0);
   loading.signal('SIGKILL');
   await loading.ended;
   await new CommandProcess(load).succeeds();
@@ -116,7 +111,7 @@ test('a killed import or export is completed by the same command', { timeout: te
   const target = await startUp(join(folder, 'copy'));
   const copy = ['import', file, '--format', 'jsonl', '--url', target.url, '--json'];
   const copying = new CommandProcess(copy);
-  await expect.poll(() => existsSync(`${file}.progress`)).toBe(true);
+  await expect.poll(() => existsSync(`${file}.progress`), { timeout: 60_000 }).toBe(true);
   copying.signal('SIGKILL');
   await copying.ended;
   await new CommandProcess(copy).succeeds();

@@ -1,11 +1,10 @@
 // A run has its own namespaces for networks, mounts and processes (`unshare`). The run is the first process in them.
 // When it ends for any reason, the kernel removes all its processes, mounts and networks.
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
+import { runAfterThisProcess } from '#consensus/storage/testing/after-this-process.ts';
+import { runFolderVariable, testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { handleStopSignals } from '#server/node/process/stop-signals.ts';
-import { runAfterThisProcess } from '#tests/support/after-this-process.ts';
 
 const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
 const marker = 'INSTAFACE_FAULTS_ISOLATED';
@@ -25,10 +24,10 @@ export function isolationMissing(): string | null {
 
 /** Runs this program again, in its own namespaces and temporary folder, and resolves to its exit code. */
 export async function runIsolated(program: string, args: readonly string[]): Promise<number> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-faults-'));
+  const folder = testFolder();
   const node = [process.execPath, '--disable-warning=ExperimentalWarning', program, ...args];
   const child = spawn('unshare', [...namespaces, ...node], {
-    env: { ...process.env, [marker]: '1', TMPDIR: folder },
+    env: { ...process.env, [marker]: '1', TMPDIR: folder, [runFolderVariable]: folder },
     // The run notices the end of this process when this channel closes.
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });

@@ -4,6 +4,8 @@ import type { Stage } from './fault-injection.ts';
 const restartPauseMs = 500;
 /** After a disk fault ends, a node may still exit or fail to start because of it for this long. */
 const diskEchoMs = 15_000;
+/** The end of a killed process may be reported this much later. */
+const killEchoMs = 3_000;
 const linesOfLog = 4;
 /** Node prints this line last after an uncaught error, which no fault excuses. */
 const uncaught = /^Node\.js v\d/m;
@@ -40,7 +42,7 @@ export class NodeExits {
    * SQLite's lock for ever.
    */
   excuseKill(ids: readonly string[], lastsMs: number): void {
-    for (const id of ids) this.#killableUntilMs.set(id, performance.now() + lastsMs);
+    for (const id of ids) this.#killableUntilMs.set(id, performance.now() + lastsMs + killEchoMs);
   }
 
   get unexplained(): readonly string[] {

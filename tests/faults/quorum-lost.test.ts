@@ -1,7 +1,7 @@
 // Goal: with two of three nodes down, no client gets a wrong answer. Method: kill two nodes, then write and read on the
 // third.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ask, askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, askUntilAnswered, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const create =
@@ -27,11 +27,12 @@ test(
   { timeout: 120_000 },
   async () => {
     const survivor = await cluster.leader();
-    await askForData<Created>(survivor.url, create, { input: { handle: 'kept', name: 'Kept' } });
-    await askForData(survivor.url, read, { handle: 'kept' });
+    await askUntilAnswered<Created>(survivor.url, create, {
+      input: { handle: 'kept', name: 'Kept', idempotencyKey: 'kept' },
+    });
+    await askUntilAnswered(survivor.url, read, { handle: 'kept' });
     const others = cluster.nodes.filter((node) => node !== survivor);
-    for (const node of others) node.signal('SIGKILL');
-    await waitFor('the others to be gone', () => others.every((node) => !node.running));
+    await Promise.all(others.map((node) => node.kill()));
 
     // Until the old leader notices the loss of its quorum it appends the mutation, so the outcome is unknown.
     const codes: unknown[] = [];
@@ -67,7 +68,7 @@ test(
     // The outcome is known again: repeating the mutation with the same key gives one final answer.
     for (const nth of codes.keys()) {
       const input = { handle: `lost.${nth}`, name: 'Lost', idempotencyKey: `quorum:${nth}` };
-      const { createUser } = await askForData<Created>(survivor.url, create, { input });
+      const { createUser } = await askUntilAnswered<Created>(survivor.url, create, { input });
       expect(createUser?.user.id).toEqual(expect.any(String));
     }
   },

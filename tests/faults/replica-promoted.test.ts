@@ -5,7 +5,7 @@ import { createConnection } from 'mysql2/promise';
 import { expect, onTestFinished, test } from 'vitest';
 import { askForData, startCluster } from '#tests/support/cluster/cluster-process.ts';
 import { privateDatabaseServer } from '#tests/support/services/private-database.ts';
-import { ChangingCluster } from '#tests/support/scenarios/replace-nodes.ts';
+import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
 import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import type { DatabaseService } from '#tests/support/services/service.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -59,7 +59,7 @@ test(
   async () => {
     const [primary, replica] = [await startServer(1), await startServer(2)];
     await follow(replica, primary);
-    const cluster = new ChangingCluster(await startCluster({ databaseUrl: primary.url }));
+    const cluster = new RollingCluster(await startCluster({ databaseUrl: primary.url }));
     onTestFinished(() => cluster.stop());
     const { urls, folder } = cluster;
     const author = await createAuthor((await cluster.leader()).url);

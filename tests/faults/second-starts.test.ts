@@ -2,12 +2,13 @@
 // data is lost. Method: real commands in every combination of `up`, `node` and `recover`, also through links and as another user. Short
 // commands are suspended in the middle of their work.
 import { spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { CommandProcess, nodeArguments, startUp, upArguments } from '#tests/support/command-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { Acknowledged, CommandProcess, nodeArguments, startUp, upArguments } from './command-process.ts';
+import { Acknowledged } from './acknowledged.ts';
 
 const otherUser = ['setpriv', '--reuid', '65534', '--regid', '65534', '--clear-groups'];
 const mayBeOther =
@@ -17,8 +18,7 @@ const mayBeOther =
 const testMsMax = 300_000;
 
 function newFolder(): { readonly data: string; readonly link: string } {
-  const folder = mkdtempSync(join(tmpdir(), 'second-starts-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   const [data, link] = [join(folder, 'data'), join(folder, 'link')];
   symlinkSync(data, link);
   // Other users can reach the data folder, but may not open it.
@@ -107,7 +107,7 @@ test('during a recovery or a removal, no other command can use the folder', { ti
   const others = [await upArguments(link), await nodeArguments(join(data, 'n1'))];
   await expectRefused(others, ['FOLDER_']);
   clearing.signal('SIGCONT');
-  await clearing.says('ready');
+  await clearing.says(/^ready$/m);
   await new Acknowledged().add(fresh.url);
   clearing.signal('SIGTERM');
   await clearing.ended;

@@ -1,13 +1,14 @@
 // Goal: on a full or read-only disk, each command reports the problem and what to do, and no data is lost. Method: a separate small file
 // system, which needs root on Linux. Without root, the folder is made read-only.
 import { execFileSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { CommandProcess, nodeArguments, startUp, upArguments } from '#tests/support/command-process.ts';
 import { fill, mayMount, mountSmall } from '#tests/support/services/small-disk.ts';
 import { waitFor } from '#tests/support/wait.ts';
-import { Acknowledged, CommandProcess, nodeArguments, startUp, upArguments } from './command-process.ts';
+import { Acknowledged } from './acknowledged.ts';
 
 /** On a machine that is busy with other tests. */
 const endMsMax = 60_000;
@@ -16,10 +17,9 @@ const endMsMax = 60_000;
 const testMsMax = 300_000;
 
 function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'unwritable-'));
+  const folder = testFolder();
   onTestFinished(() => {
     if (mayMount) execFileSync('umount', ['--lazy', join(folder, 'data')], { stdio: 'ignore' });
-    rmSync(folder, { recursive: true, force: true });
   });
   const data = join(folder, 'data');
   mkdirSync(data);

@@ -1,11 +1,14 @@
 // Goal: a cluster of the former release is upgraded to this version while it serves. Method: the original program of that release continues
 // with data that it wrote. Its nodes are replaced one by one under load. In each mixture a new and an old node lead for a while.
-// `program.tar.gz` is `git archive COMMIT package.json schema server consensus bot server/client` without tests.
+// `program.tar.gz` is `git archive COMMIT package.json schema server consensus bot` without tests.
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { connect } from '#server/client/client.ts';
 import type { NodeProcessOptions } from '#server/command-line/start/node-process.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
-import { ask, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { sendRows } from '#server/modules/undelete/send-rows.ts';
+import { openBackupRows } from '#server/store/backup-rows.ts';
+import { ask, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import {
   formerRelease,
   readContents,
@@ -13,13 +16,14 @@ import {
   untilLeavingIsDeleted,
 } from '#tests/support/stored-data/data-fixture.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
-import { ChangingCluster } from '#tests/support/scenarios/replace-nodes.ts';
+import { RollingCluster } from '#tests/support/scenarios/replace-nodes.ts';
 import {
   createPersonToFind,
   silentMisses,
   untilSearchIsBuilt,
 } from '#tests/support/scenarios/search-during-upgrade.ts';
 import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const stepMsMax = 60_000;
@@ -28,12 +32,30 @@ function sendPicture(url: string): Promise<Response> {
   return fetch(`${url}/pictures`, { method: 'POST', headers: { 'content-type': 'image/gif' }, body: 'GIF89a' });
 }
 
+function undeleteNothing(url: string, file: string): Promise<number> {
+  const backup = openBackupRows(file);
+  return sendRows([], { client: connect([url]), backup, sendPictures: async () => {}, onLeftOut: () => {} }).finally(
+    backup.close,
+  );
+}
+
+/** Asks each page at the next node, so that cursors pass between the versions, and between memory and SQL. */
+async function pagesOfUsers(urls: readonly string[]): Promise<readonly object[]> {
+  const query = `query ($after: String) @read(consistency: LINEARIZABLE) {
+    users(orderBy: { createdAt: ASC }, first: 2, after: $after) { nodes { handle } pageInfo { endCursor } } }`;
+  const pages: { readonly users: { readonly pageInfo: { readonly endCursor: string } } }[] = [];
+  for (let nth = 0; nth < 5; nth++) {
+    const after = pages.at(-1)?.users.pageInfo.endCursor;
+    pages.push(await askUntilAnswered(urls[nth % urls.length] ?? '', query, { after }));
+  }
+  return pages;
+}
+
 test('nodes of the former release are replaced one by one under load, and nothing is lost', async () => {
   const fixture = readFixture(formerRelease);
   const old = unpackProgram(fixture.program);
-  onTestFinished(() => old.remove());
-  const cluster = new ChangingCluster(
-    await startCluster({ data: fixture.data, program: old.program, env: fixture.env }),
+  const cluster = new RollingCluster(
+    await startSteadyCluster({ data: fixture.data, program: old.program, env: fixture.env }),
   );
   onTestFinished(() => cluster.stop());
   const { urls } = cluster;
@@ -42,6 +64,7 @@ test('nodes of the former release are replaced one by one under load, and nothin
 
   await createPersonToFind(urls[0] ?? '');
   const author = await createAuthor((await cluster.leader()).url);
+  const sortedUsers = await pagesOfUsers([(await cluster.leader()).url]);
   const journal = join(cluster.folder, 'journal.jsonl');
   const client = new RecordingClient({ urls, author, journal, inFlight: 4, requestTimeoutMs: 5_000, pauseMs: 10 });
   client.start();
@@ -65,13 +88,23 @@ test('nodes of the former release are replaced one by one under load, and nothin
   };
 
   await progress();
-  const thisProgram = (options: NodeProcessOptions): NodeProcessOptions => ({ ...options, program: ownProgram });
+  const thisProgram = (options: NodeProcessOptions): NodeProcessOptions => ({
+    ...options,
+    program: ownProgram,
+    env: { ...options.env, ...(options.id === 'n2' && sqlOnly) },
+  });
   await cluster.replaceEach(thisProgram, async (node) => {
     await lead(node.options.id);
     expect((await sendPicture(node.url)).status).toBe(201);
     expect(await silentMisses(urls)).toEqual([]);
+    expect(await pagesOfUsers(urls)).toEqual(sortedUsers);
     // The last node to be replaced.
     await lead('n3');
+    // A node of 0.3.0 cannot keep an entity hidden while it comes back, whether it answers or leads.
+    for (const url of node.options.id === 'n3' ? [] : urls) {
+      const refusal = () => lead('n3').then(() => undeleteNothing(url, fixture.backup).then(String, String));
+      await expect.poll(refusal, { timeout: stepMsMax }).toContain('finish the upgrade');
+    }
     expect(await silentMisses(urls)).toEqual([]);
   });
   await client.stop();
@@ -82,4 +115,4 @@ test('nodes of the former release are replaced one by one under load, and nothin
   const names = users.nodes.map((user) => JSON.stringify(user));
   for (const user of fixture.contents.users.nodes) expect(names).toContain(JSON.stringify(user));
   expect(entities).toEqual(fixture.contents.entities);
-}, 300_000);
+}, 480_000);

@@ -8,7 +8,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { askUntilAnswered, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { withPreload } from '#tests/support/cluster/preload.ts';
-import { waitFor } from '#tests/support/wait.ts';
 
 const dayMs = 86_400_000;
 const setClock = fileURLToPath(new URL('../support/services/set-clock.ts', import.meta.url));
@@ -50,7 +49,6 @@ function setClocks(nodes: readonly NodeProcess[], offMs: number): void {
 
 async function restart(nodes: readonly NodeProcess[]): Promise<void> {
   for (const node of nodes) await node.stop(10_000);
-  await waitFor('them to end', () => nodes.every((node) => !node.running));
   await withPreload(setClock, async () => cluster.start());
   await cluster.waitUntilReady();
 }
@@ -70,7 +68,7 @@ async function writeAndRepeat(): Promise<Created['createUser']> {
 
 test(
   'mutations take effect once despite wrong clocks, and get correct dates once clocks are right',
-  { timeout: 240_000 },
+  { timeout: 480_000 },
   async () => {
     await writeAndRepeat();
     for (const [count, offMs] of [

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { ask, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { ask, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { residentMegabytes } from '#tests/support/load/process-usage.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { fuzzRequests, type RequestFuzz } from './graphql-requests.ts';
@@ -35,12 +35,12 @@ export async function fuzzNode(options: {
   readonly requests: number;
   readonly frames: number;
 }): Promise<FuzzedNode> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-fuzz-'));
+  const folder = testFolder();
   const tokenFile = join(folder, 'tokens');
   writeFileSync(tokenFile, `read ${tokens.read}\nwrite ${tokens.write}\n`, { mode: 0o600 });
   let crashes = 0;
   let isStopping = false;
-  const cluster = await startCluster({
+  const cluster = await startSteadyCluster({
     nodes: 1,
     env: { INSTAFACE_TOKEN_FILE: tokenFile },
     onExit: () => (crashes += isStopping ? 0 : 1),
@@ -50,7 +50,6 @@ export async function fuzzNode(options: {
   } finally {
     isStopping = true;
     await cluster.stop();
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 

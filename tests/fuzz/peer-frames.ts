@@ -11,6 +11,7 @@ import type { Frame, FrameHead } from '#consensus/transport/frame.ts';
 import { DiallerHandshake, HandshakeRefused } from '#consensus/transport/handshake.ts';
 import { Random } from '../simulation/random.ts';
 import { mutated } from './mutator.ts';
+import { waitFor } from '#tests/support/wait.ts';
 
 /** Not a member: nodes trust the terms in a member's messages, and Raft does not protect a cluster against its own members. */
 const self = 'n9' as NodeId;
@@ -202,6 +203,8 @@ async function fuzzAsPeer(share: Share & { readonly onProgress: () => void }): P
     await peer.write(Buffer.concat(frames));
     if (sent % (framesPerBatch * Math.ceil(count / framesPerBatch / 100)) === 0) onProgress();
   }
+  // A node that had no processor meanwhile has read none of the frames yet.
+  if (refused === 0) refused = Number(await waitFor('a refusal', peer.isClosed).catch(() => false));
   peer.close();
   return refused;
 }

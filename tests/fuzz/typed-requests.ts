@@ -10,6 +10,7 @@ import { ask, askForData } from '#tests/support/cluster/cluster-process.ts';
 import { withWatchedCluster, type WatchedCluster } from '#tests/support/cluster/watched-cluster.ts';
 import { bearing } from '#tests/support/stored-data/fixture-app.ts';
 import { RandomOperations } from './random-operations.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 export interface TypedFuzz {
   /** How many requests ended with each code; `done`: without an error. */
@@ -43,6 +44,7 @@ export function fuzzTypedRequests({
   readonly databaseUrl?: string | null;
 }): Promise<TypedFuzz> {
   const env = {
+    ...steadyEnv,
     INSTAFACE_SCHEMA: join(import.meta.dirname, 'indexed-app'),
     INSTAFACE_ACCOUNTS: '1',
     ...(databaseUrl !== null && { DATABASE_URL: databaseUrl }),

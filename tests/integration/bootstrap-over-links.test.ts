@@ -1,13 +1,13 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { NodeId } from '#consensus/core/types.ts';
 import { isBootstrapRequest } from '#consensus/driver/bootstrap.ts';
 import { openIdentity, writeIdentity } from '#consensus/driver/identity.ts';
 import { Bootstrapper } from '#consensus/driver/bootstrapper.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { openLinks, type TcpLinks } from '#consensus/transport/tcp-links.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -69,17 +69,12 @@ async function startNode(self: NodeId, root: string, ports: readonly number[]): 
   return { links, founded, warned, stop };
 }
 
-function newRoot(): string {
-  const root = mkdtempSync(join(tmpdir(), 'instaface-bootstrap-'));
-  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-  return root;
-}
-
 it('three empty nodes found one cluster over their links, which then also carry Raft messages', async () => {
-  const root = newRoot();
+  const root = testFolder();
   const ports = await freePorts(3);
   const nodes = await Promise.all(members.map((id) => startNode(id, root, ports)));
   expect(await Promise.all(nodes.map(({ founded }) => founded))).toEqual(['made by n1', 'made by n1', 'made by n1']);
+  await waitFor('all links to open', () => nodes.every(({ links }) => links.states().every(({ open }) => open)));
   const received: string[] = [];
   for (const { links } of nodes) links.onMessage('raft', (from) => received.push(`${from}>${links.self}`));
   for (const { links } of nodes) for (const to of members) if (to !== links.self) links.send(to, 'raft', 1);
@@ -89,7 +84,7 @@ it('three empty nodes found one cluster over their links, which then also carry 
 });
 
 it('a node whose folder was wiped is quarantined, and cannot send Raft messages', async () => {
-  const root = newRoot();
+  const root = testFolder();
   const ports = await freePorts(3);
   const nodes = await Promise.all(members.map((id) => startNode(id, root, ports)));
   await Promise.all(nodes.map(({ founded }) => founded));
@@ -115,10 +110,10 @@ it('a process notices at once that a connected one was killed', async () => {
   onTestFinished(() => void child.kill('SIGKILL'));
   await waitFor('the link to open', () => links.states()[0]?.open === true);
   const missed = new Promise<number>((resolve) => links.onClosed(() => resolve(performance.now())));
-  const killedAtMs = performance.now();
+  // On a busy machine, a process takes long to die, and its connections stay open meanwhile.
+  const died = once(child, 'exit').then(() => performance.now());
   child.kill('SIGKILL');
-  expect((await missed) - killedAtMs).toBeLessThan(500);
-  if (child.exitCode === null && child.signalCode === null) await once(child, 'exit');
+  expect((await missed) - (await died)).toBeLessThan(500);
 });
 
 async function startAgain(nodes: readonly Running[], root: string, ports: readonly number[]): Promise<Running[]> {

@@ -51,7 +51,7 @@ let plain: readonly Execute[];
 
 beforeAll(async () => {
   console.log(`SEED=${seed}`);
-  cluster = await InProcessCluster.start({
+  cluster = await InProcessCluster.startSteady({
     declarations: () => served.declarations,
     wrapStore: (store) => {
       const materialize = store.materialize.bind(store);

@@ -1,34 +1,39 @@
 // Goal: nothing that is stored gets lost or hidden when a schema changes. `export` writes the whole graph, whichever types the nodes still
 // declare, and `check` finds the same in a running cluster as in a stopped one. Method: a graph in this process is started with one schema
 // after the other.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { purgeCommand } from '#server/command-line/purge-command.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { readLine } from '#server/files/transfer/graph-file.ts';
-import { start, type Graph } from '#server/embedded/start.ts';
+import type { Graph } from '#server/embedded/start.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
+import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const boundMs = 180_000;
 
 /** One graph, which is started with several schemas in turn. */
 class StoredGraph {
-  readonly folder = mkdtempSync(join(tmpdir(), 'instaface-changed-schema-'));
+  readonly folder = testFolder();
   #graph: Graph | null = null;
 
   constructor() {
-    onTestFinished(async () => {
-      await this.stop();
-      rmSync(this.folder, { recursive: true, force: true });
-    });
+    onTestFinished(() => this.stop());
   }
 
   async start(schema: string): Promise<Graph> {
     await this.stop();
-    this.#graph = await start({ data: join(this.folder, 'data'), social: false, schema, port: 0 });
+    this.#graph = await startPatiently({
+      data: join(this.folder, 'data'),
+      social: false,
+      schema,
+      port: 0,
+      env: sqlOnly,
+    });
     return this.#graph;
   }
 

@@ -8,7 +8,7 @@ import { InProcessCluster } from '#tests/support/cluster/in-process-cluster.ts';
 
 let cluster: InProcessCluster;
 beforeAll(async () => {
-  cluster = await InProcessCluster.start();
+  cluster = await InProcessCluster.startSteady();
 });
 afterAll(async () => {
   expect(cluster.ends).toEqual([]);
@@ -50,6 +50,21 @@ test('a retry also finds a mutation that was recorded without a client, as earli
   // A retry through a node that does not pass on the client's name.
   const since = await post(one, 'order-3', 'ada');
   expect(outcomeOf(await post(other, 'order-3', null))).toEqual({ id: idOf(since), replayed: true });
+});
+
+test('a refusal has the same details at every node, also for a retry', async () => {
+  const create = { kind: 'create-entity', type: 'User', properties: { handle: 'twice', name: 'x' } } as const;
+  const request = {
+    command: { operations: [create, create] },
+    idempotencyKey: 'twice',
+    requestId: 'test',
+    traceparent: null,
+  };
+  for (const node of cluster.running)
+    await expect(node.mutate(request)).rejects.toMatchObject({
+      code: 'CONFLICT',
+      details: { field: 'handle', position: 1 },
+    });
 });
 
 test('a UUID is the same key for all clients', async () => {

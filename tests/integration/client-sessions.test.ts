@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { connect, sessionFields, type ClientOptions } from '#server/client/client.ts';
 import { password, serveWithAccounts } from '#server/modules/accounts/testing/gateway-with-accounts.ts';
 
@@ -72,4 +72,17 @@ test('a session works at a node that accepts only trusted documents', async () =
   await client.signIn('ada', 'another long phrase');
   expect(await client.query(me)).toEqual(asAda);
   await expect(client.query('{ myEmail }')).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});
+
+test('the client of a person never takes the token of commands', async () => {
+  const { open, operator } = await serve();
+  vi.stubEnv('INSTAFACE_TOKEN', operator.token);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const storage = { getItem: () => null, setItem: () => undefined, removeItem: () => undefined };
+  const [mistyped, signedOut] = [open(), open()];
+  await expect(mistyped.signIn('ada', 'a wrong one')).rejects.toThrow('wrong');
+  signedOut.signOut();
+  for (const client of [open({ storage }), open({ token: null }), mistyped, signedOut])
+    expect(await client.token()).toBeNull();
+  expect(await open().token()).toBe(operator.token);
 });

@@ -73,7 +73,7 @@ function expectInOrder(story: Story, ids: readonly string[]): void {
 describe('the events of the cluster', () => {
   let cluster: InProcessCluster;
   beforeAll(async () => {
-    cluster = await InProcessCluster.start();
+    cluster = await InProcessCluster.startSteady();
   });
   afterAll(async () => {
     expect(cluster.ends).toEqual([]);
@@ -106,7 +106,8 @@ describe('the events of the cluster', () => {
               ({ details }) => details.kind === 'LINK' && details.connected && details.to === former.nodeId,
             ) &&
             story.has(former.nodeId, ({ details }) => details.kind === 'ROLE' && details.leader === next.nodeId) &&
-            story.has(next.nodeId, ({ details }) => details.kind === 'ROLE' && details.role === 'LEADER'),
+            story.has(next.nodeId, ({ details }) => details.kind === 'ROLE' && details.role === 'LEADER') &&
+            story.has(next.nodeId, ({ details }) => details.kind === 'COMMIT' && details.mutations > 0),
         );
         return isWhole && stories.map((story) => story.positions());
       },
@@ -146,7 +147,6 @@ describe('the events of the cluster', () => {
           ({ details }) => details.kind === 'VOTE' && details.candidate === next.nodeId && !details.preVote,
         ),
       ).toBe(true);
-      expect(story.has(next.nodeId, ({ details }) => details.kind === 'COMMIT' && details.mutations > 0)).toBe(true);
     }
   });
 

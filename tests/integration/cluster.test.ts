@@ -24,7 +24,10 @@ async function firstFollower(cluster: InProcessCluster): Promise<InstafaceNode> 
   return follower;
 }
 
-/** Long deadlines, so that a busy machine does not fail these tests. The deadlines themselves are tested separately. */
+/** Repeats the mutation under one key, as a client does after a deadline or an election. */
+function createUntilAnswered(node: InstafaceNode, handle: string, key = v7()): ReturnType<typeof createUser> {
+  return waitFor(`${handle} to be created`, () => createUser(node, handle, key));
+}
 
 /** Calls that end at once, or at their deadline of 2 s, have ended by then on any machine. Calls that wait for ever have not. */
 const inTimeMs = 10_000;
@@ -32,7 +35,7 @@ const inTimeMs = 10_000;
 describe('a healthy cluster', () => {
   let cluster: InProcessCluster;
   beforeAll(async () => {
-    cluster = await InProcessCluster.start();
+    cluster = await InProcessCluster.startSteady();
   });
   afterAll(async () => {
     expect(cluster.ends).toEqual([]);
@@ -145,7 +148,9 @@ describe('a healthy cluster', () => {
     expect(new Set(answers.map(idOf)).size).toBe(600);
     const entries = Math.max(...answers.map(({ commit }) => commit.index)) - before;
     expect(entries).toBeLessThan(200);
-    expect(await handleOf(cluster.node('n2'), idOf(answers[345] as never))).toBe('crowd-345');
+    expect(
+      await handleOf(cluster.node('n2'), idOf(answers[345] as never), { atLeast: (before + entries) as LogIndex }),
+    ).toBe('crowd-345');
   });
 
   test('deletes a person with many friends in several commits, and answers after the last', async () => {
@@ -160,7 +165,9 @@ describe('a healthy cluster', () => {
     expect((await deleteEntity(node, hub, key)).commit).toEqual({ ...answer.commit, replayed: true });
     expect(await handleOf(node, hub)).toBeNull();
     for (const friend of [friends[0], friends[450], friends[899]])
-      expect(await friendCount(await cluster.leader(), idOf(friend as never))).toBe(0);
+      expect(await friendCount(await cluster.leader(), idOf(friend as never), { atLeast: answer.commit.index })).toBe(
+        0,
+      );
   });
 
   test('writes everything to the database', async () => {
@@ -212,7 +219,7 @@ describe('a healthy cluster', () => {
 describe('a follower with an empty cache', () => {
   test('needs one fetch and one statement for each level of a nested query', async () => {
     // Almost none of the log is retained, so that a restarted node has nothing of the graph in memory.
-    const cluster = await InProcessCluster.start({ limits: { retainedEntries: 1, preloadPercent: 0 } });
+    const cluster = await InProcessCluster.startSteady({ limits: { retainedEntries: 1, preloadPercent: 0 } });
     onTestFinished(() => cluster.close());
     const node = await firstFollower(cluster);
     const center = idOf(await createUser(node, 'center'));
@@ -268,7 +275,7 @@ describe('a cluster that loses its leader', () => {
     options: { readonly fromCommit: LogIndex; readonly until: LogIndex },
   ): Promise<readonly ChangeEvent[]> {
     const abort = new AbortController();
-    const timer = setTimeout(() => abort.abort(), 10_000);
+    const timer = setTimeout(() => abort.abort(), 60_000);
     const events: ChangeEvent[] = [];
     for await (const event of node.changes({ fromCommit: options.fromCommit, topics: null, signal: abort.signal })) {
       events.push(event);
@@ -338,11 +345,11 @@ describe('a cluster that loses its leader', () => {
 
   test('elects a new leader if the old one is unplugged, which then reports that it is cut off', async () => {
     const leader = await cluster.leader();
-    const id = idOf(await createUser(leader, 'before-the-cut'));
+    const id = idOf(await createUntilAnswered(leader, 'before-the-cut'));
     const [other] = await cluster.followers();
     await other?.setPlugged(leader.nodeId, false);
     const next = await cluster.leader(() => cluster.running.filter((node) => node !== leader));
-    expect(idOf(await createUser(next, 'after-the-cut'))).toBeGreaterThan(id);
+    expect(idOf(await createUntilAnswered(next, 'after-the-cut'))).toBeGreaterThan(id);
     await waitFor('the old leader to step down', () => leader.raftStatus().role !== 'LEADER');
 
     const started = performance.now();
@@ -362,14 +369,14 @@ describe('a cluster that loses its leader', () => {
     });
 
     await next.setPlugged(leader.nodeId, true);
-    const answer = await createUser(next, 'together-again');
+    const answer = await createUntilAnswered(next, 'together-again');
     expect(await handleOf(leader, idOf(answer), { atLeast: answer.commit.index })).toBe('together-again');
   });
 
   test('distinguishes unknown outcomes from certain refusals when it has no majority', async () => {
     const leader = await cluster.leader();
     const others = cluster.running.filter((node) => node !== leader);
-    const id = idOf(await createUser(leader, 'with-a-majority'));
+    const id = idOf(await createUntilAnswered(leader, 'with-a-majority'));
     await Promise.all(others.map((node) => leader.setPlugged(node.nodeId, false)));
     const key = v7();
     const started = performance.now();
@@ -386,8 +393,9 @@ describe('a cluster that loses its leader', () => {
       code: 'NO_LEADER',
     });
     await Promise.all(others.map((node) => leader.setPlugged(node.nodeId, true)));
-    const answer = await createUser(await cluster.leader(), 'perhaps', key);
+    const answer = await createUntilAnswered(await cluster.leader(), 'perhaps', key);
     expect(idOf(answer)).toBeGreaterThan(0);
-    await expect(createUser(leader, 'certainly-not')).resolves.toMatchObject({ commit: { replayed: false } });
+    // Its handle would be taken if the refused mutation had taken effect.
+    expect(idOf(await createUntilAnswered(leader, 'certainly-not'))).toBeGreaterThan(idOf(answer));
   });
 });

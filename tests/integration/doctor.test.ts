@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createTcpServer, type AddressInfo, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { describeOn } from '#consensus/storage/testing/requirements.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { openLinks } from '#consensus/transport/tcp-links.ts';
 import type { NodeId } from '#consensus/core/types.ts';
 import { readConfig } from '#server/config/read-config.ts';
@@ -16,12 +16,6 @@ import { describeWithService, sharedDatabase } from '#tests/support/services/ser
 const secret = 'a secret of some length';
 const gibibyte = 1024 ** 3;
 
-function folder(): string {
-  const made = mkdtempSync(join(tmpdir(), 'doctor-'));
-  onTestFinished(() => rmSync(made, { recursive: true, force: true }));
-  return made;
-}
-
 async function portOf(server: Server): Promise<number> {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void server.close());
@@ -30,7 +24,7 @@ async function portOf(server: Server): Promise<number> {
 
 async function examineWith(flags: Readonly<Record<string, string>>, env = {}): Promise<readonly Finding[]> {
   const [port, peerPort] = await freePorts(2);
-  const own = { id: 'n1', port: String(port), peerPort: String(peerPort), data: join(folder(), 'n1') };
+  const own = { id: 'n1', port: String(port), peerPort: String(peerPort), data: join(testFolder(), 'n1') };
   return examine({ flags: { ...own, ...flags }, env });
 }
 
@@ -116,11 +110,13 @@ test.each([
   ['a disk that stalls', { syncMsMax: 900 }, ['warning DISK_SPEED']],
 ])('a disk with %s', async (_what, changes, expected) => {
   const facts = { freeBytes: 90 * gibibyte, totalBytes: 100 * gibibyte, syncMsP50: 0.2, syncMsMax: 3 };
-  expect(troubles(await checkDisk(folder(), gibibyte, async () => ({ ...facts, ...changes })))).toEqual(expected);
+  expect(troubles(await checkDisk(testFolder(), gibibyte, async () => ({ ...facts, ...changes })))).toEqual(expected);
 });
 
-test('a folder that cannot be created is a problem', async () => {
-  expect(troubles(await checkDisk('/proc/instaface', 1))).toEqual(['problem DISK_ACCESS']);
+describeOn('Linux', 'a data folder in /proc', () => {
+  test('a folder that cannot be created is a problem', async () => {
+    expect(troubles(await checkDisk('/proc/instaface', 1))).toEqual(['problem DISK_ACCESS']);
+  });
 });
 
 const service = await sharedDatabase();

@@ -1,10 +1,10 @@
 // Goal: an app with functions, a schedule and computed properties can import its own export, and a copy of it can leave its jobs alone. Method: the example app, in two graphs of this process.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
-import { start, type Graph } from '#server/embedded/start.ts';
+import type { Graph } from '#server/embedded/start.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -26,12 +26,11 @@ async function untilOnlyScheduled(graph: Graph): Promise<void> {
   });
 }
 
-test('the export of an app is imported beside the jobs that an empty cluster has', { timeout: 60_000 }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-export-of-app-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+test('the export of an app is imported beside the jobs that an empty cluster has', async () => {
+  const folder = testFolder();
   const file = join(folder, 'graph.jsonl');
-  await using first = await start({ schema, memory: true, port: 0 });
-  await using second = await start({ schema, memory: true, port: 0 });
+  await using first = await startPatiently({ schema, memory: true, port: 0 });
+  await using second = await startPatiently({ schema, memory: true, port: 0 });
   // So many that a review and its loan are in different batches.
   for (let nth = 0; nth < people; nth++) await first.mutate(fill, { handle: `person${nth}` });
   await Promise.all([first, second].map(untilOnlyScheduled));
@@ -44,11 +43,10 @@ test('the export of an app is imported beside the jobs that an empty cluster has
   });
 });
 
-test('a graph without jobs keeps them, and they are done after a start with jobs', { timeout: 60_000 }, async () => {
-  const data = mkdtempSync(join(tmpdir(), 'instaface-export-of-app-'));
-  onTestFinished(() => rmSync(data, { recursive: true, force: true }));
+test('a graph without jobs keeps them, and they are done after a start with jobs', async () => {
+  const data = testFolder();
   {
-    await using copy = await start({ schema, data, env: { INSTAFACE_JOBS: '0' } });
+    await using copy = await startPatiently({ schema, data, env: { INSTAFACE_JOBS: '0' } });
     await copy.mutate(
       'mutation { createJob(input: { function: "forgetLoans", at: "2020-01-01T00:00:00Z" }) { job { id } } }',
     );
@@ -58,6 +56,6 @@ test('a graph without jobs keeps them, and they are done after a start with jobs
       jobs: { nodes: [{ at: '2020-01-01T00:00:00.000Z' }] },
     });
   }
-  await using original = await start({ schema, data });
+  await using original = await startPatiently({ schema, data });
   await untilOnlyScheduled(original);
 });

@@ -6,7 +6,7 @@ import { fuzzTypedRequests } from '#tests/fuzz/typed-requests.ts';
 const seed = Number(process.env['FUZZ_SEED'] ?? Date.now() % 1e9);
 console.log(`FUZZ_SEED=${seed}`);
 
-test('a node takes no harm from mutated requests and frames', { timeout: 300_000 }, async () => {
+test('a node takes no harm from mutated requests and frames', { timeout: 600_000 }, async () => {
   const { reading, writing, frames, graphs, crashes } = await fuzzNode({
     seed,
     requests: 3_000,
@@ -21,7 +21,7 @@ test('a node takes no harm from mutated requests and frames', { timeout: 300_000
   expect(frames.refused).toBeGreaterThan(0);
 });
 
-test('a cluster takes no harm from random values in valid operations', { timeout: 300_000 }, async () => {
+test('a cluster takes no harm from random values in valid operations', { timeout: 600_000 }, async () => {
   const { byCode, findings } = await fuzzTypedRequests({ seed, count: 1_500 });
   expect(findings).toEqual([]);
   // Otherwise nothing was tested.

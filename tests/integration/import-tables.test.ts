@@ -1,13 +1,13 @@
 // Goal: what `import` and `export` do with the types of an app loses nothing, and changes nothing without a word. Method: small files, and graphs in
 // the memory of this process.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { exportTable } from '#server/files/transfer/export-table.ts';
 import { importFile, tryImport, type FileImportOptions } from '#server/files/transfer/import-file.ts';
-import { start } from '#server/embedded/start.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
 const schema = `
   type Person @entity(key: "key", plural: "people") {
@@ -29,12 +29,11 @@ const schema = `
   type Plot @entity(key: "code") { code: String! }
   type Harvest @entity { plot: Plot! @association(type: "grownon", inverse: "yields", onDelete: CASCADE) }`;
 
-const folder = mkdtempSync(join(tmpdir(), 'import-tables-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = testFolder();
 let files = 0;
 
 async function newGraph() {
-  const graph = await start({ schema, social: false, memory: true, port: 0 });
+  const graph = await startPatiently({ schema, social: false, memory: true, port: 0 });
   onTestFinished(() => graph.stop());
   const notices: string[] = [];
   const target = { urls: [graph.url], onProgress: () => {}, onNotice: (text: string) => void notices.push(text) };
@@ -57,6 +56,13 @@ async function newGraph() {
     },
   };
 }
+
+test('a refused value is named by its line and its column', async () => {
+  const { put } = await newGraph();
+  await expect(put(`key,TITLE\na,short\nb,${'x'.repeat(9_000)}\n`, { type: 'Post' })).rejects.toThrow(
+    /line 3: title .* \(column "TITLE"\)/,
+  );
+});
 
 describe('a table of associations', () => {
   const likes = '{ person(key: "11") { joined likes { nodes { key } } } }';

@@ -2,8 +2,7 @@
 // schemas of Kubernetes, and against its types, which find unknown fields. Then the environment of each pod is built as Kubernetes would
 // build it, and read as configuration.
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { StatefulSet } from 'kubernetes-models/apps/v1/StatefulSet';
 import { CronJob } from 'kubernetes-models/batch/v1/CronJob';
@@ -14,15 +13,15 @@ import { PodDisruptionBudget } from 'kubernetes-models/policy/v1/PodDisruptionBu
 import { ConfigMap } from 'kubernetes-models/v1/ConfigMap';
 import { PersistentVolumeClaim } from 'kubernetes-models/v1/PersistentVolumeClaim';
 import { Service } from 'kubernetes-models/v1/Service';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { unknownVariables } from '#server/config/config-source.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { parseMysqlUrl } from '#server/store/mysql/mysql-address.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const folder = join(root, 'server', 'kubernetes');
-const compileBoundMs = 60_000;
 /** The same time as `stopTimeoutMs` in server/node/main.ts. */
 const stopSecondsMax = 6;
 
@@ -148,7 +147,7 @@ describe('the manifests for Kubernetes', () => {
     expect(() => validate('StatefulSet', set)).toThrow('podManagementPolicy');
   });
 
-  test('have only fields that Kubernetes knows', { timeout: compileBoundMs }, () => {
+  test('have only fields that Kubernetes knows', () => {
     expect(typeErrors(ofKubernetes)).toEqual([]);
     const [first] = ofKubernetes;
     const misspelt = { ...(first?.value as object), metadata: { nmae: 'instaface' } };
@@ -158,17 +157,16 @@ describe('the manifests for Kubernetes', () => {
 
 /** Compiles each manifest as a literal of its type, and returns the errors. A literal may not have properties that its type lacks. */
 function typeErrors(all: readonly Manifest[]): readonly string[] {
-  // Inside the project, where packages are found.
-  mkdirSync(join(root, '.cache'), { recursive: true });
-  const temporary = mkdtempSync(join(root, '.cache', 'kubernetes-'));
-  onTestFinished(() => rmSync(temporary, { recursive: true, force: true }));
+  const temporary = testFolder();
+  symlinkSync(join(root, 'node_modules'), join(temporary, 'node_modules'), 'junction');
+  writeFileSync(join(temporary, 'package.json'), '{ "type": "module" }');
   for (const [nth, { kind, value }] of all.entries()) {
     if (!isKnown(kind)) throw new Error(`there is no type here for ${kind}`);
     const text = `import type { I${kind} } from 'kubernetes-models/${modules[kind]}/${kind}';\nexport const manifest: I${kind} = ${JSON.stringify(value, null, 1)};\n`;
     writeFileSync(join(temporary, `manifest-${nth}.ts`), text);
   }
   const flags = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'nodenext', '--target', 'es2024', '--types', ''];
-  const files = readdirSync(temporary).map((file) => join(temporary, file));
+  const files = all.map((_, nth) => `manifest-${nth}.ts`);
   const tsc = join(root, 'node_modules', '.bin', 'tsc');
   const { stdout, status } = spawnSync(tsc, ['--ignoreConfig', ...flags, ...files], {
     cwd: temporary,
@@ -253,8 +251,7 @@ describe.each(manifests.filter(({ kind }) => kind === 'ConfigMap'))('a pod besid
   const set = manifests.find(({ kind }) => kind === 'StatefulSet')?.value as NodeSet;
 
   test('runs a node that finds its database, its own address and the other initial members', () => {
-    const secrets = mkdtempSync(join(tmpdir(), 'instaface-secrets-'));
-    onTestFinished(() => rmSync(secrets, { recursive: true, force: true }));
+    const secrets = testFolder();
     writeFileSync(join(secrets, 'cluster-secret'), 'a secret of this test alone\n');
     writeFileSync(join(secrets, 'database-password'), 'hush\n');
     writeFileSync(join(secrets, 'tokens'), 'operate a-token-of-this-test-alone\n');
@@ -265,6 +262,7 @@ describe.each(manifests.filter(({ kind }) => kind === 'ConfigMap'))('a pod besid
       expect(unknownVariables(env)).toEqual([]);
       const config = readConfig({ flags: {}, env });
       expect(config.members).toEqual(names);
+      expect(config.siteUrl).toBe('https://graph.example.com');
       for (const [id, { host, port }] of config.peers)
         expect(`${host}:${port}`).toBe(`${id}.${set.spec.serviceName}:4100`);
       expect(config.peerAddress.host).toBe(`${name}-${nth}.${set.spec.serviceName}`);

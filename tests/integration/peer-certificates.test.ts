@@ -1,9 +1,9 @@
 // Goal: a node whose certificate the others would refuse does not start, warns before that happens, and takes renewed files without a restart.
 // Method: certificates that openssl makes, looked at with different clocks.
-import { copyFileSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, mkdirSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { authorityIn, hasOpenssl, type CertificateFiles } from '#consensus/transport/testing/test-certificates.ts';
 import { ConfigSource } from '#server/config/config-source.ts';
 import {
@@ -18,8 +18,7 @@ import { readConfig } from '#server/config/read-config.ts';
 const dayMs = 86_400_000;
 
 function folderWithAuthority() {
-  const folder = mkdtempSync(join(tmpdir(), 'certificates-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   return { folder, issue: authorityIn(folder) };
 }
 

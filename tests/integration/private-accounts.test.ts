@@ -2,14 +2,14 @@
 // subscriptions. Method: the recipe of the manual in a node in this process, so that SQLite applies the rules.
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { start } from '#server/embedded/start.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 
 const manual = readFileSync(new URL('../../docs/rules.md', import.meta.url), 'utf8');
 const [, recipe = ''] = /## Private accounts.*?```graphql\n(.*?)```/s.exec(manual) ?? [];
 
 /** Ada is public, and has blocked Eve. Bob is private, and has approved Ada. Each of the three has an article and a draft. Nobody is «visitor». */
 async function startWithPeople(more = '') {
-  const graph = await start({ memory: true, social: false, schema: recipe + more });
+  const graph = await startPatiently({ memory: true, social: false, schema: recipe + more });
   onTestFinished(() => graph.stop());
   const write = async (operations: readonly object[], subject?: string): Promise<readonly string[]> => {
     const text = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';

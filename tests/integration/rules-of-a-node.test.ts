@@ -1,7 +1,7 @@
 // Goal: rules hold where they meet what only a real node has: the tail of its log, deletions in several commits, its figures. Method: a node
 // in this process, with notes that only their owners may read.
 import { expect, onTestFinished, test } from 'vitest';
-import { start } from '#server/embedded/start.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { decodeFindCursor } from '#server/graph/query/word-search.ts';
 
 const schema = `
@@ -23,7 +23,7 @@ const schema = `
   }`;
 
 async function startWithPeople() {
-  const graph = await start({ memory: true, social: false, schema });
+  const graph = await startPatiently({ memory: true, social: false, schema });
   onTestFinished(() => graph.stop());
   const write = async (operations: readonly object[]): Promise<readonly string[]> => {
     const text = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
@@ -103,7 +103,7 @@ test('only operators get the events of the cache', async () => {
   for (const kinds of ['', 'kinds: [CACHE, COMMIT]'])
     for await (const { clusterEvents } of graph.as('bob').live<Event>(events(kinds))) {
       expect(clusterEvents.__typename).not.toBe('CacheEvent');
-      if (clusterEvents.index === cluster.commitIndex) break;
+      if (Number(clusterEvents.index) >= Number(cluster.commitIndex)) break;
     }
 });
 

@@ -1,12 +1,13 @@
 // Goal: `seed` writes what people and other programs put into a JSON file, once, however often it runs. Method: files in many forms, and a
 // graph in memory with the types of an app.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { type SeedSummary } from '#server/files/seed/write-seed.ts';
 import { seedGraph } from '#server/files/transfer/seed-graph.ts';
-import { start, type Graph } from '#server/embedded/start.ts';
+import type { Graph } from '#server/embedded/start.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { keyOfPicture, pictureAddress } from '#server/modules/pictures/stored-pictures.ts';
 
 const schema = `
@@ -50,16 +51,13 @@ const schema = `
   }
   type Stop @entity { name: String! ride: Ride! @association(type: "stopof", inverse: "stopsat") }`;
 
-const folder = mkdtempSync(join(tmpdir(), 'seed-'));
+const folder = testFolder();
 let graph: Graph;
 
 beforeAll(async () => {
-  graph = await start({ schema, social: false, memory: true, port: 0 });
+  graph = await startPatiently({ schema, social: false, memory: true, port: 0 });
 });
-afterAll(async () => {
-  await graph.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => graph.stop());
 
 async function seed(content: unknown, { name = 'seed.json', type = '' } = {}): Promise<SeedSummary> {
   const file = join(folder, name);

@@ -4,8 +4,9 @@ import { expect, test } from 'vitest';
 import { commands } from './examples.ts';
 import { newMachine, stepMsMax, type Machine } from './machine.ts';
 import { startMariadb } from './mariadb.ts';
-import { describePage, type Page } from './page.ts';
+import { describePage, pageAt, type Page } from './page.ts';
 
+const movingData = pageAt('docs/moving-data.md');
 const types = `type Photo @entity(key: "url") {
   url: String!, caption: String, takenAt: DateTime
   owner: User @association(type: "ownedby", inverse: "owns")
@@ -38,14 +39,14 @@ describePage('docs/command-line.md', (page) => {
     expect(await plain(`schema ${accounts}`)).toBe(machine.read('schema.graphql'));
     expect(await plain(`types ${accounts}`)).toContain('instaface.types.ts is written');
     const up = await machine.up(
-      line(`${page.take('up --no-demo')} --no-bot ${accounts && page.take('up --accounts').slice(3)}`),
+      line(`${movingData.take('up --no-demo')} --no-bot ${accounts && page.take('up --accounts').slice(3)}`),
     );
 
-    machine.write('seed.json', page.take('"User": ['));
+    machine.write('seed.json', movingData.take('"User": ['));
     await example('seed FILE', { FILE: 'seed.json' });
     machine.write('friends.txt', 'ada bob\nbob cy\n');
     await example('import FILE --dry-run', { FILE: 'friends.txt' });
-    const counts = '{ users { totalCount } photos { totalCount } }';
+    const counts = 'query @read(consistency: LINEARIZABLE) { users { totalCount } photos { totalCount } }';
     const people = (totalCount: number) => ({ users: { totalCount }, photos: { totalCount: 2 } });
     expect(await machine.data(counts)).toEqual(people(2));
     await example('import FILE', { FILE: 'friends.txt' });
@@ -63,18 +64,18 @@ describePage('docs/command-line.md', (page) => {
     expect(await example('check [--data', { DIR: '.instaface', URL: url })).toContain('can be used');
     await example('bot [--rate', { N: '5' });
 
-    const state = () => plain('status --json');
+    const state = () => expect.poll(() => plain('status --json'), { timeout: stepMsMax });
     await example('transfer ID', { ID: 'n2' });
-    expect(await state()).toContain('"leader":{"id":"n2"}');
+    await state().toContain('"leader":{"id":"n2"}');
     expect(await example('unplug ID', { ID: 'n3' })).toContain('n3');
     expect(await example('plug ID', { ID: 'n3' })).toContain('n3');
     expect(await example('cut A B', { A: 'n1', B: 'n3' })).toContain('n3');
     expect(await example('join A B', { A: 'n1', B: 'n3' })).toContain('n3');
     await example('add ID', { ID: 'n4', 'HOST:PORT': '127.0.0.1:4103', URL: 'http://127.0.0.1:4003' });
     await example('promote ID', { ID: 'n4' });
-    expect(await state()).toContain('"n4"');
+    await state().toContain('"n4"');
     await example('remove ID', { ID: 'n4' });
-    expect(await state()).not.toContain('"n4"');
+    await state().not.toContain('"n4"');
     await up.stop();
 
     await example('restore FILE', { FILE: 'backup.db' });
@@ -90,6 +91,7 @@ describePage('docs/command-line.md', (page) => {
     const machine = await newMachine();
     const { example, plain } = commandsOf(page, machine, used);
     expect(await plain('init')).toContain('wrote  Dockerfile');
+    expect(await plain('test')).toMatch(/ pass 1\n/);
     const schema = machine.read('instaface.graphql');
     machine.write('old.graphql', `${schema} type Draft @entity { text: String }`);
     const peers = '--no-social --peers n1=127.0.0.1:4100,n2=127.0.0.1:4101';
@@ -113,6 +115,25 @@ describePage('docs/command-line.md', (page) => {
     expect(await machine.data('{ undeclared { entities(type: "Draft") { nodes { id } } } }')).toEqual({
       undeclared: { entities: { nodes: [] } },
     });
+  });
+
+  test('runs a migration', async () => {
+    const machine = await newMachine();
+    const { example, line, plain } = commandsOf(page, machine, used);
+    machine.write('instaface.graphql', types);
+    machine.write(
+      'instaface.functions.mjs',
+      `export const migrations = { look: 'Photo', fail: 'Photo' };
+      export async function look() {}
+      export async function fail() { throw new Error('out of film'); }`,
+    );
+    await machine.up(line('up --nodes 1 --no-demo --no-bot'));
+    await machine.create('Photo', { url: 'a' });
+    expect(await example('migrate NAME', { 'NAME [--page N]': 'look --page 5' })).toContain('look is complete');
+    await expect(plain('migrate fail')).rejects.toThrow('the cluster keeps trying: out of film');
+    await expect(plain('migrate other')).rejects.toThrow('it has look, fail');
+    await plain('export graph.jsonl');
+    expect(machine.read('graph.jsonl')).not.toContain('migration ');
   });
 
   test('starts with every option of up, and a node by itself', async () => {
@@ -156,6 +177,14 @@ describePage('docs/command-line.md', (page) => {
     expect([...used].toSorted()).toEqual(commands.toSorted());
   });
 
+  test('names commands of other programs, and parts of commands', () => {
+    page.notRun('a program that the app installs', 'graphql-codegen --watch');
+    page.notRun('the beginning of a command', 'npm run instaface -- COMMAND', 'check --data', 'check --url');
+    page.runBy('tests/processes/own-schema.test.ts', 'npm --prefix');
+  });
+});
+
+describePage('docs/moving-data.md', (page) => {
   test('imports from other systems', async () => {
     const machine = await newMachine();
     await Promise.all([machine.up(), startMariadb(machine)]);
@@ -203,21 +232,12 @@ describePage('docs/command-line.md', (page) => {
     }
     // Without a PostgreSQL server: what `psql --csv` prints.
     await run(page.take('psql --csv').replace(/^psql .*'/, "printf 'from,to\\nme,postgres\\n'"));
-    await machine.run(page.take('npm run instaface -- import -'), 'me piped\n');
+    await machine.run(page.take('npx instaface import -'), 'me piped\n');
     await expect.poll(names).toMatch(/"piped".*"postgres"/);
   });
 
-  test('names commands of other programs, and parts of commands', () => {
+  test('names a command of another program, and parts of commands', () => {
     page.notRun('a command of Neo4j', 'CALL apoc');
-    page.notRun('a program that the app installs', 'graphql-codegen --watch');
-    const pieces = [
-      'npm run instaface -- COMMAND',
-      'npm --prefix CLONE',
-      'check --data',
-      'check --url',
-      'import -',
-      'mysql -B',
-    ];
-    page.notRun('the beginning of a command', ...pieces);
+    page.notRun('the beginning of a command', 'import -', 'mysql -B');
   });
 });

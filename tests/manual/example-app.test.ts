@@ -1,31 +1,14 @@
 // Goal: whoever copies the example app has a page that works. Method: do what its README says in a copy of the one that the package contains,
 // as two neighbours in a real browser.
-import { execFileSync } from 'node:child_process';
-import { chmodSync, cpSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { findChromium, launch, openPage } from '#tests/e2e/chromium.ts';
-import { environmentOutsideNpm, sharedPackage } from '#tests/support/installed-package.ts';
-import { newMachine } from './machine.ts';
+import { expect, test } from 'vitest';
+import { openPage } from '#tests/e2e/chromium.ts';
+import { browserOn, machineWithApp } from './copied-app.ts';
 import { describePage } from './page.ts';
 
 describePage('docs/example-app/README.md', (page) => {
   test('passes its tests, lends tools to neighbours, sorts them by rating, and takes a changed function', async () => {
-    const chromium = findChromium();
-    if (chromium.kind === 'none') throw new Error(chromium.reason);
-    const machine = await newMachine({ installed: false });
-    const { file, app } = await sharedPackage();
-    cpSync(join(app, 'node_modules', 'instaface', 'docs', 'example-app'), machine.folder, { recursive: true });
-    page.split('npm install');
+    const machine = await machineWithApp('example-app', page);
     page.split('seed.json');
-    page.notRun('every test of the manual uses its result', 'npm pack');
-    const install = page.take('npm install', { '/path/to/clone': dirname(file) });
-    execFileSync('bash', ['-c', install], {
-      cwd: machine.folder,
-      env: environmentOutsideNpm,
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-
     const graph = await machine.up(page.take('npm run graph'));
     await machine.run(page.take('seed.json'));
     expect(await machine.run(page.take('npm test'))).toMatch(/^ℹ pass [1-9][^]*^ℹ fail 0$/m);
@@ -33,12 +16,7 @@ describePage('docs/example-app/README.md', (page) => {
     await machine.run('tsc --module esnext --moduleResolution bundler');
     await machine.start(page.take('npm start')).prints('localhost:5173');
 
-    // The browser needs only the network of the machine. Playwright talks to it over pipes.
-    const program = join(machine.folder, 'chromium');
-    machine.write('chromium', `#!/bin/sh\nexec nsenter ${machine.enter[0]} ${chromium.program} "$@"\n`);
-    chmodSync(program, 0o755);
-    const browser = await launch({ ...chromium, program });
-    onTestFinished(() => browser.close());
+    const browser = await browserOn(machine);
     const open = async () => {
       const watched = await openPage(browser);
       await watched.page.goto('http://localhost:5173/');

@@ -29,6 +29,7 @@ describePage('docs/queries.md', (page) => {
     const answers: Readonly<Record<string, Variables>> = {
       'feed(first: 5)': { user: { friends: { nodes: [{ handle: 'bob' }] }, feed: { nodes } } },
       'orderBy: { updatedAt': { statuses: { nodes } },
+      'feed(last: 10': { user: { feed: { unread: 1, edges: [{ cursor: expect.any(String) }] } } },
       'usersAggregate(': { usersAggregate: { count: 2 } },
       'searchUsers(': { searchUsers: { nodes: names('Ada') } },
       'batch(': { batch: { ids: expect.arrayContaining([expect.any(String)]) } },
@@ -126,8 +127,6 @@ describePage('docs/types.md', (page) => {
       people: { nodes: [{ owner: { name: 'Bob' }, ownerProperties: { since: 7 } }] },
     });
     expect(machine.read('schema.graphql')).toContain('type Person ');
-
-    page.runBy('tests/processes/own-schema.test.ts', 'npm --prefix');
   });
 });
 
@@ -188,6 +187,18 @@ describePage('docs/rules.md', (page) => {
     expect(await home()).toEqual({ person: { home: { nodes: [] } } });
   });
 
+  test('lets only a moderator ban a person, who then changes nothing', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('isModerator'));
+    await machine.up();
+    await machine.create('Person', { handle: 'ada', isModerator: true });
+    const bob = await machine.create('Person', { handle: 'bob' });
+    const ban = `mutation { updatePerson(input: { id: "${bob}", isBanned: true }) { commit { index } } }`;
+    await expect(machine.data(ban, {}, { token: 'as:bob' })).rejects.toThrow('you may not change the isBanned');
+    await machine.data(ban, {}, { token: 'as:ada' });
+    await expect(machine.data(ban, {}, { token: 'as:bob' })).rejects.toThrow('you may not change anything');
+  });
+
   test('hides a property', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.take('account: String!'));
@@ -205,7 +216,7 @@ describePage('docs/accounts.md', (page) => {
   test('signs people in, who ask each other for friendship, and makes one an operator', async () => {
     const machine = await newMachine();
     // The bot could delete the people of this test.
-    const up = await machine.up(`${page.take('npm start -- --accounts').trim()} --no-bot`);
+    const up = await machine.up(`${page.take('npx instaface up --accounts').trim()} --no-bot`);
     const signUp = async (handle: string) => {
       const mutation = `mutation { signUp(input: { handle: "${handle}", name: "${handle}" }, password: "a first password") { token person { id } } }`;
       const { token, person } = (await machine.data<{ signUp: Session }>(mutation)).signUp;
@@ -272,8 +283,8 @@ describePage('docs/paths.md', (page) => {
     expect(await machine.data(page.take('home(first: 20)'))).toMatchObject({
       person: { home: { isCut: false, edges } },
     });
-    expect(await machine.data(page.take('query ($seen'), { seen: '2020-01-01T00:00:00Z' })).toEqual({
-      person: { notices: { totalCount: 2 }, suggestions: { edges: [{ pathCount: 1, node: { name: 'cyd' } }] } },
+    expect(await machine.data(page.take('query ($seen'), { seen: null })).toEqual({
+      person: { notices: { countBefore: 2 }, suggestions: { edges: [{ pathCount: 1, node: { name: 'cyd' } }] } },
     });
     const roots = await machine.data(`{ posts { nodes { thread(where: { replyOf: null }) { nodes { text } } } } }`);
     expect(roots).toEqual({ posts: { nodes: [0, 1].map(() => ({ thread: { nodes: [{ text: 'Hi' }] } })) } });

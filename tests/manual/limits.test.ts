@@ -1,10 +1,10 @@
 // Goal: the limits that the manual states are those of the product. Method: each figure is read from its page, where `#` stands in the tables
 // below. Most are tried at the limit and one beyond it. Those that a test near the code tries are compared with the constant that it uses.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeJwt } from 'jose';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { pinnedBytesMax } from '#server/cluster/read-view/pinned-values.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { start, type Graph } from '#server/embedded/start.ts';
@@ -16,8 +16,13 @@ import { rateLimitsOfModules } from '#server/gateway/http/rate-limit.ts';
 import { newClientCounts } from '#server/gateway/http/client-counts.ts';
 import { pathBounds } from '#server/modules/social/friend-path.ts';
 import { changedAccount, type Account } from '#server/modules/accounts/account.ts';
-import { longTextBytesMax, longTextsBytesMax, smallDeletionEdgesMax } from '#server/graph/limits.ts';
-import { pictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
+import { functionMsMax } from '#server/functions/time-limit.ts';
+import * as stored from '#server/graph/limits.ts';
+import { wordCandidatesMax } from '#server/graph/query/word-search.ts';
+import { widthMax } from '#server/graph/through-fields.ts';
+import { picturePixelsMax } from '#server/modules/pictures/picture-sizes.ts';
+import { largePictureBytesMax, pictureBytesMax } from '#server/modules/pictures/stored-pictures.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 import { root } from './examples.ts';
 import type { Variables } from './machine.ts';
 
@@ -32,19 +37,27 @@ const types = `
   type Bead @entity { isRed: Boolean @index, box: Box @association(type: "heldby", inverse: "holds") }
   type Note @entity { code: String @unique, words: String @search, batch: Int @index }
   type Grain @entity { kind: String @index @search }
+  type Shelf @entity(plural: "shelves") {
+    a: String @index, b: Int @index, c: Int @index, d: Int @index, e: Int @index
+    above: Shelf @association(type: "below", inverse: "above")
+  }
   extend type Mutation { run(code: String!, padding: [String!]): [Note!] }`;
 const functions = `
   export const run = ({ code }, graph) => new Function('graph', 'hold', code)(graph, hold) ?? [];
   export async function hold() { console.log('a job has begun'); await new Promise((done) => setTimeout(done, 50_000)); }`;
 
-const folder = mkdtempSync(join(tmpdir(), 'instaface-limits-'));
+const folder = testFolder();
 const log: string[] = [];
 let graph: Graph;
 
 beforeAll(async () => {
   writeFileSync(join(folder, 'instaface.graphql'), types);
   writeFileSync(join(folder, 'instaface.functions.mjs'), functions);
-  const env = { INSTAFACE_ACCOUNTS: '1', INSTAFACE_CLUSTER_SECRET: 'a secret of this test alone, of some length' };
+  const env = {
+    ...steadyEnv,
+    INSTAFACE_ACCOUNTS: '1',
+    INSTAFACE_CLUSTER_SECRET: 'a secret of this test alone, of some length',
+  };
   graph = await start({
     schema: join(folder, 'instaface.graphql'),
     memory: true,
@@ -53,10 +66,7 @@ beforeAll(async () => {
     log: (line) => log.push(line),
   });
 });
-afterAll(async () => {
-  await graph.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => graph.stop());
 
 function figureOf(page: string, phrase: string): number {
   const text = readFileSync(join(root, 'docs', `${page}.md`), 'utf8').replaceAll(/\s+/g, ' ');
@@ -132,15 +142,33 @@ async function readsThroughClubs(count: number): Promise<void> {
   expect(await graph.as(`admin${count}`).query(`{ diary(id: "${id}") { id } }`), 'hidden').toEqual({ diary: { id } });
 }
 
-async function readsBoxOf(count: number): Promise<void> {
+async function changesBoxOf(count: number): Promise<void> {
   const [box] = await write([{ createBox: {} }]);
   await write(times(count, () => ({ createBead: { box } })));
-  expect(await graph.as('visitor').query(`{ box(id: "${box}") { id } }`)).toEqual({ box: { id: box } });
+  // A query has no such limit.
+  expect((await graph.execute(`{ box(id: "${box}") { id } }`, {}, { subject: 'visitor' })).data).toEqual({
+    box: { id: box },
+  });
+  await graph.as('visitor').mutate(`mutation { updateBox(input: { id: "${box}" }) { box { id } } }`);
 }
 
 async function checksGrains(count: number): Promise<void> {
   await fillGrains(count);
   await graph.query('{ grains(where: { not: { kind: { eq: "rye" } } }) { nodes { id } } }');
+}
+
+function sortsBy(count: number): Promise<number> {
+  const [first, ...others] = Array.from(letters(count), (name) => `{ ${name}: ASC }`);
+  return countOf(`shelves(orderBy: ${first}, thenBy: [${others.join()}])`);
+}
+
+async function signsUpWith(length: number): Promise<void> {
+  const password = times(length, (nth) => `k${nth * 7}`)
+    .join('')
+    .slice(0, length);
+  await graph.mutate(
+    `mutation { signUp(input: { handle: "p${length}", name: "P" }, password: "${password}") { name } }`,
+  );
 }
 
 async function hasPageOf(length: number): Promise<void> {
@@ -153,8 +181,10 @@ async function deletesNotes(count: number): Promise<void> {
 }
 
 async function logsLines(count: number): Promise<void> {
-  await run(`for (let i = 0; i < ${count}; i++) console.log('line of ${count}')`);
-  expect(logged(`line of ${count}`), 'left out').toBe(count);
+  await run(`for (let i = 0; i < ${count}; i++) console.log('line of ${count}:', i)`);
+  // On a busy machine, the function may run again.
+  const lines = new Set(log.join('').match(new RegExp(`line of ${count}: \\d+`, 'g')));
+  expect(lines.size, 'left out').toBe(count);
 }
 
 function attemptsOf(address: 'same' | 'any', name: 'same' | 'any'): (count: number) => void {
@@ -188,56 +218,78 @@ const withAccounts = {
 
 /** The page, the phrase, something that goes up to the figure, and its error beyond it. With -1, the figure is a minimum. */
 const tried: readonly (readonly [string, string, (figure: number) => unknown, string, -1?])[] = [
-  ['types', '`User.handle` | #,', (n) => write([{ createStatus: { text: 'x'.repeat(n) } }]), 'must have at most'],
+  ['limits', '`User.handle` | #,', (n) => write([{ createStatus: { text: 'x'.repeat(n) } }]), 'must have at most'],
   [
-    'types',
+    'limits',
     '# and 64 characters',
     (n) => write([{ createUser: { handle: `long${n}`, name: 'x'.repeat(n) } }]),
     'must have at most',
   ],
   [
-    'types',
+    'limits',
     '200 and # characters',
     (n) => write([{ createUser: { handle: 'x'.repeat(n), name: 'X' } }]),
     'must have at most',
   ],
-  ['types', 'a text | # characters', (n) => write([{ createNote: { words: 'x'.repeat(n) } }]), 'must have at most'],
-  ['types', '`@unique` | # characters', (n) => write([{ createNote: { code: 'x'.repeat(n) } }]), '512'],
+  ['limits', 'a string | # characters', (n) => write([{ createNote: { words: 'x'.repeat(n) } }]), 'must have at most'],
+  ['limits', '`@unique` | # characters', (n) => write([{ createNote: { code: 'x'.repeat(n) } }]), '512'],
   [
     'types',
     'the first # words',
     (n) => finds(`${times(n - 1, (nth) => `w${nth}`).join(' ')} last`, 'last'),
     'not found',
   ],
-  ['queries', 'only the # longest words', missesShortestOf, 'resolved'],
+  ['limits', 'only the # longest words', missesShortestOf, 'resolved'],
   ['queries', 'words have at least # letters', (n) => finds(letters(n), letters(n).slice(-3)), 'not found', -1],
   ['queries', 'and their parts #', (n) => finds(letters(9), letters(9).slice(-n)), 'not found', -1],
   ['queries', 'words of less than #', (n) => finds(letters(n), `${letters(n - 1)}z`), 'not found', -1],
   ['queries', 'or more than # letters', (n) => finds(letters(n), `${letters(n - 1)}a`), 'not found'],
   [
-    'queries',
+    'limits',
     '`totalCount` is null beyond #',
     (n) => fillGrains(n).then(() => countOf('searchGrains(text: "rye")')),
     'no count',
   ],
-  ['queries', 'scans up to # entities', checksGrains, 'LIMIT_EXCEEDED'],
-  ['queries', 'orders), at most #,', deletesNotes, 'LIMIT_EXCEEDED'],
-  ['queries', '`first` | …; # if left out', hasPageOf, 'length'],
+  ['limits', 'no index narrows | # entities', checksGrains, 'LIMIT_EXCEEDED'],
+  ['limits', 'with `where` changes | #', deletesNotes, 'LIMIT_EXCEEDED'],
+  ['limits', '`first`, `last` | …; # if left out', hasPageOf, 'length'],
   [
-    'queries',
+    'limits',
     'conditions in `where` | #',
     (n) => countOf(`notes(where: { or: [${times(n - 1, (nth) => `{ batch: { eq: ${nth} } }`).join()}] })`),
     '100',
   ],
-  ['queries', 'lines of a document | #', (n) => graph.mutate(withTokens(n)), 'tokens'],
-  ['rules', 'follows the newest #', readsThroughClubs, 'hidden'],
-  ['rules', 'on a list checks at most #', readsBoxOf, 'LIMIT_EXCEEDED'],
-  ['functions', 'and a result | #', (n) => run(`return Array(${n}).fill(graph.createNote({}))`), 'has failed'],
-  ['functions', '# lines of log', logsLines, 'left out'],
-  ['accounts', 'account from one address | # at once, then one every 30 s', attemptsOf('same', 'same'), 'in 30 s'],
-  ['accounts', 'attempts from one address | # at once, then one every 5 s', attemptsOf('same', 'any'), 'in 5 s'],
-  ['accounts', 'with one account | # at once, then one every 3 s', attemptsOf('any', 'same'), 'in 3 s'],
-  ['accounts', 'passkeys of an account | #', addPasskeys, 'at most'],
+  [
+    'limits',
+    'values of `in` | #',
+    (n) => countOf(`notes(where: { batch: { in: [${times(n, String).join()}] } })`),
+    'at most',
+  ],
+  [
+    'limits',
+    '`startsWith`, … | #',
+    (n) => countOf(`shelves(where: { a: { startsWith: "${letters(n)}" } })`),
+    'at most',
+  ],
+  ['limits', '`contains` | #', (n) => countOf(`shelves(where: { a: { contains: "${letters(n)}" } })`), 'at most'],
+  ['limits', 'orders of a list | #', sortsBy, 'at most'],
+  [
+    'limits',
+    '# associations away',
+    (n) => countOf(`shelves(where: ${'{ above: '.repeat(n)}{ a: { eq: "a" } }${' }'.repeat(n)})`),
+    'away',
+  ],
+  ['limits', 'a password | # to', signsUpWith, 'BAD_INPUT', -1],
+  ['limits', 'a password | … to #', signsUpWith, 'BAD_INPUT'],
+  ['limits', 'lines of a document | #', (n) => graph.mutate(withTokens(n)), 'tokens'],
+  ['limits', 'follows the newest #', readsThroughClubs, 'hidden'],
+  ['limits', 'mutation checks only the newest #', changesBoxOf, 'LIMIT_EXCEEDED'],
+  ['limits', 'and a result | #', (n) => run(`return Array(${n}).fill(graph.createNote({}))`), 'has failed'],
+  ['limits', '# lines of log', logsLines, 'left out'],
+  ['limits', 'account from one address | # at once, then one every 30 s', attemptsOf('same', 'same'), 'in 30 s'],
+  ['limits', 'attempts from one address | # at once, then one every 5 s', attemptsOf('same', 'any'), 'in 5 s'],
+  ['limits', 'with one account | # at once, then one every 3 s', attemptsOf('any', 'same'), 'in 3 s'],
+  ['limits', 'passkeys of an account | #', addPasskeys, 'at most'],
   [
     'accounts',
     'fewer than # characters',
@@ -277,32 +329,45 @@ test('a count under rules has no limit, even if the rule has no inverse', async 
 });
 
 test.each<[string, string, number]>([
-  ['queries', 'width of a document | #', documents.documentFieldsMax],
-  ['queries', 'width of a document | …, #, 500;', documents.documentAliasesMax],
-  ['queries', '#; 1,000 characters for an alias', documents.documentBreadthMax],
-  ['queries', '# characters for an alias', documents.aliasCharactersMax],
-  ['queries', 'lines of a document | … and #', documents.documentLinesMax],
-  ['queries', 'mutations in a document | #', documents.mutationsPerDocumentMax],
-  ['queries', 'values in the variables | #', inputs.inputValuesMax],
-  ['queries', 'one value | #', inputs.inputTextLengthMax],
-  ['queries', '# members', inputs.objectMembersMax],
-  ['queries', 'nested # deep', inputs.inputDepthMax],
-  ['queries', 'loaded for it | # MiB', answerBytesMax / 2 ** 20],
-  ['queries', 'MiB; # MiB', pinnedBytesMax / 2 ** 20],
-  ['queries', 'errors of an answer | #', errorsMax],
-  ['queries', '# friends read', pathBounds.friendsMax],
-  ['queries', '# people visited', pathBounds.peopleMax],
-  ['queries', '# friends of one person', pathBounds.friendsPerPersonMax],
-  ['types', 'A long text has at most # bytes', longTextBytesMax],
-  ['types', 'one entity have at most # bytes', longTextsBytesMax],
-  ['types', 'more than # associations', smallDeletionEdgesMax],
+  ['limits', 'width of a document | #', documents.documentFieldsMax],
+  ['limits', 'width of a document | …, #, 500;', documents.documentAliasesMax],
+  ['limits', '#; 1,000 characters for an alias', documents.documentBreadthMax],
+  ['limits', '# characters for an alias', documents.aliasCharactersMax],
+  ['limits', 'lines of a document | … and #', documents.documentLinesMax],
+  ['limits', 'mutations in a document | #', documents.mutationsPerDocumentMax],
+  ['limits', 'values in the variables | #', inputs.inputValuesMax],
+  ['limits', 'one value | #', inputs.inputTextLengthMax],
+  ['limits', '# members', inputs.objectMembersMax],
+  ['limits', 'nested # deep', inputs.inputDepthMax],
+  ['limits', 'loaded for it | # MiB', answerBytesMax / 2 ** 20],
+  ['limits', 'MiB; # MiB', pinnedBytesMax / 2 ** 20],
+  ['limits', 'errors of an answer | #', errorsMax],
+  ['limits', '# friends read', pathBounds.friendsMax],
+  ['limits', '# people visited', pathBounds.peopleMax],
+  ['limits', '# friends of one person', pathBounds.friendsPerPersonMax],
+  ['limits', 'a long text | # bytes', stored.longTextBytesMax],
+  ['limits', 'those of one entity # bytes', stored.longTextsBytesMax],
+  ['types', 'more than # associations', stored.smallDeletionEdgesMax],
+  ['limits', '(pictures.md) | # MiB', largePictureBytesMax / 2 ** 20],
+  ['limits', '# megapixels', picturePixelsMax / 1e6],
   ['pictures', 'at most # kB', pictureBytesMax / 1_000],
+  ['limits', 'together | # properties', stored.propertyNamesMax],
+  ['limits', 'properties, and # bytes', stored.propertiesBytesMax],
+  ['limits', 'a stored JSON value | #', stored.jsonDepthMax],
+  ['limits', 'the name of a property | #', stored.propertyNameCharactersMax],
+  ['limits', 'an idempotency key | #', stored.idempotencyKeyCharactersMax],
+  ['limits', '`first`, `last` | #', stored.listLengthMax],
+  ['limits', 'in a `batch` | #', stored.operationsMax],
+  ['limits', 'a mutation | # changes', stored.operationsMax],
+  ['limits', 'words has over #', wordCandidatesMax],
+  ['limits', 'friends in `feed` | #', widthMax],
+  ['limits', 'one commit together | # ms', functionMsMax],
 ])('%s: %s is the constant', (page, phrase, constant) => {
   expect(figureOf(page, phrase)).toBe(constant);
 });
 
 test('one mutation changes large entities with about so many values', async () => {
-  const entities = figureOf('queries', 'one mutation changes | about #') / 5_000;
+  const entities = figureOf('limits', 'one mutation changes | about #') / 5_000;
   const ids: string[] = [];
   const large = { createEntity: { type: 'Note', properties: { values: times(5_000, () => ({})) } } };
   while (ids.length <= entities) ids.push(...(await write([large])));
@@ -312,7 +377,7 @@ test('one mutation changes large entities with about so many values', async () =
 });
 
 test('a function reads so many entities of a list', async () => {
-  const count = figureOf('functions', 'and a result | #');
+  const count = figureOf('limits', 'and a result | #');
   const [admin] = await write([{ createUser: { handle: 'founder', name: 'Founder' } }]);
   await write(times(count + 1, () => ({ createClub: { admin } })));
   // Only beyond the limit: on a busy machine, the function would run out of time before it has read them all.
@@ -321,13 +386,13 @@ test('a function reads so many entities of a list', async () => {
 
 test('a function takes an input of so many bytes', async () => {
   const padding = (bytes: number) => times(4, () => 'x'.repeat(bytes / 4));
-  const bytes = figureOf('functions', 'mutation or job | # bytes');
+  const bytes = figureOf('limits', 'mutation or job | # bytes');
   await run('', padding(bytes - 64));
   await expect(run('', padding(bytes))).rejects.toMatchObject({ code: 'TOO_LARGE' });
 });
 
 test('so many jobs run at the same time', async () => {
-  const count = figureOf('functions', '# at the same time');
+  const count = figureOf('limits', '# at the same time');
   await run(`for (let i = 0; i < ${2 * count}; i++) graph.later(hold, {})`);
   await expect.poll(() => logged('a job has begun')).toBeGreaterThanOrEqual(count);
   await run('');
@@ -339,6 +404,6 @@ test('a token and a renewal are valid so long', async () => {
     'mutation { signUp(input: { handle: "ada", name: "Ada" }, password: "correct horse") { token renewal } }',
   );
   const minutesOf = (token: string): number => Math.round(((decodeJwt(token).exp ?? 0) - Date.now() / 1_000) / 60);
-  expect(minutesOf(signUp.token)).toBe(figureOf('accounts', 'a token is valid | # minutes'));
-  expect(minutesOf(signUp.renewal)).toBe(figureOf('accounts', 'opening the page | # days') * 24 * 60);
+  expect(minutesOf(signUp.token)).toBe(figureOf('limits', 'a token is valid | # minutes'));
+  expect(minutesOf(signUp.renewal)).toBe(figureOf('limits', 'opening the page | # days') * 24 * 60);
 });

@@ -2,11 +2,13 @@
 // So commands use their default ports and sockets, and reach nothing else. All processes end with the test.
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { Answer } from '#tests/support/cluster/cluster-process.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 import { sharedPackage } from '#tests/support/installed-package.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { root } from './examples.ts';
@@ -72,7 +74,14 @@ export class Machine {
   constructor(folder: string, pid: number | undefined) {
     this.folder = folder;
     const PATH = `${join(folder, 'node_modules', '.bin')}${delimiter}${systemPath}`;
-    this.env = { PATH, HOME: homedir(), npm_config_update_notifier: 'false' };
+    // The examples send each request once.
+    this.env = {
+      ...steadyEnv,
+      PATH,
+      HOME: homedir(),
+      npm_config_update_notifier: 'false',
+      NODE_COMPILE_CACHE_PORTABLE: '1',
+    };
     const namespaces = { net: 'net', mount: 'mnt', pid: 'pid_for_children' };
     const options = Object.entries(namespaces).map(([option, name]) => `--${option}=/proc/${pid}/ns/${name}`);
     this.enter = [...options, `--wd=${folder}`];
@@ -86,13 +95,10 @@ export class Machine {
     return readFileSync(join(this.folder, name), 'utf8');
   }
 
-  /** Starts shell commands. Those for a clone are changed as docs/command-line.md says: `npm start` is `up`. */
+  /** Starts shell commands. */
   start(command: string, input = ''): Terminal {
-    const forPackage = command
-      .replaceAll('npm run instaface --', 'npx instaface')
-      .replaceAll('npm start --', 'npx instaface up');
     // Without `--norc`, bash reads its startup files if its input is a socket, as here.
-    const words = [...this.enter, 'bash', '--norc', '-e', '-o', 'pipefail', '-c', forPackage];
+    const words = [...this.enter, 'bash', '--norc', '-e', '-o', 'pipefail', '-c', command];
     const child = spawn('nsenter', words, { env: this.env, detached: true });
     child.stdin.on('error', () => {}).end(input);
     return new Terminal(command, child);
@@ -149,12 +155,21 @@ interface RequestOptions {
   readonly accept?: string;
 }
 
+/** All copies share one compile cache. With NODE_COMPILE_CACHE_PORTABLE, Node finds its entries by relative paths. */
+function copyInstalled(app: string, folder: string): void {
+  execFileSync('cp', ['-a', '--link', join(app, 'node_modules'), folder]);
+  writeFileSync(join(folder, 'package.json'), readFileSync(join(app, 'package.json')));
+  const [shared, own] = [join(dirname(app), 'cache-of-machines'), join(folder, 'node_modules', 'instaface', '.cache')];
+  mkdirSync(shared, { recursive: true });
+  rmSync(own, { recursive: true, force: true });
+  symlinkSync(shared, own);
+}
+
 /** A machine for the current test. Without `installed`, its folder is empty. */
 export async function newMachine({ installed = true } = {}): Promise<Machine> {
   const { app } = await sharedPackage();
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-manual-'));
-  if (installed) execFileSync('cp', ['-a', '--link', join(app, 'node_modules'), folder]);
-  if (installed) writeFileSync(join(folder, 'package.json'), readFileSync(join(app, 'package.json')));
+  const folder = testFolder();
+  if (installed) copyInstalled(app, folder);
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
   // The first process of the namespaces lives until its input ends. The kernel then ends all others.
   const first = spawn('unshare', [

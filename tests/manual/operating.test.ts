@@ -1,5 +1,5 @@
-// Goal: the commands of docs/operating.md work as written. Method: one machine has the addresses of all three machines and of the database
-// server, and a terminal for each.
+// Goal: the commands of docs/operating.md and docs/backups.md work as written. Method: one machine has the addresses
+// of all three machines and of the database server, and a terminal for each.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { certificateWarning } from '#server/config/credentials/peer-certificates.ts';
@@ -7,8 +7,9 @@ import { readConfig } from '#server/config/read-config.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { newMachine, stepMsMax, type Machine } from './machine.ts';
 import { startMariadb } from './mariadb.ts';
-import { describePage } from './page.ts';
+import { describePage, pageAt } from './page.ts';
 
+const backups = pageAt('docs/backups.md');
 const handles = 'query @read(consistency: LINEARIZABLE) { users { nodes { handle } } }';
 const people = (...all: readonly string[]) => ({ users: { nodes: all.map((handle) => ({ handle })) } });
 
@@ -31,7 +32,7 @@ describePage('docs/operating.md', (page) => {
     await machine.run(settings);
     const operate = (command: string) => machine.run(`set -a && . ./cluster.env && set +a && ${command}`);
     const flags = / node (--id n1 .*) &/.exec(blocks.join(''))?.[1];
-    await operate(`${page.take('-- doctor')} ${flags}`);
+    await operate(`npx instaface doctor ${flags}`);
 
     const start = (block = '') => machine.start(`${block}wait`);
     const third = { url: 'http://10.0.0.3:4000', token };
@@ -46,7 +47,7 @@ describePage('docs/operating.md', (page) => {
     const stopAll = () => Promise.all(machines.map((terminal) => terminal.stop('SIGTERM')));
     await areReady(machine, '10.0.0.1:4000', '10.0.0.2:4000', '10.0.0.3:4000');
     await create('ada');
-    expect(await operate(page.take('backup backup.db --url'))).toMatch(
+    expect(await operate(backups.take('backup backup.db --url'))).toMatch(
       /^backup\.db: the graph of cluster \S+ up to commit/,
     );
     await machines[0]?.stop('SIGKILL');
@@ -54,13 +55,14 @@ describePage('docs/operating.md', (page) => {
 
     await stopAll();
     await machine.run('mysql', 'drop database instaface');
-    await operate(page.take('restore backup.db --yes'));
+    await operate(backups.take('restore backup.db --yes'));
     await machine.run('rm -r data/n3');
     machines = blocks.map(start);
     // The backup has the first person, and the log of the nodes the second one.
     expect(await stored()).toEqual(people('bob', 'ada'));
+    await areReady(machine, '10.0.0.1:4000');
     for (const part of ['remove n3', 'add n3']) {
-      const example = page.take(`npm run instaface -- ${part}`);
+      const example = page.take(`npx instaface ${part}`);
       await machine.run(`${example} --url http://10.0.0.1:4000`);
     }
     await areReady(machine, '10.0.0.2:4000');
@@ -68,23 +70,10 @@ describePage('docs/operating.md', (page) => {
     await stopAll();
     await machine.run('rm -r data/n[123] && for node in data/*; do mv $node/log $node.log; done');
     // Without a terminal, it cannot ask for confirmation.
-    await operate(`${page.take('recover --data data')} --yes`);
+    await operate(`${backups.take('recover --data data')} --yes`);
     machines = blocks.slice(1).map(start);
     await create('cy');
     expect(await stored()).toEqual(people('cy', 'bob', 'ada'));
-  });
-
-  test('makes another cluster of a backup, while the original runs', async () => {
-    const machine = await newMachine();
-    await machine.up();
-    await machine.create('User', { handle: 'ada', name: 'Ada' });
-    await machine.run(`instaface ${page.take('backup - | gzip')}`);
-    await machine.run(
-      `gunzip < backup.db.gz | instaface ${page.take('restore -')} --data piped --database sqlite:piped/graph.db`,
-    );
-    await machine.run(page.take('sqlite3 '));
-    await machine.up(page.take('--data copy'));
-    expect(await machine.data(handles, {}, { url: 'http://127.0.0.1:5000' })).toEqual(people('ada'));
   });
 
   test('makes certificates with which two nodes accept each other, and warn 14 days before their end', async () => {
@@ -113,14 +102,73 @@ describePage('docs/operating.md', (page) => {
   test('leaves containers and the proxy to tests with Docker and nginx', () => {
     for (const block of page.takeAll('Containers', 'sh')) page.runBy('tests/e2e/operating.test.ts', block.trim());
     page.runBy('tests/support/services/nginx.ts', 'upstream instaface');
-    page.notRun('needs Docker', 'instaface backup - >', 'docker compose down', '--profile observe');
-    const pieces = ['npm run instaface --', 'npx instaface', 'backup -', 'databases status'];
-    page.notRun('the beginning of a command', ...pieces);
+    page.notRun('needs Docker', 'docker compose down', '--profile observe');
+    page.notRun('the beginning of a command', 'databases status');
     page.notRun(
       'the test of README.md installs the package in this way',
       'npm pack',
       'npm init -y',
       'npm install FILE',
     );
+  });
+});
+
+describePage('docs/backups.md', (page) => {
+  test('a deleted person is found, restored into a copy, and brought back', async () => {
+    const machine = await newMachine();
+    await machine.up(`${page.take('mkdir archive').trim()} --nodes 1 --accounts`);
+    await machine.run(page.take('backup monday.db'));
+    const password = 'password: "seven green kettles"';
+    const { signUp } = await machine.data<{ signUp: { token: string } }>(
+      `mutation { signUp(input: { handle: "ada", name: "Ada" }, ${password}) { token } }`,
+    );
+    const people = '{ users { nodes { id handle createdAt } } }';
+    const before = await machine.data<{ users: { nodes: { id: string }[] } }>(people, {}, signUp);
+    await machine.data(
+      `mutation { deleteUser(input: { id: "${before.users.nodes[0]?.id}" }) { deletedId } }`,
+      {},
+      signUp,
+    );
+
+    const line = /^(\d+) {2}\S+Z {2}.*deleted User \(1\)\n$/;
+    expect(page.take('deleted User')).toMatch(line);
+    const [, commit = ''] = await waitFor(
+      'the deletion',
+      async () => line.exec(await machine.run(page.take('archive --deletions'))),
+      stepMsMax,
+    );
+    const until = { 1041: String(Number(commit) - 1) };
+    const copy = await machine.up(page.take('1041 --data copy', until));
+    expect(await machine.data(people, {}, { url: 'http://127.0.0.1:5000' })).toEqual(before);
+    await copy.stop();
+    expect(copy.stdout).toContain('The bot stays off');
+    expect(copy.stdout).not.toContain('The bot sends');
+    await machine.run(page.take('on-hold'));
+
+    await machine.run(page.take('--deleted-ids', { 1042: commit }));
+    expect(await machine.run(page.take('undelete monday.db', until))).toBe('1 of 1 entities are in the graph.\n');
+    await expect(machine.data(people, {}, signUp)).rejects.toThrow('UNAUTHENTICATED');
+    const { signIn } = await machine.data<{ signIn: { token: string } }>(
+      `mutation { signIn(name: "ada", ${password}) { token } }`,
+    );
+    expect(await machine.data(people, {}, signIn)).toEqual(before);
+  });
+
+  test('makes another cluster of a backup, while the original runs', async () => {
+    const machine = await newMachine();
+    await machine.up();
+    await machine.create('User', { handle: 'ada', name: 'Ada' });
+    await machine.run(`instaface ${page.take('backup - | gzip')}`);
+    await machine.run(
+      `gunzip < backup.db.gz | instaface ${page.take('restore -')} --data piped --database sqlite:piped/graph.db`,
+    );
+    await machine.run(page.take('sqlite3 '));
+    await machine.up(page.take('recover --data copy'));
+    expect(await machine.data(handles, {}, { url: 'http://127.0.0.1:5000' })).toEqual(people('ada'));
+  });
+
+  test('leaves containers to a test with Docker', () => {
+    for (const block of page.takeAll('Containers', 'sh')) page.runBy('tests/e2e/operating.test.ts', block.trim());
+    page.notRun('needs Docker', 'instaface backup - >');
   });
 });

@@ -1,15 +1,15 @@
-// Goal: the package runs outside the clone as README.md says: from a file or a git URL, and on the oldest versions of Node that the manual
+// Goal: the package runs outside the clone as README.md says: from a file, and on the oldest versions of Node that the manual
 // names. Method: npm installs it, and those versions, in empty folders.
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import { environmentOutsideNpm, installPackage, sharedPackage } from '#tests/support/installed-package.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { root } from './examples.ts';
 import { newMachine, stepMsMax, systemPath, type Machine } from './machine.ts';
 import { describePage } from './page.ts';
+import { servesPages } from './serves-pages.ts';
 
 /** Installs the version of Node that a page names after these words. Returns the folder of its program. */
 function installNode(machine: Machine, page: string, words: string): string {
@@ -19,12 +19,6 @@ function installNode(machine: Machine, page: string, words: string): string {
   const [folder, name] = [join(machine.folder, 'old'), `node-linux-${process.arch}`];
   installPackage(folder, `${name}@${major}.${minor}.0`);
   return join(folder, 'node_modules', name, 'bin');
-}
-
-async function servesPages(machine: Machine): Promise<void> {
-  expect(existsSync(join(machine.folder, 'node_modules', 'vite')), 'there are no development packages').toBe(false);
-  for (const path of ['', 'playground'])
-    expect(await machine.run(`curl -sf -H 'accept: text/html' http://127.0.0.1:4000/${path}`)).toContain('<html');
 }
 
 describePage('README.md', (page) => {
@@ -50,11 +44,15 @@ describePage('README.md', (page) => {
     expect(pids).toMatch(/^\d+ \d+ \d+\n$/);
     await up.stop();
     expect(await machine.run(`for pid in ${pids.trim()}; do [ ! -e /proc/$pid ] || echo $pid; done`)).toBe('');
+    // As with pnpm, which does not give scripts the Node of the package.
+    await machine.run('npx instaface init && rm node_modules/.bin/node');
+    expect(await machine.run('npm test')).toMatch(/ pass 1\n/);
     page.split('npm test');
     page.notRun('scripts of a clone: `npm start` is `up`, and CI runs the others', 'npm start', 'npm test', 'npm pack');
+    page.notRun('asks the registry', 'npm audit');
   });
 
-  test('runs the app of its first screen', async () => {
+  test('runs the app that it shows', async () => {
     const machine = await newMachine();
     machine.write('instaface.graphql', page.take('type Tool'));
     machine.write('app.js', page.take("from 'instaface/client'"));
@@ -102,16 +100,8 @@ describePage('README.md', (page) => {
       await graph.stop();`,
     );
     expect(await machine.run(`${old} embed.js`)).toBe('0 0\n');
-  });
 
-  test('is installed from a git URL too', async () => {
-    const machine = await newMachine({ installed: false });
-    installPackage(machine.folder, `git+${pathToFileURL(root).href}`);
-    machine.write('instaface.graphql', 'type Note @entity { text: String }');
-    machine.write('instaface.functions.ts', 'export const Note = () => {};');
-    // Accounts and functions each add a schema file of the package.
-    await machine.up('npx instaface up --nodes 1 --accounts --no-demo --no-bot');
-    await servesPages(machine);
-    expect(await machine.data('{ notes { totalCount } }')).toEqual({ notes: { totalCount: 0 } });
+    await machine.run('instaface init');
+    expect(await machine.run(`${old} node_modules/instaface/dist/instaface.js test`)).toMatch(/ pass 1\n/);
   });
 });

@@ -7,7 +7,7 @@ import { describeWithService } from '#tests/support/services/services.ts';
 import { type Example, examplesOf, root } from './examples.ts';
 
 /** The first test of a run also waits for the package. */
-const testMsMax = 900_000;
+export const testMsMax = 900_000;
 
 export class Page {
   readonly #path: string;
@@ -73,13 +73,23 @@ export class Page {
   }
 }
 
+const opened = new Map<string, Page>();
+
+/** A page, for a test of another one. Its own `describePage` must follow in the same file. */
+export function pageAt(path: string): Page {
+  const page = opened.get(path) ?? new Page(path);
+  opened.set(path, page);
+  return page;
+}
+
 const reason = isolationMissing();
-const namespaces = reason === null ? { kind: 'namespaces', name: 'namespaces' } : ({ kind: 'none', reason } as const);
+export const namespaces =
+  reason === null ? { kind: 'namespaces', name: 'namespaces' } : ({ kind: 'none', reason } as const);
 
 /** The tests of one page. `other-pages.test.ts` looks for calls of this function. */
 export function describePage(path: string, suite: (page: Page) => void): void {
   describeWithService(path, namespaces, () => {
-    const page = new Page(path);
+    const page = pageAt(path);
     describe('as written', { timeout: testMsMax }, () => suite(page));
     test('has no example that no test runs', () => {
       expect(page.left).toEqual([]);

@@ -1,4 +1,5 @@
 // Goal: the programs of the manual work as written. Method: each one is a file in the folder of an app, which Node runs.
+import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { jwtVerify } from 'jose';
@@ -44,6 +45,7 @@ describePage('docs/clients.md', (page) => {
 
     page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useLive(');
     page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useLiveList(');
+    page.runBy('tests/e2e/client-libraries/outside-app.ts', 'useOptimistic(');
     page.runBy('tests/e2e/client-libraries/documented-clients.ts', 'ApolloLink');
     const edges = page.take('edges { node', { '…': 'name' });
     expect(await machine.data(`{ users { ${edges} } }`, {}, { url: 'http://127.0.0.1:4002' })).toEqual({
@@ -60,6 +62,9 @@ describePage('docs/pictures.md', (page) => {
     machine.write('face.jpg', Buffer.from('ffd8ffe000104a46494600010100000100010000ffd9', 'hex'));
     const { data } = JSON.parse(await machine.run(page.take('curl ')));
     await machine.create('Place', { name: 'Paris', cover: data.picture });
+    expect(await machine.data(page.take('coverDetails'))).toMatchObject({
+      place: { coverDetails: { url: `${data.picture}?size=small` } },
+    });
     const id = await machine.create('User', { handle: 'ada', name: 'Ada' });
     machine.write(
       'send.js',
@@ -125,6 +130,60 @@ describePage('docs/functions.md', (page) => {
     await expect
       .poll(() => machine.data(page.take('{ jobs { nodes { function')))
       .toMatchObject({ jobs: { nodes: [{ function: 'forgetLoans', error: null }] } });
+  });
+
+  test('a checkout answers, a signed webhook counts once, and a migration fills a property', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', `extend type User @subject ${page.take('type Checkout')}`);
+    const here = { 'https://pay.example/sessions': 'data:,{"url":"there"}' };
+    machine.write('checkout.ts', page.take('export const checkout', here));
+    machine.write('paid.ts', page.take('export const routes'));
+    machine.write('fill.ts', page.take('export const migrations'));
+    machine.write(
+      'instaface.functions.ts',
+      ['checkout', 'paid', 'fill'].map((name) => `export * from './${name}.ts';`).join('\n'),
+    );
+    machine.write(
+      'typed.ts',
+      `import type { TypedDocument } from 'instaface/client';
+      import type { TypedClient } from './instaface.types.ts';
+      declare const document: TypedDocument<{ count: number }, { id: string }>;
+      export const count = async (client: TypedClient): Promise<number> => (await client.execute(document, { id: '' })).count;
+      // @ts-expect-error -- A variable is missing.
+      export const wrong = (client: TypedClient) => client.execute(document, {});`,
+    );
+    await machine.run('npx instaface types');
+    await compile(machine);
+    machine.env['PAYMENT_SECRET'] = 'secret';
+    await machine.up();
+    await machine.create('User', { handle: 'ada', name: 'Ada' });
+    expect(
+      await machine.data('mutation { checkout(cents: 5) { url order { cents } } }', {}, { token: 'as:ada' }),
+    ).toEqual({
+      checkout: { url: 'there', order: { cents: 5 } },
+    });
+    const order = await machine.create('Order', { cents: 7 });
+    const body = JSON.stringify({ id: 'event-1', order });
+    for (const [secret, status] of [
+      ['wrong', '401'],
+      ['secret', '204'],
+      ['secret', '204'],
+    ] as const) {
+      const signature = createHmac('sha256', secret).update(body).digest('hex');
+      const command = `curl -s -w '%{http_code}' -H 'x-signature: ${signature}' -d '${body}' http://127.0.0.1:4000/api/paid`;
+      expect(await machine.run(command)).toContain(status);
+    }
+    expect(await machine.run(page.take('instaface migrate fill'))).toContain('complete: 2 entities');
+    expect(
+      await machine.data('query @read(consistency: LINEARIZABLE) { orders { nodes { isPaid currency } } }'),
+    ).toEqual({
+      orders: {
+        nodes: [
+          { isPaid: true, currency: 'EUR' },
+          { isPaid: null, currency: 'EUR' },
+        ],
+      },
+    });
   });
 
   test('lists every member of the graph of a function', async () => {

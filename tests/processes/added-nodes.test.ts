@@ -1,9 +1,9 @@
 // Goal: `up` starts the nodes that `add` added, and restarts them when they die and at its next start, until they are removed. It becomes
 // ready even if one node takes no part. Method: the supervisor and the files of `up`, with real processes.
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import {
   followAdded,
   noteAdded,
@@ -17,6 +17,7 @@ import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { Supervisor } from '#server/command-line/start/supervisor.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 /** On a machine that is busy with other tests. */
 const readyMsMax = 60_000;
@@ -34,17 +35,19 @@ function pidIn(folder: string): number | null {
 }
 
 test('a node that was added is run like the others, until it is removed', async () => {
-  const dataFolder = mkdtempSync(join(tmpdir(), 'added-'));
+  const dataFolder = testFolder();
   // n1 to n4 need consecutive ports; n4 is the node that is added.
   const { 0: port = 0, [nodes + 1]: peerPort = 0 } = await freePorts(2 * (nodes + 1));
-  const plan = planCluster({ nodes, port, peerPort, dataFolder, databaseUrl: null, redisUrl: null });
+  const plan = planCluster({ nodes, port, peerPort, dataFolder, databaseUrl: null, redisUrl: null }).map((node) => ({
+    ...node,
+    env: { ...node.env, ...steadyEnv },
+  }));
   const said: string[] = [];
   onTestFinished(({ task }) => {
     if (task.result?.state === 'fail') {
       const exitReport = [...plan, ...planAdded(plan)].map((node) => new NodeProcess(node).lastLines(10));
       console.log([...said, ...exitReport].join('\n'));
     }
-    rmSync(dataFolder, { recursive: true });
   });
   const up = async () => {
     const supervisor = new Supervisor(withoutRemoved(plan), {
@@ -64,7 +67,7 @@ test('a node that was added is run like the others, until it is removed', async 
   };
   const planned = planNewNode({ id: 'n4', dataFolder });
   const healthOf = async (url: string): Promise<Health | null> => {
-    const response = await fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(1_000) }).catch(() => null);
+    const response = await fetch(`${url}/health/ready`, { signal: AbortSignal.timeout(10_000) }).catch(() => null);
     return response === null ? null : { ready: response.ok, pid: pidIn(join(dataFolder, 'n4')) };
   };
   const untilReady = (formerPid: number | null = null): Promise<Health> =>
@@ -137,4 +140,4 @@ test('a node that was added is run like the others, until it is removed', async 
   stop = await up();
   await waitFor('n2 to be ended', () => said.includes('n2 was removed; ending its process'));
   await stop();
-}, 240_000);
+});

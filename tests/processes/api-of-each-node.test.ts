@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import {
   ask,
   askForData,
-  startCluster,
+  startSteadyCluster,
   type Answer,
   type TestCluster,
 } from '#tests/support/cluster/cluster-process.ts';
@@ -17,7 +17,7 @@ const eachNodeAndWay = ids.flatMap((id) => Object.entries(ways).map(([way, path]
 let cluster: TestCluster;
 beforeAll(async () => {
   // A restarted node reads the retained log into its memory. So none is retained here, and nothing is preloaded.
-  cluster = await startCluster({
+  cluster = await startSteadyCluster({
     nodes: ids.length,
     env: { INSTAFACE_RETAINED_ENTRIES: '0', INSTAFACE_PRELOAD_PERCENT: '0' },
   });

@@ -10,11 +10,11 @@ import { start } from '#server/embedded/start.ts';
 import type { LogPoint } from '#server/node/archive/replay.ts';
 import { restoreUntil } from '#server/node/backup.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
-import { ask, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { fill, mayMount, mountSmall } from '#tests/support/services/small-disk.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
-const slow = { timeout: 120_000 };
 const creation = (handle: string) => `createUser(input: { handle: "${handle}", name: "Somebody" })`;
 const commit = (index: number): LogPoint => ({ kind: 'commit', index });
 const degraded = async (url: string | null) => JSON.stringify((await healthAt(url ?? '', 5_000))?.['degraded']);
@@ -29,20 +29,20 @@ function restore(site: ReturnType<typeof archiveSite>, until: LogPoint, name = '
   });
 }
 
-test('commits that only the logs of killed nodes have are restored, but no uncommitted entry', slow, async () => {
+test('commits that only the logs of killed nodes have are restored, but no uncommitted entry', async () => {
   const site = archiveSite();
   rmSync(site.archive, { recursive: true });
-  const cluster = await startCluster({ env: { ...site.env, INSTAFACE_ELECTION_TIMEOUT_TICKS: '60' } });
+  const cluster = await startSteadyCluster({ env: site.env });
   onTestFinished(() => cluster.stop());
   const [leader, followers] = [await cluster.leader(), await cluster.followers()];
   await site.backUp(leader.url, leader.options.databaseUrl);
   await commitOf(connect(cluster.urls), creation('ada'));
   await waitFor('the warning', async () => (await degraded(leader.url)).includes('archive cannot be written (ENOENT)'));
   for (const node of followers) node.signal('SIGSTOP');
-  await ask(leader.url, `mutation { ${creation('uncommitted')} { user { id } } }`);
-  expect(readFileSync(join(leader.folder, 'log', '000000000001.segment')).includes('uncommitted')).toBe(true);
-  for (const node of cluster.nodes) node.signal('SIGKILL');
-  await waitFor('the end of the nodes', () => cluster.nodes.every((node) => !node.running));
+  const unanswered = ask(leader.url, `mutation { ${creation('uncommitted')} { user { id } } }`).catch(() => null);
+  const segment = join(leader.folder, 'log', '000000000001.segment');
+  await waitFor('the entry in the log', () => readFileSync(segment).includes('uncommitted'));
+  await Promise.all([unanswered, ...cluster.nodes.map((node) => node.kill())]);
 
   mkdirSync(site.archive);
   for (const node of followers) node.start();
@@ -58,7 +58,7 @@ test('commits that only the logs of killed nodes have are restored, but no uncom
   });
 });
 
-test.runIf(mayMount)('a full folder is reported, stops no mutation, and loses nothing', slow, async () => {
+test.runIf(mayMount)('a full folder is reported, stops no mutation, and loses nothing', async () => {
   const site = archiveSite();
   mountSmall(site.archive);
   onTestFinished(() => void execFileSync('umount', [site.archive]));
@@ -75,11 +75,15 @@ test.runIf(mayMount)('a full folder is reported, stops no mutation, and loses no
   expect(await restore(site, commit(last))).toMatchObject({ materializedIndex: last });
 });
 
-test('a restore stops at a time, and refuses what cannot be right', slow, async () => {
+test('a restore stops at a time, and refuses what cannot be right', async () => {
   const site = archiveSite();
   /** Each start begins a segment. */
   const write = async (name: string, handle: string, { backsUp = false } = {}) => {
-    await using graph = await start({ data: join(site.folder, name), port: 0, env: name === 'data' ? site.env : {} });
+    await using graph = await start({
+      data: join(site.folder, name),
+      port: 0,
+      env: name === 'data' ? site.env : steadyEnv,
+    });
     const index = await commitOf(graph, creation(handle));
     if (backsUp) await site.backUp(graph.url, `sqlite:${site.folder}/${name}/graph.db`);
     return index;
@@ -116,50 +120,46 @@ test('a restore stops at a time, and refuses what cannot be right', slow, async 
   expect(existsSync(join(site.folder, 'copy'))).toBe(false);
 });
 
-test(
-  'a copy does no job until it is put into service, and removes expired segments of the original',
-  slow,
-  async () => {
-    const site = archiveSite();
-    const [functions, mails] = [join(site.folder, 'functions.mjs'), join(site.folder, 'mails')];
-    writeFileSync(
-      functions,
-      `import { appendFileSync } from 'node:fs';
+test('a copy does no job until it is put into service, and removes expired segments of the original', async () => {
+  const site = archiveSite();
+  const [functions, mails] = [join(site.folder, 'functions.mjs'), join(site.folder, 'mails')];
+  writeFileSync(
+    functions,
+    `import { appendFileSync } from 'node:fs';
     export function User(user, before, graph) { graph.later(welcome, {}); }
     export async function welcome() { appendFileSync(${JSON.stringify(mails)}, 'mail '); }`,
-    );
-    const open = (name: string, env = {}) =>
-      start({
-        data: join(site.folder, name),
-        port: 0,
-        env: { INSTAFACE_FUNCTIONS: functions, INSTAFACE_JOBS: '1', ...env },
-      });
-    const hasJobs = (graph: Awaited<ReturnType<typeof start>>, totalCount: number) =>
-      expect
-        .poll(() => graph.query('{ jobs(where: { function: { eq: "welcome" } }) { totalCount } }'), { timeout: 30_000 })
-        .toEqual({ jobs: { totalCount } });
-    {
-      await using original = await open('data', { ...site.env, INSTAFACE_JOBS: '0' });
-      await site.backUp(original.url, `sqlite:${site.folder}/data/graph.db`);
-      const last = await commitOf(original, creation('ada'));
-      await site.untilArchived(last);
-      await restore(site, commit(last));
-    }
-    const [expired = ''] = (await listSegments(site.archive)).map((segment) => pathOf({ ...segment, begunMs: 1 }));
-    writeFileSync(expired, '');
-    {
-      await using held = await open('copy', site.env);
-      await hasJobs(held, 1);
-      // The original starts later. So when it has done the job, the copy has had the time for that too.
-      await using original = await open('data');
-      await hasJobs(original, 0);
-      await hasJobs(held, 1);
-    }
-    expect(readFileSync(mails, 'utf8')).toBe('mail ');
-    rmSync(join(site.folder, 'copy/n1/on-hold'));
-    await using copy = await open('copy', site.env);
-    await hasJobs(copy, 0);
-    expect(readFileSync(mails, 'utf8')).toBe('mail mail ');
-    await waitFor('the removal of the segment', () => !existsSync(expired));
-  },
-);
+  );
+  const open = (name: string, env = {}) =>
+    start({
+      data: join(site.folder, name),
+      port: 0,
+      env: { ...steadyEnv, INSTAFACE_FUNCTIONS: functions, INSTAFACE_JOBS: '1', ...env },
+    });
+  const hasJobs = (graph: Awaited<ReturnType<typeof start>>, totalCount: number) =>
+    expect
+      .poll(() => graph.query('{ jobs(where: { function: { eq: "welcome" } }) { totalCount } }'), { timeout: 30_000 })
+      .toEqual({ jobs: { totalCount } });
+  {
+    await using original = await open('data', { ...site.env, INSTAFACE_JOBS: '0' });
+    await site.backUp(original.url, `sqlite:${site.folder}/data/graph.db`);
+    const last = await commitOf(original, creation('ada'));
+    await site.untilArchived(last);
+    await restore(site, commit(last));
+  }
+  const [expired = ''] = (await listSegments(site.archive)).map((segment) => pathOf({ ...segment, begunMs: 1 }));
+  writeFileSync(expired, '');
+  {
+    await using held = await open('copy', site.env);
+    await hasJobs(held, 1);
+    // The original starts later. So when it has done the job, the copy has had the time for that too.
+    await using original = await open('data');
+    await hasJobs(original, 0);
+    await hasJobs(held, 1);
+  }
+  expect(readFileSync(mails, 'utf8')).toBe('mail ');
+  rmSync(join(site.folder, 'copy/n1/on-hold'));
+  await using copy = await open('copy', site.env);
+  await hasJobs(copy, 0);
+  expect(readFileSync(mails, 'utf8')).toBe('mail mail ');
+  await waitFor('the removal of the segment', () => !existsSync(expired));
+});

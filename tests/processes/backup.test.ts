@@ -1,36 +1,32 @@
 // Goal: a backup that is taken while clients write has everything that was acknowledged before, and becomes a new cluster. An older file is
 // not lost to a new backup. Method: real processes, and the commands of an operator.
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import { recoverCommand, backupCommand, restoreCommand } from '#server/command-line/database-commands.ts';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { createUser } from '#tests/support/load/recording-client.ts';
 
-const stepBoundMs = 120_000;
-const folder = mkdtempSync(join(tmpdir(), 'instaface-backups-'));
+const folder = testFolder();
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster();
+  cluster = await startSteadyCluster();
 });
-afterAll(async () => {
-  await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => cluster?.stop());
 
 const backUp = (file: string, overwrite = false) =>
   backupCommand({ file, data: cluster.folder, urls: cluster.urls, overwrite });
 
 async function handles(of: TestCluster): Promise<readonly string[]> {
-  const list = '{ users(first: 100) { nodes { handle } } cluster { id } }';
+  const list = 'query @read(consistency: LINEARIZABLE) { users(first: 1000) { nodes { handle } } cluster { id } }';
   const { users } = await askForData<{ users: { nodes: readonly { handle: string }[] } }>(of.urls[0] ?? '', list);
   return users.nodes.map(({ handle }) => handle);
 }
 
-test('a backup becomes a new cluster, with all that was acknowledged before', { timeout: stepBoundMs }, async () => {
+test('a backup becomes a new cluster, with all that was acknowledged before', async () => {
   const before = ['ann', 'bob', 'eve'];
   for (const handle of before) await createUser(cluster.urls, { handle, name: handle });
   const face = Buffer.from('GIF89a'.padEnd(300_000, 'face'));
@@ -46,7 +42,7 @@ test('a backup becomes a new cluster, with all that was acknowledged before', { 
   const command = { data, urls: [], yes: true };
   expect(await restoreCommand({ ...command, file })).toMatchObject({ replaced: null });
   await recoverCommand({ ...command, members: ['n1', 'n2', 'n3'], json: true });
-  const copy = await startCluster({ data });
+  const copy = await startSteadyCluster({ data });
   onTestFinished(() => copy.stop());
   await createUser(copy.urls, { handle: 'new', name: 'New' });
   expect(await handles(copy)).toEqual(expect.arrayContaining([...before, 'new']));
@@ -55,7 +51,7 @@ test('a backup becomes a new cluster, with all that was acknowledged before', { 
   expect(Buffer.from(await found.arrayBuffer()).equals(face)).toBe(true);
 });
 
-test('an existing file is replaced only on request, and only by a whole backup', { timeout: stepBoundMs }, async () => {
+test('an existing file is replaced only on request, and only by a whole backup', async () => {
   const file = join(folder, 'nightly.db');
   await backUp(file);
   const first = readFileSync(file);
@@ -69,7 +65,7 @@ test('an existing file is replaced only on request, and only by a whole backup',
   expect(existsSync(`${file}.new-database`)).toBe(false);
 });
 
-test('a running cluster is not replaced', { timeout: stepBoundMs }, async () => {
+test('a running cluster is not replaced', async () => {
   const file = join(folder, 'running.db');
   await backUp(file);
   const restored = restoreCommand({ file, data: cluster.folder, urls: cluster.urls, yes: true });

@@ -1,16 +1,14 @@
 /** Goal: every node reports what the bot does, and an operator can change it at any node. Method: three node processes and a bot. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runBot } from '#bot/bot.ts';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const startBoundMs = 60_000;
-const testBoundMs = 60_000;
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster();
-}, startBoundMs);
+  cluster = await startSteadyCluster();
+});
 
 afterAll(() => cluster.stop());
 
@@ -27,7 +25,7 @@ interface ShownBot {
 const query = '{ bot { sent committed settings { rate seed } latencies { count } deeds { action } } }';
 const ask = async (url: string) => (await askForData<ShownBot>(url, query)).bot;
 
-test('every node shows the bot, and any node can change it', { timeout: testBoundMs }, async () => {
+test('every node shows the bot, and any node can change it', async () => {
   const [first = '', second = '', third = ''] = cluster.urls;
   expect(await ask(first)).toBeNull();
   const stop = new AbortController();
@@ -61,7 +59,7 @@ test('every node shows the bot, and any node can change it', { timeout: testBoun
   await waitFor('its silence to be noticed', async () => (await ask(first)) === null);
 });
 
-test('the bot leaves real people and their statuses alone', { timeout: testBoundMs }, async () => {
+test('the bot leaves real people and their statuses alone', async () => {
   const [url = ''] = cluster.urls;
   const { createUser } = await askForData<{ readonly createUser: { readonly user: { readonly id: string } } }>(
     url,

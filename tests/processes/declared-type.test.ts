@@ -5,8 +5,9 @@ import { globSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { ask, askForData, startCluster, TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, askForData, startSteadyCluster, TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { followByWebSocket } from '#tests/support/cluster/followers.ts';
+import { CommandProcess } from '#tests/support/command-process.ts';
 import { copyProgram, type ProgramCopy } from '#tests/support/stored-data/program-copy.ts';
 import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
@@ -24,13 +25,12 @@ let ann: string;
 let bob: string;
 
 beforeAll(async () => {
-  before = await startCluster();
+  before = await startSteadyCluster();
   cluster = before;
   copy = copyProgram({ 'photos.graphql': photos });
-}, 90_000);
+});
 afterAll(async () => {
   await Promise.all([before?.stop(), cluster?.stop()]);
-  copy?.remove();
 });
 
 interface Made {
@@ -95,7 +95,7 @@ test('a rolling restart with the new type loses nothing under load', async () =>
   await client.stop();
   const written = readJournal(journal);
   for (const each of urls) expect(await checkJournal(each, author, written)).toMatchObject({ lost: [], doubled: [] });
-}, 120_000);
+});
 
 test('its entities can be created, found by key, linked, paged, and counted from both ends', async () => {
   [ann, bob] = [await createAuthor(url(0)), await createAuthor(url(1))];
@@ -146,12 +146,12 @@ test('its entities can be created, found by key, linked, paged, and counted from
   }
 });
 
-test('lists and exports contain all its entities, with their associations', { timeout: 120_000 }, async () => {
+test('lists and exports contain all its entities, with their associations', async () => {
   expect(await read(0, 'entities(type: "Photo") { totalCount }')).toEqual({ entities: { totalCount: 5 } });
   const file = join(cluster.folder, 'graph.jsonl');
-  const args = ['--disable-warning=ExperimentalWarning', copy.program, 'export', file, '--url', cluster.urls.join(',')];
-  const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', timeout: 100_000 });
-  expect([status, stderr]).toEqual([0, '']);
+  const args = ['export', file, '--url', cluster.urls.join(',')];
+  const { code, stderr } = await new CommandProcess(args, { program: copy.program }).ended;
+  expect([code, stderr]).toEqual([0, '']);
   const lines = readFileSync(file, 'utf8').trim().split('\n');
   const counts = ['Photo', 'owns', 'tags'].map(
     (type) => lines.filter((line) => (JSON.parse(line) as { readonly type?: string }).type === type).length,
@@ -196,7 +196,7 @@ test('clients can subscribe to its lists, and deleting an entity also deletes it
   expect(follower.failures).toEqual([]);
 });
 
-test('the tests that read the schema pass with the new type', { timeout: 240_000 }, () => {
+test('the tests that read the schema pass with the new type', { timeout: 600_000 }, () => {
   const vitest = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--config', join(root, 'vitest.config.ts')];
   const all = globSync('{schema/**,server/gateway/resolvers}/*.test.ts', { cwd: copy.folder });
   // Its own types have the name of the new one.
@@ -209,25 +209,20 @@ test('the tests that read the schema pass with the new type', { timeout: 240_000
     cwd: copy.folder,
     encoding: 'utf8',
     env,
-    timeout: 200_000,
+    timeout: 540_000,
   });
   expect(status, `${stdout}\n${stderr}`).toBe(0);
   expect(stdout).toMatch(/Tests .*\d{3} passed/);
 });
 
-test('a node refuses to start with contradictory types, and reports the location', { timeout: 120_000 }, () => {
+test('a node refuses to start with contradictory types, and reports the location', async () => {
   const contradiction = copyProgram({
     'albums.graphql': `type Album @entity { shownTo: [User!]! @association(type: "shownto", inverse: "sees") }
 extend type User { sees: [Album!]! @association(type: "sees", inverse: "shown") }
 `,
   });
-  onTestFinished(() => contradiction.remove());
-  const options = ['--disable-warning=ExperimentalWarning', contradiction.program, 'node'];
   const flags = ['--id', 'n1', '--port', '0', '--data', join(cluster.folder, 'never')];
-  const { status, stderr } = spawnSync(process.execPath, [...options, ...flags], {
-    encoding: 'utf8',
-    timeout: 100_000,
-  });
+  const { code, stderr } = await new CommandProcess(['node', ...flags], { program: contradiction.program }).ended;
   expect(stderr).toMatch(/^SCHEMA_CONTRADICTION: albums\.graphql:\d: .*sees/);
-  expect(status).toBe(1);
+  expect(code).toBe(1);
 });

@@ -1,24 +1,22 @@
 // Goal: an exported graph is the same after its import, even if the import was interrupted. Method: two real clusters, which are compared
 // through the API. Entities are identified by handle and text, since their ids differ.
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { createReadStream, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { createReadStream, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
 import { textLines } from '#server/files/text/text-lines.ts';
 import { DiskMap } from '#server/files/transfer/disk-map.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { readLine } from '#server/files/transfer/graph-file.ts';
 import type { ImportOptions } from '#server/files/transfer/import-source.ts';
+import { runCommand } from '#tests/support/command-process.ts';
 import { importEdges, importGraph } from '#tests/support/graphs/import-graph.ts';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'instaface-export-'));
+const folder = testFolder();
 const file = join(folder, 'graph.jsonl');
 const onProgress = (): void => {};
 
@@ -26,13 +24,12 @@ let source: TestCluster;
 let target: TestCluster;
 
 beforeAll(async () => {
-  source = await startCluster();
-  target = await startCluster({ nodes: 1 });
+  source = await startSteadyCluster();
+  target = await startSteadyCluster({ nodes: 1 });
 });
 afterAll(async () => {
   await source?.stop();
   await target?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 const people = 250;
@@ -95,7 +92,10 @@ async function expectPictures({ urls }: TestCluster): Promise<void> {
   const files = await Promise.all(
     addresses.map(async (address) => Buffer.from(await (await fetch(`${urls[0]}/${address}`)).arrayBuffer())),
   );
-  expect(files).toEqual(await Promise.all(pictureFiles.map(async (file) => Buffer.from(await file.arrayBuffer()))));
+  // As texts, since Vitest takes seconds to compare so many bytes.
+  expect(files.map((file) => file.toString('latin1'))).toEqual(
+    await Promise.all(pictureFiles.map((file) => file.text())),
+  );
 }
 
 const contents = `query Contents @read(consistency: LINEARIZABLE) {
@@ -167,12 +167,9 @@ test('an imported graph equals the exported one, even if the import was interrup
   expect(await contentsOf(target), 'a repeated import takes no effect').toEqual(before);
 });
 
-const run = (args: readonly string[]) =>
-  promisify(execFile)(process.execPath, [ownProgram, ...args], { timeout: 60_000 });
-
 /** Runs the program and returns its answer, which is one line of JSON. */
 async function instaface(args: readonly string[]): Promise<unknown> {
-  const { stdout } = await run(args);
+  const stdout = await runCommand(args);
   expect(stdout.trimEnd().split('\n')).toHaveLength(1);
   return JSON.parse(stdout);
 }
@@ -337,7 +334,7 @@ test('importing an edge list again reports that nothing new was written', async 
   const source = { file: edges, urls: target.urls, onProgress };
   expect(await importEdges(source)).toMatchObject({ peopleCreated: 3, friendships: 2, friendshipsReplayed: 0 });
   expect(await importEdges(source)).toMatchObject({ peopleCreated: 0, friendships: 2, friendshipsReplayed: 2 });
-  const { stdout } = await run(['import', edges, '--url', target.urls.join(',')]);
+  const stdout = await runCommand(['import', edges, '--url', target.urls.join(',')]);
   expect(stdout).toContain('3 people (0 new), 2 friendships, 2 of them had been imported before');
 });
 

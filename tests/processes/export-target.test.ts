@@ -1,27 +1,15 @@
 // Goal: an export reaches its target completely or not at all, and a failed export keeps what was there before. Method: the program itself,
 // started by a shell, with a real node.
-import { spawn } from 'node:child_process';
-import {
-  existsSync,
-  lstatSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { ownProgram } from '#server/config/program-folder.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { CommandProcess } from '#tests/support/command-process.ts';
 import { askUntilAnswered, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const statuses = 40;
-const folders: string[] = [];
 let cluster: TestCluster;
 
 beforeAll(async () => {
@@ -33,16 +21,7 @@ beforeAll(async () => {
   const fill = 'mutation Fill($input: BatchInput!) { batch(input: $input) { ids } }';
   await askUntilAnswered(cluster.urls[0] ?? '', fill, { input: { operations, idempotencyKey: 'fill' } });
 });
-afterAll(async () => {
-  await cluster?.stop();
-  for (const folder of folders) rmSync(folder, { recursive: true, force: true });
-});
-
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-target-'));
-  folders.push(folder);
-  return folder;
-}
+afterAll(() => cluster?.stop());
 
 interface Ended {
   readonly code: number | null;
@@ -52,16 +31,10 @@ interface Ended {
 
 /** Runs a line of bash in which `export_to FILE` is the program. */
 async function shell(folder: string, line: string, url = cluster.urls[0] ?? ''): Promise<Ended> {
-  const definition = `set -o pipefail; export_to() { "$NODE" --disable-warning=ExperimentalWarning "$PROGRAM" export "$1" --url "$URL"; }`;
-  const env = { ...process.env, NODE: process.execPath, PROGRAM: ownProgram, URL: url };
-  const child = spawn('bash', ['-c', `${definition}; ${line}`], { cwd: folder, env });
-  const said = { stdout: '', stderr: '' };
-  for (const name of ['stdout', 'stderr'] as const)
-    child[name].setEncoding('utf8').on('data', (text: string) => (said[name] += text));
-  const code = await new Promise<number | null>((resolve) => {
-    child.on('close', resolve);
-  });
-  return { code, ...said };
+  const definition = `set -o pipefail; instaface=("$@"); export_to() { "\${instaface[@]}" export "$1" --url "$URL"; }`;
+  const under = ['bash', '-c', `${definition}; ${line}`, 'bash'];
+  const { code, stdout, stderr } = await new CommandProcess([], { under, cwd: folder, env: { URL: url } }).ended;
+  return { code, stdout, stderr };
 }
 
 function kindsIn(text: string): readonly string[] {
@@ -73,7 +46,7 @@ function kindsIn(text: string): readonly string[] {
 const whole = ['graph', ...Array.from({ length: statuses }, () => 'entity'), 'end'];
 
 test('an export to a symbolic link writes the target of the link, even if that does not exist yet', async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   mkdirSync(join(folder, 'disk'));
   writeFileSync(join(folder, 'disk', 'graph.jsonl'), 'before');
   symlinkSync('disk/graph.jsonl', join(folder, 'latest.jsonl'));
@@ -94,19 +67,19 @@ test.each([
   ['a descriptor of the shell', 'export_to /dev/fd/3 3> got', null],
   ['a pipe that the shell makes', 'export_to >(cat > got); wait $!', null],
 ])('%s gets the graph, and nothing but the graph', async (_what, line, pipe) => {
-  const folder = newFolder();
+  const folder = testFolder();
   expect(await shell(folder, line)).toMatchObject({ code: 0 });
   expect(kindsIn(readFileSync(join(folder, 'got'), 'utf8'))).toEqual(whole);
   if (pipe !== null) expect(lstatSync(join(folder, pipe)).isFIFO()).toBe(true);
 });
 
 test('if the reader of a pipe closes it, the export ends without an error message', async () => {
-  const { code, stdout, stderr } = await shell(newFolder(), 'export_to - | head -c 8');
+  const { code, stdout, stderr } = await shell(testFolder(), 'export_to - | head -c 8');
   expect({ code, stdout, stderr }).toEqual({ code: 141, stdout: '{"kind":', stderr: '' });
 });
 
 test('a folder and a full disk are refused', async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   expect(await shell(folder, 'export_to .')).toMatchObject({ code: 1, stderr: '. is a folder: name a file in it.\n' });
   expect(await shell(folder, 'export_to /dev/full')).toMatchObject({
     code: 1,
@@ -115,7 +88,7 @@ test('a folder and a full disk are refused', async () => {
 });
 
 test('an older export stays unchanged if the new one runs out of space or is killed', async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   writeFileSync(join(folder, 'graph.jsonl'), 'before', { mode: 0o640 });
   // The limit counts blocks of 1,024 bytes: a larger file cannot be written.
   const full = await shell(folder, 'ulimit -f 100; export_to graph.jsonl');
@@ -129,24 +102,15 @@ test('an older export stays unchanged if the new one runs out of space or is kil
   await new Promise<void>((resolve) => void silent.listen(0, '127.0.0.1', resolve));
   onTestFinished(() => void silent.close());
   const url = `http://127.0.0.1:${(silent.address() as AddressInfo).port}`;
-  const args = [
-    '--disable-warning=ExperimentalWarning',
-    ownProgram,
-    'export',
-    join(folder, 'graph.jsonl'),
-    '--url',
-    url,
-  ];
-  const stuck = spawn(process.execPath, args, { stdio: 'ignore' });
-  const ended = new Promise((resolve) => void stuck.on('exit', resolve));
+  const stuck = new CommandProcess(['export', join(folder, 'graph.jsonl'), '--url', url]);
   await waitFor('the export to begin', () => existsSync(join(folder, 'graph.jsonl.new-associations')), 30_000);
   const second = await shell(folder, 'export_to graph.jsonl');
   expect(second).toMatchObject({
     code: 1,
     stderr: 'Another export to graph.jsonl is running: wait until it has ended.\n',
   });
-  stuck.kill('SIGKILL');
-  await ended;
+  stuck.signal('SIGKILL');
+  await stuck.ended;
   expect(readFileSync(join(folder, 'graph.jsonl'), 'utf8')).toBe('before');
 
   expect(await shell(folder, 'export_to graph.jsonl')).toMatchObject({ code: 0 });

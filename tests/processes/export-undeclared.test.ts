@@ -1,16 +1,15 @@
 // Goal: an export contains the whole graph, even types whose schema file is gone. Method: a node writes entities of a type that only its
 // own program declares. Then a node of the project's program continues with its data, and the graph is exported.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { readLine } from '#server/files/transfer/graph-file.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';
-import { askForData, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askForData, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { copyProgram } from '#tests/support/stored-data/program-copy.ts';
 
-const boundMs = 120_000;
 const photos = `"A photo." type Photo @entity { "Where it is." url: String! "Whose it is." owner: User @association(type: "ownedby", inverse: "owns") }
 extend type User { "The photos of this user." photos: [Photo!]! @association(type: "owns", inverse: "ownedby") }`;
 const write = `mutation { batch(input: { operations: [
@@ -20,20 +19,18 @@ const write = `mutation { batch(input: { operations: [
   { addAssociation: { from: "#1", type: "ownedby", to: "#0", properties: { since: 1 } } }
 ] }) { ids } }`;
 
-test('an export contains stored entities of types that are no longer declared', { timeout: boundMs }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-undeclared-'));
+test('an export contains stored entities of types that are no longer declared', async () => {
+  const folder = testFolder();
   const copy = copyProgram({ 'photos.graphql': photos });
-  const before = await startCluster({ nodes: 1, program: copy.program });
+  const before = await startSteadyCluster({ nodes: 1, program: copy.program });
   onTestFinished(async () => {
     await before.stop();
-    copy.remove();
-    rmSync(folder, { recursive: true, force: true });
   });
   const { batch } = await askForData<{ batch: { ids: readonly string[] } }>(before.urls[0] ?? '', write);
   const [ada, a, b] = batch.ids;
   await Promise.all(before.nodes.map((node) => node.stop(10_000)));
 
-  const after = await startCluster({ nodes: 1, data: before.folder });
+  const after = await startSteadyCluster({ nodes: 1, data: before.folder });
   onTestFinished(() => after.stop());
   const file = join(folder, 'graph.jsonl');
   const summary = await exportGraph({ file, urls: after.urls, onProgress: () => undefined });

@@ -1,8 +1,8 @@
 // Goal: a node that is started for the first time with a mistake reports the mistake. Method: real processes.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { NodeProcess, type NodeProcessOptions } from '#server/command-line/start/node-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -13,7 +13,7 @@ const startMsMax = 60_000;
 async function startInitialMembers(
   options: (id: string) => Partial<NodeProcessOptions>,
 ): Promise<readonly NodeProcess[]> {
-  const dataFolder = mkdtempSync(join(tmpdir(), 'instaface-first-'));
+  const dataFolder = testFolder();
   const [port1 = 0, port2 = 0, peerPort1 = 0, peerPort2 = 0] = await freePorts(4);
   const members = [
     { id: 'n1', port: port1, peerPort: peerPort1 },
@@ -34,7 +34,6 @@ async function startInitialMembers(
   );
   onTestFinished(async () => {
     await Promise.all(nodes.map((node) => node.stop(10_000)));
-    rmSync(dataFolder, { recursive: true, force: true });
   });
   for (const node of nodes) node.start();
   return nodes;

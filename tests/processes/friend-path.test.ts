@@ -1,12 +1,12 @@
 // Goal: every node finds the same path, with a cold cache or a warm one, and finds another path after the graph has changed. Method: real
 // processes, GraphQL.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startCluster();
+  cluster = await startSteadyCluster();
 });
 afterAll(() => cluster?.stop());
 

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { ask, askForData, type NodeExit, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, askForData, type NodeExit, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { fill, mayMount, mountSmall } from '#tests/support/services/small-disk.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -20,21 +20,17 @@ const create = 'mutation ($handle: String!) { createUser(input: { handle: $handl
 const rename = 'mutation ($id: ID!, $name: String!) { updateUser(input: { id: $id, name: $name }) { user { id } } }';
 type Created = { readonly createUser: { readonly user: { readonly id: string } } };
 
-test.runIf(isLinux)(
-  'a node whose output cannot be written starts, serves and stops properly',
-  async () => {
-    const exits: NodeExit[] = [];
-    const overrides = () => ({ under: outputTo('/dev/full') });
-    const cluster = await startCluster({ nodes: 1, overrides, onExit: (_id, exit) => exits.push(exit) });
-    onTestFinished(() => cluster.stop());
-    const [node] = cluster.nodes;
-    if (node === undefined) throw new Error('a node is needed');
-    await askForData(node.url, create, { handle: 'unheard' });
-    await node.stop(10_000);
-    expect(exits).toEqual([{ code: 0, signal: null }]);
-  },
-  120_000,
-);
+test.runIf(isLinux)('a node whose output cannot be written starts, serves and stops properly', async () => {
+  const exits: NodeExit[] = [];
+  const overrides = () => ({ under: outputTo('/dev/full') });
+  const cluster = await startSteadyCluster({ nodes: 1, overrides, onExit: (_id, exit) => exits.push(exit) });
+  onTestFinished(() => cluster.stop());
+  const [node] = cluster.nodes;
+  if (node === undefined) throw new Error('a node is needed');
+  await askForData(node.url, create, { handle: 'unheard' });
+  await node.stop(10_000);
+  await expect.poll(() => exits).toEqual([{ code: 0, signal: null }]);
+});
 
 test.runIf(mayMount)(
   'a node reports a full disk and ends, while it serves or starts, and works again when there is space',
@@ -42,7 +38,7 @@ test.runIf(mayMount)(
     let folder = '';
     let output = '';
     const exits: NodeExit[] = [];
-    const cluster = await startCluster({
+    const cluster = await startSteadyCluster({
       nodes: 1,
       overrides: (planned) => {
         folder = planned.folder;
@@ -61,7 +57,7 @@ test.runIf(mayMount)(
     const { user } = createUser;
     const saidSince = (at: number): readonly string[] => readFileSync(output, 'utf8').slice(at).trimEnd().split('\n');
     const endsOfDisk = async (bytesBefore: number): Promise<void> => {
-      await waitFor('the node to end', () => !node.running, processStartMsMax);
+      await waitFor('the node to end', () => exits.length > 0, processStartMsMax);
       const exitReport = { error: expect.stringContaining('the disk is full. Free some space'), isLasting: false };
       expect(exits.splice(0)).toEqual([{ code: 1, signal: null, exitReport }]);
       const last = JSON.parse(saidSince(bytesBefore).at(-1) ?? '') as object;
@@ -86,5 +82,4 @@ test.runIf(mayMount)(
     const found = await askForData<{ user: object | null }>(node.url, '{ user(handle: "before") { id } }');
     expect(found.user).not.toBeNull();
   },
-  180_000,
 );

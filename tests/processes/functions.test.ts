@@ -1,13 +1,13 @@
 // Goal: the functions of the tool library keep their promises while the leader is killed: no tool is lent twice, every owner is notified, with the same key each
 // time, and work at set times goes on. Method: neighbours who borrow from 16 clients on three real nodes, and a mail service that records what it gets.
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect, type Client } from '#server/client/client.ts';
-import { startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const library = resolve(import.meta.dirname, '../../docs/example-app');
@@ -27,7 +27,7 @@ interface Message {
   readonly key: string;
 }
 
-/** Refuses every third message, as a service that is restarted. */
+/** Refuses every third message, as a service that is restarted. It takes each fourth attempt, since the pauses of a job double. */
 async function mailService() {
   const messages: Message[] = [];
   const server = createServer((request, response) => {
@@ -35,8 +35,10 @@ async function mailService() {
     request.on('data', (part: Buffer) => (body += part.toString()));
     request.on('end', () => {
       const { text } = JSON.parse(body) as Message;
-      messages.push({ text, key: String(request.headers['idempotency-key']) });
-      response.writeHead(messages.length % 3 === 0 ? 503 : 200).end();
+      const key = String(request.headers['idempotency-key']);
+      messages.push({ text, key });
+      const attempts = messages.filter((each) => each.key === key).length;
+      response.writeHead(messages.length % 3 === 0 && attempts < 4 ? 503 : 200).end();
     });
   });
   await new Promise<void>((done) => server.listen(0, '127.0.0.1', done));
@@ -45,12 +47,11 @@ async function mailService() {
 }
 
 async function startLibrary(mailUrl: string) {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-functions-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   writeFileSync(join(folder, 'instaface.functions.ts'), functions);
   copyFileSync(join(library, 'instaface.graphql'), join(folder, 'instaface.graphql'));
   const env = { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql'), MAIL_URL: mailUrl };
-  const cluster = await startCluster({ env });
+  const cluster = await startSteadyCluster({ env });
   onTestFinished(() => cluster.stop());
   return cluster;
 }
@@ -73,7 +74,7 @@ async function fill(graph: Client): Promise<ReadonlyMap<string, string>> {
   return tools;
 }
 
-test('neighbours borrow tools while the leader is killed', { timeout: 120_000 }, async () => {
+test('neighbours borrow tools while the leader is killed', async () => {
   const mail = await mailService();
   const cluster = await startLibrary(mail.url);
   const graph = connect(cluster.urls);
@@ -123,42 +124,36 @@ test('neighbours borrow tools while the leader is killed', { timeout: 120_000 },
   await waitFor('the next leader to do what is due', isTicking, 30_000);
 });
 
-test(
-  'functions have their own heap limit, and a job that takes all memory fails alone',
-  { timeout: 120_000 },
-  async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-functions-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    writeFileSync(join(folder, 'instaface.graphql'), 'extend type Mutation { limit: Boolean  order: Boolean }');
-    // In a thread, an array that grows like this ends the whole process.
-    const text = `import { getHeapStatistics } from 'node:v8';
+test('functions have their own heap limit, and a job that takes all memory fails alone', async () => {
+  const folder = testFolder();
+  writeFileSync(join(folder, 'instaface.graphql'), 'extend type Mutation { limit: Boolean  order: Boolean }');
+  // In a thread, an array that grows like this ends the whole process.
+  const text = `import { getHeapStatistics } from 'node:v8';
     export const limit = () => { throw new Error(String(getHeapStatistics().heap_size_limit / 2 ** 20)); };
     export const order = (_, graph) => graph.later(grow, null);
     export async function grow() { for (const all = []; ; ) all.push(1.5); }`;
-    writeFileSync(join(folder, 'instaface.functions.mjs'), text);
-    const env = { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql'), NODE_OPTIONS: '--max-old-space-size=200' };
-    let exits = 0;
-    const cluster = await startCluster({ nodes: 1, env, onExit: () => (exits += 1) });
-    onTestFinished(() => cluster.stop());
-    const graph = connect(cluster.urls);
-    onTestFinished(() => graph.close());
-    // The limit includes the young generation.
-    await expect(graph.mutate('mutation { limit }')).rejects.toThrow(String(256 + 48));
-    await graph.mutate('mutation { order }');
-    const failure = async (): Promise<string | null> =>
-      (await graph.query<{ jobs: { nodes: { error: string | null }[] } }>('{ jobs { nodes { error } } }')).jobs.nodes[0]
-        ?.error ?? null;
-    expect(await waitFor('the job to fail', failure, 60_000)).toContain('its process has ended');
-    expect(exits).toBe(0);
-  },
-);
+  writeFileSync(join(folder, 'instaface.functions.mjs'), text);
+  const env = { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql'), NODE_OPTIONS: '--max-old-space-size=200' };
+  let exits = 0;
+  const cluster = await startSteadyCluster({ nodes: 1, env, onExit: () => (exits += 1) });
+  onTestFinished(() => cluster.stop());
+  const graph = connect(cluster.urls);
+  onTestFinished(() => graph.close());
+  // The limit includes the young generation.
+  await expect(graph.mutate('mutation { limit }')).rejects.toThrow(String(256 + 48));
+  await graph.mutate('mutation { order }');
+  const failure = async (): Promise<string | null> =>
+    (await graph.query<{ jobs: { nodes: { error: string | null }[] } }>('{ jobs { nodes { error } } }')).jobs.nodes[0]
+      ?.error ?? null;
+  expect(await waitFor('the job to fail', failure, 60_000)).toContain('its process has ended');
+  expect(exits).toBe(0);
+});
 
-test('all nodes say that only one of them has the functions', { timeout: 120_000 }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-functions-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+test('all nodes say that only one of them has the functions', async () => {
+  const folder = testFolder();
   const file = join(folder, 'checks.mjs');
   writeFileSync(file, 'export const Status = () => {};');
-  const cluster = await startCluster({
+  const cluster = await startSteadyCluster({
     nodes: 2,
     overrides: ({ nth }) => ({ env: nth === 1 ? { INSTAFACE_FUNCTIONS: file } : {} }),
   });

@@ -4,15 +4,21 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { ask, askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import {
+  ask,
+  askForData,
+  healthOf,
+  startSteadyCluster,
+  type TestCluster,
+} from '#tests/support/cluster/cluster-process.ts';
 import { metricOf } from '#tests/support/cluster/preloading.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const env = { INSTAFACE_GATEWAY_THREADS: '2', NODE_OPTIONS: '--inspect=127.0.0.1:0' };
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startCluster({ env });
-}, 60_000);
+  cluster = await startSteadyCluster({ env });
+});
 afterAll(() => cluster?.stop());
 
 const rename = 'mutation ($input: UpdateUserInput!) { updateUser(input: $input) { commit { index } } }';
@@ -108,7 +114,7 @@ test('a thread that dies is started again, and the others go on', async () => {
     );
     return answers.every((answer) => answer?.data !== null && answer?.data !== undefined);
   });
-  expect((await node.health(1_000))?.ready).toBe(true);
+  expect((await healthOf(node)).ready).toBe(true);
   // Otherwise a graph of the rate would show all operations since the start once more.
   expect(await metricOf(node.url, 'instaface_operation_seconds_count', elsewhere)).toBeGreaterThanOrEqual(operations);
 });
@@ -117,7 +123,7 @@ test('a thread that hangs or takes all memory is replaced, and the node says so;
   const tokens = join(cluster.folder, 'tokens');
   const [old, current] = ['first-token-of-this-test', 'other-token-of-this-test'];
   writeFileSync(tokens, `operate ${old}\n`);
-  const alone = await startCluster({
+  const alone = await startSteadyCluster({
     nodes: 1,
     env: { ...env, NODE_OPTIONS: `${env.NODE_OPTIONS} --max-old-space-size=300`, INSTAFACE_TOKEN_FILE: tokens },
   });
@@ -125,18 +131,22 @@ test('a thread that hangs or takes all memory is replaced, and the node says so;
   const [node = expect.fail()] = alone.nodes;
   const isAccepted = async (token: string): Promise<boolean> => {
     const headers = { authorization: `Bearer ${token}`, connection: 'close' };
-    return (await ask(node.url, '{ cluster { term } }', {}, { headers, timeoutMs: 3_000 })).errors === undefined;
+    return (await ask(node.url, '{ cluster { term } }', {}, { headers, timeoutMs: 10_000 })).errors === undefined;
   };
   const inAllThreads = (token: string) => Promise.all(Array.from({ length: 16 }, () => isAccepted(token)));
   expect(await inAllThreads(old)).not.toContain(false);
   writeFileSync(tokens, `operate ${current}\n`);
   await waitFor('the new token to count', () => isAccepted(current), 30_000);
+  // The node tells one thread after the other. Its request for their metrics comes after that.
+  await metricOf(node.url, 'instaface_operation_seconds_count', {
+    headers: { ...elsewhere.headers, authorization: `Bearer ${current}` },
+  });
   expect([await inAllThreads(current), await inAllThreads(old)].map((all) => [...new Set(all)])).toEqual([
     [true],
     [false],
   ]);
 
-  const term = (await node.health(1_000))?.['term'];
+  const term = (await healthOf(node))['term'];
   for (const [code, text] of [
     ['for (;;);', 'did not answer for 10 s'],
     ['const all = []; for (;;) all.push(new Array(1_000_000).fill(1.5));', 'had used up its memory'],
@@ -145,7 +155,7 @@ test('a thread that hangs or takes all memory is replaced, and the node says so;
     await waitFor(
       `the node to say that a thread ${text}`,
       async () => JSON.stringify((await node.health(500))?.['degraded']).includes(text),
-      30_000,
+      60_000,
     );
     await waitFor('all threads to answer', async () => {
       const all = await inAllThreads(current).catch(() => [false]);
@@ -153,8 +163,8 @@ test('a thread that hangs or takes all memory is replaced, and the node says so;
     });
     expect(await inAllThreads(old)).not.toContain(true);
   }
-  expect((await node.health(1_000))?.['term']).toBe(term);
-}, 120_000);
+  expect((await healthOf(node))['term']).toBe(term);
+});
 
 /** Runs the code in one of the gateway threads, by the inspector of the process. */
 async function runInOneThread(folder: string, code: string): Promise<void> {
@@ -162,11 +172,13 @@ async function runInOneThread(folder: string, code: string): Promise<void> {
   const socket = new WebSocket(address);
   await once(socket, 'open');
   const threads = new Map<string, string>();
+  let isTaken = false;
   socket.on('message', (data: Buffer) => {
     const { method, params } = JSON.parse(data.toString()) as {
       readonly method?: string;
       readonly params?: { readonly sessionId: string; readonly workerInfo: { readonly title: string } };
     };
+    isTaken ||= method === 'NodeWorker.receivedMessageFromWorker';
     if (method === 'NodeWorker.attachedToWorker' && params) threads.set(params.workerInfo.title, params.sessionId);
   });
   socket.send(JSON.stringify({ id: 1, method: 'NodeWorker.enable', params: { waitForDebuggerOnStart: false } }));
@@ -183,5 +195,6 @@ async function runInOneThread(folder: string, code: string): Promise<void> {
     JSON.stringify({ id: 2, method: 'NodeWorker.sendMessageToWorker', params: { sessionId: session, message } }),
   );
   socket.once('error', () => undefined);
-  setTimeout(() => socket.terminate(), 1_000);
+  await waitFor('the thread to take the code', () => isTaken);
+  socket.terminate();
 }

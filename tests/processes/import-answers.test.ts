@@ -1,26 +1,25 @@
 // Goal: an import reports correctly what it did, even if it had to send batches again. Method: a real node behind a proxy that loses the
 // first answer to each batch.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { importEdges, importGraph } from '#tests/support/graphs/import-graph.ts';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { loseFirstAnswers } from '#tests/support/cluster/lost-answers.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'instaface-import-'));
+const folder = testFolder();
 const onProgress = (): void => {};
 let cluster: TestCluster;
 let way: Awaited<ReturnType<typeof loseFirstAnswers>>;
 
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 1 });
+  cluster = await startSteadyCluster({ nodes: 1 });
   way = await loseFirstAnswers(cluster.urls[0] ?? '');
 });
 afterAll(async () => {
   way?.close();
   await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 function written(name: string, lines: readonly string[]): string {

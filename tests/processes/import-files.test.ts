@@ -1,17 +1,16 @@
 // Goal: files of other programs are imported with the meaning that they have there, and an exported table can be imported unchanged.
 // Method: the command line, with a node that declares additional types.
 import { execFile, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ownProgram } from '#server/config/program-folder.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { DiskMap } from '#server/files/transfer/disk-map.ts';
 import { importFile } from '#server/files/transfer/import-file.ts';
 import type { ImportOptions } from '#server/files/transfer/import-source.ts';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { runCommand } from '#tests/support/command-process.ts';
 
 const types = `type Photo @entity(key: "url") { url: String! caption: String! width: Int takenAt: DateTime
     people: [User!]! @association(type: "shows", inverse: "shownin") }
@@ -20,18 +19,15 @@ const types = `type Photo @entity(key: "url") { url: String! caption: String! wi
   type Series @entity(key: "name") { name: String! }
   type Review @entity(key: "code") { code: String! text: String place: Place! @association(type: "about", inverse: "reviewed_in") }
   type Place @entity(key: "name") { name: String! reviews: [Review!]! @association(type: "reviewed_in", inverse: "about") }`;
-const folder = mkdtempSync(join(tmpdir(), 'instaface-files-'));
+const folder = testFolder();
 let cluster: TestCluster;
 
 beforeAll(async () => {
   const schema = join(folder, 'types.graphql');
   writeFileSync(schema, types);
-  cluster = await startCluster({ nodes: 1, env: { INSTAFACE_SCHEMA: schema } });
+  cluster = await startSteadyCluster({ nodes: 1, env: { INSTAFACE_SCHEMA: schema } });
 });
-afterAll(async () => {
-  await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
-});
+afterAll(() => cluster?.stop());
 
 function write(name: string, content: string): string {
   const file = join(folder, name);
@@ -45,8 +41,7 @@ async function instaface(
   file: string,
   ...flags: string[]
 ): Promise<Record<string, unknown>> {
-  const args = [ownProgram, command, file, ...flags, '--url', cluster.urls.join(','), '--json'];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 60_000 });
+  const stdout = await runCommand([command, file, ...flags, '--url', cluster.urls.join(','), '--json']);
   return JSON.parse(stdout) as Record<string, unknown>;
 }
 
@@ -262,11 +257,8 @@ test('an interrupted import begins again if options, file or cluster are others,
 });
 
 test('an import can read standard input, and a dry run imports nothing', async () => {
-  const child = spawn(process.execPath, [ownProgram, 'import', '-', '--dry-run'], {
-    stdio: ['pipe', 'pipe', 'ignore'],
-  });
-  child.stdin.end('Friends 2024\n\nnew1;new2\nnew2;new3\n');
-  const said = await text(child.stdout);
+  const input = 'Friends 2024\n\nnew1;new2\nnew2;new3\n';
+  const said = await runCommand(['import', '-', '--dry-run', '--url', cluster.urls.join(',')], { input });
   expect(said).toMatch(
     /^-: edges separated by semicolons; columns: from, to; line 1 left out; .*\nwould import 3 entities and 2 /,
   );

@@ -6,12 +6,17 @@ import { sendHeavyRequests } from '#tests/fuzz/heavy-requests.ts';
 import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { circleAnswers, circleQuery, writeCircle } from '#tests/support/graphs/circle-of-people.ts';
 import { withWatchedCluster } from '#tests/support/cluster/watched-cluster.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const answeredMsMax = 60_000;
 const testBoundMs = 300_000;
 const electionMs = timingSettings.tickMs.fallback * timingSettings.electionTimeoutTicks.fallback;
 /** The cache has the smallest size. Everybody together is a few times as large. */
-const env = { INSTAFACE_CACHE_BYTES_MAX: String(1024 * 1024), INSTAFACE_READ_DEADLINE_MS: String(answeredMsMax) };
+const env = {
+  ...steadyEnv,
+  INSTAFACE_CACHE_BYTES_MAX: String(1024 * 1024),
+  INSTAFACE_READ_DEADLINE_MS: String(answeredMsMax),
+};
 
 test(
   'a query for tens of thousands of values leaves every node time for its heartbeats',

@@ -1,14 +1,14 @@
 // Goal: `useLiveList` shows the beginning of any list without a gap or a duplicate, follows all of it, and drops nothing that is still there.
 // Method: React without a browser, in StrictMode, against three nodes. Each render is recorded and checked. LIST_SEED repeats the changes.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { type Client, connect } from '#server/client/client.ts';
 import { type ListPage, useLiveList } from '#server/client/react.ts';
 import { runStrictly } from '#server/client/testing/run-strictly.ts';
 import { drawer } from '#server/gateway/testing/answer-comparison.ts';
-import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 
 const seed = Number(process.env['LIST_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`LIST_SEED=${seed}`);
@@ -45,18 +45,19 @@ const ranked = `${head} @live(throttle: 200) {
   books(where: { shelf: { id: { eq: $shelf } } }, orderBy: { rank: ASC }, first: $first, after: $after) ${page} }`;
 const list = (data: Data) => data.books ?? data.shelf?.books;
 
-const folder = mkdtempSync(join(tmpdir(), 'instaface-lists-'));
+const folder = testFolder();
 let cluster: TestCluster;
 let writer: Client;
 beforeAll(async () => {
   writeFileSync(join(folder, 'instaface.graphql'), schema);
-  cluster = await startCluster({ env: { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql'), INSTAFACE_SOCIAL: '0' } });
+  cluster = await startSteadyCluster({
+    env: { INSTAFACE_SCHEMA: join(folder, 'instaface.graphql'), INSTAFACE_SOCIAL: '0' },
+  });
   writer = connect(cluster.urls);
 });
 afterAll(async () => {
   writer?.close();
   await cluster?.stop();
-  rmSync(folder, { recursive: true });
 });
 
 async function write(...operations: readonly object[]): Promise<string[]> {
@@ -90,8 +91,15 @@ async function idsOf(query: string, shelf: string): Promise<string[]> {
   }
 }
 
-function show(query: string, variables: { readonly shelf: string; readonly first: number }, repeats = false) {
+function show(
+  query: string,
+  variables: { readonly shelf: string; readonly first: number },
+  repeats = false,
+  from?: string,
+) {
   const graph = connect(cluster.urls);
+  // Its node may lag behind that of the writer.
+  graph.connection.see(writer.connection.seen);
   const watch = graph.watch.bind(graph);
   const queries = { open: 0, most: 0, all: 0 };
   vi.spyOn(graph, 'watch').mockImplementation((operation, sink) => {
@@ -101,7 +109,7 @@ function show(query: string, variables: { readonly shelf: string; readonly first
   });
   const renders: string[][] = [];
   const useList = () => {
-    const result = useLiveList(graph, query, variables, { list, repeats });
+    const result = useLiveList(graph, query, variables, { list, repeats, from });
     renders.push(result.edges.map(({ node }) => node.id));
     return result;
   };
@@ -180,40 +188,36 @@ test.each([
   { name: 'an association list', query: newest },
   { name: 'a sorted list', query: ranked },
   { name: 'a list along paths', query: merged },
-])(
-  '$name stays whole while entries are added, removed and moved, and nodes fail',
-  async ({ query }) => {
-    const { shelf } = await newShelf(150);
-    const shown = show(query, { shelf, first: 4 });
-    await shown.loadUpTo(60);
-    const draw = drawer(seed);
-    const gone: string[] = [];
-    for (let step = 1; step <= 45; step++) {
-      // The last entries stay, so that none of the others moves beyond the end.
-      const id = shown.ids()[draw(40)] ?? '';
-      const edge = { from: shelf, type: 'holds', to: id };
-      const move = { updateBook: { id, rank: draw(30) - step } };
-      const kind = draw(4);
-      if (kind === 0) await addBooks(shelf, 1 + draw(9), draw(20) - step);
-      else if (kind === 1) gone.push(id);
-      else await write(move, { removeAssociation: edge }, { addAssociation: edge });
-      if (kind === 1) await remove(id);
-      if (step % 15 === 5) {
-        const { origin } = shown.graph.connection;
-        const node = step === 20 ? await cluster.leader() : cluster.nodes.find(({ url }) => url === origin);
-        node?.signal('SIGKILL');
-        await addBooks(shelf, 6, -step);
-        cluster.start();
-        await cluster.waitUntilReady();
-      }
-      const all = await idsOf(query, shelf);
-      await expect.poll(() => shown.ids().filter((each, nth) => each !== all[nth]), soon).toEqual([]);
+])('$name stays whole while entries are added, removed and moved, and nodes fail', async ({ query }) => {
+  const { shelf } = await newShelf(150);
+  const shown = show(query, { shelf, first: 4 });
+  await shown.loadUpTo(60);
+  const draw = drawer(seed);
+  const gone: string[] = [];
+  for (let step = 1; step <= 45; step++) {
+    // The last entries stay, so that none of the others moves beyond the end.
+    const id = shown.ids()[draw(40)] ?? '';
+    const edge = { from: shelf, type: 'holds', to: id };
+    const move = { updateBook: { id, rank: draw(30) - step } };
+    const kind = draw(4);
+    if (kind === 0) await addBooks(shelf, 1 + draw(9), draw(20) - step);
+    else if (kind === 1) gone.push(id);
+    else await write(move, { removeAssociation: edge }, { addAssociation: edge });
+    if (kind === 1) await remove(id);
+    if (step % 15 === 5) {
+      const { origin } = shown.graph.connection;
+      const node = step === 20 ? await cluster.leader() : cluster.nodes.find(({ url }) => url === origin);
+      await node?.kill();
+      await addBooks(shelf, 6, -step);
+      cluster.start();
+      await cluster.waitUntilReady();
     }
-    expect(shown.result().error).toBeUndefined();
-    shown.expectSteady(gone);
-  },
-  180_000,
-);
+    const all = await idsOf(query, shelf);
+    await expect.poll(() => shown.ids().filter((each, nth) => each !== all[nth]), soon).toEqual([]);
+  }
+  expect(shown.result().error).toBeUndefined();
+  shown.expectSteady(gone);
+});
 
 test('with `repeats`, a node is shown once for each of its entries', async () => {
   const { shelf, books } = await newShelf(6);
@@ -225,7 +229,7 @@ test('with `repeats`, a node is shown once for each of its entries', async () =>
   expect(shown.ids()).toEqual(await idsOf(query, shelf));
 });
 
-test('goes on after short and empty pages', { timeout: 240_000 }, async () => {
+test('goes on after short and empty pages', async () => {
   const { shelf } = await newShelf(0);
   const oldest = await addBooks(shelf, 3, -3);
   await addBooks(shelf, 20_100);
@@ -273,4 +277,47 @@ test('stops at 40 pages, and says so', async () => {
   await shown.loadUpTo(45);
   expect(shown.ids()).toEqual((await idsOf(newest, shelf)).slice(0, 40));
   expect(shown.result()).toMatchObject({ hasMore: true, error: { extensions: { code: 'LIMIT_EXCEEDED' } } });
+});
+
+function bothWays(query: string): string {
+  return query
+    .replace('$after: String', '$after: String, $last: Int, $before: String')
+    .replace('after: $after', 'after: $after, last: $last, before: $before')
+    .replace('endCursor', 'endCursor hasPreviousPage startCursor');
+}
+
+test.each(Object.entries({ newest, merged, ranked }))('the %s list grows both ways from an entry', async (_, query) => {
+  const { shelf } = await newShelf(14);
+  const edges = list(await writer.query<Data>(query, { shelf }))?.edges ?? [];
+  const all = edges.map(({ node }) => node.id);
+  const shown = show(bothWays(query), { shelf, first: 3 }, false, edges[5]?.cursor);
+  await expect.poll(shown.ids, soon).toEqual(all.slice(2, 8));
+  expect(shown.result()).toMatchObject({ hasPrevious: true, hasMore: true });
+  shown.result().loadMore();
+  await expect.poll(shown.ids, soon).toEqual(all.slice(2, 11));
+  shown.result().loadPrevious();
+  await expect.poll(shown.ids, soon).toEqual(all.slice(0, 11));
+  expect(shown.result().hasPrevious).toBe(false);
+  // The entry itself and its neighbour go, and more than a page arrives at the start.
+  const gone = all.slice(4, 6);
+  await remove(...gone);
+  await addBooks(shelf, 8, -8);
+  await expect.poll(shown.ids, soon).toEqual((await idsOf(query, shelf)).slice(0, 18));
+  shown.expectSteady(gone);
+});
+
+test('a list that opens at its end shows what is added there, by the time that `untilShown` resolves', async () => {
+  const { shelf, books } = await newShelf(6);
+  const shown = show(bothWays(ranked), { shelf, first: 2 }, false, 'end');
+  await expect.poll(shown.ids, soon).toEqual(books.slice(4));
+  const added = await addBooks(shelf, 5, 6);
+  shown.graph.connection.see(writer.connection.seen);
+  expect(await shown.graph.untilShown(soon.timeout)).toBe(true);
+  expect(shown.ids()).toEqual([...books.slice(4), ...added]);
+  expect(shown.result()).toMatchObject({ hasPrevious: true, hasMore: false });
+});
+
+test('says why a query cannot be paged backwards', async () => {
+  const shown = show(newest, { shelf: (await newShelf(3)).shelf, first: 2 }, false, 'end');
+  await expect.poll(() => shown.result().error?.message, soon).toContain('must use `$last` and `$before`');
 });

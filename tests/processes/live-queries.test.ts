@@ -5,13 +5,12 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { RandomChanges, type Send } from '#server/gateway/testing/random-changes.ts';
 import { drawer } from '#server/gateway/testing/answer-comparison.ts';
-import { ask, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const seed = Number(process.env['LIVE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`LIVE_SEED=${seed}`);
 const changesPerRound = 150;
-const boundMs = 120_000;
 
 const fields =
   'handle name friends(first: 3) { totalCount nodes { name } } statuses(first: 2) { nodes { text likedBy { totalCount } } }';
@@ -25,8 +24,8 @@ const queries = [
 let cluster: TestCluster;
 const clients: Client[] = [];
 beforeAll(async () => {
-  cluster = await startCluster();
-}, boundMs);
+  cluster = await startSteadyCluster();
+});
 afterAll(async () => {
   for (const client of clients) await client.dispose();
   await cluster?.stop();
@@ -40,7 +39,7 @@ function follow(client: Client, query: string): { readonly last: () => unknown }
   return { last: () => last };
 }
 
-test('every client of a live query ends up with the current answer', { timeout: 2 * boundMs }, async () => {
+test('every client of a live query ends up with the current answer', async () => {
   const followed = cluster.nodes.flatMap(({ url }) => {
     const socketUrl = `${url.replace('http', 'ws')}/graphql`;
     const retry = { retryAttempts: 1_000, retryWait: () => new Promise<void>((resolve) => setTimeout(resolve, 100)) };
@@ -72,9 +71,9 @@ test('every client of a live query ends up with the current answer', { timeout: 
   await checkAnswers();
   const leader = await cluster.leader();
   const changing = change();
-  leader.signal('SIGKILL');
+  const killed = leader.kill();
   await changing;
-  await waitFor('the leader to be gone', () => !leader.running);
+  await killed;
   leader.start();
   await cluster.waitUntilReady();
   await change();

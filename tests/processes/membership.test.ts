@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { addNode, removeNode, status } from '#server/command-line/cluster-commands.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import type { ClusterStatus } from '#server/command-line/status-table.ts';
-import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster, untilCurrent, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -19,7 +19,7 @@ let cluster: TestCluster;
 const later: NodeProcess[] = [];
 
 beforeAll(async () => {
-  cluster = await startCluster();
+  cluster = await startSteadyCluster();
 });
 afterAll(async () => {
   for (const node of later) await node.stop(5_000);
@@ -103,18 +103,18 @@ test('nothing is lost while members are added, removed and given a new disk unde
   // other addresses.
   const wiped = rest.find((node) => node !== n1 && node !== fourth);
   if (wiped === undefined) throw new Error('a node is needed whose disk is lost');
-  wiped.signal('SIGKILL');
-  await wiped.stop(5_000);
+  await wiped.kill();
   rmSync(wiped.folder, { recursive: true, force: true });
   const others = rest.filter((node) => node !== wiped);
   const target = { urls: others.map(({ url }) => url), json: false };
   wiped.start();
   await becomesLive(wiped);
+  // It may have been the leader, and commands do not wait long for the next one.
+  for (const { url } of others) await untilCurrent(url);
   await removeNode(target, wiped.options.id);
   await addNode(target, memberOf(wiped));
   await more();
-  fourth.signal('SIGKILL');
-  await fourth.stop(5_000);
+  await fourth.kill();
   fourth.start();
   await waitFor('n4 to be ready again', async () => (await fourth.health(500))?.ready === true, processStartMsMax);
   await more();
@@ -129,4 +129,4 @@ test('nothing is lost while members are added, removed and given a new disk unde
     expect(check.acknowledged).toBeGreaterThan(150);
     expect([check.lost, check.doubled]).toEqual([[], []]);
   }
-}, 180_000);
+});

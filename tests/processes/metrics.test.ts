@@ -6,17 +6,16 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { removeNode } from '#server/command-line/cluster-commands.ts';
-import { ask, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { createAuthor } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const startBoundMs = 60_000;
 const server = join(import.meta.dirname, '../../server');
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster();
-}, startBoundMs);
+  cluster = await startSteadyCluster();
+});
 
 afterAll(() => cluster.stop());
 
@@ -38,14 +37,18 @@ test('operations, errors, subscriptions, syncs of the log and closed links are c
   if (follower === undefined) throw new Error('no follower');
   await createAuthor(leader.url);
   await ask(leader.url, '{ user(id: "nonsense") { id } }').catch(() => undefined);
-  const metrics = await metricsOf(leader.url);
+  // A node shows the earlier numbers of a thread that is slow to answer.
+  const metrics = await waitFor('the error to be counted', async () => {
+    const text = await metricsOf(leader.url);
+    return sumOf(text, 'instaface_operation_errors_total', 'code="BAD_INPUT"') > 0 && text;
+  });
   expect(sumOf(metrics, 'instaface_operation_seconds_count', 'kind="mutation"')).toBeGreaterThan(0);
   expect(sumOf(metrics, 'instaface_operation_runs_count')).toBeGreaterThan(1);
   expect(sumOf(metrics, 'instaface_operation_errors_total', 'code="BAD_INPUT"')).toBe(1);
   expect(sumOf(metrics, 'instaface_log_sync_seconds_count')).toBeGreaterThan(0);
 
   for (let times = 0; times < 3; times += 1) await ask(leader.url, '{ users(first: 1) { nodes { handle } } }');
-  expect(sumOf(await metricsOf(leader.url), 'instaface_kept_answer_hits_total')).toBe(1);
+  await expect.poll(async () => sumOf(await metricsOf(leader.url), 'instaface_kept_answer_hits_total')).toBe(1);
 
   const stop = new AbortController();
   const stream = await fetch(`${leader.url}/graphql`, {
@@ -60,7 +63,7 @@ test('operations, errors, subscriptions, syncs of the log and closed links are c
   await stream.text().catch(() => undefined);
   await waitFor('its end to be counted', async () => (await open()) === 0);
 
-  follower.signal('SIGKILL');
+  await follower.kill();
   await waitFor('the closed links to be counted', async () => {
     return sumOf(await metricsOf(leader.url), 'instaface_links_closed_total') > 0;
   });

@@ -3,11 +3,11 @@
  * certificates of one authority, another one with a certificate of another authority, and one with a secret instead.
  */
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import {
   authorityIn,
   hasOpenssl,
@@ -42,8 +42,7 @@ describe.skipIf(!hasOpenssl())('nodes with certificates (made with openssl)', ()
     'serve without a secret, even after a change of leader, and accept no strangers',
     { timeout: testBoundMs },
     async () => {
-      const folder = mkdtempSync(join(tmpdir(), 'mutual-tls-'));
-      onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+      const folder = testFolder();
       const authority = (name: string): ((node: string) => CertificateFiles) => {
         mkdirSync(join(folder, name));
         return authorityIn(join(folder, name));

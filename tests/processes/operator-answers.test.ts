@@ -2,9 +2,8 @@
 // Method: three node processes. Nodes are unplugged, links are cut and leaders are changed many times through one of them, since the news
 // of the change races with the answer.
 import { expect, onTestFinished, test } from 'vitest';
-import { askUntilAnswered, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 
-const testBoundMs = 60_000;
 const rounds = 200;
 const transfers = 12;
 
@@ -24,8 +23,8 @@ interface Led {
   readonly leader: { readonly id: string } | null;
 }
 
-test('the answer to a command shows the cluster after the command', { timeout: testBoundMs }, async () => {
-  const cluster = await startCluster();
+test('the answer to a command shows the cluster after the command', async () => {
+  const cluster = await startSteadyCluster();
   onTestFinished(() => cluster.stop());
   const { url, options } = await cluster.leader();
   const [node = ''] = (await cluster.followers()).map((follower) => follower.options.id);

@@ -1,21 +1,23 @@
-// Goal: an app keeps its types in a file next to it, outside the checkout. Method: the commands and the file of docs/types.md, in an empty
+// Goal: an app keeps its types in a file next to it, outside the checkout. Method: the commands and the file of the manual, in an empty
 // folder, with real processes: start, write, restart, check, export; then types in place of the built-in ones.
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { ask, askForData } from '#tests/support/cluster/cluster-process.ts';
 import { codeBlocks } from '#tests/support/docs-blocks.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const page = join(root, 'docs/types.md');
 const [photos] = codeBlocks(page, { chapter: 'Declare', language: 'graphql' });
-const [start] = codeBlocks(page, { chapter: 'Start', language: 'sh' });
+const [start] = codeBlocks(join(root, 'docs/command-line.md'), { chapter: 'In a clone', language: 'sh' });
 const boundMs = 120_000;
+const env = { ...process.env, ...steadyEnv };
 
 let app: string;
 let url: string;
@@ -23,19 +25,18 @@ let appFolder: string;
 let running: { readonly up: ChildProcess; readonly ended: Promise<unknown> } | null = null;
 
 beforeAll(async () => {
-  app = mkdtempSync(join(tmpdir(), 'app-'));
+  app = testFolder();
   writeFileSync(join(app, 'instaface.graphql'), photos?.text ?? '');
   const [port, peerPort] = await freePorts(2);
   url = `http://127.0.0.1:${port}`;
   appFolder = `--nodes 1 --port ${port} --peer-port ${peerPort} --no-bot`;
 });
 afterEach(stop);
-afterAll(() => rmSync(app, { recursive: true, force: true }));
 
 /** The command of the page, from the folder of the app. */
 async function up(options: string): Promise<string> {
   const command = (start?.text ?? '').trim().replace('../instaface', root);
-  const process = spawn('bash', ['-c', `exec ${command} ${appFolder} ${options}`], { cwd: app, stdio: 'pipe' });
+  const process = spawn('bash', ['-c', `exec ${command} ${appFolder} ${options}`], { cwd: app, stdio: 'pipe', env });
   let output = '';
   for (const stream of [process.stdout, process.stderr])
     stream.on('data', (text: Buffer) => (output += text.toString()));
@@ -98,7 +99,7 @@ test('types of a file are served, kept over a restart, and exported', { timeout:
   expect(await askForData(url, find)).toEqual(found);
 });
 
-test('a wrong file is refused with all of its errors, by `check` and by `up`', { timeout: 2 * boundMs }, async () => {
+test('a wrong file is refused with all of its errors, by `check` and by `up`', async () => {
   const wrong = 'type Photo @entity(key: "name") {\n  url: Sting\n  owner: User! @association(type: "ownedby")\n}\n';
   writeFileSync(join(app, 'wrong.graphql'), wrong);
   const errors = [1, 2, 3].map((line) => expect.stringMatching(`wrong.graphql:${line}: `));
@@ -108,7 +109,7 @@ test('a wrong file is refused with all of its errors, by `check` and by `up`', {
   expect(output.split('\n').filter((line) => line.includes('wrong.graphql:'))).toEqual(errors);
 });
 
-test('the types of an app can take the place of users and statuses', { timeout: 2 * boundMs }, async () => {
+test('the types of an app can take the place of users and statuses', async () => {
   const shop = 'type User @entity(key: "email") { email: String! }';
   writeFileSync(join(app, 'shop.graphql'), shop);
   const { stdout } = instaface('schema', '--schema', 'shop.graphql', '--no-social');

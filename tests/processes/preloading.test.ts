@@ -6,6 +6,7 @@ import { coolDown, startForgetfulCluster } from '#tests/support/cluster/cold-clu
 import { metricOf, untilPreloaded } from '#tests/support/cluster/preloading.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
 import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 
 const people = 700;
 const createUser = `mutation ($handle: String!, $key: String!) {
@@ -20,7 +21,7 @@ describeWithService('a restarted cluster', server, (database) => {
   test('reads and writes without its database, also under a new leader', async () => {
     const cluster = await startForgetfulCluster({
       databaseUrl: database.freshUrl(),
-      env: { INSTAFACE_PRELOAD_PERCENT: '75' },
+      env: { ...steadyEnv, INSTAFACE_PRELOAD_PERCENT: '75' },
     });
     onTestFinished(() => cluster.stop());
     const [url = ''] = cluster.urls;
@@ -40,12 +41,14 @@ describeWithService('a restarted cluster', server, (database) => {
     await coolDown(cluster);
     for (const each of cluster.urls) await untilPreloaded(each);
     // The first node has a gateway thread.
-    expect(await Promise.all(cluster.urls.map((each) => metricOf(each, 'instaface_cache_whole')))).toEqual([2, 1, 1]);
+    await expect
+      .poll(() => Promise.all(cluster.urls.map((each) => metricOf(each, 'instaface_cache_whole'))))
+      .toEqual([2, 1, 1]);
     expect(await askForData(url, createUser, early)).toEqual(created);
 
     await database.kill();
     const leader = await cluster.leader();
-    leader.signal('SIGKILL');
+    await leader.kill();
     for (const [nth, { url: left }] of cluster.nodes.filter((node) => node !== leader).entries()) {
       await askUntilAnswered(left, createUser, { handle: `new${nth}`, key: `order-${3 + nth}` });
       const taken = await ask(left, createUser, { handle: 'p5', key: `order-${5 + nth}` });

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { addNode, removeNode, status } from '#server/command-line/cluster-commands.ts';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
 import type { ClusterStatus } from '#server/command-line/status-table.ts';
-import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -17,7 +17,7 @@ let cluster: TestCluster;
 let exits = 0;
 
 beforeAll(async () => {
-  cluster = await startCluster({ onExit: () => (exits += 1) });
+  cluster = await startSteadyCluster({ onExit: () => (exits += 1) });
 });
 afterAll(() => cluster?.stop());
 
@@ -53,6 +53,7 @@ test('a node that may have forgotten its vote stays in quarantine until it is re
   };
   await more();
   await damaged.stop(5_000);
+  await waitFor('its end to be reported', () => exits > 0);
   damageLog(damaged);
   exits = 0;
   damaged.start();
@@ -72,13 +73,13 @@ test('a node that may have forgotten its vote stays in quarantine until it is re
   for (const part of [`instaface remove ${id}`, `empty ${damaged.folder}`, add]) expect(reason).toContain(part);
   expect((await fetch(`${damaged.url}/health/live`)).status).toBe(200);
   await more();
-  expect(await memberNamed(urls, id)).toMatchObject({ reachable: false, voter: true });
+  await expect.poll(() => memberNamed(urls, id)).toMatchObject({ reachable: false, voter: true });
 
   await removeNode({ urls, json: false }, id);
   rmSync(damaged.folder, { recursive: true });
   await addNode({ urls, json: false }, { id, peerUrl: `127.0.0.1:${peerPort}`, publicUrl: damaged.url, voter: true });
   await waitFor('the node to be ready', async () => (await damaged.health(500))?.ready === true, processStartMsMax);
-  expect(await memberNamed(urls, id)).toMatchObject({ voter: true, reachable: true });
+  await expect.poll(() => memberNamed(urls, id)).toMatchObject({ voter: true, reachable: true });
   expect(exits, 'its process never ended').toBe(0);
   expect(Number(readFileSync(join(damaged.folder, 'node.pid'), 'utf8'))).toBe(damaged.pid);
   await more();
@@ -87,4 +88,4 @@ test('a node that may have forgotten its vote stays in quarantine until it is re
     const check = await checkJournal(node.url, author, readJournal(journal));
     expect([check.lost, check.doubled]).toEqual([[], []]);
   }
-}, 180_000);
+});

@@ -7,14 +7,21 @@ import type { ClusterStatus } from '#server/command-line/status-table.ts';
 import { gapEntries } from '#server/graph/cluster-identity.ts';
 import { addNode, removeNode, status } from '#server/command-line/cluster-commands.ts';
 import { recoverCommand } from '#server/command-line/database-commands.ts';
-import { ask, askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import {
+  ask,
+  askForData,
+  healthOf,
+  startSteadyCluster,
+  untilCurrent,
+  type TestCluster,
+} from '#tests/support/cluster/cluster-process.ts';
 import { contentsQuery, type GraphContents } from '#tests/support/graphs/graph-contents.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster();
+  cluster = await startSteadyCluster();
 });
 afterAll(async () => {
   await cluster?.stop();
@@ -111,8 +118,10 @@ test('a cluster without any log continues from its database, and refuses its old
   // n3 has its old log. The others refuse it, and it wins no election.
   const { node } = { node: cluster.node('n3') };
   await waitFor('the handshake to be refused', () => /WRONG_CLUSTER/.test(node.lastLines(400)), 30_000);
-  expect((await node.health(1_000))?.ready).not.toBe(true);
-  expect(await errorOf(node.url, '{ cluster { id } users(first: 1) { nodes { id } } }')).toBe('NO_LEADER');
+  expect((await healthOf(node)).ready).toBe(false);
+  await expect
+    .poll(() => errorOf(node.url, '{ cluster { id } users(first: 1) { nodes { id } } }'), { timeout: 60_000 })
+    .toBe('NO_LEADER');
 
   // n3 comes back like any node that lost its disk. Then it refuses reads at indexes in the gap, as the others do.
   await removeNode({ urls: cluster.urls.slice(0, 2), json: false }, 'n3');
@@ -125,9 +134,10 @@ test('a cluster without any log continues from its database, and refuses its old
   const count = (atLeast: number, consistency = 'SESSION'): string =>
     `query @read(consistency: ${consistency}, atLeast: "${atLeast}") { users(first: 1) { totalCount } }`;
   for (const each of cluster.urls) {
+    await untilCurrent(each);
     for (const gone of [end + 1, end + gapEntries - 1]) expect(await errorOf(each, count(gone))).toBe('HISTORY_GONE');
     expect(await errorOf(each, count(end + 1, 'LINEARIZABLE'))).toBe('HISTORY_GONE');
     for (const known of [last, end, end + gapEntries, Number(later.createUser.commit.index)])
       expect(await askForData(each, count(known))).toEqual({ users: { totalCount: 21 } });
   }
-}, 240_000);
+});

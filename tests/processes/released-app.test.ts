@@ -1,36 +1,62 @@
-// Goal: the accounts, pictures, computed values and jobs that version 0.2.1 stored go on working, from its data folder and from its backup file.
-// Method: both are kept in `tests/fixtures/accounts`.
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+// Goal: the accounts, pictures, computed values, jobs, long texts and rules that released versions stored go on working,
+// from their data folders, backup files and archives. Method: these are kept in `tests/fixtures`.
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { restoreUntilCommand } from '#server/command-line/archive-commands.ts';
 import { recoverCommand, restoreCommand } from '#server/command-line/database-commands.ts';
-import { ask, askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
-import { readFixture } from '#tests/support/stored-data/data-fixture.ts';
-import { albumQuery, bearing, coverBytes, signIn, type AlbumAnswer } from '#tests/support/stored-data/fixture-app.ts';
+import { holdFile } from '#server/config/hold-file.ts';
+import { findCommits } from '#server/node/archive/find-commits.ts';
+import {
+  ask,
+  askForData,
+  askUntilAnswered,
+  startSteadyCluster,
+  type TestCluster,
+} from '#tests/support/cluster/cluster-process.ts';
+import { readFixture, type DataFixture } from '#tests/support/stored-data/data-fixture.ts';
+import {
+  albumQuery,
+  bearing,
+  coverBytes,
+  longText,
+  signIn,
+  type AlbumAnswer,
+} from '#tests/support/stored-data/fixture-app.ts';
 
-const fixture = readFixture('accounts');
-const env = { ...fixture.env, INSTAFACE_ACCOUNTS: '1' };
+const envOf = (fixture: DataFixture) => ({ ...fixture.env, INSTAFACE_ACCOUNTS: '1' });
 
-async function fromBackup(): Promise<TestCluster> {
-  const data = mkdtempSync(join(tmpdir(), 'instaface-restored-'));
-  try {
-    const command = { data, urls: [], yes: true };
-    await restoreCommand({ ...command, file: fixture.backup });
-    await recoverCommand({ ...command, members: ['n1'], json: true });
-    return await startCluster({ nodes: 1, data, env });
-  } finally {
-    rmSync(data, { recursive: true, force: true });
+const fromFolder = (fixture: DataFixture) => startSteadyCluster({ data: fixture.data, env: envOf(fixture) });
+
+/** With an archive, it restores the graph of the commit before an essay was deleted. */
+async function fromBackup(fixture: DataFixture): Promise<TestCluster> {
+  const { archive, backup: file } = fixture;
+  const data = testFolder();
+  const command = { data, file, urls: [], yes: true, members: ['n1'], json: true };
+  if (existsSync(archive)) {
+    let deletion = 0;
+    for await (const found of findCommits({ archive }))
+      if ('changes' in found && 'deleted Essay' in found.changes) deletion = found.commit;
+    const until = { kind: 'commit', index: deletion - 1 } as const;
+    await restoreUntilCommand({ ...command, archive, until, ignoreSessions: false });
+    rmSync(join(data, 'n1', holdFile));
+  } else {
+    await restoreCommand(command);
+    await recoverCommand(command);
   }
+  return await startSteadyCluster({ nodes: 1, data, env: envOf(fixture) });
 }
 
 describe.each([
-  ['data folder', () => startCluster({ data: fixture.data, env })],
-  ['backup file', fromBackup],
-])('the %s of 0.2.1', (_, start) => {
+  ['data folder of 0.2.1', 'accounts', fromFolder],
+  ['backup file of 0.2.1', 'accounts', fromBackup],
+  ['data folder of 0.3.0', 'archive', fromFolder],
+  ['backup file and archive of 0.3.0', 'archive', fromBackup],
+] as const)('the %s', (_, fixture, start) => {
   let cluster: TestCluster;
   beforeAll(async () => {
-    cluster = await start();
+    cluster = await start(readFixture(fixture));
   });
   afterAll(() => cluster?.stop());
 
@@ -39,13 +65,14 @@ describe.each([
 
   test('everybody signs in as themselves, and only the operator is one', async () => {
     const codes = [];
-    for (const name of ['mira', 'Mira', 'noor'] as const) {
+    const others = fixture === 'accounts' ? (['Mira', 'noor'] as const) : (['noor'] as const);
+    for (const name of ['mira', ...others] as const) {
       const { token, person } = await signIn(url(), name);
       expect(person.handle).toBe(name);
       const { errors } = await ask(url(), 'mutation { setAccount(name: "noor", operates: false) }', {}, bearing(token));
       codes.push(errors?.[0]?.extensions?.['code']);
     }
-    expect(codes).toEqual([undefined, 'FORBIDDEN', 'FORBIDDEN']);
+    expect(codes).toEqual([undefined, ...others.map(() => 'FORBIDDEN')]);
   });
 
   test('a request for a friendship is still open', async () => {
@@ -70,5 +97,19 @@ describe.each([
       updateJobs: { count: 1 },
     });
     await expect.poll(() => album(token), { timeout: 30_000 }).toMatchObject({ rating: 3, reviewCount: 3 });
+  });
+
+  if (fixture === 'accounts') return;
+
+  test('long texts are whole, and rules hide what they hid', async () => {
+    const query = '{ essays { nodes { title body notes } } }';
+    const essaysOf = async (name: 'mira' | 'noor') =>
+      askUntilAnswered(url(), query, {}, bearing((await signIn(url(), name)).token));
+    const open = { title: 'Open', body: longText, notes: null };
+    const lost = start === fromBackup ? [{ ...open, title: 'Lost' }] : [];
+    expect(await essaysOf('noor')).toEqual({ essays: { nodes: [...lost, open] } });
+    expect(await essaysOf('mira')).toMatchObject({
+      essays: { nodes: [...lost, { title: 'Denied' }, { title: 'Draft' }, { notes: `Notes: ${longText}` }] },
+    });
   });
 });

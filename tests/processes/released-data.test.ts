@@ -1,13 +1,13 @@
 // Goal: the data of every released version opens completely: a compacted log, a node that joined later, a declared type, recorded keys, and a
 // deletion of which some of five commits were made. Method: the folders are kept in `tests/fixtures`, with the answers that their API gave.
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { addNode, removeNode } from '#server/command-line/cluster-commands.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { openStore } from '#server/store/open-store.ts';
-import { ask, askForData, askUntilAnswered, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, askForData, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import type { TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import {
   fixtureNames,
@@ -18,10 +18,11 @@ import {
 } from '#tests/support/stored-data/data-fixture.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { copyProgram, type ProgramCopy } from '#tests/support/stored-data/program-copy.ts';
+import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** All statuses, also those whose authors have been deleted. */
-const statuses = { 'v0.1': 0, 'log-2': 706, 'log-2-search': 704, accounts: 617 } as const;
+const statuses = { 'v0.1': 0, 'log-2': 706, 'log-2-search': 704, accounts: 617, archive: 628 } as const;
 
 describe.each(fixtureNames)('the data of %s', (name) => {
   const fixture = readFixture(name);
@@ -32,11 +33,15 @@ describe.each(fixtureNames)('the data of %s', (name) => {
 
   beforeAll(async () => {
     program = copyProgram(fixture.schemaFiles);
-    cluster = await startCluster({ data: fixture.data, program: program.program, env: fixture.env });
+    cluster = await startSteadyCluster({
+      data: fixture.data,
+      program: program.program,
+      env: fixture.env,
+      overrides: ({ nth }) => ({ env: { ...fixture.env, ...(nth === 1 && sqlOnly) } }),
+    });
   });
   afterAll(async () => {
     await cluster?.stop();
-    program?.remove();
   });
 
   async function codeOfCreating(type: string, properties: object): Promise<unknown> {
@@ -101,8 +106,7 @@ describe.each(fixtureNames)('the data of %s', (name) => {
   });
 
   test('recorded idempotency keys still return their outcomes', async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-keys-'));
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const folder = testFolder();
     const file = join(folder, 'graph.db');
     cpSync(join(fixture.data, 'graph.db'), file);
     const log = { info: () => {}, warn: () => {} };

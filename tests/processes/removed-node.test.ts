@@ -5,24 +5,28 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { addNode, removeNode } from '#server/command-line/cluster-commands.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { healthOf, startSteadyCluster, untilCurrent } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 test('a removed node that is started again logs its removal once, and stops campaigning', async () => {
-  const cluster = await startCluster();
+  const cluster = await startSteadyCluster();
   onTestFinished(() => cluster.stop());
   const first = cluster.node('n1').options;
   const [port = 0, peerPort = 0] = await freePorts(2);
   const peers = `n1=127.0.0.1:${first.peerPort},n4=127.0.0.1:${peerPort}`;
-  const n4 = new NodeProcess({ ...first, id: 'n4', port, peerPort, peers, publicUrls: '' });
+  // It learns of its removal when it campaigns, so it has the usual timeout.
+  const env = { ...first.env, INSTAFACE_ELECTION_TIMEOUT_TICKS: '14' };
+  const n4 = new NodeProcess({ ...first, env, id: 'n4', port, peerPort, peers, publicUrls: '' });
   onTestFinished(() => n4.stop(5_000));
   const target = { urls: cluster.urls, json: false };
   n4.start();
   await addNode(target, { id: 'n4', peerUrl: `127.0.0.1:${peerPort}`, publicUrl: n4.url, voter: true });
+  // The others can commit its promotion without it.
+  await untilCurrent(n4.url);
   await n4.stop(5_000);
   await removeNode(target, 'n4');
-  const term = (await cluster.leader()).health(500).then((health) => health?.['term']);
+  const term = (await healthOf(await cluster.leader()))['term'];
 
   const logged = (text: string): number => readFileSync(join(n4.folder, 'node.log'), 'utf8').split(text).length - 1;
   for (const starts of [1, 2]) {
@@ -34,5 +38,5 @@ test('a removed node that is started again logs its removal once, and stops camp
     await n4.stop(5_000);
   }
   expect(logged('"code":"REMOVED"')).toBe(2);
-  expect((await (await cluster.leader()).health(500))?.['term']).toBe(await term);
-}, 180_000);
+  expect((await healthOf(await cluster.leader()))['term']).toBe(term);
+});

@@ -3,11 +3,11 @@
 // writes to and reads from every node with the names of that node's schema. `instaface check` reports the effect of the change, before and
 // after it.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const boundMs = 180_000;
@@ -29,18 +29,15 @@ let folder: string;
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'renamed-'));
-  cluster = await startCluster({
+  folder = testFolder();
+  cluster = await startSteadyCluster({
     overrides: ({ id }) => {
       writeFileSync(join(folder, `${id}.graphql`), before);
       return { env: { INSTAFACE_SCHEMA: join(folder, `${id}.graphql`) } };
     },
   });
-}, boundMs);
-afterAll(async () => {
-  await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
+afterAll(() => cluster?.stop());
 
 function check(schema: string) {
   writeFileSync(join(folder, 'next.graphql'), schema);

@@ -6,7 +6,13 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { status } from '#server/command-line/cluster-commands.ts';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import {
+  askForData,
+  healthOf,
+  startSteadyCluster,
+  untilCurrent,
+  type TestCluster,
+} from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 /** On a machine that is busy with other tests. */
@@ -14,7 +20,7 @@ const processStartMsMax = 30_000;
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startCluster();
+  cluster = await startSteadyCluster();
 });
 afterAll(() => cluster?.stop());
 
@@ -48,8 +54,8 @@ test('operators see that a node repairs its log, until the log is complete', asy
   const [damaged] = await cluster.followers();
   if (damaged === undefined) throw new Error('a follower is needed');
   const { id } = damaged.options;
-  const whole = await damaged.health(1_000);
-  expect(whole).toMatchObject({ ready: true, degraded: [] });
+  await untilCurrent(damaged.url);
+  await expect.poll(() => healthOf(damaged)).toMatchObject({ ready: true, degraded: [] });
   await Promise.all(cluster.nodes.map((node) => node.stop(10_000)));
   flipBit(damaged, 'repaired-4');
 
@@ -85,4 +91,4 @@ test('operators see that a node repairs its log, until the log is complete', asy
       return seen.nodes.every(({ repairing }) => !repairing);
     });
   }
-}, 120_000);
+});

@@ -3,15 +3,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const startBoundMs = 60_000;
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ env: { INSTAFACE_LOG_LEVEL: 'debug' } });
-}, startBoundMs);
+  cluster = await startSteadyCluster({ env: { INSTAFACE_SLOW_OPERATION_MS: '0', INSTAFACE_LOG_LEVEL: 'debug' } });
+});
 
 afterAll(() => cluster.stop());
 

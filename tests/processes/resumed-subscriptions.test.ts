@@ -2,7 +2,7 @@
 // its node fails. Method: real processes, a client that writes all the time, lost connections, and two leaders killed one after the other.
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { followByServerSentEvents, followByWebSocket } from '#tests/support/cluster/followers.ts';
 import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
 import { missedBy, outOfOrder } from '#tests/support/cluster/received-events.ts';
@@ -10,7 +10,7 @@ import { waitFor } from '#tests/support/wait.ts';
 
 let cluster: TestCluster;
 beforeAll(async () => {
-  cluster = await startCluster();
+  cluster = await startSteadyCluster();
 });
 afterAll(() => cluster?.stop());
 
@@ -43,8 +43,7 @@ test('subscribers get every change in order, despite lost connections and two ki
   await progress();
   for (let kill = 0; kill < 2; kill += 1) {
     const leader = await cluster.leader();
-    leader.signal('SIGKILL');
-    await waitFor(`${leader.options.id} to be gone`, () => !leader.running);
+    await leader.kill();
     await progress();
     leader.start();
     await cluster.waitUntilReady();

@@ -3,36 +3,26 @@
  * clients with valid and invalid tokens, and services that do not answer. Then every line of every log is searched, and what commands
  * print.
  */
-import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { createClient } from 'graphql-ws';
 import { SignJWT } from 'jose';
 import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
-import { ownProgram } from '#server/config/program-folder.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { CommandProcess } from '#tests/support/command-process.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { ask, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const testBoundMs = 120_000;
 const stopTimeoutMs = 10_000;
 /** How long a changed file of tokens may take to count. Nodes check the file every few seconds. */
 const renewalBoundMs = 30_000;
-const run = promisify(execFile);
 
 /** A secret that begins with its name, followed by a text that occurs nowhere else. */
 const secretOf = (name: string): string => `${name}-${randomBytes(48).toString('hex')}`;
-
-function folder(): string {
-  const made = mkdtempSync(join(tmpdir(), 'secrets-'));
-  onTestFinished(() => rmSync(made, { recursive: true, force: true }));
-  return made;
-}
 
 const logOf = (node: NodeProcess): string => readFileSync(join(node.folder, 'node.log'), 'utf8');
 
@@ -53,8 +43,8 @@ function connectWith(cluster: TestCluster, token: string): Promise<void> {
   });
 }
 
-test('tokens, keys and the secret of the cluster stay out of logs', { timeout: testBoundMs }, async () => {
-  const temporary = folder();
+test('tokens, keys and the secret of the cluster stay out of logs', async () => {
+  const temporary = testFolder();
   const file = (name: string, text: string): string => {
     writeFileSync(join(temporary, name), text, { mode: 0o600 });
     return join(temporary, name);
@@ -69,7 +59,7 @@ test('tokens, keys and the secret of the cluster stay out of logs', { timeout: t
       .setExpirationTime('1h')
       .sign(Buffer.from(secret));
   const [signed, forged, wrong] = [await sign(jwtSecret), await sign(secretOf('other')), secretOf('wrong')];
-  const cluster = await startCluster({
+  const cluster = await startSteadyCluster({
     env: {
       INSTAFACE_LOG_LEVEL: 'debug',
       INSTAFACE_CLUSTER_SECRET: clusterSecret,
@@ -119,8 +109,8 @@ test('tokens, keys and the secret of the cluster stay out of logs', { timeout: t
   for (const node of cluster.nodes) expect(namesIn(logOf(node), secrets)).toEqual([]);
 });
 
-test('passwords of services stay out of logs and of what commands print', { timeout: testBoundMs }, async () => {
-  const temporary = folder();
+test('passwords of services stay out of logs and of what commands print', async () => {
+  const temporary = testFolder();
   const [port = 0, peerPort = 0, closed = 0] = await freePorts(3);
   const secrets = { database: secretOf('database'), redis: secretOf('redis'), cluster: secretOf('cluster') };
   const databaseUrl = `mysql://instaface:${secrets.database}@127.0.0.1:${closed}/instaface`;
@@ -141,7 +131,11 @@ test('passwords of services stay out of logs and of what commands print', { time
     });
     node.start();
     try {
-      await waitFor('the node to say which service does not answer', () => logOf(node).includes(`127.0.0.1:${closed}`));
+      await waitFor(
+        'the node to say which service does not answer',
+        () => logOf(node).includes(`127.0.0.1:${closed}`),
+        60_000,
+      );
       const seen = readFileSync(`/proc/${node.pid}/cmdline`, 'utf8');
       expect(namesIn(seen, secrets)).toEqual([]);
     } finally {
@@ -150,23 +144,15 @@ test('passwords of services stay out of logs and of what commands print', { time
     expect(namesIn(logOf(node), secrets)).toEqual([]);
   }
   const env = {
-    ...process.env,
     DATABASE_URL: databaseUrl,
     REDIS_URL: redisUrl,
     INSTAFACE_CLUSTER_SECRET: secrets.cluster,
   };
   const own = ['--id', 'n3', '--port', `${port}`, '--peer-port', `${peerPort}`, '--data', join(temporary, 'n3')];
   for (const args of [['config'], ['doctor', ...own]]) {
-    const printed = await run(process.execPath, [ownProgram, ...args], { env }).catch(
-      (error: unknown) => error as Printed,
-    );
+    const printed = await new CommandProcess(args, { env }).ended;
     const text = printed.stdout + printed.stderr;
     expect(text).toContain(`127.0.0.1:${closed}`);
     expect(namesIn(text, secrets)).toEqual([]);
   }
 });
-
-interface Printed {
-  readonly stdout: string;
-  readonly stderr: string;
-}

@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { ask, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -96,9 +96,9 @@ async function startReceiver() {
 
 const logOf = (node: NodeProcess): string => readFileSync(join(node.folder, 'node.log'), 'utf8');
 
-test('a mutation at a follower is one trace that includes the leader', { timeout: testBoundMs }, async () => {
+test('a mutation at a follower is one trace that includes the leader', async () => {
   const { spans, url } = await startReceiver();
-  const cluster = await startCluster({
+  const cluster = await startSteadyCluster({
     env: { OTEL_EXPORTER_OTLP_ENDPOINT: url, OTEL_EXPORTER_OTLP_HEADERS: `authorization=${password}` },
   });
   onTestFinished(() => cluster.stop());
@@ -167,10 +167,10 @@ test('a mutation at a follower is one trace that includes the leader', { timeout
   for (const node of cluster.nodes) expect(logOf(node)).not.toContain(password);
 });
 
-test('an unreachable receiver of traces only causes a line in the log', { timeout: testBoundMs }, async () => {
+test('an unreachable receiver of traces only causes a line in the log', async () => {
   const [closed = 0] = await freePorts(1);
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${closed}`, OTEL_EXPORTER_OTLP_TIMEOUT: '1000' };
-  const cluster = await startCluster({ nodes: 1, env });
+  const cluster = await startSteadyCluster({ nodes: 1, env });
   onTestFinished(() => cluster.stop());
   const [node] = cluster.nodes;
   if (node === undefined) throw new Error('no node');
@@ -198,7 +198,7 @@ test("a node sends the service that OpenTelemetry's variables set, in protobuf",
     server.closeAllConnections();
     server.close();
   });
-  const cluster = await startCluster({
+  const cluster = await startSteadyCluster({
     nodes: 1,
     env: {
       OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `http://127.0.0.1:${(server.address() as AddressInfo).port}/here`,

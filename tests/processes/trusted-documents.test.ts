@@ -1,22 +1,16 @@
 // Goal: nodes read the files of trusted documents that tools write, and answer clients that send the ids from these tools. Method: the
 // compiler of Relay, and graphql-codegen with its client preset.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { generate } from '@graphql-codegen/cli';
 import type { ConcreteRequest } from 'relay-runtime';
 import { expect, onTestFinished, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { readConfig } from '#server/config/read-config.ts';
 import { serveGateway, type ServedGateway } from '#server/gateway/testing/served-gateway.ts';
 import { compileForRelay } from '#tests/e2e/client-libraries/relay-artefacts.ts';
 
 const schema = resolve(import.meta.dirname, '../../schema/generated/schema.graphql');
-
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-documents-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 async function serveWith(file: string): Promise<ServedGateway> {
   const { trustedDocuments } = readConfig({ flags: { id: 'n1', trustedDocuments: file }, env: {} });
@@ -33,7 +27,7 @@ const post = (gateway: ServedGateway, body: object) =>
   });
 
 test('nodes answer the ids of relay-compiler, sent as `documentId`', async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   const file = join(folder, 'persisted.json');
   writeFileSync(file, '{}');
   const load = compileForRelay(folder, 'persisted.json');
@@ -45,7 +39,7 @@ test('nodes answer the ids of relay-compiler, sent as `documentId`', async () =>
 
 // Clients take the hash from the document: https://the-guild.dev/graphql/yoga-server/docs/features/persisted-operations.
 test('nodes answer the ids of graphql-codegen, sent as `extensions.persistedQuery`', async () => {
-  const folder = newFolder();
+  const folder = testFolder();
   const documents = join(folder, 'page.graphql');
   writeFileSync(documents, 'query Page($id: ID!) { user(id: $id) { name } }');
   const out = `${folder}/generated/`;

@@ -1,13 +1,14 @@
 // Goal: every node offers queries and mutations for the types that an app declares in its schema file. Method: the types of a photo and
 // club app on a real cluster of three nodes, written and read through followers, and a client that is generated from the schema.
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
+import { runCommand } from '#tests/support/command-process.ts';
 import { importGraph } from '#tests/support/graphs/import-graph.ts';
-import { ask, askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, askForData, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const root = resolve(import.meta.dirname, '../..');
@@ -37,17 +38,14 @@ let cluster: TestCluster;
 let followers: readonly string[];
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'typed-'));
+  folder = testFolder();
   const file = join(folder, 'instaface.graphql');
   writeFileSync(file, types);
-  cluster = await startCluster({ env: { INSTAFACE_SCHEMA: file, INSTAFACE_SOCIAL: '0' } });
+  cluster = await startSteadyCluster({ env: { INSTAFACE_SCHEMA: file, INSTAFACE_SOCIAL: '0' } });
   const leader = await cluster.leader();
   followers = cluster.urls.filter((url) => url !== leader.url);
-}, 90_000);
-afterAll(async () => {
-  await cluster?.stop();
-  rmSync(folder, { recursive: true, force: true });
 });
+afterAll(() => cluster?.stop());
 
 /** Sends a mutation to one follower. It returns the id of the entity. */
 async function write(mutation: string, input: object, at = 0): Promise<string> {
@@ -62,7 +60,7 @@ function read(selection: string, at = 1): Promise<unknown> {
   return askForData(followers[at] ?? '', `query @read(consistency: LINEARIZABLE) { ${selection} }`);
 }
 
-test('an entity that one follower writes can be read at another, with associations', { timeout: 60_000 }, async () => {
+test('an entity that one follower writes can be read at another, with associations', async () => {
   const ada = await write('createPerson', { email: 'ada@example.com', name: 'Ada' });
   const bob = await write('createPerson', { email: 'bob@example.com', name: 'Bob', follows: [ada] }, 1);
   const photo = await write('createPhoto', { url: 'sea', caption: 'The sea', owner: ada });
@@ -90,60 +88,56 @@ test('an entity that one follower writes can be read at another, with associatio
   expect(errors?.[0]?.extensions?.['code']).toBe('BAD_INPUT');
 });
 
-test(
-  'deleting a photo also deletes its comments, however many, and an import restores them',
-  { timeout: 120_000 },
-  async () => {
-    const photo = await write('createPhoto', { url: 'fair' });
-    const operations = Array.from({ length: 300 }, (_, nth) => [
-      { createEntity: { type: 'Comment', properties: { text: `comment ${nth}` } } },
-      { addAssociation: { from: `#${2 * nth}`, type: 'on', to: photo } },
-    ]).flat();
-    const batch = 'mutation ($input: BatchInput!) { batch(input: $input) { commit { index } } }';
-    const alone = await ask(followers[0] ?? '', batch, { input: { operations: operations.slice(0, 1) } });
-    expect(alone.errors?.[0]?.extensions?.['code']).toBe('BAD_INPUT');
-    await askForData(followers[0] ?? '', batch, { input: { operations } });
-    expect(await read('photo(url: "fair") { comments(first: 1) { totalCount nodes { photo { url } } } }')).toEqual({
-      photo: { comments: { totalCount: 300, nodes: [{ photo: { url: 'fair' } }] } },
-    });
+test('deleting a photo also deletes its comments, however many, and an import restores them', async () => {
+  const photo = await write('createPhoto', { url: 'fair' });
+  const operations = Array.from({ length: 300 }, (_, nth) => [
+    { createEntity: { type: 'Comment', properties: { text: `comment ${nth}` } } },
+    { addAssociation: { from: `#${2 * nth}`, type: 'on', to: photo } },
+  ]).flat();
+  const batch = 'mutation ($input: BatchInput!) { batch(input: $input) { commit { index } } }';
+  const alone = await ask(followers[0] ?? '', batch, { input: { operations: operations.slice(0, 1) } });
+  expect(alone.errors?.[0]?.extensions?.['code']).toBe('BAD_INPUT');
+  await askForData(followers[0] ?? '', batch, { input: { operations } });
+  expect(await read('photo(url: "fair") { comments(first: 1) { totalCount nodes { photo { url } } } }')).toEqual({
+    photo: { comments: { totalCount: 300, nodes: [{ photo: { url: 'fair' } }] } },
+  });
 
-    const file = join(folder, 'graph.jsonl');
-    const onProgress = (): void => {};
-    await exportGraph({ file, urls: cluster.urls, onProgress });
-    const remove = 'mutation ($id: ID!) { deletePhoto(input: { id: $id }) { deletedId } }';
-    const isGone = async (): Promise<boolean> => {
-      const data = await askForData<{ comments: { nodes: readonly { text: string }[] } }>(
-        followers[1] ?? '',
-        '{ comments(first: 1000) { nodes { text } } }',
-      );
-      return !data.comments.nodes.some((comment) => comment?.text.startsWith('comment '));
-    };
-    await askForData(followers[0] ?? '', remove, { id: photo });
-    await waitFor('the comments to go', isGone);
-    const others = await askForData<{ photos: { nodes: readonly { id: string }[] } }>(
-      followers[0] ?? '',
-      '{ photos { nodes { id } } }',
+  const file = join(folder, 'graph.jsonl');
+  const onProgress = (): void => {};
+  await exportGraph({ file, urls: cluster.urls, onProgress });
+  const remove = 'mutation ($id: ID!) { deletePhoto(input: { id: $id }) { deletedId } }';
+  const isGone = async (): Promise<boolean> => {
+    const data = await askForData<{ comments: { nodes: readonly { text: string }[] } }>(
+      followers[1] ?? '',
+      '{ comments(first: 1000) { nodes { text } } }',
     );
-    for (const { id } of others.photos.nodes) await askForData(followers[0] ?? '', remove, { id });
-    const everybody = await askForData<{ people: { nodes: readonly { id: string }[] } }>(
-      followers[0] ?? '',
-      '{ people { nodes { id } } }',
-    );
-    const leave = 'mutation ($id: ID!) { deletePerson(input: { id: $id }) { deletedId } }';
-    for (const { id } of everybody.people.nodes) await askForData(followers[0] ?? '', leave, { id });
+    return !data.comments.nodes.some((comment) => comment?.text.startsWith('comment '));
+  };
+  await askForData(followers[0] ?? '', remove, { id: photo });
+  await waitFor('the comments to go', isGone);
+  const others = await askForData<{ photos: { nodes: readonly { id: string }[] } }>(
+    followers[0] ?? '',
+    '{ photos { nodes { id } } }',
+  );
+  for (const { id } of others.photos.nodes) await askForData(followers[0] ?? '', remove, { id });
+  const everybody = await askForData<{ people: { nodes: readonly { id: string }[] } }>(
+    followers[0] ?? '',
+    '{ people { nodes { id } } }',
+  );
+  const leave = 'mutation ($id: ID!) { deletePerson(input: { id: $id }) { deletedId } }';
+  for (const { id } of everybody.people.nodes) await askForData(followers[0] ?? '', leave, { id });
 
-    await importGraph({ file, urls: cluster.urls, onProgress });
-    expect(await read('photo(url: "fair") { comments(first: 1) { totalCount } }')).toEqual({
-      photo: { comments: { totalCount: 300 } },
-    });
-  },
-);
+  await importGraph({ file, urls: cluster.urls, onProgress });
+  expect(await read('photo(url: "fair") { comments(first: 1) { totalCount } }')).toEqual({
+    photo: { comments: { totalCount: 300 } },
+  });
+});
 
-test('a client that is generated from the schema refuses what the server refuses', { timeout: 120_000 }, () => {
+test('a client that is generated from the schema refuses what the server refuses', async () => {
   const run = (command: string, ...args: readonly string[]) =>
     spawnSync(process.execPath, [join(root, 'node_modules', command), ...args], { cwd: root, encoding: 'utf8' });
-  const printed = run('../dist/instaface.js', 'schema', '--schema', join(folder, 'instaface.graphql'), '--no-social');
-  writeFileSync(join(folder, 'schema.graphql'), printed.stdout);
+  const printed = await runCommand(['schema', '--schema', join(folder, 'instaface.graphql'), '--no-social']);
+  writeFileSync(join(folder, 'schema.graphql'), printed);
   const client = join(folder, 'client.ts');
   const config = { schema: join(folder, 'schema.graphql'), generates: { [client]: { plugins: ['typescript'] } } };
   writeFileSync(join(folder, 'codegen.json'), JSON.stringify(config));

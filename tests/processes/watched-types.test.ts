@@ -1,43 +1,30 @@
 // Goal: whoever changes the types of an app while `up` runs can use them soon, and clients notice no outage. Method: a cluster of three
 // processes, files saved as editors save them, and clients that read and write all the time.
-import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
+import { CommandProcess, runCommand } from '#tests/support/command-process.ts';
 import { ask } from '#tests/support/cluster/cluster-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
-import { waitFor } from '#tests/support/wait.ts';
 
 const boundMs = 120_000;
 
 /** `up` in a folder with these files. `said` returns what it has printed since the last call that found the text. */
 async function up(files: Readonly<Record<string, string>>, ...options: readonly string[]) {
-  const app = mkdtempSync(join(tmpdir(), 'watched-'));
+  const app = testFolder();
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(join(app, name, '..'), { recursive: true });
     writeFileSync(join(app, name), text);
   }
   const ports = await freePorts(6);
   const words = ['up', '--port', String(ports[0]), '--peer-port', String(ports[3]), '--no-social', ...options];
-  const { CI: _, ...env } = process.env;
-  const child = spawn(process.execPath, ['--disable-warning=ExperimentalWarning', ownProgram, ...words], {
-    cwd: app,
-    env,
-  });
-  const ended = new Promise((resolve) => void child.once('close', resolve));
-  onTestFinished(async () => {
-    child.kill('SIGTERM');
-    await ended;
-    rmSync(app, { recursive: true, force: true });
-  });
-  let output = '';
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text: Buffer) => (output += text.toString()));
+  const command = new CommandProcess(words, { cwd: app, env: { CI: undefined } });
+  let seen = 0;
   const said = async (text: string): Promise<string> => {
-    const all = await waitFor(`"${text}" in ${output}`, () => output.includes(text) && output, boundMs);
-    output = '';
+    const all = await command.says(text, seen);
+    seen += all.length;
     return all;
   };
   await said('ready');
@@ -95,9 +82,7 @@ test('the files of a folder may come and go, and the written schema follows', { 
   writeFileSync(join(app, 'schema', 'loan.graphql'), 'type Loan @entity { until: DateTime }');
   expect(await said(done)).toContain('schema/loan.graphql changed');
   expect((await ask(urls[0] ?? '', '{ loans(first: 1) { totalCount } }')).errors).toBeUndefined();
-  const { stdout } = spawn(process.execPath, [ownProgram, 'schema', '--no-social', '--accounts'], { cwd: app });
-  let text = '';
-  for await (const part of stdout) text += String(part);
+  const text = await runCommand(['schema', '--no-social', '--accounts'], { cwd: app });
   expect(text).toMatch(new RegExp(`^${written}[^]*^type Loan `, 'm'));
   writeFileSync(join(app, 'schema.graphql'), text);
   rmSync(join(app, 'schema', 'loan.graphql'));

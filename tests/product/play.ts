@@ -1,6 +1,9 @@
 /** Plays the run of a seed, and shrinks it if it fails. */
 import { deepStrictEqual } from 'node:assert/strict';
 import { inspect } from 'node:util';
+import { bound } from '#server/graph/bound.ts';
+import { auditPeople } from './checks/people.ts';
+import { auditTables } from './checks/tables.ts';
 import { drawApp } from './draw/draw-app.ts';
 import { handles } from './draw/draw-changes.ts';
 import { Draws } from './draw/draws.ts';
@@ -12,22 +15,31 @@ import type { Setup } from './site/site.ts';
 import { clientSessionSteps } from './steps/client-sessions.ts';
 import { deletedDataSteps } from './steps/deleted-data.ts';
 import { fileSteps } from './steps/files.ts';
-import { functionSteps, visitorSteps } from './steps/functions.ts';
+import { answerSteps, functionSteps, visitorSteps } from './steps/functions.ts';
 import { mutationSteps, sendTyped } from './steps/mutations.ts';
 import { operationSteps } from './steps/operations.ts';
 import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
+import { pictureSteps } from './steps/private-pictures.ts';
 import { checkLive, readSteps } from './steps/reads.ts';
+import { olderDataSteps, ruleSteps } from './steps/rules.ts';
 import { NotApplicable, type Step } from './steps/step.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
 import { shrink } from './shrink.ts';
 
 /** A run ends with these, in this order. There, the weight of each is its probability. */
-const closingSteps = { ...visitorSteps, ...providerSteps, ...clientSessionSteps, ...deletedDataSteps, ...pageSteps };
+const closingSteps = {
+  ...visitorSteps,
+  ...providerSteps,
+  ...clientSessionSteps,
+  ...deletedDataSteps,
+  ...pageSteps,
+  ...olderDataSteps,
+  ...answerSteps,
+  ...pictureSteps,
+};
 const closingNames = Object.keys(closingSteps);
-/** Higher seeds also draw closing steps among the others. The fixed ones do not, so a new closing step leaves them their kinds. */
-const fixedSeedMax = 999;
 const steps = new Map<string, Step>(
   Object.entries({
     ...mutationSteps,
@@ -35,6 +47,7 @@ const steps = new Map<string, Step>(
     ...fileSteps,
     ...readSteps,
     ...pathSteps,
+    ...ruleSteps,
     ...subscriptionSteps,
     ...peopleSteps,
     ...operationSteps,
@@ -49,6 +62,9 @@ const stepsOfRun = 200;
 /** So many steps fill the graph before the others are drawn. */
 const firstSteps = 16;
 const shrinkMs = 1_000 * Number(process.env['PRODUCT_SHRINK_SECONDS'] ?? 60);
+
+/** The bounds that the manual states, and their values after an import of `small-bounds.ts`. */
+const bounds = { followedMax: bound(100, { small: 2 }), deletedEdgesMax: bound(200, { small: 3 }) };
 
 export interface Playing {
   readonly seed: number;
@@ -76,19 +92,26 @@ export async function play(playing: Playing): Promise<void> {
 async function attempt({ seed, seen, setup: given }: Playing, positions: readonly number[]) {
   const saw = (kind: string): void => void seen.set(kind, (seen.get(kind) ?? 0) + 1);
   const draws = new Draws(seed, 0);
-  const [app, setup] = [drawApp(draws), { ...drawSetup(draws), ...given }];
+  const [app, setup] = [drawApp(draws, bounds), { ...drawSetup(draws), ...given }];
   for (const [kind, isSo] of Object.entries(kindsOf(app, setup))) if (isSo) saw(kind);
   const run = new Run(setup, app, saw);
   const played: number[] = [];
   try {
     await run.site.newCluster();
     await run.sendPictures();
+    const outsiders = [run.as(null), run.as(draws.pick(handles.slice(0, -1)))];
     for (const position of positions) {
       played.push(position);
+      if (app.hasRules && setup.isWatched && position > firstSteps) run.outsiders.watch(run.history, outsiders);
       await playStep(run, { seed, position }, saw);
+      run.outsiders.check(run.history);
     }
     await checkLive(run);
+    await run.outsiders.catchUp(run.history);
     await run.audit();
+    await auditPeople(run, draws);
+    await auditTables(run.site, run.graph);
+    run.forgetQueries();
     await run.site.close();
     deepStrictEqual(run.site.errors, []);
     return null;
@@ -125,10 +148,10 @@ async function playStep(run: Run, place: Place, saw: (kind: string) => void): Pr
   deepStrictEqual(run.site.errors, []);
 }
 
-function drawStep(draws: Draws, { seed, position }: Place): string | undefined {
+function drawStep(draws: Draws, { position }: Place): string | undefined {
   const closing = closingNames[position - stepsOfRun - 1];
   if (closing !== undefined) return draws.maybe(weights[closing] ?? 0, () => closing);
-  const names = [...steps.keys()].filter((name) => seed > fixedSeedMax || !(name in closingSteps));
+  const names = [...steps.keys()].filter((name) => !draws.isOfEarlySeed || !(name in closingSteps));
   return draws.pickByWeight(names, weights);
 }
 
@@ -138,7 +161,15 @@ function drawSetup(draws: Draws): Setup {
   const nodes = host === 'start()' ? 1 : draws.pick([1, 3]);
   const gatewayThreads = host === 'in process' && draws.chance(0.25) ? (nodes === 1 ? 2 : 1) : 0;
   const isPreloaded = !isCacheTiny || draws.chance(0.5);
-  return { host, nodes, gatewayThreads, lagMs: host === 'start()' ? 0 : lagMs, isCacheTiny, isPreloaded };
+  return {
+    host,
+    nodes,
+    gatewayThreads,
+    lagMs: host === 'start()' ? 0 : lagMs,
+    isCacheTiny,
+    isPreloaded,
+    isWatched: isPreloaded || draws.chance(0.3),
+  };
 }
 
 function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster'][number], boolean> {
@@ -161,6 +192,11 @@ function kindsOf(app: App, setup: Setup): Record<(typeof kinds)['app' | 'cluster
     'a property of an association': app.fields.some(({ hasRank }) => hasRank),
     'an association without an inverse': app.fields.some(({ isOneWay }) => isOneWay),
     'a function of a type': app.types.some(({ guard }) => guard !== undefined),
+    'an interface': app.abstractTypes.some(({ kind }) => kind === 'interface'),
+    'a property that repeats that of its interface': properties.some(
+      ({ inherited, read }) => inherited === 'repeated' && read,
+    ),
+    'a union': app.abstractTypes.some(({ kind }) => kind === 'union'),
     'one node': setup.nodes === 1,
     'three nodes': setup.nodes === 3,
     'gateway threads': setup.gatewayThreads > 0,

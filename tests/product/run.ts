@@ -2,17 +2,21 @@ import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { v7 as newKey } from 'uuid';
 import type { GraphResult } from '#server/client/client.ts';
+import { waitFor } from '#tests/support/wait.ts';
 import { ChangeDraws, handles, pictures } from './draw/draw-changes.ts';
 import type { Draws } from './draw/draws.ts';
+import { History } from './checks/history.ts';
+import { ListOrders } from './site/list-orders.ts';
+import { Outsiders } from './checks/outsiders.ts';
 import type { Kind } from './kinds.ts';
 import { drawnPropertiesOf, longText, readFieldsOf, type App } from './model/app.ts';
-import { appsWithoutFeatures } from './model/features.ts';
+import { appsWithoutFeatures, withoutForReads } from './model/features.ts';
 import { Graph, type Actor, type Entity } from './model/graph.ts';
 import { idOf, View, type Query } from './model/reads.ts';
 import type { Outcome } from './model/writes.ts';
 import { queryRequest, type Request } from './site/documents.ts';
 import { plural, uncapitalized } from './site/names.ts';
-import { Site, type Asking, type Sender, type Setup, type Way } from './site/site.ts';
+import { Site, waitMsMax, type Asking, type Sender, type Setup, type Way } from './site/site.ts';
 import { clientOf } from './site/transports.ts';
 
 export interface Session {
@@ -54,10 +58,19 @@ export class Run {
   passwords = new Map<string, string>();
   /** For users of the provider of OpenID Connect, the tags of their people. */
   identities = new Map<string, string>();
-  backup: (Pick<Run, 'graph' | 'sessions' | 'passwords' | 'identities'> & Pick<Site, 'ids' | 'clusters'>) | undefined;
+  backup:
+    | (Pick<Run, 'graph' | 'sessions' | 'passwords' | 'identities' | 'formerlyPrivate'> &
+        Pick<Site, 'ids' | 'clusters'>)
+    | undefined;
   /** Asked again and again, so that they are answered from caches while the graph changes. */
   favourites: { readonly client: Client; readonly query: Query }[] = [];
   live: (Run['favourites'][number] & ReturnType<Site['watch']>)[] = [];
+  /** The graphs since the schema or the cluster has changed. */
+  history: History;
+  readonly outsiders: Outsiders;
+  /** The types that had a private `secret` when that property was removed. */
+  formerlyPrivate: readonly string[] = [];
+  readonly #orders: ListOrders;
   /** What has been done, for people who read a failure. */
   readonly trace: string[] = [];
   readonly saw: (kind: Kind) => void;
@@ -69,6 +82,9 @@ export class Run {
     this.site = new Site(setup, app);
     this.graph = new Graph(app);
     this.saw = this.#sawFeature = saw;
+    this.history = new History(this.graph, 0);
+    this.outsiders = new Outsiders(this.site, saw);
+    this.#orders = new ListOrders(this.site);
   }
 
   get app(): App {
@@ -96,6 +112,12 @@ export class Run {
         return { actor: { handle: null }, token, isRefused: true, refusal: 'UNAUTHENTICATED' };
       return { actor: { handle: String(this.graph.entities.get(tag)?.values['handle']) }, token };
     };
+  }
+
+  /** Acts as whoever has this handle, and needs no session. Null: as nobody. */
+  as(handle: string | null): Who {
+    if (!this.app.hasAccounts) return { actor: { handle }, token: `as:${handle ?? 'nobody'}` };
+    return handle === null ? visitor : { actor: { handle }, token: `as:${handle};by=${this.site.operator.token}` };
   }
 
   hasEnded({ isEnded, tag }: Session): boolean {
@@ -152,6 +174,10 @@ export class Run {
     }
   }
 
+  noteRead({ actor, isRefused }: Who, query: Query): void {
+    if (!isRefused) this.noteFeatures(withoutForReads, (graph) => sorted(new View(graph, actor).answer(query)));
+  }
+
   compareRefusal(result: GraphResult, faults: readonly string[], named: Outcome['named'] = []): void {
     const code = codesOf(result).find((each) => faults.includes(each));
     ok(
@@ -178,12 +204,15 @@ export class Run {
     mutation: Mutation,
   ): Promise<GraphResult | null> {
     const who = client();
+    // Those who delete or rename themselves would send the mutation again as somebody else.
+    const staysSame = this.graph.personOf(who.actor)?.tag === after.personOf(who.actor)?.tag;
     const asking = {
-      way: this.drawWay(draws, who, ['POST', 'POST', 'the client']),
+      way: this.drawWay(draws, who, ['POST', 'POST', 'the client', staysSame ? 'a lost answer' : 'POST']),
       node: draws.below(3),
       key: newKey(),
     };
-    const result = await this.ask(who, mutation.request, asking);
+    const asked = this.ask(who, mutation.request, asking);
+    const result = await (after.isGradual ? this.outsiders.askDuring(asked) : asked);
     const refusals = who.refusal === undefined ? faults : [who.refusal, ...faults];
     if (refusals.length > 0) {
       this.compareRefusal(result, refusals, named);
@@ -208,10 +237,12 @@ export class Run {
     return isEmbedded && who.refusal === undefined && who !== visitor ? 'start()' : way;
   }
 
-  /** Takes over a graph that the product should have now. */
-  async commit(after: Graph): Promise<void> {
+  /** Takes over a graph that the product should have now. `between`: other graphs that clients may have seen on the way to it. */
+  async commit(after: Graph, between: readonly Graph[] = []): Promise<void> {
     this.saw('done');
-    this.gone = [...this.gone, ...this.graph.all().filter(({ tag }) => !after.entities.has(tag))].slice(-20);
+    const deleted = this.graph.all().filter(({ tag }) => !after.entities.has(tag));
+    this.gone = [...this.gone, ...deleted].slice(-20);
+    if (after.isGradual && deleted.length > 0) await this.outsiders.askDuring(this.#untilGone(deleted));
     this.graph = after;
     for (const { values } of after.all()) {
       if (String(values[longText]).length > 8_192) this.saw('a long text');
@@ -223,6 +254,16 @@ export class Run {
       const query = `{ ${uncapitalized(plural(type))}(first: 1000) { nodes { id tag } } }`;
       this.#learnIdsOf((await this.site.ask(this.site.operator, { query })).data);
     }
+    await this.#orders.learn(after);
+    this.history.add([...between, after], this.site.atLeast);
+  }
+
+  /** Takes over the graph of a new cluster or schema. */
+  async begin(graph: Graph): Promise<void> {
+    await this.site.catchUp();
+    this.#orders.forget();
+    await this.commit(graph);
+    this.history = new History(graph, this.site.atLeast);
   }
 
   /** Compares the whole graph. */
@@ -240,15 +281,28 @@ export class Run {
   }
 
   async sendPictures(): Promise<void> {
+    for (const name of pictures) this.site.ids.set(idOf(name), await this.sendPicture(new Blob([pictureFile(name)])));
+  }
+
+  sendPicture(file: Blob, options: { readonly private?: boolean } = {}): Promise<string> {
     const client = clientOf({ ...this.site.operator, urls: this.site.urls, atLeast: '0' });
-    for (const name of pictures) this.site.ids.set(idOf(name), await client.sendPicture(new Blob([pictureFile(name)])));
-    client.close();
+    return client.sendPicture(file, options).finally(() => client.close());
   }
 
   /** Queries hold ids and follow the schema, so they end with the cluster or the schema. */
   forgetQueries(): void {
     for (const watched of this.live.splice(0)) watched.stop();
     this.favourites = [];
+    this.outsiders.leave();
+  }
+
+  /** A large deletion is answered before its last dependents are gone. */
+  async #untilGone(deleted: readonly Entity[]): Promise<void> {
+    const query = `{ nodes(ids: ${JSON.stringify(deleted.map(({ tag }) => idOf(tag)))}) { id } }`;
+    const areGone = async (): Promise<boolean> =>
+      isDeepStrictEqual((await this.site.ask(this.site.operator, { query })).data, { nodes: deleted.map(() => null) });
+    await waitFor('the deletion to end', areGone, waitMsMax);
+    this.saw('a deletion of several commits');
   }
 
   #learnIdsOf(value: unknown, created: Mutation['created'] = []): void {

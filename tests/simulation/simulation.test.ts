@@ -15,7 +15,7 @@ import { keptSeeds } from './kept-seeds.ts';
 const threads = 2;
 const seedCount = 2000;
 /** Time limit on two shared cores. The seeds take less than a minute on a quiet machine. */
-const runMsMax = 240_000;
+const runMsMax = 600_000;
 
 test(
   `no safety property breaks in ${seedCount} fresh seeds, nor in those that failed once`,

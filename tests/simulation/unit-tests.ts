@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { Mutant } from './mutant.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -44,25 +44,21 @@ type Run =
   | { readonly kind: 'lives' | 'untested' | 'timed-out' };
 
 function runTests(mutant: Mutant | null, command: readonly string[]): Run {
-  const folder = mkdtempSync(path.join(tmpdir(), 'mutant-'));
-  try {
-    const report = path.join(folder, 'report.json');
-    const options = ['--config', config, '--bail', '1', '--reporter', 'json', '--outputFile', report];
-    const startedMs = performance.now();
-    const { stdout, stderr, signal } = spawnSync('vitest', [...command, ...options], {
-      cwd: root,
-      encoding: 'utf8',
-      timeout: secondsMax * 1000,
-      env: { ...process.env, NO_COLOR: '1', INSTAFACE_MUTANT: mutant?.name ?? '' },
-    });
-    if (signal !== null && performance.now() - startedMs >= secondsMax * 1000) return { kind: 'timed-out' };
-    if (signal !== null) throw new Error(`somebody ended vitest with ${signal}`);
-    if (!existsSync(report))
-      throw new Error(`vitest reported nothing:\n${(stderr + stdout).slice(-outputCharactersMax)}`);
-    return readReport(JSON.parse(readFileSync(report, 'utf8')) as Report);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+  const folder = testFolder();
+  const report = path.join(folder, 'report.json');
+  const options = ['--config', config, '--bail', '1', '--reporter', 'json', '--outputFile', report];
+  const startedMs = performance.now();
+  const { stdout, stderr, signal } = spawnSync('vitest', [...command, ...options], {
+    cwd: root,
+    encoding: 'utf8',
+    timeout: secondsMax * 1000,
+    env: { ...process.env, NO_COLOR: '1', INSTAFACE_MUTANT: mutant?.name ?? '' },
+  });
+  if (signal !== null && performance.now() - startedMs >= secondsMax * 1000) return { kind: 'timed-out' };
+  if (signal !== null) throw new Error(`somebody ended vitest with ${signal}`);
+  if (!existsSync(report))
+    throw new Error(`vitest reported nothing:\n${(stderr + stdout).slice(-outputCharactersMax)}`);
+  return readReport(JSON.parse(readFileSync(report, 'utf8')) as Report);
 }
 
 /** The fields of vitest's JSON report that are used. */

@@ -1,22 +1,19 @@
-import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { onTestFinished } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { backupCommand } from '#server/command-line/database-commands.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
 import { findCommits } from '#server/node/archive/find-commits.ts';
+import { steadyEnv } from './cluster/steady-timings.ts';
+import { runCommand } from './command-process.ts';
 import { waitFor } from './wait.ts';
 
 /** A folder for the current test, with an empty archive and a place for a backup. */
 export function archiveSite() {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-archive-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = testFolder();
   const [archive, file] = [join(folder, 'archive'), join(folder, 'backup.db')];
   mkdirSync(archive);
-  const env = { INSTAFACE_ARCHIVE: archive };
+  const env = { ...steadyEnv, INSTAFACE_ARCHIVE: archive };
   return {
     folder,
     archive,
@@ -24,8 +21,7 @@ export function archiveSite() {
     env,
     backUp: (url: string | null, database: string) =>
       backupCommand({ file, data: folder, database, urls: [url ?? ''], overwrite: true }),
-    run: async (...words: readonly string[]) =>
-      (await promisify(execFile)(process.execPath, [ownProgram, ...words], { cwd: folder, env })).stdout,
+    run: (...words: readonly string[]) => runCommand(words, { cwd: folder, env }),
     untilArchived: (index: number) =>
       waitFor(
         `commit ${index} in the archive`,
@@ -34,7 +30,7 @@ export function archiveSite() {
       ),
     /** The lines of an export, without the first, which names the cluster. */
     exported: async (url: string | null) => {
-      const path = join(mkdtempSync(join(folder, 'export-')), 'graph.jsonl');
+      const path = join(testFolder(), 'graph.jsonl');
       await exportGraph({ file: path, urls: [url ?? ''], onProgress: () => undefined });
       return readFileSync(path, 'utf8').split('\n').slice(1);
     },

@@ -10,7 +10,8 @@ const parts = 20;
 const portsOfPart = 1_000;
 const triesMax = 100;
 
-const part = Number(process.env['VITEST_POOL_ID'] ?? 0) % parts;
+/** Runs that share a machine set TEST_PORT_PART, to begin at different ranges. */
+const part = (Number(process.env['TEST_PORT_PART'] ?? 0) + Number(process.env['VITEST_POOL_ID'] ?? 0)) % parts;
 let next = Math.floor(Math.random() * portsOfPart);
 
 /**

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { runAfterThisProcess } from './after-this-process.ts';
+import { runAfterThisProcess } from '#consensus/storage/testing/after-this-process.ts';
 import { waitFor } from './wait.ts';
 
 const installMsMax = 600_000;

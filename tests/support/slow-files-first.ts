@@ -13,6 +13,13 @@ const slowFiles = [
   'declared-type',
   'restore-until',
   '/product.test',
+  'released-data',
+  'live-lists',
+  'cluster-simulation',
+  // These files are small for their time, so they would come last.
+  'tests/e2e/',
+  'tests/clusters/',
+  'fuzz-',
 ];
 
 /**

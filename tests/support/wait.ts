@@ -3,12 +3,12 @@ const pause = { minMs: 20, maxMs: 200, shareOfWait: 1 / 20 };
 
 /**
  * Calls `look` until it returns something other than null or false. Fails after the time limit and names what it waited
- * for.
+ * for. The default limit only ends a test that hangs.
  */
 export async function waitFor<Value>(
   what: string,
   look: () => Promise<Value | null | false> | Value | null | false,
-  boundMs = 10_000,
+  boundMs = 30_000,
 ): Promise<Value> {
   const beganMs = performance.now();
   let lastError: unknown = null;

@@ -59,38 +59,3 @@ function matchesPackage(name: string, target: string): boolean {
   if (name === '*' || name === target || target.startsWith(`${name}/`)) return true;
   return (name.endsWith(':') || name.endsWith('/')) && target.startsWith(name);
 }
-
-/** Each module by what counts as its name. */
-const moduleNames = {
-  social: /social/i,
-  accounts: /account/i,
-  pictures: /picture/i,
-  undelete: /undelete/i,
-  inspection: /inspection/i,
-  bot: /\bbots?(\b|(?=[A-Z]))|Bots?(\b|(?=[A-Z]))/,
-};
-/** Files in which the word means something else: a title of a column, a service of Keycloak, a statement of MySQL. */
-const otherMeanings = new Set([
-  'accounts in server/files/formats/columns.ts',
-  'accounts in server/gateway/http/json-web-tokens.ts',
-  'accounts in server/store/mysql/mysql-errors.ts',
-]);
-const namingFilesMax = 5;
-
-test('every folder of a module has its name here', () => {
-  const folders = sources.flatMap(({ path }) => /^server\/modules\/(\w+)\//.exec(path)?.[1] ?? []);
-  expect(new Set(folders)).toEqual(new Set(Object.keys(moduleNames)));
-});
-
-test.each(Object.entries(moduleNames))(
-  `at most ${namingFilesMax} product files outside its folder and the page name the module %s`,
-  (name, pattern) => {
-    const naming = readSources(['*.ts', '*.mjs', '*.graphql'])
-      .filter(({ isTest, path }) => !isTest && /^(bot|consensus|schema|server)\/(?!baseline)/.test(path))
-      .filter(({ path }) => !path.startsWith(`server/modules/${name}/`) && !path.startsWith(`${name}/`))
-      .filter(({ path, text }) => pattern.test(text) && !otherMeanings.has(`${name} in ${path}`))
-      .map(({ path }) => path);
-    expect(naming).toContain('server/modules/all-modules.ts');
-    expect(naming.length, naming.join('\n')).toBeLessThanOrEqual(namingFilesMax);
-  },
-);

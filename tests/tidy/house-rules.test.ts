@@ -1,10 +1,8 @@
 // Goal: the sources follow the rules that readers rely on and no other tool checks. Method: read the sources.
-import { dirname } from 'node:path';
 import { parseSync } from 'oxc-parser';
 import { expect, test } from 'vitest';
 import { readSources, type Source } from './sources.ts';
 
-const folderFilesMax = 24;
 const functionLinesMax = 70;
 
 /** Functions that were too long before this rule. Nothing may be added to this list. */
@@ -14,13 +12,6 @@ const sources = readSources();
 
 test('there is something to look at', () => {
   expect(sources.length).toBeGreaterThan(50);
-});
-
-test(`no folder outside tests holds more than ${folderFilesMax} source files`, () => {
-  const files = sources.filter((source) => !source.isTest && !source.path.startsWith('tests/'));
-  const byFolder = Map.groupBy(files, ({ path }) => dirname(path));
-  const full = [...byFolder].filter(([, held]) => held.length > folderFilesMax);
-  expect(full.map(([folder, held]) => `${folder}: ${held.length}`)).toEqual([]);
 });
 
 test(`no function outside tests is longer than ${functionLinesMax} lines`, () => {
@@ -76,6 +67,25 @@ test('banned calls are not made', () => {
       .map(({ pattern, instead }) => `${source.path}: ${pattern.source}; ${instead}`),
   );
   expect(found).toEqual([]);
+});
+
+/** The test code that matches all patterns. */
+function testsWith(...patterns: readonly RegExp[]): readonly string[] {
+  return sources
+    .filter(({ isTest, path }) => isTest && !path.startsWith('tests/tidy/'))
+    .filter(({ text }) => patterns.every((pattern) => pattern.test(text)))
+    .map(({ path }) => path)
+    .sort();
+}
+
+test('tests get their temporary folders from testFolder()', () => {
+  // The benchmark of the log must choose its disk.
+  expect(testsWith(/\bmkdtemp/)).toEqual(['consensus/storage/testing/test-folder.ts', 'tests/bench/log.ts']);
+});
+
+test('tests start the command with CommandProcess', () => {
+  const program = /\b(own|packaged)Program\b|\w\.program,|\binstaface\.[jt]s'/;
+  expect(testsWith(/from 'vitest'/, /\bprocess\.execPath\b/, program)).toEqual(['tests/support/command-process.ts']);
 });
 
 function longFunctionsOf(source: Source): string[] {

@@ -46,7 +46,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   schema: { imports: [], packages: ['graphql', 'node:fs', 'node:path'] },
   'server/client': { imports: ['schema'], packages: ['@0no-co/graphql.web', 'react', 'uuid'] },
   'server/files/text': { imports: [], packages: ['node:'] },
-  'server/files/formats': { imports: ['schema'], packages: ['papaparse', 'sax'] },
+  'server/files/formats': { imports: ['schema'], packages: ['sax'] },
   'server/files/seed': {
     imports: ['schema', 'server/client', 'server/files/text', 'server/files/formats'],
     packages: [],
@@ -95,7 +95,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'server/gateway',
       'server/observability',
     ],
-    packages: ['node:', 'birpc', 'croner', 'graphql'],
+    packages: ['node:', '@0no-co/graphql.web', 'birpc', 'croner', 'graphql'],
   },
 
   // Features on top of the engine.
@@ -109,6 +109,8 @@ export const layers: Readonly<Record<string, Layer>> = {
       '@simplewebauthn/',
       '@zxcvbn-ts/',
       'hash-wasm',
+      'sharp',
+      '@aws-sdk/client-s3',
       'openid-client',
     ],
   },
@@ -146,6 +148,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   web: { imports: ['schema', 'server/client', 'server/graph/posts', 'server/files/seed'], packages: ['*'] },
   // An app like those that install the package. It has its own packages.
   'docs/example-app': { imports: [], packages: ['*'] },
+  'docs/photo-app': { imports: [], packages: ['*'] },
   // A test may import any layer.
   tests: { imports: [], packages: ['*'] },
 };

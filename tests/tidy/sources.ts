@@ -15,8 +15,8 @@ export interface Source {
 }
 
 /** Every file that is ours: tracked or new, not ignored, not generated. */
-export function readSources(patterns = ['*.ts', '*.tsx']): readonly Source[] {
-  const listed = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', ...patterns], {
+export function readSources(): readonly Source[] {
+  const listed = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard', '*.ts', '*.tsx'], {
     cwd: root,
     encoding: 'utf8',
   });

@@ -2,12 +2,9 @@
 // process, with a similar schema. It reads the database for every request, and writes with one statement that commits
 // by itself. It has no replication, no cache and no redundant data, so counts are computed. The unique key of a status
 // makes a retry harmless, like an idempotency key.
-import Fastify from 'fastify';
-import type { AddressInfo } from 'node:net';
-import mercurius, { type IResolvers, type MercuriusLoaders } from 'mercurius';
-import { createConnection, createPool, type ResultSetHeader, type RowDataPacket } from 'mysql2/promise';
-
-const connections = 32;
+import type { IResolvers, MercuriusLoaders } from 'mercurius';
+import type { ResultSetHeader } from 'mysql2/promise';
+import { pool, rowsOf, serve } from './serve.ts';
 
 const schema = `
   type Query { user(id: ID, handle: String): User status(id: ID!): Status }
@@ -71,14 +68,6 @@ interface ListOf {
   readonly kind: 'friends' | 'likes' | 'statuses';
   readonly owner: number;
   readonly first: number;
-}
-
-const url = new URL(process.argv[2] ?? '');
-const pool = createPool({ uri: url.href, connectionLimit: connections });
-
-async function rowsOf<Row>(sql: string, values: readonly (number | string)[]): Promise<readonly Row[]> {
-  const [rows] = await pool.execute<RowDataPacket[]>(sql, [...values]);
-  return rows as unknown as readonly Row[];
 }
 
 const marks = (values: readonly unknown[]): string => values.map(() => '?').join(', ');
@@ -235,18 +224,4 @@ const loaders = {
   Status: { author: { loader: authors, opts } },
 } as unknown as MercuriusLoaders;
 
-await createSchema();
-for (const table of tables) await pool.query(table);
-const app = Fastify();
-await app.register(mercurius, { schema, resolvers, loaders, jit: 1 });
-await app.listen({ port: 0, host: '127.0.0.1' });
-process.send?.((app.server.address() as AddressInfo).port);
-process.on('disconnect', () => process.exit());
-
-async function createSchema(): Promise<void> {
-  const server = new URL(url);
-  server.pathname = '';
-  const session = await createConnection(server.href);
-  await session.query(`create database if not exists \`${url.pathname.slice(1)}\``);
-  await session.end();
-}
+await serve(tables, { schema, resolvers, loaders });

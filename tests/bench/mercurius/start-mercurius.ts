@@ -2,19 +2,20 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-const program = fileURLToPath(new URL('server.ts', import.meta.url));
-
 /** A process of the baseline. */
 export interface Mercurius {
-  /** Like a node's URL: it answers the same queries for users, statuses, friendships and likes. */
+  /** Like a node's URL. */
   readonly url: string;
   readonly pid: number;
   stop(): void;
 }
 
 /** `databaseUrl` names an existing schema, in which the tables are created. */
-export async function startMercurius(databaseUrl: string): Promise<Mercurius> {
-  const child = fork(program, [databaseUrl], {
+export async function startMercurius(
+  databaseUrl: string,
+  program: 'server' | 'tracker' = 'server',
+): Promise<Mercurius> {
+  const child = fork(fileURLToPath(new URL(`${program}.ts`, import.meta.url)), [databaseUrl], {
     env: { ...process.env, NODE_ENV: 'production' },
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
   });

@@ -31,7 +31,7 @@ export async function startEtcd(program: string): Promise<WrittenCluster> {
         ({ ok }) => ok,
         () => false,
       );
-    return { name, url, server: new ServiceProcess('etcd', { command, answers }) };
+    return { name, url, server: new ServiceProcess({ command, answers }) };
   });
   await Promise.all(members.map(({ server }) => server.start()));
   const base64 = (text: string): string => Buffer.from(text).toString('base64');

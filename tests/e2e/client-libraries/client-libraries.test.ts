@@ -24,6 +24,8 @@ import { hashingClients } from './plain-clients.ts';
 import { startProxiedCluster, type ProxiedCluster } from './proxied-cluster.ts';
 
 const timeoutMs = 60_000;
+/** The compiler of Relay may have to be downloaded. */
+const startBoundMs = 600_000;
 
 describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
   let served: ProxiedCluster;
@@ -31,7 +33,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
   beforeAll(async () => {
     served = await startProxiedCluster(nginx);
     clients = await clientLibraries(served);
-  });
+  }, startBoundMs);
   afterAll(() => served.stop());
 
   interface Created {
@@ -119,7 +121,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
   test.each(['Apollo Client', 'urql'])('%s sends a document by its hash once the nodes know it', async (library) => {
     const { id } = await create(`hash.${library.slice(0, 4)}`);
     const text = 'query ($id: ID!) { user(id: $id) { handle } }';
-    const { apollo, urql } = hashingClients(served.url, await served.token());
+    const { apollo, urql } = hashingClients(served.url, await served.token(3_600));
     const ask = async (): Promise<unknown> => {
       if (library === 'urql') return urql.query(text, { id }, { requestPolicy: 'network-only' }).toPromise();
       return apollo.query({ query: gql(text), variables: { id }, fetchPolicy: 'network-only' });
@@ -246,7 +248,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
 
   test('only pages at the address of the proxy may connect', async () => {
     const { origin } = new URL(served.url);
-    const token = await served.token();
+    const token = await served.token(3_600);
     const connect = async (from: string): Promise<unknown> => {
       const socket = new WebSocket(served.url.replace('http', 'ws'), 'graphql-transport-ws', { origin: from });
       const outcome = await once(socket, 'open').then(() => 'open', String);
@@ -267,7 +269,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
     const query = '{ __typename }';
 
     test('Apollo Client that sends several operations in one request', async () => {
-      const authorization = `Bearer ${await served.token()}`;
+      const authorization = `Bearer ${await served.token(3_600)}`;
       const link = new BatchHttpLink({ uri: served.url, headers: { authorization } });
       const client = new ApolloClient({ cache: new InMemoryCache(), link });
       const asked = ['a', 'b']
@@ -283,7 +285,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
     });
 
     test('graphql-sse in single connection mode', async () => {
-      const headers = { authorization: `Bearer ${await served.token()}` };
+      const headers = { authorization: `Bearer ${await served.token(3_600)}` };
       const client = createStreams({ url: served.url, headers, singleConnection: true, retryAttempts: 0 });
       await expect(client.iterate({ query }).next()).rejects.toThrow('set singleConnection to false');
     });
@@ -343,8 +345,7 @@ describeWithService('client libraries behind a proxy', findNginx(), (nginx) => {
     };
     await allWrite('all to write');
     const leader = await cluster.leader();
-    leader.signal('SIGKILL');
-    await waitFor('the leader to be gone', () => !leader.running);
+    await leader.kill();
     await allWrite('all to write under the next leader');
     ending.abort();
     await writing;

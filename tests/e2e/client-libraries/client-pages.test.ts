@@ -2,16 +2,17 @@
 // network, their token and their computer. Method: two pages, one of React and one of urql, built outside the checkout, in Chromium. Both
 // write and follow all the time. Each cable between them and the nodes can be cut.
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
 import { SignJWT } from 'jose';
 import { chromium, type BrowserServer, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { connect } from '#server/client/client.ts';
 import { findChromium } from '#tests/e2e/chromium.ts';
-import { askForData, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { longestGap } from '#tests/support/cluster/longest-gap.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -37,7 +38,7 @@ interface Received {
 }
 
 describeWithService('pages of an app', findChromium(), (found) => {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-outside-'));
+  const folder = testFolder();
   let app: OutsideApp;
   let site: Server;
   let cluster: TestCluster;
@@ -68,7 +69,6 @@ describeWithService('pages of an app', findChromium(), (found) => {
     await cluster.stop();
     site.close();
     site.closeAllConnections();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   test('the client adds at most 12 kB to a page', () => {
@@ -76,9 +76,9 @@ describeWithService('pages of an app', findChromium(), (found) => {
   });
 
   test('they lose nothing and do nothing twice', { timeout: testBoundMs }, async () => {
-    const headers = { authorization: `Bearer ${await tokenFor(3_600)}` };
+    const graph = connect(cluster.urls, { token: await tokenFor(3_600) });
     const create = 'mutation { createUser(input: { handle: "ada", name: "Ada" }) { user { id } } }';
-    const { createUser } = await askForData<Created>(cluster.urls[0] ?? '', create, {}, { headers });
+    const { createUser } = await graph.mutate<Created>(create);
     const author = createUser.user.id;
     const context = await (await chromium.connect(browser.wsEndpoint())).newContext();
     const pages = new Map<string, Page>();
@@ -93,7 +93,7 @@ describeWithService('pages of an app', findChromium(), (found) => {
     const receivedBy = (name: string): Promise<readonly Received[]> =>
       pages.get(name)?.evaluate('received') ?? expect.fail(name);
     await waitFor('both pages to follow', async () => {
-      await askForData(cluster.urls[0] ?? '', post, { input: { author, text: 'before' } }, { headers });
+      await graph.mutate(post, { input: { author, text: 'before' } });
       return (await receivedBy('react')).length > 0 && (await receivedBy('urql')).length > 0;
     });
     for (const [name, page] of pages)
@@ -108,7 +108,7 @@ describeWithService('pages of an app', findChromium(), (found) => {
         const writes = (): Promise<number> => page.evaluate('written.length');
         const before = await writes();
         const goesOn = async (): Promise<boolean> =>
-          ((await receivedBy(name)).at(-1)?.atMs ?? 0) > fromMs && (await writes()) > before;
+          (await page.evaluate<number>('received.at(-1)?.atMs ?? 0')) > fromMs && (await writes()) > before;
         await waitFor(`${name} to go on after ${what}`, goesOn, 60_000);
       }
     };
@@ -125,8 +125,7 @@ describeWithService('pages of an app', findChromium(), (found) => {
       }
     };
     const killAndReturn = async (node: TestCluster['nodes'][number] | undefined): Promise<void> => {
-      node?.signal('SIGKILL');
-      await waitFor('the process to be gone', () => node?.running === false);
+      await node?.kill();
       await allGoOn('the death of a node');
       node?.start();
       await cluster.waitUntilReady();
@@ -165,18 +164,18 @@ describeWithService('pages of an app', findChromium(), (found) => {
       await expect.poll(() => page.locator('li').allTextContents()).toEqual((await texts()).slice(-10).reverse());
     }
     expect(complaints).toEqual([]);
+    await context.close();
   });
 
   test('the endless list loads more, and keeps it when a status is posted', async () => {
-    const headers = { authorization: `Bearer ${await tokenFor(3_600)}` };
-    const send = <Data>(text: string, input: object) =>
-      askForData<Data>(cluster.urls[0] ?? '', text, { input }, { headers });
+    const graph = connect(cluster.urls, { token: await tokenFor(3_600) });
+    const send = <Data>(text: string, input: object) => graph.mutate<Data>(text, { input });
     const create = 'mutation ($input: CreateUserInput!) { createUser(input: $input) { user { id } } }';
     const author = (await send<Created>(create, { handle: 'bob', name: 'Bob' })).createUser.user.id;
     const texts = Array.from({ length: 46 }, (_, nth) => `status ${nth}`);
     for (const text of texts.slice(0, 45)) await send(post, { author, text });
     const page = await (await chromium.connect(browser.wsEndpoint())).newPage();
-    await page.goto(`${originOf(site)}/list.html?node=${cluster.urls[0]}`);
+    await page.goto(`${originOf(site)}/list.html?node=${graph.connection.origin}`);
     await page.getByRole('button', { name: 'Show more' }).click();
     await expect.poll(() => page.locator('li').count()).toBe(40);
     await send(post, { author, text: texts[45] });

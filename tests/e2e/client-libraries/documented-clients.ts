@@ -25,7 +25,7 @@ export interface ClientLibraries {
 }
 
 export async function clientLibraries({ url, token, folder }: ProxiedCluster): Promise<ClientLibraries> {
-  const graph = connect([url], { token });
+  const graph = connect([url], { token: () => token() });
   const expressions = documentedExpressions(folder);
   const link = await expressions.load<ApolloLink>('Apollo Client', graph);
   const exchange = await expressions.load<Exchange>('urql', graph);

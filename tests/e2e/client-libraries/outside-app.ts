@@ -50,9 +50,12 @@ void (async () => {
 
 function listPage(): string {
   const [component] = codeBlocks(join(root, 'docs/clients.md'), { chapter: 'Endless lists', language: 'tsx' });
+  // The button is only compiled. `tests/processes/until-shown.test.ts` runs such an action.
+  const [button] = codeBlocks(join(root, 'docs/clients.md'), { chapter: 'Optimistic updates', language: 'tsx' });
   return `import { createRoot } from 'react-dom/client';
 ${begin}
 ${component?.text}
+${button?.text}
 createRoot(document.querySelector('main')!).render(<Endless graph={graph} />);`;
 }
 

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { SignJWT } from 'jose';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { type NginxProgram, startProxy } from '#tests/support/services/nginx.ts';
 
@@ -14,8 +14,8 @@ const [issuer, audience] = ['https://issuer.example.org', 'instaface'];
 export interface ProxiedCluster {
   readonly cluster: TestCluster;
   readonly url: string;
-  /** Returns a token that expires now. Nodes accept it for another five seconds, because clocks may differ by that much. */
-  readonly token: () => Promise<string>;
+  /** Returns a token that expires now, or in `seconds`. Nodes accept it for another five seconds, because clocks may differ by that much. */
+  readonly token: (seconds?: number) => Promise<string>;
   /** How many tokens were asked for. */
   readonly tokens: () => number;
   /** A folder in which programs find the installed packages. */
@@ -24,7 +24,7 @@ export interface ProxiedCluster {
 }
 
 export async function startProxiedCluster(nginx: NginxProgram): Promise<ProxiedCluster> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-proxied-'));
+  const folder = testFolder();
   const secret = randomBytes(64);
   writeFileSync(join(folder, 'secret'), secret.toString('base64'));
   const cluster = await startCluster({
@@ -39,11 +39,11 @@ export async function startProxiedCluster(nginx: NginxProgram): Promise<ProxiedC
   trust(proxy.certificate ?? '');
   const url = `${proxy.url}/graphql`;
   let tokens = 0;
-  const token = (): Promise<string> => {
+  const token = (seconds = 0): Promise<string> => {
     tokens += 1;
     return new SignJWT({ role: 'write', sub: 'ada', iss: issuer, aud: audience })
       .setProtectedHeader({ alg: 'HS256' })
-      .setExpirationTime(Math.floor(Date.now() / 1_000))
+      .setExpirationTime(Math.floor(Date.now() / 1_000) + seconds)
       .sign(Buffer.from(secret.toString('base64')));
   };
   const programs = join(root, '.cache', `client-libraries-${process.pid}`);
@@ -58,7 +58,6 @@ export async function startProxiedCluster(nginx: NginxProgram): Promise<ProxiedC
       rmSync(programs, { recursive: true, force: true });
       await proxy.stop();
       await cluster.stop();
-      rmSync(folder, { recursive: true, force: true });
     },
   };
 }

@@ -7,6 +7,7 @@ import { askForData, startCluster, type TestCluster } from '#tests/support/clust
 import { longestGap } from '#tests/support/cluster/longest-gap.ts';
 import { antiJoins } from '#tests/support/graphs/anti-joins.ts';
 import { checkJournal, createAuthor, readJournal, RecordingClient } from '#tests/support/load/recording-client.ts';
+import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { startGroup, urlOf, type GroupServer, type ServerGroup } from './server-group.ts';
 
@@ -56,7 +57,7 @@ function cutOff(primary: GroupServer, { net, servers }: Stage): () => void {
  */
 export async function failPrimaries(kind: string, say: (line: string) => void): Promise<void> {
   const group = await startGroup(kind);
-  const cluster = await startCluster({ databaseUrl: urlOf(group.servers) });
+  const cluster = await startCluster({ databaseUrl: urlOf(group.servers), env: sqlOnly });
   const stage = { ...group, cluster };
   try {
     const author = await createAuthor((await cluster.leader()).url);

@@ -97,7 +97,7 @@ export class GroupServer {
     // Galera copies files with rsync, which would drop the rights of root.
     const files = (folder: string) => ['--user=nobody', `--datadir=${folder}/data`, `--tmpdir=${folder}/tmp`];
     const inNamespace = ['ip', 'netns', 'exec', id, program, '--no-defaults', '--skip-name-resolve'];
-    this.process = new ServiceProcess(id, {
+    this.process = new ServiceProcess({
       command: (folder) => [
         ...inNamespace,
         ...files(folder),

@@ -2,19 +2,21 @@ import {
   fieldsOf,
   longText,
   type App,
+  type Bounds,
+  type Condition,
   type EntityType,
   type Field,
   type Property,
   type Rule,
   type Through,
 } from '../model/app.ts';
-import { withoutStatements } from '../model/features.ts';
+import { withFields, withoutStatements, withRules } from '../model/features.ts';
 import { newNames } from '../site/names.ts';
 import { withThrough } from './draw-paths.ts';
 import { withNewRules } from './draw-rules.ts';
 import type { Draws } from './draws.ts';
 
-export function drawApp(draws: Draws): App {
+export function drawApp(draws: Draws, bounds: Bounds): App {
   const [isSocial, hasAccounts] = [draws.chance(0.4), draws.chance(0.5)];
   const person = isSocial ? 'User' : 'Member';
   const own = ['Tool', 'Loan', 'Note'].slice(0, draws.between(2, 3));
@@ -24,18 +26,25 @@ export function drawApp(draws: Draws): App {
     ...own.flatMap((type, nth) => drawFields(draws, { type, person, earlier: own.slice(0, nth) })),
   ];
   let app: App = {
+    bounds,
     isSocial,
     hasAccounts,
     hasRules: hasAccounts || draws.chance(0.9),
     person,
     types,
+    abstractTypes: [],
     fields,
     throughs: isSocial ? [notices(hasAccounts)] : [],
     renamed: [],
   };
+  if (draws.chance(0.6)) app = withSymmetric(app, draws.pick([person, 'Tool']));
+  // The last type may be purged, so it is a member of no abstract type.
+  if (own.length > 2 && draws.chance(0.7)) app = withInterface(draws, app);
+  if (draws.chance(0.4)) app = withUnion(draws, app, draws.pick(own.slice(1)));
   for (let left = draws.between(1, 5); left > 0; left--) app = withThrough(draws, app);
   for (const { name } of types)
     app = withNewRules(draws, draws.chance(0.7) ? withComputed(draws, app, name) : app, name);
+  for (const { name, kind } of app.abstractTypes) if (kind === 'interface') app = withNewRules(draws, app, name);
   for (const name of draws.some(0.5, own))
     app = withType(app, name, ({ properties }) => ({
       guard: { counted: properties.find(({ computed }) => computed?.by === 'count')?.computed?.list },
@@ -60,6 +69,34 @@ export const schemaChanges = {
   'a new list along paths': withThrough,
   'a new computed property': (draws: Draws, app: App): App => withComputed(draws, app, draws.pick(app.types).name),
 };
+
+/** A list becomes a single association. The conditions of rules about it take the form that this needs. */
+export function withSingle(app: App, field: string): App {
+  const adapted = (where: Condition): Condition => {
+    if (where.kind === 'not') return { ...where, of: [adapted(where.of[0])] };
+    if ('of' in where) return { ...where, of: where.of.map(adapted) };
+    return 'to' in where
+      ? { ...where, kind: where.field === field ? 'leadsTo' : where.kind, to: adapted(where.to) }
+      : where;
+  };
+  const single = withFields(({ name }) => (name === field ? { isSingle: true } : {}))(app);
+  return withRules((rule) =>
+    rule?.map((each) => ({
+      ...each,
+      where: each.where && adapted(each.where),
+      caller: each.caller && adapted(each.caller),
+    })),
+  )(single);
+}
+
+/** Removes the property `secret` from all types, and the statements that name it. */
+export function withoutSecrets(app: App): App {
+  const { types, ...rest } = withoutStatements((_, statement) => JSON.stringify(statement).includes('"secret"'))(app);
+  return {
+    ...rest,
+    types: types.map((type) => ({ ...type, properties: type.properties.filter(({ name }) => name !== 'secret') })),
+  };
+}
 
 /** Removes a type, and all that names one of its associations. */
 export function withoutType(app: App, removed: string): App {
@@ -125,6 +162,10 @@ function socialFields(hasAccounts: boolean): readonly Field[] {
       user('blocked', 'blocks', { ...self, read: grant('self') }),
       user('blockedBy', 'blockedby', { isUndeclared: true }),
     ),
+    ...joined(
+      user('muted', 'mutes', { ...self, read: grant('self') }),
+      user('mutedBy', 'mutedby', { isUndeclared: true }),
+    ),
   ];
   return [
     ...joined(friends, friends).slice(1),
@@ -137,7 +178,11 @@ function socialFields(hasAccounts: boolean): readonly Field[] {
 
 function notices(hasAccounts: boolean): Through {
   const paths = [...(hasAccounts ? ['friendRequests'] : []), 'friends', 'statuses.likedBy', 'statuses.replies'];
-  const except = ['self', 'statuses', ...(hasAccounts ? ['blocked', 'blocked.statuses'] : [])];
+  const except = [
+    'self',
+    'statuses',
+    ...(hasAccounts ? ['blocked', 'blocked.statuses', 'muted', 'muted.statuses'] : []),
+  ];
   return {
     type: 'User',
     name: 'notices',
@@ -162,13 +207,14 @@ function joined(one: End, other: End): readonly Field[] {
 function drawType(draws: Draws, name: string): EntityType {
   const key = draws.maybe(0.7, () => 'code');
   const [max, fallback] = [draws.maybe(0.5, () => 8), draws.maybe(0.4, () => draws.below(5))];
+  const searchWeight = draws.aside.maybe(0.7, () => draws.aside.pick([1, 3]));
   const properties: Property[] = [
     tag,
     ...(key === undefined ? [] : [text(key, false)]),
     { name: 'size', kind: 'Int', isIndexed: true, isRequired: draws.chance(0.3), max, default: fallback },
     { name: 'shade', kind: 'Shade', isIndexed: true, default: draws.maybe(0.3, () => 'MID') },
-    { name: 'title', kind: 'String', isIndexed: true, isSearched: true },
-    { name: longText, kind: 'String', maxLength: 100_000 },
+    { name: 'title', kind: 'String', isIndexed: true, isSearched: true, searchWeight },
+    { name: longText, kind: 'String', maxLength: 100_000, isSearched: searchWeight === 3 },
     ...draws.some<Property>(0.5, [
       secret,
       { name: 'slot', kind: 'String', isUnique: true },
@@ -179,7 +225,7 @@ function drawType(draws: Draws, name: string): EntityType {
   return { name, key, properties, rules: {} };
 }
 
-/** Only associations to earlier types are required or cascade, so every entity can be created, and deleted in one commit. */
+/** Only associations to earlier types are required or cascade, so every entity can be created and deleted. */
 function drawFields(
   draws: Draws,
   { type, person, earlier }: { type: string; person: string; earlier: string[] },
@@ -196,25 +242,66 @@ function drawFields(
     };
     return joined({ type, name, association, ...own }, back);
   };
-  const dependent = (): Partial<End> => {
-    const isRequired = draws.chance(0.4);
-    const onDelete = draws.pick([
-      'CASCADE',
-      'CASCADE',
-      'CASCADE',
-      'RESTRICT',
-      isRequired ? 'CASCADE' : 'DETACH',
-    ] as const);
-    return { isSingle: true, isRequired, onDelete };
-  };
+
   return [
-    link('Owner', person, dependent()),
+    link('Owner', person, drawDependent(draws)),
     ...draws.some(0.6, [link('Fans', person, { hasRank: draws.chance(0.5) })]),
     ...draws.some(0.2, [link('Pals', person, { isOneWay: true })]),
     ...draws.some(0.3, [link('Peers', draws.pick([type, ...earlier]), {})]),
-    ...(earlier.length === 0 ? [] : [link('Parent', draws.pick(earlier), dependent())]),
+    ...(earlier.length === 0 ? [] : [link('Parent', draws.pick(earlier), drawDependent(draws))]),
     ...draws.some(0.2, [link('Twin', draws.pick([person, ...earlier]), { isSingle: true }, true)]),
   ].flat();
+}
+
+function drawDependent(draws: Draws): Partial<End> {
+  const isRequired = draws.chance(0.4);
+  const onDelete = draws.pick([
+    'CASCADE',
+    'CASCADE',
+    'CASCADE',
+    'CASCADE',
+    'RESTRICT',
+    isRequired ? 'CASCADE' : 'DETACH',
+  ] as const);
+  return { isSingle: true, isRequired, onDelete };
+}
+
+function withSymmetric(app: App, type: string): App {
+  return { ...app, fields: [...app.fields, { type, name: 'mates', to: type, association: 'mate', inverse: 'mates' }] };
+}
+
+/** Two types inherit two properties and a list of people. */
+function withInterface(draws: Draws, app: App): App {
+  const members = ['Tool', 'Loan'];
+  const crew = joined(
+    { type: 'Thing', name: 'crew', association: 'crewedby' },
+    { type: app.person, name: 'crewOf', association: 'crews' },
+  );
+  const inherit = ({ properties }: EntityType): Partial<EntityType> => ({
+    properties: [
+      { ...tag, inherited: 'silently' },
+      { ...secret, inherited: draws.chance(0.3) ? 'repeated' : 'silently' },
+      ...properties.filter((each) => each !== tag && each !== secret),
+    ],
+  });
+  return {
+    ...members.reduce((changed, name) => withType(changed, name, inherit), app),
+    abstractTypes: [...app.abstractTypes, { name: 'Thing', kind: 'interface', members }],
+    fields: [...app.fields, ...crew],
+  };
+}
+
+/** The entities of a type are about a person or a tool. */
+function withUnion(draws: Draws, app: App, type: string): App {
+  const topic = joined(
+    { type, name: 'topic', association: 'about', ...drawDependent(draws) },
+    { type: 'Topic', name: 'topicOf', association: 'aboutback' },
+  );
+  return {
+    ...app,
+    abstractTypes: [...app.abstractTypes, { name: 'Topic', kind: 'union', members: [app.person, 'Tool'] }],
+    fields: [...app.fields, ...topic],
+  };
 }
 
 function withType(app: App, name: string, change: (type: EntityType) => Partial<EntityType>): App {

@@ -1,4 +1,13 @@
-import { drawnPropertiesOf, fieldsOf, longText, shades, type Field, type Property, type Value } from '../model/app.ts';
+import {
+  drawnPropertiesOf,
+  fieldsOf,
+  isOf,
+  longText,
+  shades,
+  type Field,
+  type Property,
+  type Value,
+} from '../model/app.ts';
 import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
 import { deletionOf, type Change, type Link } from '../model/changes.ts';
@@ -7,6 +16,8 @@ import type { Draws } from './draws.ts';
 
 export const handles = ['ada', 'bob', 'cyd', 'dan', 'eve'];
 export const words = ['harbour', 'mountain', 'sunrise', 'festival'];
+/** Only long texts have it. */
+export const lastWord = 'finale';
 export const pictures = ['picture1', 'picture2', 'picture3'];
 /** Pairs of them differ only in a space. */
 const keys = Array.from({ length: 8 }, (_, nth) => [`key${nth}`, `key ${nth}`]).flat();
@@ -27,8 +38,8 @@ export function drawValue(draws: Draws, { kind, name }: Property): Value {
 export function withLongText(values: Change['values']): Change['values'] {
   const { title } = values;
   if (typeof title !== 'string') return title === undefined ? values : { ...values, [longText]: null };
-  const rest = title.endsWith('harbour') ? '港'.repeat(6_000) : title.endsWith('mountain') ? 'm'.repeat(40_000) : '';
-  return { ...values, [longText]: title + rest };
+  const rest = title.endsWith('harbour') ? '、'.repeat(6_000) : title.endsWith('mountain') ? '-'.repeat(40_000) : '';
+  return { ...values, [longText]: `${title}${rest} ${lastWord}` };
 }
 
 interface Wanted {
@@ -142,7 +153,9 @@ export class ChangeDraws {
     const self = graph.personOf(this.#actor);
     const entities =
       self?.type === to && this.#draws.chance(0.5) ? [self] : this.#draws.chance(0.03) ? this.#gone : graph.all();
-    return this.#draws.among(entities.filter(({ tag, type }) => type === to && tag !== from))?.tag ?? null;
+    return (
+      this.#draws.among(entities.filter(({ tag, type }) => isOf(graph.app, type, to) && tag !== from))?.tag ?? null
+    );
   }
 }
 

@@ -1,4 +1,4 @@
-import { fieldsOf, throughOf, type App, type Through } from '../model/app.ts';
+import { abstractOf, fieldsOf, throughOf, type App, type Through } from '../model/app.ts';
 import type { Draws } from './draws.ts';
 
 interface Path {
@@ -14,7 +14,8 @@ export function withThrough(draws: Draws, app: App): App {
   const drawn = Array.from({ length: 40 }, () => drawPath(draws, app, type)).filter(
     ({ steps }) => !repeats || throughOf(app, steps.at(-1) ?? '')?.repeats !== false,
   );
-  const to = draws.chance(0.15) ? 'Entity' : draws.pick(drawn).to;
+  const end = draws.pick(drawn).to;
+  const to = draws.chance(0.15) || abstractOf(app, end) ? 'Entity' : end;
   const fitting = drawn
     .filter((path) => to === 'Entity' || path.to === to)
     .map(({ steps }) => steps.join('.') || 'self');
@@ -31,6 +32,7 @@ function drawPath(draws: Draws, app: App, type: string): Path {
     const from = path.to;
     // Without an inverse, a last step may end at a deleted entity.
     const fields = fieldsOf(app, from).filter(({ isOneWay }) => !isOneWay || left > 1);
+    if (fields.length === 0) break;
     const lists = app.throughs.filter((list) => list.type === from && list.to !== 'Entity');
     const loops = fields.filter(({ to }) => to === from).map(({ name, to }) => ({ name: `${name}+`, to }));
     const { name, to } = draws.pick([...fields, ...lists, ...loops]);

@@ -1,4 +1,4 @@
-import { drawnPropertiesOf, readFieldsOf, typeOf, type Condition, type Operator } from '../model/app.ts';
+import { abstractOf, drawnPropertiesOf, readFieldsOf, typeOf, type Condition, type Operator } from '../model/app.ts';
 import type { Graph } from '../model/graph.ts';
 import { measures, type List, type Query, type Selection } from '../model/reads.ts';
 import { drawValue, words } from './draw-changes.ts';
@@ -48,6 +48,7 @@ export class QueryDraws {
   selection(type: string, depth: number): Selection {
     const draws = this.#draws;
     const { app } = this.#graph;
+    if (abstractOf(app, type)) return { properties: [], fields: [] };
     const properties = draws.some(0.5, drawnPropertiesOf(app, type)).map(({ name }) => name);
     const fields = draws.shuffled(readFieldsOf(app, type)).slice(0, depth === 0 ? 0 : draws.below(3));
     const throughs = app.throughs.filter((list) => depth > 0 && list.type === type && list.to !== 'Entity');
@@ -67,7 +68,7 @@ export class QueryDraws {
   condition(type: string, stepsLeft = 2, isCombined = false): Condition {
     const draws = this.#draws;
     const { app } = this.#graph;
-    const fields = readFieldsOf(app, type);
+    const fields = readFieldsOf(app, type).filter(({ to }) => !abstractOf(app, to));
     if (!isCombined && draws.chance(0.3)) {
       const [one, other] = [this.condition(type, stepsLeft, true), this.condition(type, stepsLeft, true)];
       return draws.pick<Condition>([
@@ -82,6 +83,8 @@ export class QueryDraws {
       const kind = isSingle ? 'leadsTo' : draws.pick(['some', 'some', 'none', 'every'] as const);
       return { kind, field, to: this.condition(to, stepsLeft - 1) };
     }
+    if (!draws.isOfEarlySeed && !this.#isForRule && app.hasRules && type === app.person && draws.chance(0.4))
+      return { kind: 'isMe', value: draws.chance(0.7) };
     const indexed = typeOf(app, type).properties.filter(
       ({ name, computed, isIndexed }) =>
         isIndexed && name !== 'tag' && (this.#isForRule ? !computed : name !== 'secret' || stepsLeft === 2),
@@ -112,7 +115,7 @@ export class QueryDraws {
     ];
     return {
       select: this.selection(type, depth),
-      where: draws.maybe(likelihood, () => this.condition(type)),
+      where: draws.maybe(abstractOf(this.#graph.app, type) ? 0 : likelihood, () => this.condition(type)),
       order: draws.maybe(sortable.length === 0 ? 0 : likelihood, () => ({
         by: draws.pick(sortable),
         isDescending: draws.chance(0.5),

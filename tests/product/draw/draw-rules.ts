@@ -1,4 +1,14 @@
-import { fieldOf, fieldsOf, type App, type Field, type Property, type Rule, type Statement } from '../model/app.ts';
+import {
+  abstractOf,
+  fieldOf,
+  fieldsOf,
+  type App,
+  type Condition,
+  type Field,
+  type Property,
+  type Rule,
+  type Statement,
+} from '../model/app.ts';
 import { Graph } from '../model/graph.ts';
 import { QueryDraws } from './draw-queries.ts';
 import type { Draws } from './draws.ts';
@@ -22,16 +32,20 @@ export function withNewRules(draws: Draws, app: App, name: string): App {
     read: property.name === 'secret' ? rule(0.9) : undefined,
     write: ['size', 'shade', 'secret'].includes(property.name) ? rule(0.25 * rarely, 0.5 * rarely) : undefined,
   });
-  const types = app.types.map((type) =>
-    type.name === name
-      ? {
-          ...type,
-          rules: type.isBuiltIn && app.hasAccounts ? type.rules : rules,
-          properties: type.properties.map(withRules),
-        }
-      : type,
-  );
-  const drawn = fieldsOf(app, name).flatMap((field) => endsWithRules(draws, app, field));
+  // The types of an interface share the rule of the property that they inherit.
+  const shared = abstractOf(app, name) && { read: rule(0.9) };
+  const redrawn = (type: string, property: Property): Property => {
+    if (property.inherited) return property.name === 'secret' ? { ...property, ...shared } : property;
+    return type === name ? withRules(property) : property;
+  };
+  const types = app.types.map((type) => ({
+    ...type,
+    rules: type.name !== name || (type.isBuiltIn && app.hasAccounts) ? type.rules : rules,
+    properties: type.properties.map((property) => redrawn(type.name, property)),
+  }));
+  const drawn = fieldsOf(app, name)
+    .filter(({ type }) => type === name)
+    .flatMap((field) => endsWithRules(draws, app, field));
   return {
     ...app,
     types,
@@ -44,22 +58,29 @@ export function withNewRules(draws: Draws, app: App, name: string): App {
 
 /** Both ends of an association with new rules. Nothing, if its rules are drawn at the other end or are built in. */
 function endsWithRules(draws: Draws, app: App, field: Field): readonly Field[] {
-  if (field.isBuiltIn ? app.hasAccounts || !['likes', 'author'].includes(field.name) : field.name.endsWith('Of'))
+  if (
+    field.isBuiltIn
+      ? app.hasAccounts || !['likes', 'author', 'friends'].includes(field.name)
+      : field.name.endsWith('Of')
+  )
     return [];
   const rule = ({ type, to }: Field, probability: number, richness: number): Rule => {
     const ofTarget = pathsFrom(app, to, 1).map((path) => (path === 'self' ? 'target' : `target.${path}`));
     return drawRule(draws, app, { type, paths: [...pathsFrom(app, type, 1), ...ofTarget], probability, richness });
   };
-  const ends = [field, fieldOf(app, field.inverse)].map((end) => ({
+  const ends = [...new Set([field, fieldOf(app, field.inverse)])].map((end) => ({
     ...end,
     read: undefined,
     add: undefined,
     remove: undefined,
   }));
   // All rules of an association stand at one end.
-  const stating = draws.pick(ends.filter(({ isUndeclared }) => !isUndeclared));
+  const stating = draws.pick(
+    ends.filter(({ isUndeclared, type }) => !isUndeclared && abstractOf(app, type)?.kind !== 'union'),
+  );
   const changing = field.isBuiltIn ? {} : { add: rule(stating, 0.3, 0.5), remove: rule(stating, 0.3, 0.5) };
-  return ends.map((end) => (end === stating ? { ...end, ...changing, read: rule(end, 0.3, 0.5) } : end));
+  const read = ends.length === 1 ? rule(stating, 0.5, 2) : rule(stating, abstractOf(app, field.type) ? 0.7 : 0.3, 0.7);
+  return ends.map((end) => (end === stating ? { ...end, ...changing, read } : end));
 }
 
 interface Place {
@@ -73,13 +94,19 @@ interface Place {
 }
 
 function drawRule(draws: Draws, app: App, { type, paths, probability, richness }: Place): Rule {
-  const condition = () => new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(type);
+  const singles = fieldsOf(app, type).filter(({ isSingle, to }) => isSingle && !abstractOf(app, to));
+  // A condition that an association is missing may hold halfway through a deletion.
+  const condition = (): Condition =>
+    singles.length > 0 && draws.chance(0.2)
+      ? { kind: 'unset', field: draws.pick(singles).name }
+      : new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(type);
   const some = (among: readonly string[]): string[] => [
-    ...new Set([...draws.some(0.8, among.slice(0, 1)), ...draws.some(1 / among.length, among)]),
+    ...new Set([...draws.some(0.8, among.slice(0, 1)), ...draws.some(Math.min(0.5, 2 / among.length), among)]),
   ];
   const conditional = (among: readonly string[]): Statement => ({
     paths: among.length === 0 || draws.chance(0.5) ? ['everybody'] : some(among),
-    where: condition(),
+    // Several types have no conditions in common.
+    where: abstractOf(app, type) ? undefined : condition(),
   });
   // The path of a denial cannot go on after a list.
   const deniable = draws.shuffled(paths).filter((path) =>
@@ -88,6 +115,11 @@ function drawRule(draws: Draws, app: App, { type, paths, probability, richness }
       .slice(0, -1)
       .every((step) => step === 'target' || fieldOf(app, step).isSingle),
   );
+  const onCaller = (among: readonly string[], likelihood: number, isDenial: boolean): Statement | undefined => {
+    if (draws.isOfEarlySeed || !draws.chance(richness * likelihood)) return undefined;
+    const caller = new QueryDraws(draws, new Graph(app), { isForRule: true }).condition(app.person);
+    return { ...(draws.chance(0.3) ? conditional(among) : { paths: ['everybody'] }), caller, isDenial };
+  };
   const isGranted = draws.chance(probability);
   const statements = [
     isGranted ? { paths: draws.chance(0.05) ? ['everybody'] : some(paths) } : undefined,
@@ -95,6 +127,8 @@ function drawRule(draws: Draws, app: App, { type, paths, probability, richness }
     draws.maybe(richness * (isGranted ? 0.2 : 0), () => conditional(paths)),
     draws.maybe(richness * 0.2, () => ({ paths: some(deniable), isDenial: true })),
     draws.maybe(richness * 0.2, () => ({ ...conditional(deniable), isDenial: true })),
+    onCaller(paths, isGranted ? 0.4 : 0.05, false),
+    onCaller(deniable, 0.15, true),
   ].filter((statement) => statement !== undefined);
   return statements.length === 0 ? undefined : statements;
 }

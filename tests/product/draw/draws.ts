@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto';
 import { Random } from '#tests/simulation/random.ts';
 
+const earlySeedMax = 999;
+
 /** The random choices of one step. They change little when other steps are left out, so that a failure can shrink. */
 export class Draws extends Random {
   readonly #seed: number;
@@ -18,6 +20,11 @@ export class Draws extends Random {
   /** A second stream. What is drawn from it leaves the other choices of the step as they are. */
   get aside(): Draws {
     return (this.#aside ??= new Draws(this.#seed, this.#nth + 2 ** 16));
+  }
+
+  /** Early seeds draw nothing that would change the course of their runs, so that they keep their kinds when a feature is added. */
+  get isOfEarlySeed(): boolean {
+    return this.#seed <= earlySeedMax;
   }
 
   newTag(): string {

@@ -7,6 +7,7 @@ export type Operator = 'eq' | 'lt' | 'gte' | 'startsWith' | 'contains';
 export type Condition =
   | { readonly kind: 'value'; readonly property: string; readonly operator: Operator; readonly value: Value }
   | { readonly kind: 'id'; readonly tag: string }
+  | { readonly kind: 'isMe'; readonly value: boolean }
   | { readonly kind: 'some' | 'none' | 'every' | 'leadsTo'; readonly field: string; readonly to: Condition }
   | { readonly kind: 'unset'; readonly field: string }
   | { readonly kind: 'and' | 'or'; readonly of: readonly Condition[] }
@@ -16,6 +17,8 @@ export type Condition =
 export interface Statement {
   readonly paths: readonly string[];
   readonly where?: Condition | undefined;
+  /** About the person who acts. */
+  readonly caller?: Condition | undefined;
   readonly isDenial?: boolean;
 }
 
@@ -28,8 +31,11 @@ export interface Property {
   readonly isBuiltIn?: boolean;
   readonly isRequired?: boolean;
   readonly isUnique?: boolean;
+  /** The interface declares it. `repeated`: the type names it again, without its rules. */
+  readonly inherited?: 'silently' | 'repeated';
   readonly isIndexed?: boolean;
   readonly isSearched?: boolean;
+  readonly searchWeight?: number | undefined;
   readonly maxLength?: number;
   readonly max?: number | undefined;
   readonly default?: Value | undefined;
@@ -39,18 +45,18 @@ export interface Property {
   readonly computed?: { readonly by: 'count' | 'sum' | 'avg'; readonly list: string };
 }
 
-/** One end of an association. No two fields of an app have the same name. */
+/** One end of an association. No two fields of an app have the same name. `type` and `to` may be abstract types. */
 export interface Field {
   readonly type: string;
   readonly name: string;
   readonly to: string;
   readonly association: string;
-  /** The name of the field at the other end. */
+  /** The name of the field at the other end. For a symmetric association, it is its own. */
   readonly inverse: string;
   readonly isBuiltIn?: boolean;
   /** The schema has no field at this end. */
   readonly isUndeclared?: boolean;
-  /** The association has no inverse. It stays when its end is deleted, which the model does not describe, so only rules read it. */
+  /** The association has no inverse. It stays when its end is deleted. Only rules and paths read it. */
   readonly isOneWay?: boolean;
   readonly isSingle?: boolean;
   readonly isRequired?: boolean;
@@ -76,17 +82,34 @@ export interface Through {
   readonly read?: Rule;
 }
 
+export type Right = 'read' | 'create' | 'update' | 'delete';
+
 export interface EntityType {
   readonly name: string;
   readonly isBuiltIn?: boolean;
   readonly key?: string | undefined;
   readonly properties: readonly Property[];
-  readonly rules: { readonly [Right in 'read' | 'write' | 'create' | 'update' | 'delete']?: Rule };
+  readonly rules: { readonly [Each in Right | 'write']?: Rule };
   /** A function of the type refuses the size `refusedSize`, and more than `lengthMax` entities in the list `counted`. */
   readonly guard?: { readonly counted: string | undefined } | undefined;
 }
 
+export interface AbstractType {
+  readonly name: string;
+  readonly kind: 'interface' | 'union';
+  readonly members: readonly string[];
+}
+
+/** The bounds of the product that change its answers. */
+export interface Bounds {
+  /** How many entries a rule follows where its path goes on after a list. */
+  readonly followedMax: number;
+  /** How many associations one commit of a deletion may affect. */
+  readonly deletedEdgesMax: number;
+}
+
 export interface App {
+  readonly bounds: Bounds;
   readonly isSocial: boolean;
   readonly hasAccounts: boolean;
   /** False: there is no `@subject`, and everybody is an operator. */
@@ -94,6 +117,7 @@ export interface App {
   /** The type of the people. Its key is `handle`. */
   readonly person: string;
   readonly types: readonly EntityType[];
+  readonly abstractTypes: readonly AbstractType[];
   readonly fields: readonly Field[];
   readonly throughs: readonly Through[];
   readonly renamed: readonly string[];
@@ -105,9 +129,22 @@ export const longText = 'titleStory';
 export const refusedSize = 7;
 export const lengthMax = 4;
 
-export const typeOf = (app: App, name: string): EntityType => named(app.types, name);
+export const typeOf = (app: App, name: string): EntityType =>
+  abstractOf(app, name) ? { name, properties: [], rules: {} } : named(app.types, name);
 export const fieldOf = (app: App, name: string): Field => named(app.fields, name);
 export const propertyOf = (app: App, type: string, name: string): Property => named(typeOf(app, type).properties, name);
+
+export const abstractOf = (app: App, name: string): AbstractType | undefined =>
+  app.abstractTypes.find((each) => each.name === name);
+
+/** Whether `type` is the wanted type, or one of its members. */
+export function isOf(app: App, type: string, wanted: string): boolean {
+  return type === wanted || abstractOf(app, wanted)?.members.includes(type) === true;
+}
+
+export function hasSecret(app: App, type: string): boolean {
+  return typeOf(app, type).properties.some(({ name }) => name === 'secret');
+}
 
 /** The properties that are drawn by themselves. */
 export function drawnPropertiesOf(app: App, type: string): readonly Property[] {
@@ -117,6 +154,13 @@ export function drawnPropertiesOf(app: App, type: string): readonly Property[] {
 export const throughOf = (app: App, name: string): Through | undefined =>
   app.throughs.find((each) => each.name === name);
 
+/** Grants of a right to change replace those of `write`. Denials add up. */
+export function ruleOf(app: App, type: string, right: Right): readonly Statement[] {
+  const { [right]: own = [], write = [] } = typeOf(app, type).rules;
+  if (right === 'read') return own;
+  return [...own, ...write.filter(({ isDenial }) => isDenial || own.every((statement) => statement.isDenial))];
+}
+
 /** A denial wins over every grant. The default counts if there is no grant. */
 export function permits(rule: Rule, applies: (statement: Statement) => boolean, byDefault: boolean): boolean {
   const { denials = [], grants } = Object.groupBy(rule ?? [], ({ isDenial }) => (isDenial ? 'denials' : 'grants'));
@@ -124,7 +168,8 @@ export function permits(rule: Rule, applies: (statement: Statement) => boolean, 
 }
 
 export function fieldsOf(app: App, type: string): readonly Field[] {
-  return app.fields.filter((field) => field.type === type && field.isUndeclared !== true);
+  if (abstractOf(app, type)?.kind === 'union') return [];
+  return app.fields.filter((field) => isOf(app, type, field.type) && field.isUndeclared !== true);
 }
 
 /** The fields that queries ask for. */

@@ -3,6 +3,8 @@ import { shades, type Condition, type Operator, type Value } from './app.ts';
 
 /** How a condition sees the graph: a rule sees all of it, and a query what its client may read. */
 export interface Sight<Entity> {
+  /** The person who sends a query. */
+  readonly me?: Entity | undefined;
   ends(entity: Entity, field: string): readonly Entity[];
   /** Undefined: it is not known. */
   value(entity: Entity, property: string): Value | undefined;
@@ -16,6 +18,7 @@ export function meets<Entity extends { readonly tag: string }>(
   ifUnknown = true,
 ): boolean {
   if (condition.kind === 'id') return entity.tag === condition.tag;
+  if (condition.kind === 'isMe') return (entity.tag === sight.me?.tag) === condition.value;
   if (condition.kind === 'unset') return sight.ends(entity, condition.field).length === 0;
   if (condition.kind === 'value') {
     const own = sight.value(entity, condition.property);

@@ -1,5 +1,5 @@
 /** Apps without one of their features. A feature has only been tested if the model would have answered otherwise without it. */
-import { throughOf, type App, type Rule, type Statement, type Through } from './app.ts';
+import { abstractOf, throughOf, type App, type Field, type Rule, type Statement, type Through } from './app.ts';
 import { partsOf } from './conditions.ts';
 
 type Place = 'type' | 'property' | 'association' | 'list';
@@ -10,6 +10,7 @@ export const withoutForReads = {
   'a read by a condition on a single association': withoutConditions(['leadsTo', 'unset']),
   'a read by a condition on a list': withoutConditions(['some', 'none', 'every']),
   'a read by a condition with or or not': withoutConditions(['or', 'not']),
+  'a read by a condition on the caller': withoutStatements((_, { caller }) => caller !== undefined),
   'a read by everybody': withoutPaths(/^everybody$/),
   'a denied entity': withoutRules('type', ({ isDenial }) => isDenial === true),
   'a denied property': withoutRules('property', ({ isDenial }) => isDenial === true),
@@ -17,6 +18,15 @@ export const withoutForReads = {
   'a hidden association': withoutRules('association'),
   'an association that its target reads': withoutPaths(/^target/),
   'an association that a condition hides': withoutRules('association', ({ where }) => where !== undefined),
+  'a hidden symmetric association': withFields(({ name, inverse }) => (name === inverse ? { read: undefined } : {})),
+  'a hidden association of an interface': withFields(({ type, to }, app) =>
+    [type, to].some((end) => abstractOf(app, end)?.kind === 'interface') ? { read: undefined } : {},
+  ),
+  'a rule that follows only the newest entries': (app) => ({
+    ...app,
+    bounds: { ...app.bounds, followedMax: Infinity },
+  }),
+  'a mute': withLists(({ except }) => ({ except: except.filter((path) => !path.startsWith('muted')) })),
   'a hidden list along paths': withoutRules('list'),
   'several paths': withLists(({ paths }) => ({ paths: paths.slice(0, 1) })),
   except: withLists(() => ({ except: [] })),
@@ -29,6 +39,9 @@ export const withoutForReads = {
 
 export const withoutForChanges = {
   'a change by a condition': withoutStatements((right, { where }) => right !== 'read' && where !== undefined),
+  'a change by a condition on the caller': withoutStatements(
+    (right, { caller }) => right !== 'read' && caller !== undefined,
+  ),
   'a change by everybody': withoutStatements((right, { paths }) => right !== 'read' && paths.includes('everybody')),
   'a denied change of an entity': withoutDenials(['write', 'create', 'update', 'delete'], 'type'),
   'a denied change of an association': withoutDenials(['add', 'remove'], 'association'),
@@ -64,10 +77,13 @@ function withoutDenials(rights: readonly string[], at: Place): Without {
 }
 
 export function withoutStatements(isDropped: (right: string, statement: Statement, place: Place) => boolean): Without {
-  return withRules((rule, right, place) => rule?.filter((statement) => !isDropped(right, statement, place)));
+  return withRules((rule, right, place) => {
+    const kept = rule?.filter((statement) => !isDropped(right, statement, place));
+    return kept?.length === 0 ? undefined : kept;
+  });
 }
 
-function withRules(change: (rule: Rule, right: string, place: Place) => Rule): Without {
+export function withRules(change: (rule: Rule, right: string, place: Place) => Rule): Without {
   const at = <Right extends string>(place: Place, rules: { readonly [Each in Right]?: Rule }, ...rights: Right[]) =>
     Object.fromEntries(rights.map((right) => [right, change(rules[right], right, place)]));
   return (app) => ({
@@ -84,4 +100,22 @@ function withRules(change: (rule: Rule, right: string, place: Place) => Rule): W
 
 function withLists(change: (list: Through, app: App) => Partial<Through>): Without {
   return (app) => ({ ...app, throughs: app.throughs.map((list) => ({ ...list, ...change(list, app) })) });
+}
+
+export function withFields(change: (field: Field, app: App) => Partial<Field>): Without {
+  return (app) => ({ ...app, fields: app.fields.map((field) => ({ ...field, ...change(field, app) })) });
+}
+
+/** The lists after which a path of a rule goes on. */
+export function followedLists({ types, fields, throughs }: App): ReadonlySet<string> {
+  const rules = [
+    ...types.flatMap((type) => [
+      ...Object.values(type.rules),
+      ...type.properties.flatMap(({ read, write }) => [read, write]),
+    ]),
+    ...fields.flatMap(({ read, add, remove }) => [read, add, remove]),
+    ...throughs.map(({ read }) => read),
+  ];
+  const paths = rules.flatMap((rule = []) => rule.flatMap((statement) => statement.paths));
+  return new Set(paths.flatMap((path) => path.split('.').slice(0, -1)));
 }

@@ -2,6 +2,7 @@
 import {
   fieldOf,
   fieldsOf,
+  hasSecret,
   longText,
   propertyOf,
   throughOf,
@@ -149,6 +150,11 @@ export class View {
     return selected;
   }
 
+  /** Null also if the type has no such property. */
+  secretOf(entity: Entity): Value {
+    return hasSecret(this.#graph.app, entity.type) ? this.#value(entity, 'secret') : null;
+  }
+
   /** All that the actor can know. */
   everything(): unknown {
     const { app } = this.#graph;
@@ -195,7 +201,7 @@ export class View {
   /** A list that is filtered by a private property has only the entities whose value the actor may read. */
   #passes(entity: Entity, where: Condition | undefined): boolean {
     if (where === undefined) return true;
-    const sight = { ends: this.ends.bind(this), value: this.#value.bind(this) };
+    const sight = { me: this.#graph.personOf(this.#actor), ends: this.ends.bind(this), value: this.#value.bind(this) };
     const isReadable = partsOf(where).every((part) => part.kind !== 'value' || this.#reads(entity, part.property));
     return isReadable && meets(sight, entity, where);
   }

@@ -1,5 +1,5 @@
 /** Which changes a person may make, as `docs/rules.md` and `docs/accounts.md` describe it. */
-import { fieldOf, permits, propertyOf, type Field, type Statement } from './app.ts';
+import { fieldOf, permits, propertyOf, ruleOf, type Field, type Statement } from './app.ts';
 import { meets } from './conditions.ts';
 import type { Actor, Entity, Graph } from './graph.ts';
 import type { Change, Link } from './changes.ts';
@@ -10,11 +10,13 @@ interface Commit {
   readonly actor: Actor;
 }
 
-export function* faultsOfRights(commit: Commit, changes: readonly Change[]): Iterable<string> {
+export function* faultsOfRights(given: Commit, changes: readonly Change[]): Iterable<string> {
+  const commit = { ...given, after: given.after.judgedAfter(given.before) };
   const { actor, after, before } = commit;
   for (const { act, type, tag, values, links } of changes) {
     const [old, now] = [before.entities.get(tag), after.entities.get(tag)];
-    if ([tag, ...links.map(({ to }) => to)].some((named) => isHidden(commit, named))) yield 'NOT_FOUND';
+    if (isHidden(commit, tag) && !(act === 'delete' && old && isOwn(commit, old))) yield 'NOT_FOUND';
+    if (links.some((link) => isHidden(commit, link.to) && !takesBack(commit, tag, link))) yield 'NOT_FOUND';
     if (act === 'delete' && old && !before.may(actor, 'delete', old)) yield 'FORBIDDEN';
     if (act === 'create' && now && !after.may(actor, 'create', now)) yield 'FORBIDDEN';
     if (act === 'create' && now && type === before.app.person && now !== after.personOf(actor)) yield 'FORBIDDEN';
@@ -31,6 +33,24 @@ export function* faultsOfRights(commit: Commit, changes: readonly Change[]): Ite
 function isHidden({ actor, before }: Commit, tag: string | null): boolean {
   const entity = before.entities.get(tag ?? '');
   return entity !== undefined && !before.may(actor, 'read', entity);
+}
+
+/** People can delete a hidden entity by a grant that names them alone. */
+function isOwn({ actor, before }: Commit, entity: Entity): boolean {
+  const namesOne = (path: string): boolean =>
+    path === 'self' || before.app.fields.some(({ name, isSingle }) => name === path && isSingle);
+  const rule = ruleOf(before.app, entity.type, 'delete').map((each) =>
+    each.isDenial ? each : { ...each, paths: each.paths.filter(namesOne) },
+  );
+  return rule.some(({ isDenial }) => !isDenial) && before.allows(actor, rule, entity);
+}
+
+/** People can remove an association to a hidden entity from themselves, or from what they may change. */
+function takesBack(commit: Commit, from: string, link: Link): boolean {
+  const { actor, before } = commit;
+  const own = before.entities.get(from);
+  if (link.how !== 'remove' || !own?.ends[link.field]?.includes(link.to ?? '')) return false;
+  return (own === before.personOf(actor) || before.may(actor, 'update', own)) && mayLink(commit, from, link);
 }
 
 /** The right is needed before and after the change. New entities need the right to create instead. */
@@ -69,11 +89,15 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
     const entity = graph.entities.get(tag);
     return entity !== undefined && question(graph, entity);
   };
-  const applies = ({ paths, where }: Statement): boolean =>
+  const appliesAt = ({ paths, where }: Statement, self: string, target: string): boolean =>
     paths.some((path) =>
-      ask(path.startsWith('target') ? to : from, (graph, start) => graph.leads(path, start, actor)),
+      ask(path.startsWith('target') ? target : self, (graph, start) => graph.leads(path, start, actor)),
     ) &&
-    (where === undefined || ask(from, (graph, entity) => meets(graph, entity, where)));
+    (where === undefined || ask(self, (graph, entity) => meets(graph, entity, where)));
+  // The client chooses from which end it names a symmetric association, so a denial counts at both.
+  const applies = (each: Statement): boolean =>
+    after.concerns(actor, each) &&
+    (appliesAt(each, from, to) || (inverse === field && each.isDenial === true && appliesAt(each, to, from)));
   // By default, an association belongs to its single end, or else to both. Without an inverse, it belongs to its start.
   const owners = field.isOneWay
     ? [from]

@@ -1,6 +1,7 @@
-/** What `undelete` brings back, as `docs/restore.md` describes it. */
+/** What `undelete` brings back, as `docs/backups.md` describes it. */
 import { fieldOf, fieldsOf, typeOf } from './app.ts';
 import { Graph, type Entity } from './graph.ts';
+import { neededBy, neededByAssociation } from './undelete-needs.ts';
 
 /** `chosen`: entities of the earlier graph that were deleted since. `isComplete`: nothing is left out. */
 export function undelete(now: Graph, earlier: Graph, chosen: readonly Entity[]): { after: Graph; isComplete: boolean } {
@@ -10,14 +11,23 @@ export function undelete(now: Graph, earlier: Graph, chosen: readonly Entity[]):
   for (const { name } of app.types)
     for (const old of chosen.filter(({ type }) => type === name))
       if (canComeBack(after, old)) after.entities.set(old.tag, { ...old, ends: {}, ranks: {} });
+  const lacks = (needed: readonly Entity[]): boolean => needed.some(({ tag }) => !after.entities.has(tag));
+  for (let size = Infinity; after.entities.size < size;) {
+    size = after.entities.size;
+    for (const old of chosen) if (lacks(neededBy(earlier, old))) after.entities.delete(old.tag);
+  }
+  const mayLink = (from: Entity, field: string, to: Entity): boolean =>
+    !lacks(
+      neededByAssociation(earlier, earlier.entities.get(from.tag) ?? from, field, earlier.entities.get(to.tag) ?? to),
+    );
   const hasRoom = (from: Entity, field: string, to: Entity): boolean =>
-    !fieldOf(app, field).isSingle || after.ends(from, field).every((end) => end === to);
+    !fieldOf(app, field).isSingle || after.storedEnds(from, field).every((end) => end === to);
   let isComplete = chosen.every(({ tag }) => after.entities.has(tag));
   for (const old of chosen)
     for (const { name, inverse } of app.fields)
-      for (const { tag } of earlier.ends(old, name)) {
+      for (const { tag } of earlier.storedEnds(old, name)) {
         const [from, to] = [after.entities.get(old.tag), after.entities.get(tag)];
-        if (from && to && hasRoom(from, name, to) && hasRoom(to, inverse, from))
+        if (from && to && hasRoom(from, name, to) && hasRoom(to, inverse, from) && mayLink(from, name, to))
           after.link(from, name, to, old.ranks[`${name} ${tag}`] ?? null);
         // An association without an inverse belongs only to its start.
         else if (!fieldOf(app, inverse).isOneWay) isComplete = false;

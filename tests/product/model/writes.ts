@@ -1,6 +1,7 @@
 /** What a mutation does to the graph, as `docs/types.md` and `docs/functions.md` describe it. */
 import { fieldOf, fieldsOf, lengthMax, refusedSize, typeOf } from './app.ts';
 import type { Change, Link } from './changes.ts';
+import { remove } from './deletions.ts';
 import { Graph, type Actor, type Entity } from './graph.ts';
 import { faultsOfRights, repliesToBlocker } from './rights.ts';
 
@@ -23,6 +24,7 @@ type Fault = string | NamedFault;
 export function write(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
   const after = new Graph(before.app, before.entities);
   const faults = changes.flatMap((change) => [...apply(after, change)]);
+  if (after.isGradual && changes.length > 1) faults.push('TOO_LARGE');
   for (const entity of after.all()) faults.push(...faultsOfEntity(after, entity, !before.entities.has(entity.tag)));
   if (actor !== 'operator') faults.push(...faultsOfRights({ before, after, actor }, changes));
   return {
@@ -32,11 +34,16 @@ export function write(before: Graph, actor: Actor, changes: readonly Change[]): 
   };
 }
 
-/** A function has all rights, but cannot take its caller around a block. */
+/** A function has all rights, but cannot take its caller around a block. It has only one commit. */
 export function writeInFunction(before: Graph, actor: Actor, changes: readonly Change[]): Outcome {
   const outcome = write(before, 'operator', changes);
   const isBlocked = actor !== 'operator' && repliesToBlocker({ before, after: outcome.after, actor });
-  return isBlocked ? { ...outcome, faults: [...outcome.faults, 'FORBIDDEN'] } : outcome;
+  const faults = [
+    ...outcome.faults,
+    ...(isBlocked ? ['FORBIDDEN'] : []),
+    ...(outcome.after.isGradual ? ['TOO_LARGE'] : []),
+  ];
+  return { ...outcome, faults };
 }
 
 function* apply(graph: Graph, { act, type, tag, values, links }: Change): Iterable<Fault> {
@@ -65,28 +72,17 @@ function* faultsOfValues(graph: Graph, { act, type, tag, values }: Change): Iter
 
 function* applyLink(graph: Graph, from: Entity, { how, field, rank, to: tag }: Link): Iterable<string> {
   const { inverse, isSingle } = fieldOf(graph.app, field);
-  if (how === 'set') for (const other of graph.ends(from, field)) graph.unlink(from, field, other);
+  const present = graph.storedEnds(from, field);
+  if (how === 'set' && present.length > graph.app.bounds.deletedEdgesMax) yield 'TOO_LARGE';
+  if (how === 'set') for (const other of present) if (other.tag !== tag) graph.unlink(from, field, other);
   if (tag === null) return;
   const to = graph.entities.get(tag);
   if (to === undefined) return yield 'NOT_FOUND';
   if (how === 'remove') return graph.unlink(from, field, to);
   graph.link(from, field, to, rank ?? null);
-  if (isSingle && graph.ends(from, field).length > 1) yield 'CONFLICT';
-  if (fieldOf(graph.app, inverse).isSingle && graph.ends(to, inverse).length > 1) yield 'CONFLICT';
-}
-
-function* remove(graph: Graph, entity: Entity): Iterable<string> {
-  const dependents = ({ tag }: Entity, onDelete: string): Entity[] =>
-    graph.app.fields
-      .filter((field) => field.onDelete === onDelete)
-      .flatMap(({ name, type }) => graph.all(type).filter(({ ends }) => ends[name]?.includes(tag)));
-  const deleted = new Set([entity]);
-  for (const each of deleted) for (const dependent of dependents(each, 'CASCADE')) deleted.add(dependent);
-  for (const each of deleted) if (dependents(each, 'RESTRICT').some((other) => !deleted.has(other))) yield 'CONFLICT';
-  for (const each of deleted) {
-    for (const field of Object.keys(each.ends)) for (const to of graph.ends(each, field)) graph.unlink(each, field, to);
-    graph.entities.delete(each.tag);
-  }
+  if (present.includes(to)) return;
+  if (isSingle && graph.storedEnds(from, field).length > 1) yield 'CONFLICT';
+  if (fieldOf(graph.app, inverse).isSingle && graph.storedEnds(to, inverse).length > 1) yield 'CONFLICT';
 }
 
 /** What must hold at the end of a commit, and need not in between. */

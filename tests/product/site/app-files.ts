@@ -1,7 +1,7 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fieldOf, fieldsOf, lengthMax, refusedSize, shades } from '../model/app.ts';
-import type { App, EntityType, Field, Property, Rule, Through } from '../model/app.ts';
+import { fieldOf, fieldsOf, typeOf, lengthMax, refusedSize, shades } from '../model/app.ts';
+import type { AbstractType, App, Condition, EntityType, Field, Property, Rule, Through } from '../model/app.ts';
 import { filterOf, literal } from './documents.ts';
 import { withNewNames } from './names.ts';
 
@@ -9,7 +9,8 @@ import { withNewNames } from './names.ts';
 export function writeApp(folder: string, app: App): void {
   writeFileSync(join(folder, 'instaface.graphql'), schemaOf(app));
   copyFileSync(join(import.meta.dirname, 'functions.mjs'), join(folder, 'functions.mjs'));
-  const functions = ["export * from './functions.mjs';", ...app.types.flatMap(guardOf)];
+  const migrations = `export const migrations = { visit: '${app.types[0]?.name}' };`;
+  const functions = ["export * from './functions.mjs';", migrations, ...app.types.flatMap(guardOf)];
   writeFileSync(join(folder, 'instaface.functions.mjs'), withNewNames(app, functions.join('\n')));
 }
 
@@ -20,15 +21,20 @@ export function schemaOf(app: App): string {
     : '';
   return [
     ...app.types.map((type) => typeText(app, type)),
+    ...app.abstractTypes.map((type) => abstractText(app, type)),
     `enum Shade { ${values.join(' ')} }`,
     standing,
+    withNewNames(app, `extend type ${app.person} { portrait: PrivatePicture }`),
     fixedPart,
   ].join('\n');
 }
 
 /** A `Mark` tells a subscriber that it has got all earlier commits. The mutations are those of `functions.mjs`. */
 const fixedPart = `type Mark @entity { text: String, next: [Mark!]! @association(type: "marks") }
+type Counted { count: Int!, entities: [Entity!]! }
 extend type Mutation {
+  callForValue(calls: JSON!): Counted!
+  relay(request: JSON!, asOperator: Boolean!): Boolean! @async
   callForNothing(calls: JSON!): Boolean
   callForOne(calls: JSON!): Entity
   callForRequired(calls: JSON!): Entity!
@@ -52,20 +58,39 @@ function declared(app: App, name: string, text: string): string {
   return withNewNames(app, text) + (withNewNames(app, name) === name ? '' : ` @was(name: "${name}")`);
 }
 
+function abstractText(app: App, { name, kind, members }: AbstractType): string {
+  if (kind === 'union') return withNewNames(app, `union ${name} = ${members.join(' | ')}`);
+  const properties = typeOf(app, members[0] ?? '').properties.filter(({ inherited }) => inherited);
+  return `interface ${name} {\n  ${linesOf(app, properties, fieldsOf(app, name)).join('\n  ')}\n}`;
+}
+
+function linesOf(app: App, properties: readonly Property[], fields: readonly Field[]): string[] {
+  return [
+    ...properties.map((each) => declared(app, each.name, propertyText(each))),
+    ...fields.map((field) => declared(app, field.association, fieldText(app, field))),
+  ];
+}
+
 function typeText(app: App, { name, isBuiltIn, key, properties, rules }: EntityType): string {
   const hasOwnRules = app.hasRules && !(isBuiltIn && app.hasAccounts);
+  const parent = app.abstractTypes.find(({ kind, members }) => kind === 'interface' && members.includes(name));
+  const implementing = parent ? ` implements ${parent.name}` : '';
   const head = [
-    isBuiltIn ? `extend type ${name}` : `type ${name} @entity${key === undefined ? '' : `(key: "${key}")`}`,
+    isBuiltIn
+      ? `extend type ${name}`
+      : `type ${name}${implementing} @entity${key === undefined ? '' : `(key: "${key}")`}`,
     hasOwnRules && name === app.person ? ' @subject' : '',
     hasOwnRules ? access(rules) : '',
     ...fieldsOf(app, name).map((field) =>
       hasOwnRules && field.isBuiltIn ? access({ read: field.read }, field.name) : '',
     ),
   ];
-  const ownFields = fieldsOf(app, name).filter((field) => !field.isBuiltIn);
+  const ownFields = fieldsOf(app, name).filter((field) => !field.isBuiltIn && field.type !== parent?.name);
+  const ownProperties = properties
+    .filter((each) => !each.isBuiltIn && each.inherited !== 'silently')
+    .map((each) => (each.inherited ? { ...each, read: undefined } : each));
   const lines = [
-    ...properties.filter((each) => !each.isBuiltIn).map((each) => declared(app, each.name, propertyText(each))),
-    ...ownFields.map((field) => declared(app, field.association, fieldText(app, field))),
+    ...linesOf(app, ownProperties, ownFields),
     ...app.throughs
       .filter(({ type, isBuiltIn: isGiven }) => type === name && !isGiven)
       .map((list) => withNewNames(app, throughText(list))),
@@ -81,6 +106,7 @@ function propertyText(property: Property): string {
     property.isUnique ? ' @unique' : '',
     property.isIndexed ? ' @index' : '',
     property.isSearched ? ' @search' : '',
+    property.searchWeight ? `(weight: ${property.searchWeight})` : '',
     max === undefined ? '' : ` @constraint(max: ${max})`,
     maxLength === undefined ? '' : ` @constraint(maxLength: ${maxLength})`,
     fallback === undefined ? '' : ` @default(value: ${fallback})`,
@@ -108,10 +134,11 @@ function throughText({ name, to, paths, except, repeats, read }: Through): strin
 function access(rules: Readonly<Record<string, Rule>>, field?: string): string {
   const statements = Object.entries(rules).flatMap(([right, rule = []]) => rule.map((each) => ({ ...each, right })));
   const about = field === undefined ? '' : `field: "${field}", `;
+  const argument = (name: string, value?: Condition) => (value ? `${name}: ${literal(filterOf(value))}, ` : '');
   const directives = Map.groupBy(
     statements,
-    ({ isDenial, where }) =>
-      ` @${isDenial ? 'deny' : 'access'}(${about}${where ? `where: ${literal(filterOf(where))}, ` : ''}`,
+    ({ isDenial, where, caller }) =>
+      ` @${isDenial ? 'deny' : 'access'}(${about}${argument('where', where)}${argument('caller', caller)}`,
   );
   const texts = [...directives].map(([beginning, shared]) => {
     const rights = [...Map.groupBy(shared, ({ right }) => right)];

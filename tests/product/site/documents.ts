@@ -1,5 +1,5 @@
 /** Writes the queries and changes of the model as GraphQL. Names are the first ones, and ids are placeholders: `Site` replaces both. */
-import { fieldOf, shades, throughOf, type App, type Condition } from '../model/app.ts';
+import { abstractOf, fieldOf, shades, throughOf, type App, type Condition } from '../model/app.ts';
 import {
   idOf,
   isAggregated,
@@ -62,9 +62,10 @@ export function afterList({ query, variables }: Request, type: string, first: nu
 export function selectionText(app: App, { fields, properties }: Selection): string {
   const nested = fields.map((list) => {
     if (throughOf(app, list.field)) return list.field + listText(app, list, true, list.order ? [] : measures);
-    return (
-      list.field + (fieldOf(app, list.field).isSingle ? ` ${selectionText(app, list.select)}` : listText(app, list))
-    );
+    const { isSingle, to } = fieldOf(app, list.field);
+    const text = isSingle ? ` ${selectionText(app, list.select)}` : listText(app, list);
+    const fragments = abstractOf(app, to)?.members.map((member) => `... on ${member} { id tag }`);
+    return list.field + (fragments ? text.replace('id tag', fragments.join(' ')) : text);
   });
   const ranks = fields
     .filter(({ field }) => !throughOf(app, field) && fieldOf(app, field).hasRank)
@@ -96,6 +97,8 @@ export function filterOf(condition: Condition): object {
       return { [condition.property]: { [condition.operator]: condition.value } };
     case 'id':
       return { id: { eq: idOf(condition.tag) } };
+    case 'isMe':
+      return { id: { isMe: condition.value } };
     case 'unset':
       return { [condition.field]: null };
     case 'leadsTo':

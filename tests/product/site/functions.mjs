@@ -21,6 +21,18 @@ export const callForOne = ({ calls }, graph) => call(calls, graph).at(-1);
 export const callForRequired = callForOne;
 export const callForList = ({ calls }, graph) => call(calls, graph).filter((entity) => entity !== null);
 
+export const callForValue = (input, graph) => ({ count: input.calls.length, entities: callForList(input, graph) });
+
+export async function relay({ request, asOperator }, client) {
+  await (asOperator ? client.operator : client).execute(request.query, request.variables);
+  return true;
+}
+
+/** A migration. */
+export async function visit({ ids }) {
+  appendFileSync(new URL('visited.log', import.meta.url), ids.map((id) => `${id}\n`).join(''));
+}
+
 export function callForVisitors({ calls, caller }, graph) {
   if ((graph.me?.tag ?? null) !== caller) throw new TypeError(`the caller is ${graph.me?.tag}, not ${caller}`);
   return callForList({ calls }, graph);
@@ -34,7 +46,7 @@ export function makeMistake({ calls, mistake }, graph) {
   if (mistake === 'type error') graph.nothing.here();
 }
 
-/** Mutations have no texts as results, so this one refuses with what it has read. */
+/** It refuses with what it has read, which also tests the details of a refusal. */
 export function describe({ query, id, fields }, graph) {
   const entity = graph[query](id);
   const plain = (value) => {

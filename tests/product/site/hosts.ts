@@ -12,6 +12,7 @@ import { readNodeSchema } from '#server/node/node-schema.ts';
 import { startNode, type StartedNode } from '#server/node/start-node.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
+import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 export interface HostSetup {
@@ -63,7 +64,9 @@ export class InProcessHost implements Host {
   }
 
   async #start(nth: number): Promise<void> {
-    const { env, folder, onError, ports } = this.#setup;
+    const { folder, onError, ports } = this.#setup;
+    // So the model judges both memory and SQL, and cursors pass from one to the other.
+    const env = { ...this.#setup.env, ...(nth === 1 && sqlOnly) };
     const peerPorts = ports.map((port) => port + ports.length);
     const flags = {
       id: idOf(nth),

@@ -1,15 +1,15 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { v7 as newKey } from 'uuid';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { isPassing, type GraphResult } from '#server/client/client.ts';
 import { reportOf } from '#server/client/connection.ts';
 import { healthAt } from '#server/client/node-health.ts';
 import { ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
-import { backUp } from '#server/node/backup.ts';
+import { backUp, graphAt } from '#server/node/backup.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import type { App } from '../model/app.ts';
@@ -29,6 +29,8 @@ export interface Setup {
   readonly isCacheTiny: boolean;
   /** Otherwise the nodes have misses, however small the graph is. */
   readonly isPreloaded: boolean;
+  /** Outsiders watch the whole run. Their queries fill the caches, so some runs have none. */
+  readonly isWatched: boolean;
   /** Returns the URL of a new database. Default: SQLite. */
   readonly newDatabase?: (() => string) | undefined;
 }
@@ -54,7 +56,7 @@ function isOutOfTime(message: string): boolean {
 /** A random app that runs: its folder, its nodes, and the ids that they have given to the entities. */
 export class Site {
   readonly setup: Setup;
-  readonly folder = mkdtempSync(join(tmpdir(), 'instaface-product-'));
+  readonly folder = testFolder();
   /** The ids by their placeholders, also those of deleted entities. Addresses of pictures are among them. */
   ids = new Map<string, string>();
   /** What nodes have logged as errors. */
@@ -63,6 +65,7 @@ export class Site {
   urls: readonly string[] = [];
   /** How many clusters the app has had. */
   clusters = 0;
+
   #app: App;
   #host: Host | undefined;
   #provider: Awaited<ReturnType<typeof serveProvider>> | undefined;
@@ -102,6 +105,9 @@ export class Site {
       INSTAFACE_SOCIAL: this.#app.isSocial ? '1' : '0',
       INSTAFACE_ACCOUNTS: this.#app.hasAccounts ? '1' : '0',
       INSTAFACE_GATEWAY_THREADS: String(gatewayThreads),
+      // Not every mutation can be repeated: `start()` sends no key, and some end the session of their sender.
+      INSTAFACE_MUTATION_DEADLINE_MS: '15000',
+      INSTAFACE_CALL_DEADLINE_MS: '60000',
       INSTAFACE_OPERATIONS_PER_SECOND_MAX: '0',
       INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
       ...(this.#app.hasAccounts ? await this.#providerSettings() : {}),
@@ -120,6 +126,16 @@ export class Site {
     await this.#host.start();
     await this.#leader();
     await backUp(this.#database, join(folder, `start-${this.clusters}.db`));
+  }
+
+  /** Copies the database into a SQLite file once it has all commits so far, and returns the path. */
+  async copyDatabase(): Promise<string> {
+    const file = join(this.folder, 'copy.db');
+    const isCurrent = async (): Promise<boolean> => ((await graphAt(this.#database))?.index ?? 0) >= this.#atLeast;
+    await waitFor('the database to catch up', isCurrent, waitMsMax);
+    rmSync(file, { force: true });
+    await backUp(this.#database, file);
+    return file;
   }
 
   async close(): Promise<void> {
@@ -176,6 +192,8 @@ export class Site {
       const url = urls[node++ % urls.length] ?? '';
       const result =
         way === 'start()' ? await this.#execute(sender, sending.request) : await transports[way]({ ...sending, url });
+      // Only one answer is lost. Otherwise a rate limit might never let two requests in a row through.
+      if (way === 'a lost answer') way = 'POST';
       if (result.errors?.some((error) => isPassing(error) || isOutOfTime(error.message)))
         throw new Error(JSON.stringify(result.errors));
       return result;
@@ -186,7 +204,7 @@ export class Site {
   }
 
   /** Collects the results of a live query or a subscription, until `stop` is called. */
-  watch({ token }: Sender, request: Request): { readonly results: readonly GraphResult[]; readonly stop: () => void } {
+  watch({ token }: Sender, request: Request): { readonly results: GraphResult[]; readonly stop: () => void } {
     const client = clientOf({ urls: this.urls, token, atLeast: String(this.#atLeast) });
     const results: GraphResult[] = [];
     const error = (errors: unknown): void => void results.push({ errors: Array.isArray(errors) ? errors : [errors] });

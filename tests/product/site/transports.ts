@@ -18,6 +18,12 @@ const timeoutMs = 20_000;
 
 export const transports = {
   POST: (sending: Sending) => overHttp(sending, '', { method: 'POST', body: JSON.stringify(sending.request) }),
+  /** The answer to a mutation never arrives, so it is sent to the next node under the same key. */
+  async 'a lost answer'(sending: Sending): Promise<GraphResult> {
+    const { url, urls } = sending;
+    await transports.POST(sending);
+    return transports.POST({ ...sending, url: urls[(urls.indexOf(url) + 1) % urls.length] ?? url });
+  },
   GET(sending: Sending) {
     const { query, variables = {} } = sending.request;
     return overHttp(sending, `?${new URLSearchParams({ query, variables: JSON.stringify(variables) }).toString()}`, {});

@@ -9,7 +9,7 @@ import { withoutType } from '../draw/draw-app.ts';
 import type { Draws } from '../draw/draws.ts';
 import { typeOf } from '../model/app.ts';
 import { deletionOf } from '../model/changes.ts';
-import type { Entity, Graph } from '../model/graph.ts';
+import { hasSurplus, type Entity, type Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
 import { undelete } from '../model/undelete.ts';
 import { write } from '../model/writes.ts';
@@ -43,6 +43,8 @@ async function undoDeletion(run: Run, draws: Draws): Promise<void> {
   await askFavourites(run);
   const chosen = draws.some(0.85, deletedSince(before, run.graph));
   if (chosen.length === 0) throw new NotApplicable();
+  // The manual does not say which entry comes back to a single association that had several.
+  if (hasSurplus(before)) throw new NotApplicable();
   const { after, isComplete } = undelete(run.graph, before, chosen);
   // No trigger runs, so a list may get longer than its trigger allows. The model has no such graphs.
   if (write(after, 'operator', []).faults.length > 0) throw new NotApplicable();
@@ -99,7 +101,8 @@ async function purge(run: Run, draws: Draws): Promise<void> {
     const { data } = await run.ask(run.operator(), { query }, { node: draws.below(3), isVerbatim: true });
     deepStrictEqual(data, { undeclared: { entities: { totalCount } } });
   };
-  await run.commit(write(run.graph, 'operator', entities.map(deletionOf)).after);
+  run.graph = write(run.graph, 'operator', entities.map(deletionOf)).after;
+  run.gone = [...run.gone, ...entities];
   await deploy(run, draws, withoutType(app, type));
   await changeSomething(run, draws);
   await checkStored(entities.length);

@@ -3,7 +3,7 @@ import { deepStrictEqual, ok } from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, typeOf, type App, type Value } from '../model/app.ts';
+import { abstractOf, fieldOf, typeOf, type App, type Value } from '../model/app.ts';
 import type { Change, Link } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import type { Run } from '../run.ts';
@@ -68,7 +68,9 @@ function drawRow(
   };
   const inFile = (change: Change): Change => ({
     ...change,
-    links: change.links.filter((link) => isPossible(link) && keyOf(link.to) !== null),
+    links: change.links.filter(
+      (link) => isPossible(link) && !abstractOf(run.app, fieldOf(run.app, link.field).to) && keyOf(link.to) !== null,
+    ),
   });
   return { change: inFile(upsert.change), input: inputOf(run.app, inFile(upsert.given), keyOf) };
 }

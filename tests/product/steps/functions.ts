@@ -1,6 +1,6 @@
 /** Changes and reads through the functions of `site/functions.mjs`. */
 import { deepStrictEqual, ok } from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { waitFor } from '#tests/support/wait.ts';
 import type { Draws } from '../draw/draws.ts';
@@ -41,7 +41,7 @@ export const functionSteps = {
       const changes = run.changes(draws, 'operator').several(run.graph, 1);
       const mistake = draws.pick(['invalid date', 'unknown field', 'no input', 'type error']);
       const faults = [
-        ...write(run.graph, 'operator', changes).faults,
+        ...writeInFunction(run.graph, 'operator', changes).faults,
         mistake === 'type error' ? 'FUNCTION_FAILED' : 'BAD_INPUT',
       ];
       const query = `mutation ($calls: JSON!) { it: makeMistake(calls: $calls, mistake: "${mistake}") }`;
@@ -106,6 +106,60 @@ export const visitorSteps = {
   },
 } satisfies Steps;
 
+export const answerSteps = {
+  'a function that returns a value': {
+    weight: 1,
+    async play(run, draws) {
+      const changes = run.changes(draws, 'operator').several(run.graph, draws.between(1, 3));
+      const query = `mutation ($calls: JSON!) { it: callForValue(calls: $calls) { count entities ${idAndTag(run)} } }`;
+      const client = run.drawClient(draws);
+      await run.mutate(draws, client, writeInFunction(run.graph, client().actor, changes), {
+        request: { query, variables: { calls: callsOf(run, changes) } },
+        result: (view) => ({
+          count: changes.length,
+          entities: changes.flatMap((change) => shown(run, view, change) ?? []),
+        }),
+      });
+    },
+  },
+  'an async function': {
+    weight: 1,
+    async play(run, draws) {
+      for (const asOperator of [false, true, false, false]) {
+        const client = run.drawClient(draws);
+        const actor = asOperator ? 'operator' : client().actor;
+        const change = run.changes(draws, actor).one(run.graph);
+        const outcome = write(run.graph, actor, [change]);
+        const query = `mutation ($request: JSON!) { it: relay(request: $request, asOperator: ${asOperator}) }`;
+        const request = { query, variables: { request: mutationRequest(typedOperation(run.app, change)) } };
+        await run.mutate(draws, client, outcome, {
+          request,
+          result: () => true,
+        });
+      }
+    },
+  },
+  'a migration': {
+    weight: 1,
+    async play({ app, graph, site }, draws) {
+      const file = join(site.folder, 'visited.log');
+      const ask = async (query: string) => JSON.stringify((await site.ask(site.operator, { query })).data);
+      const ids = graph
+        .all()
+        .flatMap(({ tag, type }) => (type === app.types[0]?.name ? site.translate(idOf(tag)) : []));
+      writeFileSync(file, '');
+      await ask(`mutation { startMigration(name: "visit", pageLength: ${draws.between(1, 5)}) { done } }`);
+      if (draws.chance(0.2)) await site.killLeader();
+      const progress = () => ask('{ it: migrationProgress(name: "visit") { isComplete done } }');
+      await waitFor('the migration to be complete', async () => /true/.test(await progress()), waitMsMax);
+      deepStrictEqual(JSON.parse(await progress()), { it: { isComplete: true, done: ids.length } });
+      deepStrictEqual(new Set(readFileSync(file, 'utf8').split('\n').slice(0, -1)), new Set(ids));
+      // Other steps wait until no job is left.
+      await ask('mutation { deleteJobs(input: { where: { function: { eq: "migration visit" } } }) { count } }');
+    },
+  },
+} satisfies Steps;
+
 function idAndTag({ app }: Run): string {
   return `{ id ${app.types.map(({ name }) => `... on ${name} { tag }`).join(' ')} }`;
 }
@@ -129,6 +183,7 @@ async function runJobs(run: Run, draws: Draws, trouble: 'none' | 'throws' | 'exi
   const request = { query: 'mutation ($jobs: JSON!) { it: orderJobs(jobs: $jobs) }', variables: { jobs } };
   const term = await termOf(run);
   await run.mutate(draws, run.operator, { after: run.graph, faults: [] }, { request });
+  if (faults.length === 0) run.history.expectEarly(after);
   if (trouble === 'killed') await site.killLeader();
   const isDone = async (): Promise<boolean> => {
     const { data } = await site.ask(site.operator, { query: '{ jobs { totalCount } }' });

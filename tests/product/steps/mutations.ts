@@ -33,7 +33,7 @@ export const mutationSteps = {
       for (let tries = 0; tries < 100; tries++) {
         const change = run.changes(draws, actor).any(run.graph);
         if ([...new Set(write(run.graph, actor, [change]).faults)].join() !== wanted) continue;
-        if (draws.chance(0.5) || change.links.some(({ how }) => how === 'set'))
+        if (draws.chance(0.5) || change.links.some(({ how }) => how === 'set') || startsAtHidden(run, client, change))
           return sendTyped(run, draws, client, change);
         return sendBatch(run, draws, client, [change], genericOperations);
       }
@@ -61,6 +61,7 @@ export const mutationSteps = {
     async play(run, draws) {
       const client = run.drawClient(draws);
       const change = withoutSetting(run.changes(draws, client().actor).one(run.graph));
+      if (startsAtHidden(run, client, change)) throw new NotApplicable();
       const [operation, ...others] = genericOperations(run.app, change);
       if (operation === undefined || others.length > 0)
         return sendBatch(run, draws, client, [change], genericOperations);
@@ -226,6 +227,12 @@ function withPayload(run: Run, draws: Draws, operation: Operation, { tag, type }
     request: mutationRequest(operation, `{ entity: ${uncapitalized(type)} ${selectionText(run.app, selection)} }`),
     result: (view: View) => ({ entity: view.select(run.graph.entities.get(tag), selection) }),
   };
+}
+
+/** `removeAssociation` takes an association back from its hidden end too, which a change of the model cannot say. */
+function startsAtHidden({ graph }: Run, client: Client, { tag, links }: Change): boolean {
+  const from = graph.entities.get(tag);
+  return from !== undefined && !graph.may(client().actor, 'read', from) && links.some(({ how }) => how === 'remove');
 }
 
 function withoutSetting(change: Change): Change {

@@ -1,5 +1,5 @@
 /** What happens to a cluster between the requests. The whole graph is compared after each. */
-import { deepStrictEqual } from 'node:assert/strict';
+import { deepStrictEqual, match } from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { markOfBackup } from '#server/store/backup-store.ts';
@@ -8,14 +8,13 @@ import { pictures } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
 import { kinds } from '../kinds.ts';
 import type { App } from '../model/app.ts';
-import { Graph } from '../model/graph.ts';
+import { Graph, hasSurplus } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
 import { deletionOf, type Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import { pictureFile, type Run } from '../run.ts';
 import { schemaOf } from '../site/app-files.ts';
-import { waitMsMax } from '../site/site.ts';
-import { waitFor } from '#tests/support/wait.ts';
+
 import { changeSomething, sendBatch, sendTyped } from './mutations.ts';
 import { checkSession, signIn } from './people.ts';
 import { NotApplicable, type Steps } from './step.ts';
@@ -26,16 +25,9 @@ export const operationSteps = {
     weight: 0.5,
     async play(run, draws) {
       if (run.site.setup.isCacheTiny) await outgrowCache(run);
-      const killed = run.site.killLeader();
-      // `start()` has no other node to which a request could go meanwhile.
-      if (run.site.setup.host === 'start()') await killed;
-      const changing = async (): Promise<void> => {
+      await whileLeaderIsKilled(run, async () => {
         for (let left = 5; left > 0; left--) await changeSomething(run, draws);
-      };
-      // Both end before the step does, also if one fails.
-      const changed = changing();
-      await Promise.allSettled([changed, killed]);
-      await Promise.all([changed, killed]);
+      });
       await run.audit(draws.below(3));
     },
   },
@@ -51,16 +43,29 @@ export const operationSteps = {
   'export and import': {
     weight: 0.25,
     async play(run, draws) {
+      const hadSurplus = hasSurplus(run.graph);
+      if (hadSurplus) {
+        await succeed(run, 'export', 'surplus.jsonl');
+        await setSinglesAgain(run, draws);
+      }
       const { app, graph, site } = run;
       await succeed(run, 'export', 'graph.jsonl');
       run.forgetQueries();
       await site.newCluster();
+      if (hadSurplus)
+        match((await site.command('import', 'surplus.jsonl')) ?? '', /has a second .*Nothing was imported/);
       await succeed(run, 'import', 'graph.jsonl');
       // Pictures keep their addresses. Entities get new ids, store the defaults of today, and have no accounts.
       site.ids = new Map([...site.ids].filter(([name]) => pictures.map(idOf).includes(name)));
       const imported = new Graph(app, graph.entities);
       for (const entity of imported.all())
         if ('size' in entity.values) entity.values['size'] = imported.value(entity, 'size');
+      // Associations to deleted entities are not exported.
+      for (const { ends } of imported.all())
+        for (const [field, tags] of Object.entries(ends))
+          ends[field] = tags.filter((tag) => imported.entities.has(tag));
+      // An export does not say which removed properties had a rule.
+      run.formerlyPrivate = [];
       run.passwords.clear();
       run.identities.clear();
       for (const session of run.sessions) session.isEnded = true;
@@ -79,7 +84,11 @@ export const operationSteps = {
         identities,
         site: { ids, clusters },
       } = run;
-      run.backup = { graph: run.graph, ...structuredClone({ sessions, passwords, identities, ids, clusters }) };
+      run.backup = {
+        graph: run.graph,
+        formerlyPrivate: run.formerlyPrivate,
+        ...structuredClone({ sessions, passwords, identities, ids, clusters }),
+      };
     },
   },
   'a restore into the same cluster': {
@@ -107,19 +116,47 @@ export const operationSteps = {
       const ofLaterPeople = run.sessions.filter(({ tag }) => !backup.graph.entities.has(tag));
       run.sessions = [...ofLaterPeople, ...structuredClone(backup.sessions)];
       run.identities = new Map(backup.identities);
+      run.formerlyPrivate = backup.formerlyPrivate;
       [run.passwords, site.ids] = [new Map(backup.passwords), new Map(backup.ids)];
       await moveInto(run, draws, new Graph(run.app, backup.graph.entities));
       for (const session of run.sessions.slice(-3)) await checkSession(run, draws, session);
     },
   },
-  'a deletion in several commits': { weight: 0.4, play: deleteCrowd },
+  'a crowd is deleted': { weight: 0.4, play: deleteCrowd },
 } satisfies Steps;
+
+/** Removes the older entries of single associations that were lists before. */
+async function setSinglesAgain(run: Run, draws: Draws): Promise<void> {
+  for (const { name: field, type } of run.app.fields.filter(({ isSingle }) => isSingle))
+    for (const entity of run.graph.all(type)) {
+      const [newest, older] = run.graph.storedEnds(entity, field);
+      if (newest === undefined || older === undefined) continue;
+      const links = [{ how: 'set', field, to: newest.tag }] as const;
+      await sendTyped(run, draws, run.operator, {
+        act: 'update',
+        type: entity.type,
+        tag: entity.tag,
+        values: {},
+        links,
+      });
+    }
+}
+
+async function whileLeaderIsKilled(run: Run, change: () => Promise<void>): Promise<void> {
+  const killed = run.site.killLeader();
+  // `start()` has no other node to which a request could go meanwhile.
+  if (run.site.setup.host === 'start()') await killed;
+  // Both end before the step does, also if one fails.
+  const changed = change();
+  await Promise.allSettled([changed, killed]);
+  await Promise.all([changed, killed]);
+}
 
 export async function deploy(run: Run, draws: Draws, app: App): Promise<void> {
   run.trace.push(schemaOf(app));
   run.forgetQueries();
   await run.site.deploy(app);
-  run.graph = new Graph(app, run.graph.entities);
+  await run.begin(new Graph(app, run.graph.entities));
   await run.audit(draws.below(3));
 }
 
@@ -163,7 +200,7 @@ export async function succeed(run: Run, ...args: readonly string[]): Promise<voi
 /** Goes on in a new cluster, which must have this graph and its pictures. */
 async function moveInto(run: Run, draws: Draws, graph: Graph): Promise<void> {
   const { site } = run;
-  await run.commit(graph);
+  await run.begin(graph);
   run.gone = [];
   await run.audit(draws.below(3));
   for (const name of pictures.filter((each) => graph.all().some(({ values }) => values['cover'] === idOf(each)))) {
@@ -177,9 +214,9 @@ async function moveInto(run: Run, draws: Draws, graph: Graph): Promise<void> {
 async function deleteCrowd(run: Run, draws: Draws): Promise<void> {
   if (run.app.fields.some(({ onDelete }) => onDelete === 'RESTRICT')) throw new NotApplicable();
   const drawn = run.changes(draws, 'operator').one(run.graph, { act: 'create', type: 'Loan' });
-  const links = drawn.links.filter(({ field }) => ['loanOwner', 'loanParent'].includes(field));
+  const links = drawn.links.filter(({ field }) => ['loanOwner', 'loanParent', 'topic'].includes(field));
   const parent = run.graph.entities.get(links.find(({ field }) => field === 'loanParent')?.to ?? '');
-  const crowd = Array.from({ length: 210 }, (): Change => {
+  const crowd = Array.from({ length: run.app.bounds.deletedEdgesMax + 10 }, (): Change => {
     const tag = draws.newTag();
     return { ...drawn, tag, links, values: { tag, size: 1, ...('code' in drawn.values ? { code: tag } : {}) } };
   });
@@ -188,15 +225,7 @@ async function deleteCrowd(run: Run, draws: Draws): Promise<void> {
   const deletion = deletionOf(parent);
   if (write(after, 'operator', [deletion]).after.entities.size > run.graph.entities.size) throw new NotApplicable();
   await sendBatch(run, draws, run.operator, crowd);
-  await sendTyped(run, draws, run.operator, deletion);
-  if (draws.chance(0.3)) await run.site.killLeader();
-  await waitFor(
-    'the deletion to end',
-    () =>
-      run.site
-        .catchUp()
-        .then(() => run.audit())
-        .then(() => true),
-    waitMsMax,
-  );
+  const deleting = () => sendTyped(run, draws, run.operator, deletion);
+  await (draws.chance(0.3) ? whileLeaderIsKilled(run, deleting) : deleting());
+  await run.audit();
 }

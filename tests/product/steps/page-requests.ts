@@ -1,16 +1,16 @@
 /** What the data browser and the settings page ask of the nodes. */
 import { deepStrictEqual } from 'node:assert/strict';
 import { QueryDraws } from '../draw/draw-queries.ts';
-import type { Change } from '../model/changes.ts';
-import type { Entity } from '../model/graph.ts';
+import type { Draws } from '../draw/draws.ts';
+import { fieldsOf } from '../model/app.ts';
+import { deletionOf } from '../model/changes.ts';
+import type { Actor, Entity, Graph } from '../model/graph.ts';
 import { idOf } from '../model/reads.ts';
 import { write } from '../model/writes.ts';
-import type { Client } from '../run.ts';
+import type { Client, Run } from '../run.ts';
 import { sendTyped } from './mutations.ts';
-import { checkSession } from './people.ts';
+import { checkSession, drawAsking, isRefusedRetry } from './people.ts';
 import { NotApplicable, type Steps } from './step.ts';
-
-const deletionOf = ({ tag, type }: Entity): Change => ({ act: 'delete', type, tag, values: {}, links: [] });
 
 export const pageSteps = {
   'an operator views as a person': {
@@ -48,21 +48,65 @@ export const pageSteps = {
       run.compare(result, run.operator(), () => ({ deletion: { unordered, restricting: [] } }));
     },
   },
-  'somebody deletes their account': {
-    weight: 1,
-    async play(run, draws) {
-      const session = draws.among(run.sessions.filter((each) => !run.hasEnded(each) && run.passwords.has(each.tag)));
-      const person = session && run.graph.entities.get(session.tag);
-      if (session === undefined || person === undefined) throw new NotApplicable();
-      const who = run.clientOf(session)();
-      const send = (password = run.passwords.get(person.tag)) =>
-        run.ask(who, { query: `mutation { it: deleteAccount(password: "${password}") }` }, { node: draws.below(3) });
-      run.compareRefusal(await send('not the password'), ['UNAUTHENTICATED']);
-      const { after, faults } = write(run.graph, who.actor, [deletionOf(person)]);
-      if (faults.length > 0) return run.compareRefusal(await send(), faults);
-      deepStrictEqual((await send()).data, { it: true });
-      await run.commit(after);
-      await checkSession(run, draws, session);
-    },
-  },
+  'somebody deletes their account': { weight: 1, play: deleteAccount },
 } satisfies Steps;
+
+async function deleteAccount(run: Run, draws: Draws): Promise<void> {
+  const { app, graph } = run;
+  const session = draws.among(run.sessions.filter((each) => !run.hasEnded(each) && run.passwords.has(each.tag)));
+  const person = session && graph.entities.get(session.tag);
+  if (session === undefined || person === undefined) throw new NotApplicable();
+  const who = run.clientOf(session)();
+  const ways = fieldsOf(app, person.type)
+    .filter(({ to }) => to !== person.type)
+    .flatMap(({ name, association }) => {
+      // Hidden entities stay, unless they are the person's own.
+      const staysIn = (each: Graph, entity: Entity): boolean =>
+        write(each, who.actor, [deletionOf(entity)]).faults.includes('NOT_FOUND');
+      const { staying = [], going = [] } = Object.groupBy(graph.storedEnds(person, name), (entity) =>
+        staysIn(graph, entity) ? 'staying' : 'going',
+      );
+      const graphs = deletingEach(graph, who.actor, going);
+      const isCertain = graphs.every((each) => staying.every((entity) => staysIn(each, entity)));
+      return graphs.length > 1 && isCertain ? [{ tag: name, along: [association], graphs }] : [];
+    });
+  const { along = [], graphs = [graph] } = draws.maybe(0.8, () => draws.among(ways)) ?? {};
+  const asking = drawAsking(run, draws);
+  const send = (password = run.passwords.get(person.tag)) =>
+    run.ask(
+      who,
+      { query: `mutation { it: deleteAccount(password: "${password}", along: ${JSON.stringify(along)}) }` },
+      asking,
+    );
+  run.compareRefusal(await send('not the password'), ['UNAUTHENTICATED']);
+  const emptied = graphs.at(-1) ?? graph;
+  const { after, faults } = write(emptied, who.actor, [deletionOf(person)]);
+
+  const result = await send();
+  if (faults.length > 0) run.compareRefusal(result, faults);
+  else if (!isRefusedRetry(asking, result)) deepStrictEqual([result.errors, result.data], [undefined, { it: true }]);
+  await run.site.catchUp();
+  // What was deleted before a refusal stays deleted.
+  await run.commit(faults.length > 0 ? emptied : after, graphs);
+  if (along.length > 0) run.saw('an account that is deleted along a list');
+  await checkSession(run, draws, session);
+}
+
+/**
+ * The graphs that may arise while a few entities are deleted in any order. The last one has none of them. There are no graphs if the outcome could
+ * depend on timing: if a deletion is refused in some order, or goes on after its answer.
+ */
+function deletingEach(graph: Graph, actor: Actor, entities: readonly Entity[]): Graph[] {
+  if (entities.length > 4) return [];
+  const rests = entities.map((entity) => {
+    const { after, faults } = write(graph, actor, [deletionOf(entity)]);
+    const goesOn = after.isGradual && after.entities.size < graph.entities.size - 1;
+    if (goesOn || faults.length > 0) return [];
+    return deletingEach(
+      after,
+      actor,
+      entities.filter(({ tag }) => after.entities.has(tag)),
+    );
+  });
+  return rests.some(({ length }) => length === 0) ? [] : [graph, ...rests.flat()];
+}

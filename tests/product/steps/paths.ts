@@ -2,13 +2,15 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, type Through } from '../model/app.ts';
+import { fieldOf, throughOf, type Through } from '../model/app.ts';
+import { withoutForReads } from '../model/features.ts';
 import type { Entity } from '../model/graph.ts';
 import type { Arrival, Entry } from '../model/paths.ts';
 import { idOf, View } from '../model/reads.ts';
 import { itOf, type Run, type Who } from '../run.ts';
 import { filterOf, literal } from '../site/documents.ts';
 import { uncapitalized } from '../site/names.ts';
+import { backwards, checkBackwards } from './backwards.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 export const pathSteps = {
@@ -36,6 +38,15 @@ async function readPages(run: Run, draws: Draws): Promise<void> {
   const list = draws.pick(run.app.throughs);
   const start = draws.among(view.matching(list.type, undefined).filter((each) => view.entries(each, list).length > 1));
   if (start === undefined) throw new NotApplicable();
+  await readList(run, draws, { who, start, list });
+}
+
+export async function readList(
+  run: Run,
+  draws: Draws,
+  { who, start, list }: Pick<Paging, 'who' | 'start' | 'list'>,
+): Promise<void> {
+  const view = new View(run.graph, who.actor);
   const where = draws.maybe(list.to === 'Entity' ? 0 : 0.3, () => new QueryDraws(draws, run.graph).condition(list.to));
   const timed = await withTimes(run, view.entries(start, list, where));
   const [since, until] = [0.3, 0.2].map((likelihood) =>
@@ -66,6 +77,11 @@ async function readPages(run: Run, draws: Draws): Promise<void> {
     ok(entry !== undefined && left.delete(entry), `the model has no entry ${JSON.stringify(edge)}`);
   }
   if (expected.length > 0 && expected.length < timed.length) run.saw('a span of time');
+  if (where === undefined && expected.length === timed.length)
+    run.noteFeatures(
+      withoutForReads,
+      (graph) => new View(graph, who.actor).entries(start, throughOf(graph.app, list.name) ?? list).length,
+    );
   if (list.to === 'Entity') run.saw('paths to several types');
 }
 
@@ -99,6 +115,13 @@ async function allEdges(run: Run, draws: Draws, { who, start, list, selecting, c
     all.push(...edges);
     after = pageInfo.endCursor;
   } while (all.length < count);
+  const fromEnd = `query (${backwards.variables}) { it: ${uncapitalized(list.type)}(id: "${idOf(start.tag)}") {
+    page: ${list.name}(${backwards.arguments}, ${selecting}) { entries: edges { time path node { id } from { id } } ${backwards.selected} } } }`;
+  await checkBackwards(run, draws, all, async (variables, node) => {
+    const result = await run.ask(who, { query: fromEnd, variables }, { node });
+    deepStrictEqual(result.errors, undefined);
+    return (itOf(result) as { readonly page: unknown }).page;
+  });
   return all;
 }
 

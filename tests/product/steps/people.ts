@@ -1,14 +1,16 @@
 /** People come and go. With accounts they have sessions, which must never pass to somebody else. */
 import { deepStrictEqual } from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
+import { v7 as newKey } from 'uuid';
 import type { GraphResult } from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { handles } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
+import { hasSecret } from '../model/app.ts';
 import type { Change } from '../model/changes.ts';
 import { write } from '../model/writes.ts';
 import { itOf, visitor, type Run, type Session } from '../run.ts';
-import { waitMsMax } from '../site/site.ts';
+import { waitMsMax, type Asking } from '../site/site.ts';
 import { checkStoredSession } from './client-sessions.ts';
 import { sendTyped } from './mutations.ts';
 import { addIdentity, checkIdentity } from './open-id.ts';
@@ -56,18 +58,16 @@ export const peopleSteps = {
       const { tag } = session;
       const next = newPassword(draws);
       const isChange = draws.chance(0.5);
-      await resetByLink(run, session);
+      await resetByLink(run, draws, session);
       const field = isChange
         ? `changePassword(password: "${run.passwords.get(tag)}", next: "${next}") ${tokens}`
         : 'signOutEverywhere';
-      const result = await run.ask(
-        run.clientOf(session)(),
-        { query: `mutation { it: ${field} }` },
-        { node: draws.below(3) },
-      );
-      deepStrictEqual(result.errors, undefined);
+      const result = await endOwnSession(run, draws, session, field);
+      deepStrictEqual(result?.errors, undefined);
       run.endSessions(tag);
-      if (isChange) begin(run, tag, next, result);
+      if (isChange) run.passwords.set(tag, next);
+      if (isChange && result !== null) begin(run, tag, next, result);
+      else if (isChange) await signIn(run, draws, tag);
       await checkSession(run, draws, session);
     },
   },
@@ -117,7 +117,7 @@ export async function join(run: Run, draws: Draws, handle: string): Promise<void
   // A name is taken in whichever case.
   const input = holder && run.passwords.has(holder.tag) ? { ...values, handle: handle.toUpperCase() } : values;
   const query = `mutation ($input: Create${app.person}Input!) { it: signUp(input: $input, password: "${password}") ${tokens} }`;
-  const result = await run.ask(visitor, { query, variables: { input } }, { node: draws.below(3) });
+  const result = await run.ask(visitor, { query, variables: { input } }, drawAsking(run, draws));
   const { after, faults, named } = write(graph, { handle }, [change]);
   if (faults.length > 0) return run.compareRefusal(result, faults, named);
   const session = begin(run, tag, password, result);
@@ -137,7 +137,7 @@ export async function signIn(run: Run, draws: Draws, tag: string): Promise<void>
     run,
     tag,
     password,
-    await run.ask(visitor, { query: `mutation { it: signIn(${given}) ${tokens} }` }, { node: draws.below(3) }),
+    await run.ask(visitor, { query: `mutation { it: signIn(${given}) ${tokens} }` }, drawAsking(run, draws)),
   );
 }
 
@@ -156,7 +156,7 @@ export async function checkSession(run: Run, draws: Draws, session: Session): Pr
 }
 
 /** Sets the same password again, and gives the session its new tokens. Only once in a run, since nodes send few links. */
-async function resetByLink(run: Run, session: Session): Promise<void> {
+async function resetByLink(run: Run, draws: Draws, session: Session): Promise<void> {
   const password = run.passwords.get(session.tag);
   const fileOf = (purpose: string): string => `${run.site.folder}/${purpose}.log`;
   if (existsSync(fileOf('confirm-email'))) return;
@@ -164,7 +164,7 @@ async function resetByLink(run: Run, session: Session): Promise<void> {
     const { errors } = await run.ask(
       run.clientOf(session)(),
       { query: `mutation { ${fields} }` },
-      { isVerbatim: true },
+      { ...drawAsking(run, draws), isVerbatim: true },
     );
     deepStrictEqual(errors, undefined);
     const read = (): string => (existsSync(fileOf(purpose)) ? readFileSync(fileOf(purpose), 'utf8') : '');
@@ -178,11 +178,33 @@ async function resetByLink(run: Run, session: Session): Promise<void> {
   const name = run.graph.entities.get(session.tag)?.values['handle'];
   const reset = await mailed('reset-password', `confirmEmail(code: "${code}") requestPasswordReset(name: "${name}")`);
   const query = `mutation { it: resetPassword(code: "${reset}", password: "${password}") ${tokens} }`;
-  const result = await run.ask(visitor, { query }, { node: 1, isVerbatim: true });
+  const result = await run.ask(visitor, { query }, { ...drawAsking(run, draws), isVerbatim: true });
   deepStrictEqual(result.errors, undefined);
   run.compareRefusal(await run.ask(visitor, { query }, { node: 2, isVerbatim: true }), ['BAD_INPUT']);
   Object.assign(session, itOf(result));
   for (const user of usersOf(run, session.tag)) run.identities.delete(user);
+}
+
+/** Sends a mutation that ends its session. Null: its answer is lost, and the token of the retry is refused, so only its key tells that it is done. */
+async function endOwnSession(run: Run, draws: Draws, session: Session, field: string): Promise<GraphResult | null> {
+  const asking = { ...drawAsking(run, draws), key: newKey() };
+  const result = await run.ask(run.clientOf(session)(), { query: `mutation { it: ${field} }` }, asking);
+  if (!isRefusedRetry(asking, result)) return result;
+  const query = `{ it: mutationStatus(idempotencyKey: "${asking.key}") { status } }`;
+  run.compare(await run.ask(visitor, { query }), visitor, () => ({ status: 'COMMITTED' }));
+  await run.site.catchUp();
+  return null;
+}
+
+export function isRefusedRetry({ way }: Asking, { errors }: GraphResult): boolean {
+  return way === 'a lost answer' && errors?.[0]?.extensions.code === 'UNAUTHENTICATED';
+}
+
+/** How a mutation of an account is sent. */
+export function drawAsking(run: Run, draws: Draws): Asking {
+  const [node, isLost] = [draws.below(3), draws.chance(0.4)];
+  if (isLost) run.saw('a lost answer about an account');
+  return { node, way: isLost ? 'a lost answer' : 'POST' };
 }
 
 function begin(run: Run, tag: string, password: string, result: GraphResult): Session {
@@ -195,7 +217,12 @@ function begin(run: Run, tag: string, password: string, result: GraphResult): Se
 
 function creationOf({ app }: Run, draws: Draws, handle: string): Change {
   const tag = draws.newTag();
-  const values = { handle, tag, secret: draws.below(10), ...(app.isSocial ? { name: handle } : {}) };
+  const values = {
+    handle,
+    tag,
+    ...(hasSecret(app, app.person) ? { secret: draws.below(10) } : {}),
+    ...(app.isSocial ? { name: handle } : {}),
+  };
   return { act: 'create', type: app.person, tag, values, links: [] };
 }
 

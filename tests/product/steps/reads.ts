@@ -1,10 +1,10 @@
-import { deepStrictEqual } from 'node:assert/strict';
+import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import type { GraphResult } from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
-import { readFieldsOf, typeOf } from '../model/app.ts';
+import { abstractOf, readFieldsOf, typeOf } from '../model/app.ts';
 import { appsWithoutFeatures, withoutForReads } from '../model/features.ts';
 import type { Entity, Graph } from '../model/graph.ts';
 import { measures, View, type Query, type Selection } from '../model/reads.ts';
@@ -15,6 +15,7 @@ import { afterList, filterOf, mutationRequest, queryRequest, typedOperation } fr
 import { plural, uncapitalized } from '../site/names.ts';
 import { waitMsMax } from '../site/site.ts';
 import { changeSomething, sendTyped } from './mutations.ts';
+import { backwards, checkBackwards } from './backwards.ts';
 import { NotApplicable, type Steps } from './step.ts';
 
 export const readSteps = {
@@ -29,7 +30,7 @@ export const readSteps = {
       await run.read(client, query, asking);
       await run.read(client, query, asking);
       run.favourites = [...run.favourites.slice(-5), { client, query }];
-      noteRead(run, client, query);
+      run.noteRead(client(), query);
       run.saw(query.kind);
       if ('where' in query && query.where) run.saw('a filter');
       if ('order' in query && query.order) run.saw('an order');
@@ -60,7 +61,9 @@ export const readSteps = {
       const change = findChange(run, draws, (after) => lostIn(after) !== undefined);
       const lost = change && lostIn(write(run.graph, 'operator', [change]).after);
       // A list in which the entity stays.
-      const fields = readFieldsOf(run.app, lost?.type ?? '').filter(({ name }) => lost?.ends[name]?.length);
+      const fields = readFieldsOf(run.app, lost?.type ?? '').filter(
+        ({ name, to }) => lost?.ends[name]?.length && !abstractOf(run.app, to),
+      );
       if (change === undefined || lost === undefined || fields.length === 0) throw new NotApplicable();
       const { inverse, to } = draws.pick(fields);
       const select = { properties: [], fields: [{ field: inverse, select: { properties: [], fields: [] } }] };
@@ -80,7 +83,9 @@ export const readSteps = {
       const list = `${uncapitalized(plural(type))}(first: ${draws.between(1, 3)}, after: $after, where: $where, ${order})`;
       const query = `query ($after: String, $where: ${type}Filter) { it: ${list} { nodes { tag } pageInfo { endCursor hasNextPage } } }`;
       const unordered: unknown[] = [];
-      for (let after: string | null = null, isLast = false; !isLast && unordered.length < 100;) {
+      for (let after: string | null = null, isLast = false, pages = 0; !isLast; pages++) {
+        // A page may be empty, but it must get past at least one entity.
+        ok(pages <= run.graph.all(type).length, 'the pages do not end');
         const result = await run.ask(
           who,
           { query, variables: { after, where: where && filterOf(where) } },
@@ -94,6 +99,12 @@ export const readSteps = {
       run.compare({ data: { it: { unordered } } }, who, (view) => ({
         unordered: view.matching(type, where).map(({ tag }) => tag),
       }));
+      const fromEnd = `query (${backwards.variables}, $where: ${type}Filter) {
+        it: ${uncapitalized(plural(type))}(${backwards.arguments}, where: $where, ${order}) { entries: nodes { tag } ${backwards.selected} } }`;
+      const entries = unordered.map((tag) => ({ tag }));
+      await checkBackwards(run, draws, entries, async (page, node) =>
+        itOf(await run.ask(who, { query: fromEnd, variables: { ...page, where: where && filterOf(where) } }, { node })),
+      );
     },
   },
   'a live query': {
@@ -114,7 +125,7 @@ export const readSteps = {
           const query = draws.maybe(0.4, () => queries.alongPaths()) ?? queries.query();
           const [answer, other] = [run.graph, run.graph.under(app)].map((graph) => answerIn(graph, client, query));
           if (client().isRefused || isDeepStrictEqual(answer, other)) continue;
-          noteRead(run, client, query);
+          run.noteRead(client(), query);
           return void (await run.read(client, query, { node: draws.below(3) }));
         }
       throw new NotApplicable();
@@ -150,9 +161,9 @@ export const readSteps = {
       );
       if (change === undefined || client().isRefused) throw new NotApplicable();
       const queries = Array.from({ length: 3 }, () => queryRequest(run.app, new QueryDraws(draws, run.graph).query()));
-      // The refusal for a hidden entity must be that for a deleted one.
+      // The refusal for a hidden entity must be that for a deleted one, unless the client may take it back.
       const isHidden =
-        change.act === 'delete' && !new View(run.graph, client().actor).sees(run.graph.entities.get(change.tag));
+        change.act === 'delete' && write(run.graph, client().actor, [change]).faults.includes('NOT_FOUND');
       const requests = [...queries, ...(isHidden ? [mutationRequest(typedOperation(run.app, change))] : [])];
       const responses = async (): Promise<unknown[]> => {
         const all = [];
@@ -171,10 +182,6 @@ interface Page {
   readonly pageInfo: { readonly endCursor: string | null; readonly hasNextPage: boolean };
 }
 
-function noteRead(run: Run, client: Client, query: Query): void {
-  if (!client().isRefused) run.noteFeatures(withoutForReads, (graph) => answerIn(graph, client, query));
-}
-
 function answerIn(graph: Graph, client: Client, query: Query): unknown {
   return sorted(new View(graph, client().actor).answer(query));
 }
@@ -183,20 +190,24 @@ function listsOf(query: Query): Selection['fields'] {
   return 'select' in query ? query.select.fields : [];
 }
 
-/** Asks until the parts of the answer are cached, makes a change, and asks again. */
+/** Asks until the parts of the answer are cached, makes a change, and asks again. Then everybody else asks, who may get the same parts. */
 async function readAround(
   run: Run,
   client: Client,
   { after, query }: { readonly query: Query; readonly after: string },
   change: () => Promise<void>,
 ): Promise<void> {
-  const read = async (first: number): Promise<void> => {
-    const result = await run.ask(client(), afterList(queryRequest(run.app, query), after, first));
-    run.compare(result, client(), (view) => view.answer(query));
+  const read = async (first: number, who = client()): Promise<void> => {
+    const result = await run.ask(who, afterList(queryRequest(run.app, query), after, first));
+    run.compare(result, who, (view) => view.answer(query));
   };
   for (const first of [50, 51, 52]) await read(first);
   await change();
   await read(53);
+  if (!run.app.hasRules) return;
+  const handles = run.graph.all(run.app.person).map(({ values }) => String(values['handle']));
+  for (const handle of [...handles, null]) await read(54, run.as(handle));
+  await read(54, run.operator());
 }
 
 async function watch(run: Run, client: Client, query: Query): Promise<void> {
@@ -213,11 +224,19 @@ async function watchChange(run: Run, draws: Draws, client: Client, query: Query)
   const change = findChange(run, draws, (after) => !isDeepStrictEqual(answerIn(after, client, query), answer));
   if (change === undefined || client().isRefused) throw new NotApplicable();
   await watch(run, client, query);
+  // Those who see it alike share its runs.
+  const others = [0, 1, 2].map(() => run.drawClient(draws.aside, 0)).filter((other) => !other().isRefused);
+  const request = queryRequest(run.app, query);
+  const beside = others.map((other) => ({ client: other, query, ...run.site.watch(other(), request) }));
+  run.live.push(...beside);
+  await checkLive(run);
   for (let times = 0; times < 2; times++) await run.read(client, query);
-  noteRead(run, client, query);
+  run.noteRead(client(), query);
   await sendTyped(run, draws, run.operator, change);
   await run.read(client, query);
   await checkLive(run);
+  for (const { stop } of beside) stop();
+  run.live = run.live.filter((each) => !beside.includes(each));
 }
 
 export async function askFavourites(run: Run): Promise<void> {

@@ -1,11 +1,13 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import { waitFor } from '#tests/support/wait.ts';
+import { associationsSubscription, Knowledge, toldByEvent, type ChangeEvent } from '../checks/facts.ts';
+import { handles } from '../draw/draw-changes.ts';
 import type { Draws } from '../draw/draws.ts';
-import { fieldOf, permits, typeOf } from '../model/app.ts';
+import { fieldOf, isOf, type Rule } from '../model/app.ts';
 import { deletionOf } from '../model/changes.ts';
-import { meets } from '../model/conditions.ts';
-import type { Actor, Entity, Graph } from '../model/graph.ts';
+
+import type { Actor, Graph } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
 import { write } from '../model/writes.ts';
 import { itOf, type Run, type Who } from '../run.ts';
@@ -16,19 +18,53 @@ import { NotApplicable, type Steps } from './step.ts';
 export const subscriptionSteps = {
   'a subscription that resumes': { weight: 2, play: resume },
   'a subscription to a list': { weight: 3, play: followList },
+  'a replay of many commits': { weight: 2, play: replay },
 } satisfies Steps;
 
-/** The events of a subscription before the one that has `last` in it. */
-async function eventsOf<Event>(run: Run, who: Who, query: string, last: string): Promise<Event[]> {
+/** The events of a subscription before the one that has `last` in it. `mayBeGone`: a restart or a tiny cache may have dropped its first commit. */
+async function eventsOf<Event>(
+  run: Run,
+  who: Who,
+  query: string,
+  last: string,
+  { mayBeGone = false } = {},
+): Promise<Event[]> {
   run.trace.push(`${JSON.stringify(who.actor)}: ${query}`);
   const { results, stop } = run.site.watch(who, { query });
   const isOver = (): boolean => results.some((result) => result.errors || JSON.stringify(result).includes(last));
   await waitFor('the last event', isOver, waitMsMax).finally(stop);
+  if (mayBeGone && results.at(-1)?.errors?.[0]?.extensions.code === 'HISTORY_GONE') throw new NotApplicable();
   deepStrictEqual(
     results.flatMap(({ errors = [] }) => errors),
     [],
   );
   return results.slice(0, -1).map((result) => itOf(result) as Event);
+}
+
+/** Adds an association from a new mark, whose id it returns. Its event is the last one. */
+async function markEnd({ site }: Run): Promise<string> {
+  const query =
+    'mutation { it: batch(input: { operations: [{ createMark: {} }, { createMark: { next: ["#0"] } }] }) { ids } }';
+  const { ids } = itOf(await site.ask(site.operator, { query })) as { readonly ids: readonly [string, string] };
+  return ids[1];
+}
+
+/** Somebody asks for the past of all lists. They hear of nothing that was hidden from them then, unless they see it now. */
+async function replay(run: Run, draws: Draws): Promise<void> {
+  const { history, site } = run;
+  if (!run.app.hasRules) throw new NotApplicable();
+  const who = run.as(draws.pick([null, ...handles]));
+  const ids = [...run.graph.all(), ...run.gone].map(({ tag }) => idOf(tag));
+  const fromCommit = history.startOfLast(15);
+  const query = associationsSubscription([...ids, await markEnd(run)], fromCommit);
+  const knowledge = new Knowledge(site, who.actor);
+  for (const event of await eventsOf<ChangeEvent>(run, who, query, '"marks"', { mayBeGone: true })) {
+    const told = toldByEvent(event);
+    knowledge.check(history, told);
+    const isVisibleNow = told.facts.every((fact) => knowledge.of(run.graph).has(fact));
+    // What a query would not show now must have been visible at its commit.
+    if (!isVisibleNow) knowledge.check(history, { ...told, source: 'REMOVED' });
+  }
 }
 
 /** One association is added or removed. A subscriber hears of it if it may read it, and not if it never could. */
@@ -45,10 +81,7 @@ async function followList(run: Run, draws: Draws): Promise<void> {
   await site.catchUp();
   const fromCommit = site.atLeast + 1;
   await sendTyped(run, draws, run.operator, change);
-  const marks =
-    'mutation { it: batch(input: { operations: [{ createMark: {} }, { createMark: { next: ["#0"] } }] }) { ids } }';
-  const { ids } = itOf(await site.ask(site.operator, { query: marks })) as { readonly ids: readonly string[] };
-  const lists = `from: ["${idOf(entity.tag)}", "${ids[1]}"], types: ["${fieldOf(run.app, link.field).association}", "marks"]`;
+  const lists = `from: ["${idOf(entity.tag)}", "${await markEnd(run)}"], types: ["${fieldOf(run.app, link.field).association}", "marks"]`;
   const query = `subscription { it: associationsChanged(${lists}, fromCommit: "${fromCommit}") { kind type to totalCount } }`;
   const events = await eventsOf<{ kind: string; to: string; totalCount: number }>(run, who, query, '"marks"');
   const endsIn = (graph: Graph): readonly string[] => graph.entities.get(entity.tag)?.ends[link.field] ?? [];
@@ -56,6 +89,14 @@ async function followList(run: Run, draws: Draws): Promise<void> {
     const [view, from, to] = [new View(graph, who.actor), graph.entities.get(entity.tag), graph.entities.get(tag)];
     return view.sees(from) && view.sees(to) && graph.shows(who.actor, from, link.field, to);
   };
+  const field = fieldOf(run.app, link.field);
+  const isPastKnown = knowsPast(
+    run,
+    who.actor,
+    [field.type, field.to],
+    field.read,
+    fieldOf(run.app, field.inverse).read,
+  );
   const received = new Set(events.map(({ kind, to }) => `${kind} ${to}`));
   for (const tag of new Set([...endsIn(before), ...endsIn(after)])) {
     const [was, is] = [before, after].map((graph) => endsIn(graph).includes(tag));
@@ -63,8 +104,9 @@ async function followList(run: Run, draws: Draws): Promise<void> {
     const kind = was && is ? 'CHANGED' : is ? 'ADDED' : 'REMOVED';
     const isReported = received.delete(site.translate(`${kind} ${idOf(tag)}`));
     const [wasShown, isShown] = [isShownIn(before, tag), isShownIn(after, tag)];
-    // An association that is added again may not change at all. One whose removal changes the rights is left open.
-    const allowed = kind === 'CHANGED' ? [false, isShown] : kind === 'ADDED' ? [isShown] : [wasShown, isShown];
+    // An association that is added again may not change at all.
+    const allowed =
+      kind === 'CHANGED' ? [false, isShown] : kind === 'ADDED' ? [isShown] : [wasShown, wasShown && isPastKnown];
     ok(
       allowed.includes(isReported),
       `${kind} ${tag} is ${isReported ? '' : 'not '}reported: ${JSON.stringify(events)}`,
@@ -73,25 +115,25 @@ async function followList(run: Run, draws: Draws): Promise<void> {
       run.saw(isReported ? 'an association that is reported' : 'an association that is not reported');
   }
   deepStrictEqual([...received], []);
-  if (fieldOf(run.app, link.field).isOneWay) return;
+  if (field.isOneWay) return;
   const { length } = endsIn(after).filter((tag) => isShownIn(after, tag));
   if (new View(after, who.actor).sees(after.entities.get(entity.tag)))
     for (const { totalCount } of events) deepStrictEqual(totalCount, length);
 }
 
-/** The properties of removed entities are no longer known. So a removal may be reported if they alone have hidden the entity. */
-function mayHaveRead(graph: Graph, actor: Actor, entity: Entity, isRemoved: (entity: Entity) => boolean): boolean {
-  const sight = {
-    ends: graph.ends.bind(graph),
-    value: (of: Entity, name: string) => (isRemoved(of) ? undefined : graph.value(of, name)),
-  };
-  return permits(
-    typeOf(graph.app, entity.type).rules.read,
-    ({ paths, where, isDenial }) =>
-      paths.some((path) => graph.leads(path, entity, actor)) &&
-      (where === undefined || meets(sight, entity, where, !isDenial)),
-    true,
-  );
+/** Conditions need the values of that time. A node has only those that were in its cache, and cannot ask the database about a long list. */
+function knowsPast(
+  { app, site: { setup } }: Run,
+  actor: Actor,
+  types: readonly string[],
+  ...others: readonly Rule[]
+): boolean {
+  const rules = JSON.stringify([
+    ...app.types.filter(({ name }) => types.some((type) => isOf(app, name, type))).map((type) => type.rules.read),
+    ...others,
+  ]);
+  if (actor === 'operator' || !/"(where|caller)"/.test(rules)) return true;
+  return setup.isPreloaded && !setup.isCacheTiny && !/"(some|none|every)"/.test(rules);
 }
 
 /** A subscriber comes back after some commits. It hears of what it sees now, and of the removal of what it saw then. */
@@ -123,11 +165,19 @@ async function resume(run: Run, draws: Draws): Promise<void> {
   const query = `subscription { it: entitiesChanged(types: ${types}, fromCommit: "${from}") { entityId kind entity { __typename } } }`;
   const events = await eventsOf<{ entityId: string; kind: string }>(run, client(), query, '"Mark"');
   const received = events.map(({ entityId, kind }) => `${kind} ${entityId}`);
+  checkResumed(run, { actor, graphs, received });
+}
+
+function checkResumed(
+  run: Run,
+  { actor, graphs, received }: { actor: Actor; graphs: readonly Graph[]; received: readonly string[] },
+): void {
+  const { site } = run;
   const visible = run.graph
     .all()
     .filter((entity) => run.graph.may(actor, 'read', entity))
     .map(({ tag }) => tag);
-  const expected = graphs.slice(1).flatMap((after, nth) => {
+  const changes = graphs.slice(1).flatMap((after, nth) => {
     const before = graphs[nth] ?? after;
     const removed = before
       .all()
@@ -139,16 +189,24 @@ async function resume(run: Run, draws: Draws): Promise<void> {
       );
     const kindOf = (tag: string) =>
       !after.entities.has(tag) ? 'REMOVED' : before.entities.has(tag) ? 'CHANGED' : 'ADDED';
-    for (const { tag } of [...removed, ...put]) run.saw(kindOf(tag));
-    return [...removed, ...put].map(({ tag }) => site.translate(`${kindOf(tag)} ${idOf(tag)}`));
+    return [...removed, ...put].map((entity) => {
+      const { tag, type } = entity;
+
+      const wasVisible = removed.includes(entity) || after.may(actor, 'read', entity);
+      const isLast = !removed.includes(entity) && after === run.graph && !after.isGradual;
+      const isCertain = isLast || (wasVisible && knowsPast(run, actor, [type]));
+      if (isCertain) run.saw(kindOf(tag));
+      return { event: site.translate(`${kindOf(tag)} ${idOf(tag)}`), isCertain };
+    });
   });
+  const expected = changes.filter(({ isCertain }) => isCertain).map(({ event }) => event);
   // Computed properties cause further changes. An entity whose removal is received may have been added or changed before it.
-  const isRemoved = ({ tag }: Entity): boolean => !run.graph.entities.has(tag);
+
   const gone = graphs.flatMap((before, nth) =>
     before
       .all()
       .filter(({ tag }) => graphs[nth + 1]?.entities.has(tag) === false)
-      .filter((entity) => actor === 'operator' || mayHaveRead(before, actor, entity, isRemoved))
+      .filter((entity) => before.may(actor, 'read', entity))
       .map(({ tag }) => tag),
   );
   const possible = [
@@ -158,6 +216,6 @@ async function resume(run: Run, draws: Draws): Promise<void> {
   ].map((event) => site.translate(event));
   const isRight =
     expected.every((event) => received.includes(event)) &&
-    received.every((event) => [...expected, ...possible].includes(event));
+    received.every((event) => [...changes.map((change) => change.event), ...possible].includes(event));
   ok(isRight, `received ${received.join(', ')}, and expected ${expected.join(', ')}`);
 }

@@ -247,6 +247,8 @@ export function timingsOf(profile: ClusterProfile): InstafaceNodeOptions['config
     databaseTimeoutMs,
     idempotencyKeyHours,
     // No client connects.
+    callDeadlineMs: 8_000,
+    slowOperationMs: 0,
     keepAliveMs: 1_000,
   };
 }
@@ -257,6 +259,7 @@ export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config'
     memoryBytes: 0,
     cacheBytesMax,
     preloadPercent: profile.preloadPercent,
+    memoryIndexes: 1,
     behindEntriesMax,
     behindBytesMax: 1_000_000,
     retainedEntries,
@@ -264,6 +267,7 @@ export function limitsOf(profile: ClusterProfile): InstafaceNodeOptions['config'
     batchCommandsMax,
     batchBytesMax: 100_000,
     queueCommandsMax: 1_000,
+    callsMax: 128,
     recentKeysMax,
     changeBufferEntriesMax: 100,
     eventsMax: 16_384,

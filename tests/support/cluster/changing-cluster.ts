@@ -22,7 +22,7 @@ export class ChangingCluster {
   ): Promise<ChangingCluster> {
     const schemas = new Map<string, Declarations>();
     const declarations = (node: string): Declarations => schemas.get(node) ?? first;
-    const cluster = await InProcessCluster.start({ ...options, declarations });
+    const cluster = await InProcessCluster.startSteady({ ...options, declarations });
     onTestFinished(async () => {
       await cluster.close();
       expect(cluster.ends).toEqual([]);

@@ -1,9 +1,12 @@
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import type { Health } from '#server/client/node-health.ts';
 import { NodeProcess, type NodeProcessOptions } from '#server/command-line/start/node-process.ts';
 import { freePorts } from '../free-ports.ts';
+import { packagedEnvironment, packagedProgram } from '../packaged-program.ts';
 import { waitFor } from '../wait.ts';
+import { steadyEnv } from './steady-timings.ts';
 
 export interface StartClusterOptions {
   readonly nodes?: number;
@@ -30,7 +33,7 @@ export interface PlannedNode {
   readonly folder: string;
 }
 
-export type NodeOverrides = Pick<NodeProcessOptions, 'host' | 'under' | 'env'>;
+export type NodeOverrides = Pick<NodeProcessOptions, 'host' | 'under' | 'env' | 'say'>;
 export type NodeExit = Parameters<NonNullable<NodeProcessOptions['onExit']>>[0];
 
 const readyBoundMs = 60_000;
@@ -85,7 +88,7 @@ export class TestCluster {
   }
 
   /** A node that reports itself as leader and is ready. */
-  async leader(boundMs = 10_000): Promise<NodeProcess> {
+  async leader(boundMs?: number): Promise<NodeProcess> {
     return waitFor(
       'a leader',
       async () => {
@@ -126,7 +129,7 @@ function gatewayThreadsOf(id: string): string {
 /** Starts a cluster and waits until every node is ready. */
 export async function startCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
   const count = options.nodes ?? 3;
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-'));
+  const folder = testFolder();
   if (options.data !== undefined) cpSync(options.data, folder, { recursive: true });
   const ports = await freePorts(count * 2);
   const members = Array.from({ length: count }, (_, index) => ({
@@ -149,9 +152,10 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<T
         databaseUrl: options.databaseUrl ?? `sqlite:${join(folder, 'graph.db')}`,
         redisUrl: options.redisUrl ?? null,
         secret: 'a secret of this test alone, of some length',
-        ...(options.program === undefined ? {} : { program: options.program }),
+        program: options.program ?? packagedProgram,
         env: {
           INSTAFACE_GATEWAY_THREADS: gatewayThreadsOf(member.id),
+          ...packagedEnvironment,
           ...options.env,
           ...overridden.get(member.id)?.env,
         },
@@ -169,6 +173,21 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<T
   return cluster;
 }
 
+/** Starts a cluster with `steadyTimings`. */
+export function startSteadyCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
+  return startCluster({ ...options, env: { ...steadyEnv, ...options.env } });
+}
+
+/** Waits for an answer, while `node.health` gives null if the node is slow. */
+export function healthOf(node: NodeProcess): Promise<Health> {
+  return waitFor(`the health of ${node.options.id}`, () => node.health(10_000));
+}
+
+/** Waits until a node with the social graph has applied every mutation that any node has acknowledged. */
+export async function untilCurrent(url: string): Promise<void> {
+  await askUntilAnswered(url, 'query @read(consistency: LINEARIZABLE) { user(handle: "nobody") { id } }');
+}
+
 /** Sends one GraphQL request to one node, without retries. */
 export async function ask<Data>(
   url: string,
@@ -180,7 +199,7 @@ export async function ask<Data>(
     method: 'POST',
     headers: { 'content-type': 'application/json', ...options.headers },
     body: JSON.stringify({ query, variables }),
-    signal: AbortSignal.timeout(options.timeoutMs ?? 10_000),
+    signal: AbortSignal.timeout(options.timeoutMs ?? 30_000),
   });
   return (await response.json()) as Answer<Data>;
 }

@@ -1,6 +1,6 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { buildNode, type BuiltNode } from '#server/node/build-node.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { Config } from '#server/config/config.ts';
@@ -11,6 +11,7 @@ import { readNodeSchema } from '#server/node/node-schema.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { freePorts } from '../free-ports.ts';
 import { waitFor } from '../wait.ts';
+import { steadyTimings } from './steady-timings.ts';
 
 export const { declarations: ownDeclarations } = readNodeSchema();
 
@@ -57,10 +58,17 @@ export class InProcessCluster {
   }
 
   static async start(options: ClusterOptions = {}): Promise<InProcessCluster> {
-    const folder = await mkdtemp(join(tmpdir(), 'instaface-cluster-'));
+    const folder = testFolder();
     const cluster = new InProcessCluster(folder, await freePorts(6), options);
     await Promise.all(cluster.ids.map((id) => cluster.startNode(id)));
     if (options.isReadySoon !== false) await cluster.leader();
+    return cluster;
+  }
+
+  /** Starts a cluster with `steadyTimings`, and waits until every node knows the leader. */
+  static async startSteady(options: ClusterOptions = {}): Promise<InProcessCluster> {
+    const cluster = await InProcessCluster.start({ ...options, timings: { ...steadyTimings, ...options.timings } });
+    if (options.isReadySoon !== false) await cluster.followers();
     return cluster;
   }
 

@@ -1,7 +1,7 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { startCluster, type TestCluster } from './cluster-process.ts';
 import { withPreload } from './preload.ts';
 import type { Stall } from './stall-watch.ts';
@@ -24,22 +24,18 @@ export async function withWatchedCluster<Result>(
   act: (cluster: WatchedCluster) => Promise<Result>,
   env: Readonly<Record<string, string>> = {},
 ): Promise<Result> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-stalls-'));
+  const folder = testFolder();
+  const overrides = ({ id }: { readonly id: string }) => ({ env: { INSTAFACE_TEST_STALLS: join(folder, id) } });
+  const cluster = await withPreload(watch, () => startCluster({ overrides, env }), '--max-old-space-size=400');
   try {
-    const overrides = ({ id }: { readonly id: string }) => ({ env: { INSTAFACE_TEST_STALLS: join(folder, id) } });
-    const cluster = await withPreload(watch, () => startCluster({ overrides, env }), '--max-old-space-size=400');
-    try {
-      const stalls = (): readonly NodeStall[] => stallsIn(cluster, folder);
-      const longestStallMs = (sinceMs: number): number =>
-        stalls()
-          .filter(({ endedAtMs, loopMs }) => endedAtMs - loopMs > sinceMs)
-          .reduce((longest, { loopMs, waitedForCpuMs }) => Math.max(longest, loopMs - waitedForCpuMs), 0);
-      return await act(Object.assign(cluster, { stalls, longestStallMs }));
-    } finally {
-      await cluster.stop();
-    }
+    const stalls = (): readonly NodeStall[] => stallsIn(cluster, folder);
+    const longestStallMs = (sinceMs: number): number =>
+      stalls()
+        .filter(({ endedAtMs, loopMs }) => endedAtMs - loopMs > sinceMs)
+        .reduce((longest, { loopMs, waitedForCpuMs }) => Math.max(longest, loopMs - waitedForCpuMs), 0);
+    return await act(Object.assign(cluster, { stalls, longestStallMs }));
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    await cluster.stop();
   }
 }
 

@@ -100,8 +100,10 @@ export class NaiveGraph {
     switch (query.kind) {
       case 'page': {
         const { after, since, until, length } = query;
-        const edges = this.list(query.from, query.type)
-          .filter(({ time, to }) => after === null || time < after.time || (time === after.time && to < after.to))
+        const all = this.list(query.from, query.type);
+        const sign = query.isOldestFirst === true ? -1 : 1;
+        const edges = (sign < 0 ? all.toReversed() : all)
+          .filter(({ time, to }) => after === null || sign * (time - after.time || to - after.to) < 0)
           .filter(({ time }) => (since === null || time >= since) && (until === null || time < until));
         return { kind: 'page', edges: edges.slice(0, length), complete: edges.length <= length };
       }

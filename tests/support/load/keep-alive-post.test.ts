@@ -52,15 +52,14 @@ test('an answer in several parts is put together, with or without a content leng
 });
 
 test('a missing answer, a broken connection and invalid JSON are failures, and the next request works', async () => {
-  const faults = ['silence', 'break', 'text'];
   const { url, posts } = await serve((request, response) => {
-    const fault = faults.shift();
+    const fault = request.url?.split('/')[2];
     if (fault === 'break') request.socket.destroy();
     else if (fault === 'text') response.end('no JSON');
     else if (fault === undefined) response.end('{"fine":true}');
   });
-  await expect(posts.send(url, '{}', 50)).rejects.toThrow('no answer within 50 ms');
-  await expect(posts.send(url, '{}', timeoutMs)).rejects.toThrow();
-  await expect(posts.send(url, '{}', timeoutMs)).rejects.toThrow('JSON');
+  await expect(posts.send(`${url}/silence`, '{}', 50)).rejects.toThrow('no answer within 50 ms');
+  await expect(posts.send(`${url}/break`, '{}', timeoutMs)).rejects.toThrow();
+  await expect(posts.send(`${url}/text`, '{}', timeoutMs)).rejects.toThrow('JSON');
   expect(await posts.send(url, '{}', timeoutMs)).toEqual({ fine: true });
 });

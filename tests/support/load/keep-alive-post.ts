@@ -14,14 +14,17 @@ export class KeepAlivePost {
     this.#options = { socketsPerHostMax, headers };
   }
 
-  /** Rejects if there is no complete answer in time. */
-  send(url: string, body: string, timeoutMs: number): Promise<unknown> {
+  /** Rejects if there is no complete answer in time. `headers`: further ones, for this request. */
+  send(url: string, body: string, timeoutMs: number, headers?: KeepAliveOptions['headers']): Promise<unknown> {
     let host = this.#hosts.get(url);
     if (host === undefined) {
       host = new Host(new URL(url), this.#options);
       this.#hosts.set(url, host);
     }
-    return host.send(body, timeoutMs);
+    return host.send(
+      `${headers ? linesOf(headers) : ''}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`,
+      timeoutMs,
+    );
   }
 
   close(): void {
@@ -42,13 +45,20 @@ interface KeepAliveOptions {
 const idleMsMax = 3_000;
 
 interface Exchange {
-  readonly body: string;
+  /** The request, after the headers that all have. */
+  readonly rest: string;
   readonly resolve: (answer: unknown) => void;
   readonly reject: (error: Error) => void;
   /** The connection in use, or null while the exchange waits for one. */
   connection: Connection | null;
   timer: NodeJS.Timeout | null;
   isOver: boolean;
+}
+
+function linesOf(headers: KeepAliveOptions['headers']): string {
+  return Object.entries(headers)
+    .map(([name, value]) => `${name}: ${value}\r\n`)
+    .join('');
 }
 
 class Host {
@@ -62,14 +72,13 @@ class Host {
   constructor(url: URL, { socketsPerHostMax, headers }: KeepAliveOptions) {
     this.#url = url;
     this.#socketsMax = socketsPerHostMax;
-    const lines = Object.entries({ host: url.host, 'content-type': 'application/json', ...headers });
-    const head = lines.map(([name, value]) => `${name}: ${value}\r\n`).join('');
-    this.#head = `POST ${url.pathname} HTTP/1.1\r\n${head}content-length: `;
+    const head = linesOf({ host: url.host, 'content-type': 'application/json', ...headers });
+    this.#head = `POST ${url.pathname} HTTP/1.1\r\n${head}`;
   }
 
-  send(body: string, timeoutMs: number): Promise<unknown> {
+  send(rest: string, timeoutMs: number): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const exchange: Exchange = { body, resolve, reject, connection: null, timer: null, isOver: false };
+      const exchange: Exchange = { rest, resolve, reject, connection: null, timer: null, isOver: false };
       exchange.timer = setTimeout(() => this.#expire(exchange, timeoutMs), timeoutMs);
       this.#waiting.push(exchange);
       this.#serve();
@@ -90,7 +99,7 @@ class Host {
         continue;
       }
       exchange.connection = connection;
-      connection.write(exchange, `${this.#head}${Buffer.byteLength(exchange.body)}\r\n\r\n${exchange.body}`);
+      connection.write(exchange, this.#head + exchange.rest);
     }
   }
 

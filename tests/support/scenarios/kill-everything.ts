@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { startCluster, type StartClusterOptions, type TestCluster } from '../cluster/cluster-process.ts';
+import type { NodeProcess } from '#server/command-line/start/node-process.ts';
+import { startCluster, type StartClusterOptions } from '../cluster/cluster-process.ts';
 import {
   createAuthor,
   checkJournal,
@@ -21,10 +22,10 @@ export async function killEverythingAndCheck(options: StartClusterOptions): Prom
     const client = new RecordingClient({ urls: cluster.urls, author, journal, inFlight, requestTimeoutMs: 2_000 });
     client.start();
     await waitFor('writes to flow', () => client.acknowledgedAtMs.length >= acknowledgedBeforeKill, 60_000);
-    await killAll(cluster);
+    await Promise.all(cluster.nodes.map((node) => node.kill()));
     await client.stop();
     cluster.start();
-    await cluster.waitUntilReady();
+    for (const node of cluster.nodes) await untilReady(node);
     const checks: JournalCheck[] = [];
     for (const node of cluster.nodes) checks.push(await checkJournal(node.url, author, readJournal(journal)));
     return checks;
@@ -33,7 +34,13 @@ export async function killEverythingAndCheck(options: StartClusterOptions): Prom
   }
 }
 
-async function killAll(cluster: TestCluster): Promise<void> {
-  for (const node of cluster.nodes) node.signal('SIGKILL');
-  await waitFor('every node to be gone', () => cluster.nodes.every((node) => !node.running));
+/** Fails at once if the node ends, or waits for an operator. */
+async function untilReady(node: NodeProcess): Promise<void> {
+  const look = async (): Promise<'ready' | 'failed' | null> => {
+    const health = await node.health(1_000);
+    if (health?.ready) return 'ready';
+    return !node.running || health?.['code'] !== undefined ? 'failed' : null;
+  };
+  if ((await waitFor(`${node.options.id} to be ready`, look, 60_000)) === 'failed')
+    throw new Error(`${node.options.id} does not start: ${node.lastLines(3)}`);
 }

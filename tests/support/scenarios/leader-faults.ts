@@ -78,8 +78,7 @@ async function breakNode(node: NodeProcess, fault: FaultRunOptions['fault']): Pr
     return performance.now();
   }
   const atMs = performance.now();
-  node.signal('SIGKILL');
-  await waitFor(`${node.options.id} to be gone`, () => !node.running);
+  await node.kill();
   return atMs;
 }
 

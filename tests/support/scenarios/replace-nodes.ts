@@ -4,7 +4,7 @@ import { TestCluster } from '../cluster/cluster-process.ts';
 const stopMsMax = 10_000;
 
 /** A cluster whose processes are replaced one by one while it serves, as operators do. */
-export class ChangingCluster extends TestCluster {
+export class RollingCluster extends TestCluster {
   readonly #running: NodeProcess[];
 
   /** From now on stop this cluster instead of `first`. */

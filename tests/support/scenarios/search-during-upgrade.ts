@@ -11,7 +11,7 @@ interface Found {
   readonly isPartial: boolean;
 }
 
-/** Also a status, which the former release does not find by its words. */
+/** Creates a person, and a status with a hashtag. */
 export async function createPersonToFind(url: string): Promise<void> {
   const create = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
   const operations = [

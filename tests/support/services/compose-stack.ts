@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { freePorts } from '../free-ports.ts';
 import { waitFor } from '../wait.ts';
 
@@ -45,7 +45,7 @@ export class ComposeStack {
   }
 
   static async make(): Promise<ComposeStack> {
-    const folder = mkdtempSync(join(tmpdir(), 'instaface-compose-'));
+    const folder = testFolder();
     // Must be readable for the users inside the containers, which have other ids.
     for (const name of secrets)
       writeFileSync(join(folder, name), randomBytes(16).toString('base64url'), { mode: 0o644 });
@@ -100,6 +100,5 @@ export class ComposeStack {
 
   async down(): Promise<void> {
     await this.compose('down', '--volumes', '--timeout', '10');
-    rmSync(this.folder, { recursive: true, force: true });
   }
 }

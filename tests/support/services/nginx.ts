@@ -38,7 +38,7 @@ export async function startProxy(
   { nodes, tls }: { readonly nodes: readonly string[]; readonly tls: boolean },
 ): Promise<Proxy> {
   const [port = 0] = await freePorts(1);
-  const server = new ServiceProcess('nginx', {
+  const server = new ServiceProcess({
     command: (folder) => [program, '-e', 'stderr', '-p', folder, '-c', join(folder, 'nginx.conf')],
     answers: () => isOpen(port),
   });

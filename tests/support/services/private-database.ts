@@ -52,7 +52,7 @@ export async function privateDatabaseServer(options: PrivateDatabaseOptions): Pr
       ? []
       : ['--mysqlx=off', '--secure-file-priv=NULL', '--gtid-mode=ON', '--enforce-gtid-consistency=ON']),
   ];
-  const server = new ServiceProcess('database', {
+  const server = new ServiceProcess({
     command: serverArguments,
     answers: () => answers(join(server.folder, 'socket')),
   });

@@ -9,7 +9,7 @@ export async function privateRedisServer(): Promise<RedisService | null> {
   if (program === null) return null;
   const [port = 0] = await freePorts(1);
   const url = `redis://127.0.0.1:${port}/0`;
-  const server = new ServiceProcess('redis', {
+  const server = new ServiceProcess({
     command: (folder) => [
       program,
       '--port',

@@ -1,8 +1,8 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { runAfterThisProcess } from '../after-this-process.ts';
+import { runAfterThisProcess } from '#consensus/storage/testing/after-this-process.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { waitFor } from '../wait.ts';
 
 /** A member of a Galera cluster answers only after it has copied the data of another. */
@@ -21,11 +21,11 @@ export class ServiceProcess {
   readonly #atExit = (): void => this.#killNow();
 
   /** `command` is the program with its arguments. `answers` checks whether it is ready. */
-  constructor(
-    name: string,
-    options: { readonly command: (folder: string) => readonly string[]; readonly answers: () => Promise<boolean> },
-  ) {
-    this.folder = mkdtempSync(join(tmpdir(), `instaface-${name}-`));
+  constructor(options: {
+    readonly command: (folder: string) => readonly string[];
+    readonly answers: () => Promise<boolean>;
+  }) {
+    this.folder = testFolder();
     this.#command = options.command;
     this.#answers = options.answers;
     process.on('exit', this.#atExit);

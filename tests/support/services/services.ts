@@ -4,8 +4,8 @@
  * otherwise none, with the reason. Servers that already run on the machine are never used. With REQUIRE_SERVICES=1 a
  * missing service is a failure.
  */
-import { afterAll, describe, it } from 'vitest';
-import { isFullRun } from '../passed-files.ts';
+import { afterAll, describe } from 'vitest';
+import { leaveOut } from '#consensus/storage/testing/requirements.ts';
 import { dockerMissing } from './docker-engine.ts';
 import type { DatabaseService, MissingService, RedisService } from './service.ts';
 import { mysqlService } from './mysql-service.ts';
@@ -59,14 +59,7 @@ export function describeWithService<Service extends FoundService>(
     describe(`${name}, ${service.name}`, { meta: { differsInFullRun: true } }, () => suite(service));
     return;
   }
-  const { reason } = service;
-  if (isFullRun) {
-    it(`${name}: needs its service`, () => {
-      throw new Error(reason);
-    });
-    return;
-  }
-  it.skip(`${name}: ${reason}`);
+  leaveOut(name, service.reason);
 }
 
 export function isMissing(service: { readonly kind: string }): service is MissingService {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { runAfterThisProcess } from '../after-this-process.ts';
+import { runAfterThisProcess } from '#consensus/storage/testing/after-this-process.ts';
 
 /** Mounting needs root on Linux. */
 export const mayMount = process.platform === 'linux' && process.getuid?.() === 0;

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe } from 'vitest';
+import { describe } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import type { NodeId, Term } from '#server/graph/identifiers.ts';
 import { openStore, type OpenStoreOptions } from '#server/store/open-store.ts';
@@ -23,9 +22,8 @@ export async function describeEveryStore(
   suite: (databases: TestDatabases) => void,
   findDatabase = sharedDatabase,
 ): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-store-'));
+  const folder = testFolder();
   const database = await findDatabase();
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
   let files = 0;
   describe(`${name}, SQLite`, () => suite({ freshUrl: () => `sqlite:${join(folder, `graph-${++files}.db`)}` }));
   describeWithService(name, database, suite);

@@ -7,13 +7,14 @@ import { waitFor } from '../wait.ts';
 
 /**
  * `v0.1` was written by commit c0ffbdd, `log-2` by 59018cc, which changed the formats of log and identity, `log-2-search` by 78c7983, which
- * added tables for search and indexes to the database, and `accounts` by f009438d (0.2.1). `write-fixture.ts` describes their contents.
+ * added tables for search and indexes to the database, `accounts` by f009438d (0.2.1), and `archive` by 6af94b90 (0.3.0).
+ * `write-fixture.ts` describes their contents.
  */
-export const fixtureNames = ['v0.1', 'log-2', 'log-2-search', 'accounts'] as const;
+export const fixtureNames = ['v0.1', 'log-2', 'log-2-search', 'accounts', 'archive'] as const;
 export type FixtureName = (typeof fixtureNames)[number];
 
 /** The release before this one: during an upgrade its nodes work together with today's. */
-export const formerRelease: FixtureName = 'accounts';
+export const formerRelease: FixtureName = 'archive';
 
 /** A data folder written by an earlier version, with the program of that version and the answers of its API. */
 export interface DataFixture {
@@ -26,6 +27,8 @@ export interface DataFixture {
   readonly env: Readonly<Record<string, string>>;
   /** The file that `instaface backup` wrote. Only fixtures with an app have one. */
   readonly backup: string;
+  /** The archive of one node, from 0.3.0 on. Never give it to a node, which would remove its old segments. */
+  readonly archive: string;
   readonly contents: GraphContents;
 }
 
@@ -39,6 +42,7 @@ export function readFixture(name: FixtureName): DataFixture {
     schemaFiles: Object.fromEntries(files.map((file) => [file, readFileSync(join(schema, file), 'utf8')])),
     env: settingsOfApp(folder),
     backup: join(folder, 'backup.db'),
+    archive: join(folder, 'archive'),
     contents: JSON.parse(readFileSync(join(folder, 'contents.json'), 'utf8')) as GraphContents,
   };
 }

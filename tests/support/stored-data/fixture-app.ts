@@ -1,16 +1,21 @@
-/** What the fixture `accounts` has beyond the earlier ones: accounts, pictures, computed values and jobs. Its folder `app` declares them. */
+/**
+ * What the fixtures with a folder `app` have: accounts, pictures, computed values and jobs. From 0.3.0 on, they also
+ * have essays, with long texts and rules.
+ */
 import { connect } from '#server/client/client.ts';
 import { askForData } from '../cluster/cluster-process.ts';
 import { waitFor } from '../wait.ts';
 
-/** `mira` is an operator. `Mira` is another person: that release let handles differ only by case. */
-export const passwords = {
+/** `mira` is an operator. `Mira` is another person in the data of 0.2.1, which let handles differ only by case. */
+const passwords = {
   mira: 'a fixture keeps this one',
   Mira: 'and this one, in capitals',
   noor: 'pässwörd ohne Ende 🌊',
 } as const;
 
 export const coverBytes = Buffer.from('GIF89a'.padEnd(2_000, 'cover'));
+
+export const longText = 'Über das 海 🌊\n'.repeat(600);
 
 export const albumQuery = `query @read(consistency: LINEARIZABLE) { album(title: "Coast") { id cover rating reviewCount } }`;
 
@@ -40,14 +45,16 @@ export async function signIn(url: string, name: keyof typeof passwords): Promise
   return (await askForData<{ signIn: Session }>(url, document, { name, password: passwords[name] })).signIn;
 }
 
+const createEssay = 'mutation ($input: CreateEssayInput!) { createEssay(input: $input) { essay { id } } }';
+
 /** Writes into a cluster with accounts. `token`: that of an operator. */
 export async function writeApp(url: string, token: string): Promise<void> {
   const send = <Data>(document: string, variables: Readonly<Record<string, unknown>> = {}): Promise<Data> =>
     askForData<Data>(url, document, variables, bearing(token));
   const signUp =
     'mutation ($input: CreateUserInput!, $password: String!) { signUp(input: $input, password: $password) { name } }';
-  for (const [handle, password] of Object.entries(passwords))
-    await askForData(url, signUp, { input: { handle, name: handle }, password });
+  for (const handle of ['mira', 'noor'] as const)
+    await askForData(url, signUp, { input: { handle, name: handle }, password: passwords[handle] });
   await send('mutation { setAccount(name: "mira", operates: true) }');
   const [mira, noor] = [await signIn(url, 'mira'), await signIn(url, 'noor')];
   const befriend =
@@ -64,8 +71,25 @@ export async function writeApp(url: string, token: string): Promise<void> {
       input: { album, stars },
     });
   await send('mutation ($album: ID!) { reviewLater(album: $album, stars: 2) { id } }', { album });
+  for (const input of [
+    { title: 'Open', body: longText, notes: `Notes: ${longText}` },
+    { title: 'Draft', isDraft: true },
+    { title: 'Denied', album },
+  ])
+    await send(createEssay, { input });
   await waitFor(
     'the scheduled job',
     async () => (await send<{ jobs: { totalCount: number } }>('{ jobs { totalCount } }')).jobs.totalCount === 2,
+  );
+}
+
+/** Creates an essay and deletes it. After the backup, this leaves it only in the archive. */
+export async function writeLostEssay(url: string): Promise<void> {
+  const input = { title: 'Lost', body: longText };
+  const created = await askForData<{ createEssay: { essay: { id: string } } }>(url, createEssay, { input });
+  await askForData(
+    url,
+    'mutation ($id: ID!) { deleteEssay(input: { id: $id }) { deletedId } }',
+    created.createEssay.essay,
   );
 }

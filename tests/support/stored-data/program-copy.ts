@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 /** The compiled program, and the sources for tests that run in the copy. */
@@ -10,7 +10,6 @@ const parts = ['package.json', 'tsconfig.base.json', 'schema', 'server', 'consen
 export interface ProgramCopy {
   readonly folder: string;
   readonly program: string;
-  remove(): void;
 }
 
 /** A copy of this program with additional files in `schema/`, like that of a user who declares more types. */
@@ -30,12 +29,8 @@ export function unpackProgram(archive: string): ProgramCopy {
 }
 
 function makeProgram(program: string, fill: (folder: string) => void): ProgramCopy {
-  const folder = mkdtempSync(join(tmpdir(), 'instaface-program-'));
+  const folder = testFolder();
   fill(folder);
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));
-  return {
-    folder,
-    program: join(folder, program),
-    remove: () => rmSync(folder, { recursive: true, force: true }),
-  };
+  return { folder, program: join(folder, program) };
 }

@@ -1,14 +1,15 @@
 // Writes the data folder of a small cluster and a description of its contents, for tests of later versions:
-//   node tests/support/stored-data/write-fixture.ts tests/fixtures/accounts
+//   node tests/support/stored-data/write-fixture.ts tests/fixtures/archive
 // The folder must already contain the program that writes the data, as `program.tar.gz`, and the app, in `app/`.
 // The data covers everything that a later version may have to read: a compacted log, a node that joined later, recorded
-// idempotency keys, an unfinished large deletion, all that `fixture-app.ts` writes, and a backup file.
+// idempotency keys, an unfinished large deletion, all that `fixture-app.ts` writes, a backup file and an archive.
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { runBot } from '#bot/bot.ts';
 import { seedDemo } from '#bot/demo.ts';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { addNode } from '#server/command-line/cluster-commands.ts';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
@@ -17,7 +18,7 @@ import { freePorts } from '../free-ports.ts';
 import { contentsQuery, photosQuery } from '../graphs/graph-contents.ts';
 import { waitFor } from '../wait.ts';
 import { joinedNodeOptions, settingsOfApp } from './data-fixture.ts';
-import { writeApp } from './fixture-app.ts';
+import { writeApp, writeLostEssay } from './fixture-app.ts';
 import { unpackProgram } from './program-copy.ts';
 
 /** Each is posted and liked by the user to be deleted, which makes the deletion take five commits. */
@@ -49,7 +50,8 @@ const [target] = process.argv.slice(2);
 if (target === undefined) throw new Error('usage: write-fixture FOLDER');
 
 const old = unpackProgram(join(target, 'program.tar.gz'));
-const env = { ...settingsOfApp(target), INSTAFACE_RETAINED_ENTRIES: '20' };
+const archive = testFolder();
+const env = { ...settingsOfApp(target), INSTAFACE_ARCHIVE: archive, INSTAFACE_RETAINED_ENTRIES: '20' };
 const cluster = await startWithApp();
 try {
   await writeGraph(cluster);
@@ -57,6 +59,7 @@ try {
   await untilMaterialized(url);
   const backup = ['backup', join(target, 'backup.db'), '--overwrite', '--data', cluster.folder, '--url', url];
   execFileSync(process.execPath, [old.program, ...backup], { stdio: 'inherit' });
+  await writeLostEssay(url);
   const learner = await addLearner(cluster);
   const contents = {
     ...(await askForData<object>(url, contentsQuery)),
@@ -69,10 +72,11 @@ try {
   rmSync(join(target, 'data'), { recursive: true, force: true });
   const ofProcesses = /node\.(log|pid)$|graph\.db\.holder|folder\.(lock|holder)/;
   cpSync(cluster.folder, join(target, 'data'), { recursive: true, filter: (file) => !ofProcesses.test(file) });
+  rmSync(join(target, 'archive'), { recursive: true, force: true });
+  cpSync(archive, join(target, 'archive'), { recursive: true, filter: (file) => !/-n[2-4]\.commits$/.test(file) });
   writeFileSync(join(target, 'contents.json'), `${JSON.stringify(contents, null, 1)}\n`);
 } finally {
   await cluster.stop();
-  old.remove();
 }
 
 /** The app is written with accounts. The cluster then goes on without them, so that other clients need no tokens. */
@@ -184,8 +188,7 @@ async function killInDeletion(running: TestCluster, nodes: readonly NodeProcess[
     if (performance.now() > ends) throw new Error('the deletion did not begin');
     await new Promise(setImmediate);
   }
-  for (const node of nodes) node.signal('SIGKILL');
-  await Promise.all(nodes.map((node) => node.stop(10_000)));
+  await Promise.all(nodes.map((node) => node.kill()));
   const steps = nodes.map((node) => stepsIn(node.folder));
   console.log(`commits of the deletion in the logs: ${steps.join(', ')}`);
   if (Math.max(...steps) > 3) throw new Error('the deletion may have ended: run this again');

@@ -77,9 +77,9 @@ export const takeoverMutants: readonly Mutant[] = [
     checker: 'caches are true',
     source: `${github}/openark/orchestrator/issues/1260 (a replica that lags is promoted before it has caught up)`,
     file: storeReads,
-    find: 'handOut(callers, answer, statements);',
+    find: 'handOut(asked, { ...answer, results }, statements);',
     replace:
-      'handOut(callers, { ...answer, asOfIndex: answer.asOfIndex < least ? least : answer.asOfIndex }, statements);',
+      'handOut(asked, { ...answer, results, asOfIndex: answer.asOfIndex < least ? least : answer.asOfIndex }, statements);',
   }),
   mutant({
     name: 'lane to the database stays busy after a failure',

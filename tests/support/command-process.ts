@@ -1,16 +1,27 @@
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { ownProgram } from '#server/config/program-folder.ts';
-import { askForData } from '#tests/support/cluster/cluster-process.ts';
-import { freePorts } from '#tests/support/free-ports.ts';
-import { waitFor } from '#tests/support/wait.ts';
+import { steadyEnv } from './cluster/steady-timings.ts';
+import { freePorts } from './free-ports.ts';
+import { packagedEnvironment, packagedProgram } from './packaged-program.ts';
+import { waitFor } from './wait.ts';
 
 const signalAtCall = join(import.meta.dirname, 'signal-at-call.ts');
 /** On a machine that is busy with other tests. */
-const startMsMax = 60_000;
+const startMsMax = 120_000;
+/** The developer's shell may name real servers. */
+const notInherited = { DATABASE_URL: undefined, REDIS_URL: undefined, INSTAFACE_TOKEN: undefined };
 
 export interface CommandOptions {
+  readonly cwd?: string;
+  /** Added to the variables of the test. `undefined` removes one. */
+  readonly env?: NodeJS.ProcessEnv;
+  /** The whole standard input. */
+  readonly input?: string;
+  /** Another version or a copy. Default: the packaged program. */
+  readonly program?: string;
+  /** Options for Node itself. */
+  readonly nodeOptions?: readonly string[];
   /** A command that runs this one, such as `setpriv …`. */
   readonly under?: readonly string[];
   /** The process gets the signal at its nth call of that function of node:fs, so always at the same point of its work. */
@@ -20,35 +31,58 @@ export interface CommandOptions {
 export interface End {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
+  readonly stdout: string;
+  readonly stderr: string;
+  /** Both streams, as a terminal shows them. */
   readonly output: string;
 }
 
-/** Runs `instaface …` in a separate process, as a user does. */
+/** Runs `instaface …` in a separate process, as a user does. The process is stopped at the end of the test. */
 export class CommandProcess {
   readonly ended: Promise<End>;
   readonly #child: ChildProcess;
   #output = '';
+  #hasEnded = false;
 
-  constructor(args: readonly string[], { under = [], signalAt }: CommandOptions = {}) {
+  constructor(args: readonly string[], options: CommandOptions = {}) {
+    const { cwd, env, input, program = packagedProgram, nodeOptions = [], under = [], signalAt } = options;
     const preload = signalAt === undefined ? [] : ['--import', signalAtCall];
     const [command = '', ...words] = [
       ...under,
       process.execPath,
       '--disable-warning=ExperimentalWarning',
       ...preload,
-      ownProgram,
+      ...nodeOptions,
+      program,
       ...args,
     ];
     const { signal = '', call = '', nth = 0 } = signalAt ?? {};
     this.#child = spawn(command, words, {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...process.env, SIGNAL_AT_CALL: `${signal} ${call} ${nth}` },
+      cwd,
+      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
+      env: {
+        ...process.env,
+        ...notInherited,
+        ...packagedEnvironment,
+        ...steadyEnv,
+        SIGNAL_AT_CALL: `${signal} ${call} ${nth}`,
+        ...env,
+      },
     });
-    for (const stream of [this.#child.stdout, this.#child.stderr])
-      stream?.on('data', (text: Buffer) => (this.#output += text.toString()));
+    // A command may end without reading its input.
+    this.#child.stdin?.on('error', () => {}).end(input);
+    const streams = { stdout: '', stderr: '' };
+    for (const name of ['stdout', 'stderr'] as const)
+      this.#child[name]?.setEncoding('utf8').on('data', (text: string) => {
+        streams[name] += text;
+        this.#output += text;
+      });
     this.ended = new Promise((end, failed) => {
       this.#child.once('error', failed);
-      this.#child.once('close', (code, by) => end({ code, signal: by, output: this.#output }));
+      this.#child.once('close', (code, by) => {
+        this.#hasEnded = true;
+        end({ code, signal: by, ...streams, output: this.#output });
+      });
     });
     onTestFinished(async () => {
       this.signal('SIGCONT');
@@ -76,9 +110,12 @@ export class CommandProcess {
     this.#child.kill(signal);
   }
 
-  async says(text: string): Promise<void> {
-    await waitFor(`the command to say ${text}`, () => this.#output.includes(text) || this.hasEnded(), startMsMax);
-    if (!this.#output.includes(text)) throw new Error(`it ended and said: ${this.#output}`);
+  /** Waits for the text, and returns the output. The first `from` characters do not count. */
+  async says(text: string | RegExp, from = 0): Promise<string> {
+    const isSaid = (): boolean => this.#output.slice(from).split(text).length > 1;
+    await waitFor(String(text), () => isSaid() || this.hasEnded(), startMsMax).catch(() => false);
+    if (!isSaid()) throw new Error(`the command has not said ${text}, but: ${this.#output}`);
+    return this.#output.slice(from);
   }
 
   /** Resolves when the signal of `signalAt` has suspended the process. */
@@ -88,9 +125,17 @@ export class CommandProcess {
     if (this.hasEnded()) throw new Error(`it ended and said: ${this.#output}`);
   }
 
+  /** Whether the process has ended and all its output has arrived. */
   hasEnded(): boolean {
-    return this.#child.exitCode !== null || this.#child.signalCode !== null;
+    return this.#hasEnded;
   }
+}
+
+/** Runs a command to its end, and returns its standard output. If it fails, the error has the fields of `End`. */
+export async function runCommand(args: readonly string[], options: CommandOptions = {}): Promise<string> {
+  const end = await new CommandProcess(args, options).ended;
+  if (end.code === 0) return end.stdout;
+  throw Object.assign(new Error(`${args[0]} ended with ${end.code ?? end.signal} and said: ${end.stderr}`), end);
 }
 
 /** Runs `up` with one node, which is enough to use a folder, and resolves when it is ready. `demo`: with the demo graph. */
@@ -101,7 +146,7 @@ export async function startUp(
   const { args: all, url } = await upArguments(dataFolder);
   const args = demo ? all.filter((word) => word !== '--no-demo') : all;
   const up = new CommandProcess(args);
-  await up.says('ready');
+  await up.says(/^ready$/m);
   return { up, url };
 }
 
@@ -122,33 +167,4 @@ export async function nodeArguments(
   const [port, peerPort] = await freePorts(2);
   const args = ['node', '--id', 'n1', '--port', String(port), '--peer-port', String(peerPort), '--data', folder];
   return { args, url: `http://127.0.0.1:${port}` };
-}
-
-/** Creates people, and later finds out whether an acknowledged one is missing. */
-export class Acknowledged {
-  readonly #handles: string[] = [];
-  #lastId = '';
-
-  async add(url: string): Promise<void> {
-    const handle = `person-${this.#handles.length + 1}`;
-    const create = 'mutation ($handle: String!) { createUser(input: { handle: $handle, name: "x" }) { user { id } } }';
-    const { createUser } = await askForData<{ createUser: { user: { id: string } } }>(url, create, { handle });
-    this.#lastId = createUser.user.id;
-    this.#handles.push(handle);
-  }
-
-  /** A write that only needs the log, not the database. */
-  async renameLast(url: string): Promise<void> {
-    const name = `Name ${performance.now()}`;
-    const rename =
-      'mutation ($id: ID!, $name: String!) { updateUser(input: { id: $id, name: $name }) { user { id } } }';
-    await askForData(url, rename, { id: this.#lastId, name });
-  }
-
-  async missingAt(url: string): Promise<readonly string[]> {
-    const query = '{ users(first: 1000) { nodes { handle } } }';
-    const { users } = await askForData<{ users: { nodes: readonly { readonly handle: string }[] } }>(url, query);
-    const found = new Set(users.nodes.map(({ handle }) => handle));
-    return this.#handles.filter((handle) => !found.has(handle));
-  }
 }

@@ -1,0 +1,42 @@
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # .ci/run installs Debian's packages. The fault tests need root, namespaces and loop devices.
+    container:
+      image: node:24-trixie
+      options: --privileged --init
+      volumes: [/var/lib/docker]
+    env:
+      DOCKER_HOST: unix:///run/own-docker.sock
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          # A test installs the package from this repository.
+          fetch-depth: 0
+      - run: git config --global --add safe.directory '*'
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+      # The engine of the runner would see neither the folders nor the ports of this container.
+      - name: Start Docker
+        run: |
+          apt-get update
+          apt-get install -y docker.io docker-compose docker-buildx iproute2 e2fsprogs
+          dockerd --host "$DOCKER_HOST" >/var/log/dockerd.log 2>&1 &
+          timeout 60 sh -c 'until docker info; do sleep 1; done'
+      - run: .ci/run

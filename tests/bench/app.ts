@@ -1,0 +1,179 @@
+// A whole app: an issue tracker with rules, sorted and filtered lists, counts and search. A different person sends each request, and one in twenty
+// is a write. A node is compared with mercurius by the processor time of server and database, which share a core. The client has the other core.
+// Nothing is measured unless both give the same answers.
+import { deepStrictEqual } from 'node:assert';
+import { fileURLToPath } from 'node:url';
+import { createConnection, type Connection, type RowDataPacket } from 'mysql2/promise';
+import { seededRandom } from '#consensus/core/testing/network.ts';
+import { startCluster, type Answer } from '#tests/support/cluster/cluster-process.ts';
+import { metricOf, untilPreloaded } from '#tests/support/cluster/preloading.ts';
+import { pin, pinningMissing } from '#tests/support/load/cores.ts';
+import { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
+import { measureLoad } from '#tests/support/load/measured-load.ts';
+import { cpuSeconds } from '#tests/support/load/process-usage.ts';
+import { isMissing, privateDatabase } from '#tests/support/services/services.ts';
+import { waitFor } from '#tests/support/wait.ts';
+import { startMercurius } from './mercurius/start-mercurius.ts';
+import { headersOf } from './support/app-graph.ts';
+import { leftOut } from './support/on-each-database.ts';
+import { secondsOf } from './support/parameters.ts';
+import { atLeast, type BenchRow } from './support/row.ts';
+import type { Random } from './tracker/contents.ts';
+import { anyPage, anyWrite, pages, withWrites, type Draw } from './tracker/requests.ts';
+import { writeToNode, writeToTables, type Ids } from './tracker/write-contents.ts';
+
+const clients = 32;
+const writeShare = 0.05;
+const comparedRequests = 400;
+const warmUpMs = { ofAll: 6_000, ofEach: 500 };
+const waitMsMax = 120_000;
+const cores = { servers: '0', client: '1' };
+const schema = fileURLToPath(new URL('tracker/tracker.graphql', import.meta.url));
+
+/** The processor time of mercurius, divided by that of a node. */
+const kinds = [
+  { name: 'the open tickets of a project by priority, with their count', draw: pages.board, goal: 1.5, bound: 1 },
+  { name: 'a ticket with its notes', draw: pages.ticket, goal: 1.5, bound: 1 },
+  { name: 'my tickets by due date', draw: pages.assigned, goal: 1.5, bound: 1 },
+  { name: 'my projects, with a count for each', draw: pages.projects, goal: 1.5, bound: 1 },
+  { name: 'the open tickets with the most stars', draw: pages.wanted, goal: 1.5, bound: 1 },
+  { name: 'search', draw: pages.search, goal: 1.5, bound: 1 },
+  { name: 'the mix of all pages', draw: anyPage, goal: 2, bound: 1.2 },
+  { name: 'only writes', draw: anyWrite, goal: 1, bound: 0.5 },
+];
+
+interface Server {
+  readonly name: 'node' | 'mercurius';
+  readonly url: string;
+  /** Its process, and that of the database. */
+  readonly pids: readonly number[];
+  readonly ids: Ids;
+  readonly posts: KeepAlivePost;
+  /** Both have the same seed. */
+  readonly random: Random;
+  /** Resolves when the database has every write. */
+  readonly rest: () => Promise<unknown>;
+}
+
+export async function run(): Promise<readonly BenchRow[]> {
+  const noPinning = pinningMissing();
+  if (noPinning !== null) return [leftOut(noPinning)];
+  const database = await privateDatabase({ bufferPool: '1G' });
+  if (isMissing(database)) return [leftOut(database.reason)];
+  const cleanUps: (() => unknown)[] = [() => database.stop()];
+  try {
+    const databasePid = database.pid();
+    if (databasePid === null) return [leftOut('the database is no process of ours, so its time is not known')];
+    const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0' };
+    const cluster = await startCluster({ nodes: 1, databaseUrl: database.freshUrl(), env });
+    cleanUps.push(() => cluster.stop());
+    const tablesUrl = database.freshUrl();
+    const mercurius = await startMercurius(tablesUrl, 'tracker');
+    cleanUps.push(() => mercurius.stop());
+    const tables = await createConnection(tablesUrl);
+    const posts = new KeepAlivePost();
+    cleanUps.push(
+      () => tables.end(),
+      () => posts.close(),
+    );
+    const node = await cluster.leader();
+    const isMaterialized = async (): Promise<boolean> => {
+      const health = await node.health(1_000);
+      return health !== null && health['materializedIndex'] === health['commitIndex'];
+    };
+    const ours: Server = {
+      name: 'node',
+      url: node.url,
+      pids: [node.pid ?? 0, databasePid],
+      ids: await writeToNode(node.url),
+      posts,
+      random: seededRandom(2),
+      rest: () => waitFor('the database to have every commit', isMaterialized, waitMsMax),
+    };
+    const theirs: Server = {
+      name: 'mercurius',
+      url: mercurius.url,
+      pids: [mercurius.pid, databasePid],
+      ids: await writeToTables(tables),
+      posts,
+      random: seededRandom(2),
+      rest: () => Promise.resolve(),
+    };
+    await ours.rest();
+    await untilPreloaded(node.url);
+    await checkSame(ours, theirs);
+    for (const pid of [...ours.pids, mercurius.pid]) pin(pid, cores.servers);
+    const before = pin(process.pid, cores.client);
+    cleanUps.push(() => pin(process.pid, before));
+    return await compare(ours, theirs, tables);
+  } finally {
+    for (const cleanUp of cleanUps.toReversed()) await cleanUp();
+  }
+}
+
+/** Sends the next request of a server. Resolves to its data. */
+async function send({ name, url, ids, posts, random }: Server, draw: Draw): Promise<unknown> {
+  const { documents, person, variables } = draw(random, ids);
+  const body = JSON.stringify({ query: documents[name], variables });
+  const { data, errors } = (await posts.send(
+    `${url}/graphql`,
+    body,
+    waitMsMax,
+    headersOf(person.login),
+  )) as Answer<unknown>;
+  if (errors !== undefined) throw new Error(`${name}: ${body}: ${JSON.stringify(errors)}`);
+  return data;
+}
+
+/** With more writes than usual, so that the pages show their effects. */
+async function checkSame(ours: Server, theirs: Server): Promise<void> {
+  const draw = withWrites(anyPage, 0.25);
+  for (let nth = 0; nth < comparedRequests; nth++) deepStrictEqual(await send(ours, draw), await send(theirs, draw));
+}
+
+async function compare(ours: Server, theirs: Server, tables: Connection): Promise<readonly BenchRow[]> {
+  for (const server of [ours, theirs]) await load(server, anyPage, warmUpMs.ofAll);
+  const rows: BenchRow[] = [];
+  for (const { name, draw, ...limits } of kinds) {
+    const [own, other] = [await costOf(ours, draw, tables), await costOf(theirs, draw, tables)];
+    rows.push({
+      name: `${name}, against mercurius`,
+      measured: other.micros / own.micros,
+      unit: '×',
+      target: atLeast(limits),
+      note:
+        `${own.micros.toFixed(0)} µs against ${other.micros.toFixed(0)} µs a request; ` +
+        `${own.statements.toFixed(2)} SQL statements (${own.fetches.toFixed(2)} to read) against ${other.statements.toFixed(2)}`,
+    });
+  }
+  return rows;
+}
+
+/** Resolves to the number of requests, when all their work is done. */
+async function load(server: Server, read: Draw, measureMs: number): Promise<number> {
+  const draw = withWrites(read, writeShare);
+  let requests = 0;
+  const sendNext = () => send(server, draw).then(() => (requests += 1));
+  await measureLoad({ inFlight: clients, warmUpMs: 0, measureMs, pids: new Map(), send: sendNext });
+  await server.rest();
+  return requests;
+}
+
+/** For one request. */
+async function costOf(server: Server, draw: Draw, tables: Connection) {
+  const totals = async () => {
+    const [[status]] = await tables.query<RowDataPacket[]>("show global status like 'Questions'");
+    const fetches = server.name === 'node' ? await metricOf(server.url, 'instaface_database_fetches_total') : 0;
+    return {
+      micros: server.pids.reduce((sum, pid) => sum + 1e6 * cpuSeconds(pid), 0),
+      statements: Number(status?.['Value']),
+      fetches,
+    };
+  };
+  await load(server, draw, warmUpMs.ofEach);
+  const before = await totals();
+  const requests = await load(server, draw, secondsOf(2.5) * 1_000);
+  const after = await totals();
+  const each = (figure: keyof typeof after): number => (after[figure] - before[figure]) / requests;
+  return { micros: each('micros'), statements: each('statements'), fetches: each('fetches') };
+}

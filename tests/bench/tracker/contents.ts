@@ -1,0 +1,70 @@
+// What the tracker holds at the beginning. Things refer to each other by their positions.
+import { seededRandom } from '#consensus/core/testing/network.ts';
+import { upTo } from '../support/app-graph.ts';
+import { ZipfRanks } from '../support/zipf-ranks.ts';
+
+const sizes = { people: 2_000, projects: 100, projectsEach: 3, tickets: 10_000, notes: 15_000, stars: 10_000 };
+
+export type Random = () => number;
+
+export function at<Item>(items: readonly Item[], position: number): Item {
+  const item = items[position];
+  if (item === undefined) throw new Error(`there is no item at ${position}`);
+  return item;
+}
+
+export const oneOf = <Item>(items: readonly Item[], random: Random): Item =>
+  at(items, Math.floor(random() * items.length));
+
+/** Draws by Zipf's law. A prime spreads the popular items over the whole list. */
+function popularOf<Item>(items: readonly Item[], exponent: number): (random: Random) => Item {
+  const ranks = new ZipfRanks(items.length, exponent);
+  return (random) => at(items, (ranks.draw(random) * 7_919) % items.length);
+}
+
+const syllables = 'bal cor dun fex gim hop jat kel mur nov pis rag sot tev wuz'.split(' ');
+export const words = syllables.flatMap((first) => syllables.map((second) => first + second));
+export const textOf = (length: number, random: Random): string =>
+  Array.from({ length }, () => oneOf(words, random)).join(' ');
+export const stages = ['OPEN', 'STARTED', 'DONE'] as const;
+
+const seeded = seededRandom(1);
+
+export const projects = upTo(sizes.projects).map((nth) => ({ nth, slug: `project${nth}`, isPublic: nth % 4 !== 3 }));
+export const popularProject = popularOf(projects, 0.7);
+
+export const people = upTo(sizes.people).map((nth) => ({
+  nth,
+  login: `person${nth}`,
+  name: `Person ${nth}`,
+  projects: [...new Set(upTo(sizes.projectsEach).map(() => popularProject(seeded)))],
+}));
+export type Person = (typeof people)[number];
+
+export const membersOf = projects.map((project) => people.filter((person) => person.projects.includes(project)));
+
+export const tickets = upTo(sizes.tickets).map((number) => {
+  const project = popularProject(seeded).nth;
+  const properties = {
+    number,
+    title: textOf(5, seeded),
+    description: textOf(30, seeded),
+    stage: oneOf(stages, seeded),
+    priority: Math.floor(seeded() * 5),
+    dueDay: Math.floor(seeded() * 365),
+  };
+  return { nth: number, project, assignee: oneOf(at(membersOf, project), seeded).nth, properties };
+});
+export const popularTicket = popularOf(tickets, 0.6);
+
+export const notes = upTo(sizes.notes).map(() => {
+  const { nth: ticket, project } = popularTicket(seeded);
+  const properties = { text: textOf(12, seeded), isInternal: seeded() < 0.2 };
+  return { ticket, author: oneOf(at(membersOf, project), seeded).nth, properties };
+});
+
+/** A few of them are equal, and count once. */
+export const stars = upTo(sizes.stars).map(() => ({
+  ticket: popularTicket(seeded).nth,
+  person: oneOf(people, seeded).nth,
+}));

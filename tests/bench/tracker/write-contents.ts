@@ -1,0 +1,71 @@
+import type { Connection } from 'mysql2/promise';
+import { association, entity, writeAll } from '../support/app-graph.ts';
+import { notes, people, projects, stars, tickets } from './contents.ts';
+
+const rowsPerStatement = 1_000;
+
+/** The ids that one server has given, by position. */
+export interface Ids {
+  readonly people: readonly string[];
+  readonly tickets: readonly string[];
+}
+
+export async function writeToNode(url: string): Promise<Ids> {
+  const create = (type: string, all: readonly object[]) =>
+    writeAll(
+      url,
+      all.map((each) => entity(type, each)),
+    );
+  const ids = {
+    people: await create(
+      'Person',
+      people.map(({ login, name }) => ({ login, name })),
+    ),
+    projects: await create(
+      'Project',
+      projects.map(({ slug, isPublic }) => ({ slug, isPublic })),
+    ),
+    tickets: await create(
+      'Ticket',
+      tickets.map(({ properties }) => properties),
+    ),
+    notes: await create(
+      'Note',
+      notes.map(({ properties }) => properties),
+    ),
+  };
+  await writeAll(url, [
+    ...people.flatMap((person) =>
+      person.projects.map(({ nth }) => association(ids.people[person.nth], 'worksin', ids.projects[nth])),
+    ),
+    ...tickets.flatMap(({ nth, project, assignee }) => [
+      association(ids.tickets[nth], 'trackedin', ids.projects[project]),
+      association(ids.tickets[nth], 'assignee', ids.people[assignee]),
+    ]),
+    ...notes.flatMap(({ ticket, author }, nth) => [
+      association(ids.notes[nth], 'about', ids.tickets[ticket]),
+      association(ids.notes[nth], 'writtenby', ids.people[author]),
+    ]),
+    ...stars.map(({ ticket, person }) => association(ids.tickets[ticket], 'starredby', ids.people[person])),
+  ]);
+  return ids;
+}
+
+/** Writes into the tables of `../mercurius/tracker.ts`. There, positions are the ids. */
+export async function writeToTables(database: Connection): Promise<Ids> {
+  const tables = {
+    person: people.map(({ nth, login, name }) => [nth, login, name]),
+    project: projects.map(({ nth, slug, isPublic }) => [nth, slug, isPublic]),
+    membership: people.flatMap((person) => person.projects.map(({ nth }) => [person.nth, nth])),
+    ticket: tickets.map(({ project, assignee, properties }) => [...Object.values(properties), project, assignee, 0]),
+    word: tickets.flatMap(({ nth, properties }) => properties.title.split(' ').map((word) => [word, nth])),
+    note: notes.map(({ ticket, author, properties }) => [null, ticket, author, ...Object.values(properties)]),
+    star: stars.map(({ ticket, person }) => [ticket, person]),
+  };
+  for (const [table, rows] of Object.entries(tables)) {
+    for (let from = 0; from < rows.length; from += rowsPerStatement)
+      await database.query(`insert ignore into ${table} values ?`, [rows.slice(from, from + rowsPerStatement)]);
+  }
+  await database.query(`analyze table ${Object.keys(tables).join()}`);
+  return { people: people.map(({ nth }) => String(nth)), tickets: tickets.map(({ nth }) => String(nth)) };
+}

@@ -1,0 +1,49 @@
+// Goal: indexes in memory answer as SQL does, and an answer stays true until one of its dependencies is touched. Method: random changes and queries
+// with small bounds. The graph also changes while indexes are built. INDEX_SEED repeats a run, and INDEX_RUNS makes it longer.
+import '#tests/product/small-bounds.ts';
+import { expect, test } from 'vitest';
+import { IndexedNode } from './indexed-node.ts';
+import { RandomTools } from './random-tools.ts';
+
+const firstSeed = Number(process.env['INDEX_SEED'] ?? Date.now() % 2 ** 30);
+const runs = Number(process.env['INDEX_RUNS'] ?? 10);
+console.log(`INDEX_SEED=${firstSeed}`);
+
+const caches = [
+  { name: 'a whole cache', bytesMax: 10_000_000, isWhole: true },
+  { name: 'a whole cache that evicts indexes', bytesMax: 40_000, isWhole: true },
+  { name: 'a cache that evicts values', bytesMax: 60_000, isWhole: false },
+];
+
+test.each(caches)('$name answers as the database does', { timeout: runs * 20_000 }, async (options) => {
+  const compared = { inMemory: 0, afterChanges: 0 };
+  for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
+    const [tools, node] = [new RandomTools(seed), new IndexedNode(options)];
+    const { cache } = node;
+    const change = (): void => node.commit((index) => tools.change(index));
+    for (let nth = 0; nth < 40; nth++) change();
+    node.meanwhile = () => void (tools.random() < 0.3 && change());
+    const queries = Array.from({ length: 6 }, () => tools.query());
+    let held: Awaited<ReturnType<IndexedNode['ask']>>[] = [];
+    for (let step = 0; step < 60; step++) {
+      const answer = await node.ask(tools.pick(queries));
+      const { query, result, reason } = answer;
+      compared.afterChanges += held.filter((each) => !each.isTouched()).length;
+      compared.inMemory += Number(reason === null);
+      held = [...held.filter((each) => each.query !== query), answer].filter((each) => !each.isTouched());
+      const { results } = await node.sql({ queries: held.map((each) => each.query) });
+      for (const [nth, each] of held.entries())
+        expect(each.result, `seed ${seed}, step ${step}: ${JSON.stringify(each.query)}`).toEqual(results[nth]);
+      const after = result.kind === 'found' ? result.places.at(-1) : undefined;
+      if (step % 4 === 0) queries[(step / 4) % queries.length] = tools.query();
+      if (query.kind === 'find' && after !== undefined) queries[0] = { ...query, after };
+      if (query.kind === 'rank' && result.kind === 'ranked') queries[0] = { ...query, after: result.places[0] ?? null };
+      if (!options.isWhole && step % 5 === 0) node.evictValues();
+      if (options.isWhole && step === 50) cache.coverage.end();
+      change();
+    }
+    node.meanwhile = () => undefined;
+  }
+  expect(compared.inMemory).toBeGreaterThan(10 * runs);
+  expect(compared.afterChanges).toBeGreaterThan(5 * runs);
+});

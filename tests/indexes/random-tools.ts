@@ -1,0 +1,187 @@
+/** Random changes and queries for a graph of tools, which people own and rate. */
+import { seededRandom } from '#consensus/core/testing/network.ts';
+import type { StoreQuery } from '#server/graph/cache-key.ts';
+import type { AssociationDeclaration, EntityDeclaration, PropertyDeclaration } from '#server/graph/declarations.ts';
+import type { Association, Entity, JsonValue } from '#server/graph/entity.ts';
+import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
+import type { Effect } from '#server/graph/payload/log-payload.ts';
+import type { Condition, Conditions, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { entityTimes, sortForm, valueForm } from '#server/graph/query/property-indexes.ts';
+import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
+
+function property(name: string, kind: PropertyDeclaration['kind'], drawn: readonly JsonValue[], more = {}) {
+  return { name, kind, drawn, list: false, required: false, defaultValue: undefined, isIndexed: true, ...more };
+}
+type Drawn = ReturnType<typeof property>;
+
+const texts = [null, '', 'Kreissäge', 'Säge', 'Akkuschrauber akku', 'akku säge', 'Hammer', 'ﬀ\0', '𠮷野 пила'];
+const name = property('name', 'String', texts, { isSearched: true });
+const state = property('state', 'String', [null, 'NEW', 'USED'], { values: ['NEW', 'USED'] });
+const price = property('price', 'Float', [null, -1.5, 0, 2, 7, 1_000]);
+const motto = property('motto', 'String', texts, { isSearched: true, isPost: true });
+const note = property('note', 'String', texts, { isSearched: true, searchWeight: 2 });
+const stars = property('stars', 'Int', [null, 1, 2, 3]);
+const propertiesOf: Readonly<Record<string, readonly Drawn[]>> = {
+  Tool: [name, state, price],
+  Person: [motto],
+  Manual: [name, note, state],
+};
+const byName = (all: readonly Drawn[]) => new Map(all.map((each) => [each.name, each]));
+const rating = { type: 'Rating', key: null, properties: byName([stars]) };
+const associations: readonly AssociationDeclaration[] = [
+  { fromType: 'Tool', toType: 'Person', type: 'ownedby', inverse: 'owns', single: true },
+  { fromType: 'Person', toType: 'Tool', type: 'owns', inverse: 'ownedby', single: false },
+  { fromType: 'Tool', toType: 'Person', type: 'ratedby', inverse: 'rates', single: false, properties: rating },
+  { fromType: 'Person', toType: 'Tool', type: 'rates', inverse: 'ratedby', single: false, properties: rating },
+];
+
+export const declarations = {
+  entities: new Map<string, EntityDeclaration>(
+    Object.entries(propertiesOf).map(([type, all]) => [type, { type, key: null, properties: byName(all) }]),
+  ),
+  associations: new Map(associations.map((each) => [each.type, each])),
+};
+
+export class RandomTools {
+  readonly graph = new ReplayedGraph();
+  readonly random: () => number;
+  #effects: Effect[] = [];
+  #index = 0 as LogIndex;
+
+  constructor(seed: number) {
+    this.random = seededRandom(seed);
+  }
+
+  pick<Item>(items: readonly Item[]): Item {
+    return items[Math.floor(this.random() * items.length)] as Item;
+  }
+
+  /** The effects of the next entry. */
+  change(index: LogIndex): readonly Effect[] {
+    [this.#effects, this.#index] = [[], index];
+    this.#some(1, 3, () => {
+      if (this.#all('Person').length < 4) return this.#put('Person');
+      const manuals = this.#all('Manual');
+      if (manuals.length < 8) return this.#put('Manual');
+      if (this.random() < 0.2) this.#put('Manual', this.pick(manuals));
+      const [person, tools] = [this.pick(this.#all('Person')), this.#all('Tool')];
+      const tool = tools.length < 14 ? this.#put('Tool') : this.pick(tools);
+      const edges = [...this.graph.associations.values()].filter(({ from }) => from === tool.id);
+      const own = (): void => {
+        for (const edge of edges) if (edge.type === 'ownedby') this.#link(edge, false);
+        this.#link({ from: tool.id, type: 'ownedby', to: person.id }, true);
+      };
+      const rate = (): void => this.#link({ from: tool.id, type: 'ratedby', to: person.id }, true);
+      const remove = (): void => {
+        for (const edge of edges) this.#link(edge, false);
+        this.#apply({ kind: 'entity-removed', id: tool.id, type: 'Tool' });
+      };
+      const update = () => this.#put('Tool', tool);
+      return this.pick([own, own, rate, rate, update, update, remove, () => this.#put('Person', person)])();
+    });
+    return this.#effects;
+  }
+
+  query(): StoreQuery {
+    const kind = this.pick(['indexed', 'indexed', 'indexed', 'count-indexed', 'find', 'count-found', 'rank'] as const);
+    if (kind === 'indexed') return this.#list();
+    if (kind === 'count-indexed') {
+      const { type, within, where } = this.#list();
+      return where.length === 0 ? { kind: 'count-of-type', type } : { kind, type, within, where };
+    }
+    const type = kind === 'rank' ? 'Manual' : this.pick(['Tool', 'Person', 'Manual']);
+    const text = this.pick(['säge', 'akku', 'akk', 'sage akku', 'schraub', 'hamer', 'akku sege', 'пил', '野']);
+    const options = type === 'Person' ? { ofPosts: true } : { hasParts: true };
+    const where = this.random() < 0.3 ? this.#where(type, '', type === 'Manual' ? 0 : 1) : [];
+    if (kind === 'rank') return { kind, type, text, where, after: null, length: 2 };
+    const search = { type, text, isNear: this.random() < 0.3, where, ...options };
+    return kind === 'find' ? { kind, ...search, after: null, length: 2 } : { kind, ...search };
+  }
+
+  #list(): IndexedQuery {
+    const association = this.pick(['', '', 'owns', 'rates']);
+    const within = association === '' ? null : { from: this.pick(this.#all('Person')).id, association };
+    const sortable = [name, state, price, entityTimes.updatedAt, ...(association === 'rates' ? [stars] : [])];
+    const sorted = [...new Set(this.#some(0, 2, () => this.pick(sortable)))];
+    const orders = sorted.map((each) => {
+      return { property: sortForm(each).key, isOfAssociation: each === stars, isDescending: this.random() < 0.5 };
+    });
+    const values = sorted.map((each) => sortForm(each).valueOf('drawn' in each ? this.pick(each.drawn) : this.#index));
+    const position = { value: values.length > 1 ? values : (values[0] ?? null), id: this.pick(this.#all('Tool')).id };
+    return {
+      kind: 'indexed',
+      type: 'Tool',
+      within,
+      where: this.#where('Tool', association, 2),
+      order: orders.length > 1 ? orders : (orders[0] ?? null),
+      ...(orders.length === 0 && position.id % 2 === 0 && { isOldestFirst: true }),
+      after: this.random() < 0.3 ? position : null,
+      length: this.pick([1, 3, 20]),
+    };
+  }
+
+  #where(type: string, listedBy: string, depth: number): Conditions {
+    const compare = (): Condition => {
+      const of = this.pick([...(propertiesOf[type] ?? []), ...(listedBy.startsWith('rate') ? [stars] : [])]);
+      const operator = this.pick(['=', '=', '=', '<', '<=', '>', '>='] as const);
+      const { key, valueOf } = operator === '=' ? valueForm(of) : sortForm(of);
+      const values = this.#some(1, operator === '=' ? 2 : 1, () => valueOf(this.pick(of.drawn)));
+      return { property: key, isOfAssociation: of === stars, operator, values };
+    };
+    const ids = (): Condition => ({ kind: 'ids', ids: this.#some(1, 3, () => this.pick(this.#all(type)).id) });
+    const associated = (): Condition => {
+      const {
+        type: association,
+        inverse,
+        toType,
+        single,
+      } = this.pick(associations.filter((each) => each.fromType === type));
+      const where = this.#where(toType, association, depth - 1);
+      return { kind: 'associated', association, inverse, type: toType, where, ...(single && { newest: 1 }) };
+    };
+    const inner = (): Conditions => this.#where(type, listedBy, depth - 1);
+    const any = (): Condition => ({ kind: 'any', of: this.#some(1, 2, inner) });
+    const not = (): Condition => ({ kind: 'not', where: inner() });
+    const kinds = [compare, compare, compare, ids, ...(depth > 0 ? [associated, associated, any, not] : [])];
+    if (depth === 2 && listedBy !== '') kinds.push(() => ({ kind: 'time', since: this.#index - 20, until: null }));
+    return this.#some(depth === 2 ? 0 : 1, 2, () => this.pick(kinds)());
+  }
+
+  #some<Item>(min: number, max: number, make: () => Item): readonly Item[] {
+    return Array.from({ length: min + Math.floor(this.random() * (max - min + 1)) }, make);
+  }
+
+  #all(type: string): readonly Entity[] {
+    return [...this.graph.entities.values()].filter((entity) => entity.type === type);
+  }
+
+  #properties(all: readonly Drawn[], before?: Entity): Entity['properties'] {
+    const valueOf = (each: Drawn) => (this.random() < 0.5 && before?.properties[each.name]) || this.pick(each.drawn);
+    return Object.fromEntries(all.map((each) => [each.name, valueOf(each)]).filter(([, value]) => value !== null));
+  }
+
+  #put(type: string, before?: Entity): Entity {
+    const version = this.#index;
+    const { id = (version * idsPerEntryMax + this.#effects.length) as EntityId, createdAt = version } = before ?? {};
+    const properties = this.#properties(propertiesOf[type] ?? [], before);
+    const entity = { id, type, properties, createdAt, updatedAt: version, version, deletingKey: null };
+    this.#apply({ kind: 'entity-put', created: before === undefined, entity });
+    return entity;
+  }
+
+  #link({ from, type, to }: Pick<Association, 'from' | 'type' | 'to'>, exists: boolean): void {
+    const properties = this.#properties(type === 'ratedby' ? [stars] : []);
+    const back = { from: to, type: declarations.associations.get(type)?.inverse ?? '', to: from };
+    for (const edge of [{ from, type, to }, back]) {
+      const association = { ...edge, properties, time: this.#index, version: this.#index };
+      this.#apply(exists ? { kind: 'association-put', association } : { kind: 'association-removed', ...edge });
+      const count = this.graph.list(edge.from, edge.type, Infinity).edges.length;
+      this.#apply({ kind: 'count-put', from: edge.from, type: edge.type, count });
+    }
+  }
+
+  #apply(effect: Effect): void {
+    this.#effects.push(effect);
+    this.graph.apply([effect]);
+  }
+}

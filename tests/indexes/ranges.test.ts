@@ -1,0 +1,133 @@
+// Goal: with the real bounds, a page needs no SQL, and depends only on the range that it has read. Method: 2,000 tools whose price is their number.
+import { expect, test, vi } from 'vitest';
+import { edgesHeldMax } from '#server/cache/edge-lists.ts';
+import { ManualClock } from '#server/cluster/testing/manual-clock.ts';
+import { reasons } from '#server/cache/indexes/index-read.ts';
+import { idsIn } from '#server/graph/cache-key.ts';
+import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
+import type { Effect } from '#server/graph/payload/log-payload.ts';
+import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { IndexedNode } from './indexed-node.ts';
+
+const idOf = (nth: number): EntityId => (idsPerEntryMax + nth) as EntityId;
+const order = { property: 'price', isDescending: false };
+const cheapest: IndexedQuery = {
+  kind: 'indexed',
+  type: 'Tool',
+  within: null,
+  where: [],
+  order,
+  after: null,
+  length: 3,
+};
+
+function put(nth: number, properties: object, version: LogIndex): Effect {
+  const all = { price: nth, state: nth < 2 ? 'NEW' : 'USED', ...properties };
+  const entity = {
+    id: idOf(nth),
+    type: 'Tool',
+    properties: all,
+    createdAt: 1,
+    updatedAt: 1,
+    version,
+    deletingKey: null,
+  };
+  return { kind: 'entity-put', created: version === 1, entity };
+}
+
+function toolsIn(cache: { readonly bytesMax?: number; readonly isWhole: boolean }) {
+  const node = new IndexedNode({ bytesMax: 50_000_000, ...cache });
+  node.commit((index) => Array.from({ length: 2_000 }, (_, nth) => put(nth, {}, index)));
+  return { node, set: (nth: number, properties: object) => node.commit((index) => [put(nth, properties, index)]) };
+}
+
+test('a page is touched only by changes of its range', async () => {
+  const { node, set } = toolsIn({ isWhole: true });
+  const page = await node.ask(cheapest);
+  const ofNew = await node.ask({ ...cheapest, where: [{ property: 'state', operator: '=', values: ['1NEW'] }] });
+  expect([page.reason, ofNew.reason, idsIn(ofNew.result)]).toEqual([null, null, [0, 1].map(idOf)]);
+  set(900, { price: 100 });
+  set(1, { name: 'Saw' });
+  expect([page.isTouched(), ofNew.isTouched()]).toEqual([false, false]);
+  set(900, { price: -1 });
+  expect([page.isTouched(), ofNew.isTouched()]).toEqual([true, false]);
+  expect(idsIn((await node.ask(cheapest)).result)).toEqual([900, 0, 1].map(idOf));
+});
+
+test('a cache that is not whole holds the head of a list that is read again and again', async () => {
+  const { node, set } = toolsIn({ isWhole: false });
+  for (const reason of [reasons.notBuilt, reasons.notBuilt, null])
+    expect((await node.ask(cheapest)).reason).toBe(reason);
+  set(1_900, { price: -1 });
+  set(0, { price: 5_000 });
+  expect(await node.ask(cheapest)).toMatchObject({ reason: null, result: { ids: [1_900, 1, 2].map(idOf) } });
+  const long = await node.ask({ ...cheapest, length: 600 });
+  expect([long.reason, idsIn(long.result).at(-1)]).toEqual([reasons.beyondHead, idOf(599)]);
+});
+
+test('a run that has paused does not see a later state of an index', async () => {
+  const { node, set } = toolsIn({ isWhole: true });
+  const { result } = await node.ask(cheapest);
+  const session = node.session();
+  session.beginRun();
+  set(900, { price: 100 });
+  expect(session.query(cheapest)).toEqual(result);
+  set(900, { price: -1 });
+  expect(session.query(cheapest)).toBeUndefined();
+});
+
+test('an index is built in slices, and one that does not fit is not tried again at once', async () => {
+  const { node } = toolsIn({ isWhole: true, bytesMax: 700_000 });
+  let slices = 0;
+  node.meanwhile = () => void (slices += 1);
+  expect(await node.ask(cheapest)).toMatchObject({ reason: reasons.notBuilt, result: { ids: [0, 1, 2].map(idOf) } });
+  expect([node.cache.coverage.isWhole, node.cache.indexes.bytes, slices > 2]).toEqual([true, 0, true]);
+  slices = 0;
+  await node.ask(cheapest);
+  expect(slices, 'the wait for the database').toBe(1);
+});
+
+test('an entry that changes too many rows drops the index, and touches what was read from it', async () => {
+  const { node } = toolsIn({ isWhole: true });
+  const search = { kind: 'find', type: 'Tool', text: 'saw', isNear: false, after: null, length: 3 } as const;
+  const found = await node.ask(search);
+  const name = Array.from({ length: 300 }, (_, nth) => `w${nth}`).join(' ');
+  node.commit((index) => Array.from({ length: 100 }, (_, nth) => put(nth, { name: nth < 99 ? name : 'Saw' }, index)));
+  expect([found.reason, found.isTouched(), node.cache.indexes.size]).toEqual([null, true, 0]);
+  expect(idsIn((await node.ask(search)).result)).toEqual([idOf(99)]);
+});
+
+test('a query waits for an index no longer than its deadline', async () => {
+  const clock = new ManualClock();
+  const node = new IndexedNode({ bytesMax: 2 ** 20, isWhole: true });
+  const session = node.session({ clock, deadline: 50, request: () => new Promise(() => undefined) });
+  const fetched = Promise.allSettled([session.fetch([], [{ kind: 'count-of-type', type: 'Tool' }])]);
+  await clock.advance(100);
+  expect(await fetched).toMatchObject([{ reason: { code: 'DEADLINE_EXCEEDED' } }]);
+});
+
+test('a list that is longer than a prefix gets its index without a look at the other entities', async () => {
+  const node = new IndexedNode({ bytesMax: 50_000_000, isWhole: true });
+  const [from, other, type, count] = [1 as EntityId, 2 as EntityId, 'owns', edgesHeldMax + 10];
+  const link = (owner: EntityId, nth: number, version: LogIndex): Effect => {
+    const association = { from: owner, type, to: idOf(nth), time: nth, properties: {}, version };
+    return { kind: 'association-put', association, created: true };
+  };
+  const unlink = (nth: number): void => node.commit(() => [{ kind: 'association-removed', from, type, to: idOf(nth) }]);
+  node.commit((index) => Array.from({ length: 2 * count }, (_, nth) => put(nth, {}, index)));
+  for (const [first, owner] of [from, other].entries()) {
+    node.commit(() => [{ kind: 'count-put', from: owner, type, count }]);
+    node.cache.coverage.trackEdges(owner, type);
+    node.commit((index) => Array.from({ length: count }, (_, nth) => link(owner, 2 * nth + first, index)));
+    node.cache.coverage.setEdgesWhole(owner, type);
+  }
+  unlink(0);
+  let slices = 0;
+  node.meanwhile = () => void (++slices === 3 && unlink(4));
+  using lookUp = vi.spyOn(node.cache, 'association');
+  const within = { from, association: type };
+  expect(await node.ask({ ...cheapest, within })).toMatchObject({ reason: null, result: { ids: [2, 6, 8].map(idOf) } });
+  expect(lookUp.mock.calls.length).toBeLessThanOrEqual(count);
+  const counted = await node.ask({ kind: 'count-indexed', type: 'Tool', within, where: [] });
+  expect(counted).toMatchObject({ reason: null, result: { value: count - 2 } });
+});

@@ -1,0 +1,124 @@
+// Goal: each recipe has the effect that it promises. Method: one node for each, with the common schema and the blocks of that recipe only.
+import { buildSchema } from 'graphql';
+import { expect, test } from 'vitest';
+import { newMachine, type Machine, type Variables } from './machine.ts';
+import { describePage, type Page } from './page.ts';
+
+async function signUp(machine: Machine, handle: string) {
+  const { session } = await machine.data<{ session: { token: string; person: { id: string } } }>(
+    `mutation { session: signUp(input: { handle: "${handle}" }, password: "a long enough phrase") { token person { id } } }`,
+  );
+  const { id } = session.person;
+  const send = <Data>(query: string, variables: Variables = {}) => machine.data<Data>(query, variables, session);
+  const create = (type: string, input: Variables) => machine.create(type, { author: id, ...input }, session);
+  return {
+    id,
+    send,
+    create,
+    post: (text: string) => create('Post', { text }),
+    update: (input: Variables) =>
+      send('mutation ($input: UpdatePersonInput!) { updatePerson(input: $input) { person { id } } }', {
+        input: { id, ...input },
+      }),
+    async texts(list: string) {
+      const { me } = await send<{ me: { list: { nodes: { text: string }[] } } }>(
+        `{ me { list: ${list} { nodes { text } } } }`,
+      );
+      return me.list.nodes.map(({ text }) => text);
+    },
+  };
+}
+
+/** Starts a node with the blocks that contain these texts. Ada follows Bob. */
+async function startRecipe(page: Page, types: string, functions?: string) {
+  const machine = await newMachine();
+  machine.write('instaface.graphql', page.take('type Person @entity') + page.take(types));
+  if (functions !== undefined)
+    machine.write('instaface.functions.mts', page.take('import type') + page.take(functions));
+  await machine.up('instaface up --nodes 1 --accounts --no-social --no-watch');
+  const [ada, bob] = [await signUp(machine, 'ada'), await signUp(machine, 'bob')];
+  await ada.update({ following: { connect: [bob.id] } });
+  return { machine, ada, bob };
+}
+
+describePage('docs/recipes.md', (page) => {
+  test('only a moderator bans, and a banned person only reads', async () => {
+    const { machine, ada, bob } = await startRecipe(page, 'isModerator: Boolean!', 'const setBanned');
+    const ban = (isBanned: boolean) =>
+      ada.send(`mutation { setBanned(person: "${bob.id}", isBanned: ${isBanned}) { id } }`);
+    await expect(ban(true)).rejects.toThrow('FORBIDDEN');
+    await expect(ada.update({ isModerator: true })).rejects.toThrow('FORBIDDEN');
+    await machine.run(page.take('moderators.json'));
+    await bob.post('before');
+    await ban(true);
+    await expect(bob.post('banned')).rejects.toThrow('FORBIDDEN');
+    expect(await bob.texts('feed')).toEqual(['before']);
+    await ban(false);
+    await bob.post('after');
+    expect(await ada.texts('feed')).toEqual(['after', 'before']);
+  });
+
+  test('a post that arrives before the others are marked stays unread', async () => {
+    const { ada, bob } = await startRecipe(page, 'readUpTo: String @access');
+    type Unread = { me: { readUpTo: string | null; feed: { unread: number; pageInfo: Variables } } };
+    const ask = async (readUpTo: string | null) => (await ada.send<Unread>(page.take('query Unread'), { readUpTo })).me;
+    for (const text of ['one', 'two']) await bob.post(text);
+    const { feed } = await ask(null);
+    expect(feed.unread).toBe(2);
+    await bob.post('three');
+    await ada.send(page.take('mutation MarkRead'), { me: ada.id, ...feed.pageInfo });
+    const { readUpTo } = await ask(null);
+    expect((await ask(readUpTo)).feed.unread).toBe(1);
+  });
+
+  test('muting boosts is secret, and keeps the posts that arrive in another way', async () => {
+    const { machine, ada, bob } = await startRecipe(page, 'mutesboostsof');
+    const [friend, stranger] = [await signUp(machine, 'cleo'), await signUp(machine, 'dan')];
+    await ada.update({ following: { connect: [friend.id] } });
+    await bob.update({ boosts: { connect: [await friend.post('of a friend'), await stranger.post('of a stranger')] } });
+    await bob.post('of Bob');
+    await ada.send(page.take('mutation MuteBoosts'), { me: ada.id, other: bob.id });
+    expect(await ada.texts('home')).toEqual(['of Bob', 'of a friend']);
+    for (const list of ['mutedBoosters', 'boosters', 'home'])
+      expect(await bob.send(`{ person(handle: "ada") { ${list} { nodes { id } } } }`)).toEqual({
+        person: { [list]: { nodes: [] } },
+      });
+    await ada.update({ mutedBoosters: { disconnect: [bob.id] } });
+    expect(await ada.texts('home')).toContain('of a stranger');
+  });
+
+  test('only its author publishes a draft, once, at the top of the feed', async () => {
+    const { ada, bob } = await startRecipe(page, 'type Draft', 'const publish');
+    const publish = `mutation { publish(draft: "${await bob.create('Draft', { text: 'begun first' })}") { id } }`;
+    await bob.post('begun later');
+    expect(await ada.send('{ drafts { totalCount } }')).toEqual({ drafts: { totalCount: 0 } });
+    await expect(ada.send(publish)).rejects.toThrow('this is not your draft');
+    await bob.send(publish);
+    await expect(bob.send(publish)).rejects.toThrow('NOT_FOUND');
+    expect(await ada.texts('feed')).toEqual(['begun first', 'begun later']);
+  });
+
+  test('the migration fills only the missing titles', async () => {
+    const { machine, bob } = await startRecipe(page, 'title: String', 'const migrations');
+    await bob.post('First line\nSecond line');
+    await bob.create('Post', { text: 'A text', title: 'Chosen' });
+    await machine.run(page.take('instaface migrate'));
+    expect(await bob.send('{ posts { nodes { title } } }')).toEqual({
+      posts: { nodes: [{ title: 'Chosen' }, { title: 'First line' }] },
+    });
+  });
+
+  test('the schema for editors describes the directives, and `check` finds a wrong path', async () => {
+    const machine = await newMachine();
+    machine.write('instaface.graphql', page.take('type Person @entity'));
+    await machine.run(page.take('graphql.config.json'));
+    const schema = buildSchema(machine.read(JSON.parse(machine.read('graphql.config.json')).schema));
+    const described = schema.getDirectives().filter(({ description }) => description);
+    expect(described.map(({ name }) => name)).toEqual(
+      expect.arrayContaining(['entity', 'subject', 'access', 'association', 'through']),
+    );
+    expect(schema.getQueryType()?.getFields()).toHaveProperty('people');
+    machine.write('instaface.graphql', page.take('type Person @entity', { 'following.posts': 'following.pots' }));
+    await expect(machine.run(page.take('instaface check'))).rejects.toThrow(/instaface\.graphql:5\b.*pots/);
+  });
+});

@@ -1,0 +1,198 @@
+// Goal: the tutorial works as written, with npm and with pnpm. Method: follow it in an empty folder, from the packed file, as two people in a
+// real browser. With pnpm, all files are written before the cluster starts, which saves four rolling restarts.
+import { execFile } from 'node:child_process';
+import { copyFileSync, readFileSync, renameSync } from 'node:fs';
+import { basename, delimiter, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import type { Page as Tab } from 'playwright-core';
+import { expect, test } from 'vitest';
+import { openPage } from '#tests/e2e/chromium.ts';
+import { environmentOutsideNpm, installPackage, sharedPackage } from '#tests/support/installed-package.ts';
+import { waitFor } from '#tests/support/wait.ts';
+import { browserOn } from './copied-app.ts';
+import { root } from './examples.ts';
+import { newMachine, stepMsMax, systemPath, type Machine, type Terminal } from './machine.ts';
+import { describePage, type Page } from './page.ts';
+
+const tutorial = readFileSync(join(root, 'docs/tutorial.md'), 'utf8');
+const patiently = { timeout: stepMsMax };
+
+const { devDependencies: versions } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+/** The exact versions of the clone in place of their major ones, so that a new release does not change this test. */
+const pinned = Object.fromEntries(
+  ['react', 'react-dom', 'vite'].map((name) => [
+    `${name}@${Number.parseInt(versions[name], 10)}`,
+    `${name}@${versions[name]}`,
+  ]),
+);
+
+/** A text that the tutorial tells the reader to look for, or to type. */
+function quoted(text: string): string {
+  expect(tutorial.replaceAll('\n', ' ')).toContain(`\`${text}\``);
+  return text;
+}
+
+/** The blocks that go into files, in order, each with what the sentence before it says. */
+const edits = [...tutorial.matchAll(/(Create|Replace|Append to) `(\S+)`:\n\n```\w+\n([^]*?)^```$/gm)].map(
+  ([, verb, file = '', text = '']) => ({ appends: verb === 'Append to', file, text }),
+);
+
+class Reader {
+  readonly #page: Page;
+  readonly #machine: Machine;
+  readonly #runner: Readonly<Record<string, string>>;
+  readonly #editsLeft = [...edits];
+
+  constructor(page: Page, machine: Machine, runner: 'npx' | 'pnpm') {
+    this.#page = page;
+    this.#machine = machine;
+    this.#runner = { npx: runner };
+  }
+
+  /** Runs outside of the machine's network, which has no registry. */
+  async createApp(part: string, PATH: string): Promise<void> {
+    const { file } = await sharedPackage();
+    const { folder, env } = this.#machine;
+    copyFileSync(file, join(folder, basename(file)));
+    env['PATH'] = PATH;
+    const { stdout } = await promisify(execFile)('bash', ['--norc', '-ec', this.#page.take(part, pinned)], {
+      cwd: folder,
+      env: { ...environmentOutsideNpm, ...env },
+    });
+    expect(stdout).toContain(quoted('a note has a text, and only its author reads it'));
+  }
+
+  /** Makes the next edits, up to and including the one that contains `part`. */
+  editThrough(part: string): void {
+    const count = this.#editsLeft.findIndex(({ text }) => text.includes(part)) + 1;
+    expect(count, part).toBeGreaterThan(0);
+    for (const { appends, file, text } of this.#editsLeft.splice(0, count)) {
+      // Renamed into place, so that Vite sees one change and reloads the page once.
+      this.#machine.write('edited', (appends ? this.#machine.read(file) : '') + this.#page.take(text.trim()));
+      renameSync(join(this.#machine.folder, 'edited'), join(this.#machine.folder, file));
+    }
+  }
+
+  async changeBackend(cluster: Terminal, part: string, outcome = 'All nodes use'): Promise<void> {
+    cluster.stdout = cluster.stderr = '';
+    this.editThrough(part);
+    await cluster.prints(quoted(outcome));
+  }
+
+  async startCluster(): Promise<Terminal> {
+    const cluster = await this.#machine.up(this.#page.take('instaface up', this.#runner));
+    // A node would also run without these optional packages, so nothing else shows that it has found them.
+    const loaded = await this.#machine.run('cat /proc/$(cat .instaface/n1/node.pid)/maps');
+    expect(loaded).toMatch(/\/msgpackr-extract-linux-\w+\/.*\.node$/m);
+    expect(loaded).toMatch(new RegExp(`${basename(this.#machine.folder)}/node_modules/.*/bin/node$`, 'm'));
+    return cluster;
+  }
+
+  async openTabs(): Promise<{ ada: Tab; bob: Tab }> {
+    await this.#machine.start(this.#page.take('vite web', this.#runner)).prints('localhost:5173');
+    const { page: ada } = await openPage(await browserOn(this.#machine));
+    const tabs = { ada, bob: await ada.context().newPage() };
+    for (const [handle, tab] of Object.entries(tabs)) {
+      await tab.goto('http://localhost:5173/');
+      await enter(tab, 'Sign up', handle);
+    }
+    return tabs;
+  }
+
+  /** Ada has one post, and Bob follows her. */
+  async killLeader(cluster: Terminal, ada: Tab, bob: Tab): Promise<void> {
+    const before = await this.#leader();
+    await this.#machine.run(this.#page.take('kill -9', { n1: before.name }));
+    await submit(ada, 'Post', { text: 'Still here' });
+    for (const tab of [ada, bob]) await showsPosts(tab, ['ada: Still here', 'ada: First']);
+    await cluster.prints(`${before.name} ${quoted('was ended by SIGKILL')}`);
+    await expect.poll(async () => (await this.#leader()).term, patiently).toBeGreaterThan(before.term);
+  }
+
+  async #leader(): Promise<{ name: string; term: number }> {
+    const status = this.#page.take('npx instaface status', this.#runner);
+    const find = async () => /(n\d) leads in term (\d+)/.exec(await this.#machine.run(status));
+    const [, name = '', term] = await waitFor('a leader', find, stepMsMax);
+    return { name, term: Number(term) };
+  }
+}
+
+/** Submits the first form with this button. */
+async function submit(tab: Tab, button: string, fields: Readonly<Record<string, string>> = {}): Promise<void> {
+  const form = tab.getByRole('form', { name: button }).first();
+  // React empties the fields when the action before has ended.
+  await form.getByRole('button', { disabled: false }).waitFor();
+  for (const [name, value] of Object.entries(fields)) await form.locator(`[name=${name}]`).fill(value);
+  await form.getByRole('button').click();
+}
+
+async function enter(tab: Tab, button: string, handle: string): Promise<void> {
+  await submit(tab, button, { handle, password: quoted('a long enough phrase') });
+  await tab.getByText(quoted(`Hello, ${handle}`)).waitFor();
+}
+
+async function showsPosts(tab: Tab, posts: readonly string[]): Promise<void> {
+  await expect
+    .poll(() => tab.getByRole('form', { name: 'Delete' }).locator('span').allTextContents(), patiently)
+    .toEqual(posts);
+}
+
+async function cannotDelete(bob: Tab): Promise<void> {
+  await submit(bob, 'Delete');
+  await bob.getByText(quoted('you may not delete Post')).waitFor();
+  await showsPosts(bob, ['ada: First']);
+}
+
+async function followAda(bob: Tab): Promise<void> {
+  await submit(bob, 'Follow', { handle: 'eve' });
+  await bob.getByText(quoted('nobody is called eve')).waitFor();
+  await showsPosts(bob, []);
+  await submit(bob, 'Follow', { handle: 'ada' });
+  await showsPosts(bob, ['ada: First']);
+}
+
+describePage('docs/tutorial.md', (page) => {
+  test('shows with npm what each step promises', async () => {
+    page.notRun('every test of the manual uses its result', 'npm pack');
+    const reader = new Reader(page, await newMachine({ installed: false }), 'npx');
+    await reader.createApp('npm init -y', systemPath);
+    const cluster = await reader.startCluster();
+    reader.editThrough('People here');
+    const { ada, bob } = await reader.openTabs();
+    await ada.getByText(quoted('People here: 2')).waitFor();
+    await submit(bob, 'Sign out');
+    await enter(bob, 'Sign in', 'bob');
+
+    await reader.changeBackend(cluster, 'type Post @entity');
+    reader.editThrough('const AllPosts');
+    for (const text of ['First', 'Second']) await submit(ada, 'Post', { text });
+    await showsPosts(bob, ['ada: Second', 'ada: First']);
+    await submit(bob, 'Delete');
+    for (const tab of [ada, bob]) await showsPosts(tab, ['ada: First']);
+
+    await reader.changeBackend(cluster, 'extend type Post @access');
+    await cannotDelete(bob);
+
+    await reader.changeBackend(cluster, 'extend type Mutation', 'nodes cannot use it');
+    await reader.changeBackend(cluster, 'export const follow');
+    await reader.changeBackend(cluster, '@through');
+    reader.editThrough('const Feed');
+    await ada.getByRole('form', { name: 'Follow' }).waitFor();
+    await followAda(bob);
+    await reader.killLeader(cluster, ada, bob);
+  });
+
+  test('ends with the same app with pnpm', async () => {
+    const tools = join(dirname((await sharedPackage()).file), 'pnpm');
+    installPackage(tools, 'pnpm@12.31.0');
+    const reader = new Reader(page, await newMachine({ installed: false }), 'pnpm');
+    await reader.createApp('pnpm init', join(tools, 'node_modules', '.bin') + delimiter + systemPath);
+    reader.editThrough('const Feed');
+    const cluster = await reader.startCluster();
+    const { ada, bob } = await reader.openTabs();
+    await submit(ada, 'Post', { text: 'First' });
+    await followAda(bob);
+    await cannotDelete(bob);
+    await reader.killLeader(cluster, ada, bob);
+  });
+});

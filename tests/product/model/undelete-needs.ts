@@ -1,0 +1,78 @@
+/** The entities without which `undelete` leaves something out: those that it requires, and those that could hide it. */
+import { fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule } from './app.ts';
+import { withRules } from './features.ts';
+import type { Entity, Graph } from './graph.ts';
+
+/** An association on the way of a rule. `isDenied`: it leads to a person who is denied, and so is not needed. */
+interface Step {
+  readonly from: Entity;
+  readonly field: string;
+  readonly to: Entity;
+  readonly isDenied: boolean;
+}
+
+export function neededBy(graph: Graph, entity: Entity): Entity[] {
+  const { app } = graph;
+  const { properties, rules } = typeOf(app, entity.type);
+  const guarded = [rules, ...properties, ...app.throughs.filter(({ type }) => type === entity.type)];
+  const steps = [
+    ...fieldsOf(app, entity.type).flatMap(({ name, isRequired }) => (isRequired ? along(graph, entity, [name]) : [])),
+    ...guarded.flatMap(({ read }) => stepsOf(graph, read, entity, entity)),
+    ...(entity.type === app.person ? bansIn(app) : []).flatMap((fields) => along(graph, entity, fields)),
+    ...blocksOf(app, entity.type).flatMap((field) => along(graph, entity, [field], true)),
+  ];
+  return [...endsOf(steps), ...steps.flatMap(({ from, field, to }) => neededByAssociation(graph, from, field, to))];
+}
+
+export function neededByAssociation(graph: Graph, from: Entity, field: string, to: Entity): Entity[] {
+  const { read, inverse } = fieldOf(graph.app, field);
+  return endsOf([...stepsOf(graph, read, from, to), ...stepsOf(graph, fieldOf(graph.app, inverse).read, to, from)]);
+}
+
+/** The lists of people who must not add associations to entities of this type. */
+function blocksOf(app: App, type: string): string[] {
+  const denied = new Set(
+    app.fields.flatMap(({ add = [] }) => add.flatMap(({ paths, isDenial }) => (isDenial ? paths : []))),
+  );
+  const own = app.fields.filter((field) => isOf(app, type, field.type)).map(({ name }) => name);
+  return own.filter((name) => denied.has(name) || denied.has(`target.${name}`));
+}
+
+/** The paths from a person to associations without which they could have more rights. */
+function bansIn(app: App): string[][] {
+  const bans: string[][] = [];
+  withRules((rule) => {
+    for (const { caller, paths, isDenial = false } of rule ?? [])
+      if (caller && paths.length > 0) bans.push(...hidingPaths(caller, isDenial));
+    return rule;
+  })(app);
+  return bans;
+}
+
+const endsOf = (steps: readonly Step[]): Entity[] => steps.flatMap(({ to, isDenied }) => (isDenied ? [] : to));
+
+function stepsOf(graph: Graph, rule: Rule, self: Entity, target: Entity): Step[] {
+  return (rule ?? []).flatMap(({ paths, where, isDenial = false }) => [
+    ...(where && paths.length > 0 ? hidingPaths(where, isDenial) : []).flatMap((fields) => along(graph, self, fields)),
+    ...(isDenial ? paths : []).flatMap((path) => {
+      const fields = path.split('.').filter((step) => !['self', 'target', 'everybody'].includes(step));
+      return along(graph, path.startsWith('target') ? target : self, fields, true);
+    }),
+  ]);
+}
+
+function along(graph: Graph, from: Entity, [field, ...rest]: readonly string[], isDenial = false): Step[] {
+  if (field === undefined) return [];
+  const isDenied = isDenial && rest.length === 0;
+  return graph.ends(from, field).flatMap((to) => [{ from, field, to, isDenied }, ...along(graph, to, rest, isDenial)]);
+}
+
+/** The paths to associations without which more may be shown. `hides`: whether the condition hides if it is met. */
+function hidingPaths(condition: Condition, hides: boolean): string[][] {
+  if ('of' in condition) return condition.of.flatMap((each) => hidingPaths(each, hides !== (condition.kind === 'not')));
+  if (!('field' in condition)) return [];
+  const { field, kind } = condition;
+  const inner = 'to' in condition ? hidingPaths(condition.to, hides !== (kind === 'none')) : [];
+  const isHiding = hides === (kind === 'some' || kind === 'leadsTo');
+  return [...(isHiding ? [[field]] : []), ...inner.map((path) => [field, ...path])];
+}

@@ -1,0 +1,50 @@
+import { deepStrictEqual } from 'node:assert/strict';
+import { followedLists } from '../model/features.ts';
+import type { Graph } from '../model/graph.ts';
+import { idOf } from '../model/reads.ts';
+import type { Site } from './site.ts';
+
+/** The model has no clock. Where only the newest entries of a list count, it takes their order from the product. */
+export class ListOrders {
+  readonly #site: Site;
+  /** The lists that are in order. The model replaces a list when it changes one. */
+  #ordered = new WeakSet<readonly string[]>();
+
+  constructor(site: Site) {
+    this.#site = site;
+  }
+
+  /** New ids may change the order of entries with the same time. */
+  forget(): void {
+    this.#ordered = new WeakSet();
+  }
+
+  async learn(graph: Graph): Promise<void> {
+    const followed = followedLists(graph.app);
+    for (const { name, association, isSingle, type } of graph.app.fields) {
+      const counting = isSingle ? 1 : followed.has(name) ? graph.app.bounds.followedMax : Infinity;
+      for (const { tag, ends } of graph.all(type)) {
+        const tags = ends[name] ?? [];
+        if (tags.length <= counting || this.#ordered.has(tags)) continue;
+        ends[name] = await this.#inOrder(graph, `from: "${idOf(tag)}", type: "${association}"`, tags);
+        this.#ordered.add(ends[name]);
+      }
+    }
+  }
+
+  async #inOrder(graph: Graph, list: string, tags: readonly string[]): Promise<string[]> {
+    const site = this.#site;
+    const { data, errors } = await site.ask(site.operator, {
+      query: `{ associations(${list}, first: 1000) { edges { node { id } } } }`,
+    });
+    deepStrictEqual(errors, undefined);
+    const { edges } = (data as { associations: { edges: { node: { id: string } | null }[] } }).associations;
+    // Without an inverse, entries may lead to deleted entities. These take up positions too.
+    const deleted = tags.filter((tag) => !graph.entities.has(tag));
+    const ordered = edges.map(
+      ({ node }) => (node ? tags.find((tag) => site.ids.get(idOf(tag)) === node.id) : deleted.shift()) ?? 'unknown',
+    );
+    deepStrictEqual({ [list]: ordered.toSorted() }, { [list]: tags.toSorted() });
+    return ordered;
+  }
+}
