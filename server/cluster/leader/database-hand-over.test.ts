@@ -28,6 +28,8 @@ class Bench {
   state: DatabaseState = { kind: 'ready' };
   behind = 5;
   firstIndex = 1;
+  /** So many hand-overs fail before one succeeds. */
+  failures = 0;
   readonly handOver: DatabaseHandOver;
 
   constructor(probe: (() => Promise<void>) | null = () => Promise.resolve()) {
@@ -48,7 +50,10 @@ class Bench {
       },
       raft: {
         status: () => this.raft.status_,
-        transferLeadership: async (to) => void this.handedTo.push(to),
+        transferLeadership: async (to) => {
+          this.handedTo.push(to);
+          if (this.handedTo.length <= this.failures) throw new Error('the other node was busy');
+        },
       },
       log: { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} },
       state: () => this.state,
@@ -77,6 +82,16 @@ describe('a leader whose database takes nothing', () => {
     expect(bench.handedTo).toEqual(['n3']);
     bench.lead(4);
     await bench.clock.advance(stuckMs + 300);
+    expect(bench.handedTo).toEqual(['n3', 'n3']);
+  });
+
+  test('tries again if the hand-over fails', async () => {
+    const bench = new Bench();
+    bench.served.add('n3');
+    bench.failures = 1;
+    await bench.clock.advance(10_000);
+    expect(bench.handedTo).toEqual(['n3']);
+    await bench.clock.advance(60_000);
     expect(bench.handedTo).toEqual(['n3', 'n3']);
   });
 
@@ -126,6 +141,23 @@ test.each([
     await bench.clock.advance(250);
   }
   expect(bench.asked).toEqual([]);
+});
+
+test.each([
+  ['its term ends', (bench: Bench) => bench.lead(4)],
+  ['the database is usable', (bench: Bench) => void (bench.state = { kind: 'ready' })],
+])('a leader whose log is too short for the database tries to hand over until %s', async (_what, act) => {
+  const bench = new Bench(null);
+  bench.state = { kind: 'foreign', reason: '' };
+  bench.failures = Infinity;
+  bench.firstIndex = 2;
+  bench.handOver.toLongerLog(0 as LogIndex);
+  expect(bench.handedTo).toEqual([]);
+  bench.firstIndex = 1;
+  await bench.clock.advance(25_000);
+  act(bench);
+  await bench.clock.advance(60_000);
+  expect(bench.handedTo).toEqual(['n3', 'n3']);
 });
 
 describe('a probe', () => {

@@ -22,7 +22,7 @@ interface DatabaseHandOverOptions extends Pick<NodeCore, 'clock' | 'log' | 'raft
 }
 
 const lookMs = 250;
-/** Wait after a round of probes that found no better node. */
+/** Wait after a round of probes that found no better node, and after a hand-over that failed. */
 const retryMs = 10_000;
 /**
  * A node that handed over because of its database does not offer to take over from another such leader for this long: it cannot claim to do
@@ -44,17 +44,17 @@ export class DatabaseHandOver {
   #transferredIn: Term | null = null;
   #asking = false;
   #cancel: (() => void) | null = null;
+  #cancelRetry: (() => void) | null = null;
   #answer: Promise<ProbeAnswer> | null = null;
 
   constructor(options: DatabaseHandOverOptions) {
     this.#options = options;
     this.#progressMs = options.clock.monotonicMs();
-    if (options.probe === null) return;
     options.raftStatus.onChange((now, before) => {
       if (now.role === before.role && now.term === before.term) return;
       this.#onProgress();
       this.stop();
-      if (now.role === 'leader') this.#schedule();
+      if (now.role === 'leader' && options.probe !== null) this.#schedule();
     });
   }
 
@@ -66,7 +66,11 @@ export class DatabaseHandOver {
 
   /** Hands over because the database needs the entry after `index`, and the log of this node begins later. */
   toLongerLog(index: LogIndex): void {
-    const { log, raft } = this.#options;
+    const { clock, log, raft, state } = this.#options;
+    // The other node may be busy or away now. The end of the term cancels the retry.
+    this.#cancelRetry = clock.after(retryMs, () => {
+      if (state().kind !== 'ready') this.toLongerLog(index);
+    });
     const [to] = this.#reachingBackTo(index);
     if (to === undefined) return;
     log.warn({ to, index }, 'handing over: the log of another node reaches back to what the database needs');
@@ -78,6 +82,8 @@ export class DatabaseHandOver {
   stop(): void {
     this.#cancel?.();
     this.#cancel = null;
+    this.#cancelRetry?.();
+    this.#cancelRetry = null;
   }
 
   #onProgress(): void {
@@ -138,6 +144,7 @@ export class DatabaseHandOver {
       log.warn({ to }, 'handing over: the database answers another node, but not this one');
       await raft.transferLeadership(to);
     } catch (error) {
+      this.#transferredIn = null;
       log.warn({ error: String(error) }, 'the hand-over because of the database failed');
     } finally {
       this.#asking = false;
