@@ -188,16 +188,19 @@ interface Schema {
 /** The first line that gives a single association a second entry. One that was a list before has kept its older entries. */
 async function secondOfSingle(graph: CheckedGraph, content: ExportContent, schema: Schema): Promise<Misfit | null> {
   const singles = schema.declared.flatMap(({ associations }) => associations.filter(({ isList }) => !isList));
-  const singleEnds = (typeInFile: string) => {
-    const name = schema.associationNames.get(typeInFile);
-    return [singles.find(({ type }) => type === name), singles.find(({ inverse }) => inverse === name)];
-  };
-  if (!content.associationTypes.keys().some((type) => singleEnds(type).some(Boolean))) return null;
+  const singleEnds = new Map(
+    content.associationTypes.keys().map((typeInFile) => {
+      const name = schema.associationNames.get(typeInFile);
+      const ends = [singles.find(({ type }) => type === name), singles.find(({ inverse }) => inverse === name)];
+      return [typeInFile, ends];
+    }),
+  );
+  if (!singleEnds.values().some((ends) => ends.some(Boolean))) return null;
 
   const entries = new DiskMap('');
   const secondAmong = (edges: readonly AssociationRecord[]): Misfit | null => {
     for (const { from, type, to, line } of edges)
-      for (const [end, single] of singleEnds(type).entries()) {
+      for (const [end, single] of singleEnds.get(type)?.entries() ?? []) {
         if (single === undefined) continue;
         const [name, other] = end === 0 ? [from, to] : [to, from];
         const key = `${single.type} ${name}`;
