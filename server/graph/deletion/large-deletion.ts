@@ -100,12 +100,7 @@ function removeNextEdges(draft: GraphDraft, entity: Entity, size: StepSize): boo
     const fitting = Math.max(0, Math.floor((effectsMax - draft.effectsCount - 2) / effectsPerEdge));
     const length = Math.min(count, fitting, edgesMax, listLengthMax - newestFollowed(draft.declarations, declaration));
     if (length === 0) return true;
-    const others = nextToRemove(draft, entity.id, declaration, length);
-    assert(
-      others.length === length,
-      `${count} ${declaration.type} from ${entity.id} are counted and ${others.length} found`,
-    );
-    draft.removeEdges(entity.id, declaration, others);
+    draft.removeEdges(entity.id, declaration, nextToRemove(draft, entity.id, declaration, length));
     if (length < count) return true;
   }
   return false;
@@ -127,6 +122,10 @@ function nextToRemove(
     .list(from, association.type, read)
     .edges.slice(0, read)
     .map(({ to }) => to);
+  assert(
+    ends.length === read,
+    `at least ${read} ${association.type} from ${from} are counted, and ${ends.length} found`,
+  );
   return spared === 0 ? ends : ends.slice(-length).toReversed();
 }
 
