@@ -1,17 +1,17 @@
-/** The entities without which `undelete` leaves something out: those that it requires, and those that could hide it. */
+/** The associations without which `undelete` leaves something out: those that it requires, and those that could hide it. */
 import { fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule } from './app.ts';
 import { withRules } from './features.ts';
 import type { Entity, Graph } from './graph.ts';
 
 /** An association on the way of a rule. `isDenied`: it leads to a person who is denied, and so is not needed. */
-interface Step {
+export interface Step {
   readonly from: Entity;
   readonly field: string;
   readonly to: Entity;
   readonly isDenied: boolean;
 }
 
-export function neededBy(graph: Graph, entity: Entity): Entity[] {
+export function neededBy(graph: Graph, entity: Entity): Step[] {
   const { app } = graph;
   const { properties, rules } = typeOf(app, entity.type);
   const guarded = [rules, ...properties, ...app.throughs.filter(({ type }) => type === entity.type)];
@@ -21,12 +21,12 @@ export function neededBy(graph: Graph, entity: Entity): Entity[] {
     ...(entity.type === app.person ? bansIn(app) : []).flatMap((fields) => along(graph, entity, fields)),
     ...blocksOf(app, entity.type).flatMap((field) => along(graph, entity, [field], true)),
   ];
-  return [...endsOf(steps), ...steps.flatMap(({ from, field, to }) => neededByAssociation(graph, from, field, to))];
+  return [...steps, ...steps.flatMap(({ from, field, to }) => neededByAssociation(graph, from, field, to))];
 }
 
-export function neededByAssociation(graph: Graph, from: Entity, field: string, to: Entity): Entity[] {
+export function neededByAssociation(graph: Graph, from: Entity, field: string, to: Entity): Step[] {
   const { read, inverse } = fieldOf(graph.app, field);
-  return endsOf([...stepsOf(graph, read, from, to), ...stepsOf(graph, fieldOf(graph.app, inverse).read, to, from)]);
+  return [...stepsOf(graph, read, from, to), ...stepsOf(graph, fieldOf(graph.app, inverse).read, to, from)];
 }
 
 /** The lists of people who must not add associations to entities of this type. */
@@ -48,8 +48,6 @@ function bansIn(app: App): string[][] {
   })(app);
   return bans;
 }
-
-const endsOf = (steps: readonly Step[]): Entity[] => steps.flatMap(({ to, isDenied }) => (isDenied ? [] : to));
 
 function stepsOf(graph: Graph, rule: Rule, self: Entity, target: Entity): Step[] {
   return (rule ?? []).flatMap(({ paths, where, isDenial = false }) => [

@@ -1,7 +1,7 @@
 /** What `undelete` brings back, as `docs/backups.md` describes it. */
 import { fieldOf, fieldsOf, typeOf } from './app.ts';
 import { Graph, type Entity } from './graph.ts';
-import { neededBy, neededByAssociation } from './undelete-needs.ts';
+import { neededBy, neededByAssociation, type Step } from './undelete-needs.ts';
 
 /** `chosen`: entities of the earlier graph that were deleted since. `isComplete`: nothing is left out. */
 export function undelete(now: Graph, earlier: Graph, chosen: readonly Entity[]): { after: Graph; isComplete: boolean } {
@@ -11,7 +11,14 @@ export function undelete(now: Graph, earlier: Graph, chosen: readonly Entity[]):
   for (const { name } of app.types)
     for (const old of chosen.filter(({ type }) => type === name))
       if (canComeBack(after, old)) after.entities.set(old.tag, { ...old, ends: {}, ranks: {} });
-  const lacks = (needed: readonly Entity[]): boolean => needed.some(({ tag }) => !after.entities.has(tag));
+  const hasRoom = (from: Entity, field: string, to: Entity): boolean =>
+    !fieldOf(app, field).isSingle || after.storedEnds(from, field).every((end) => end === to);
+  const isLost = ({ field, isDenied, ...ends }: Step): boolean => {
+    const [from, to] = [after.entities.get(ends.from.tag), after.entities.get(ends.to.tag)];
+    if (to === undefined) return !isDenied;
+    return from !== undefined && !now.entities.has(from.tag) && !hasRoom(to, fieldOf(app, field).inverse, from);
+  };
+  const lacks = (needed: readonly Step[]): boolean => needed.some(isLost);
   for (let size = Infinity; after.entities.size < size;) {
     size = after.entities.size;
     for (const old of chosen) if (lacks(neededBy(earlier, old))) after.entities.delete(old.tag);
@@ -20,8 +27,6 @@ export function undelete(now: Graph, earlier: Graph, chosen: readonly Entity[]):
     !lacks(
       neededByAssociation(earlier, earlier.entities.get(from.tag) ?? from, field, earlier.entities.get(to.tag) ?? to),
     );
-  const hasRoom = (from: Entity, field: string, to: Entity): boolean =>
-    !fieldOf(app, field).isSingle || after.storedEnds(from, field).every((end) => end === to);
   let isComplete = chosen.every(({ tag }) => after.entities.has(tag));
   for (const old of chosen)
     for (const { name, inverse } of app.fields)

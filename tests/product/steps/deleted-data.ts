@@ -49,6 +49,7 @@ async function undoDeletion(run: Run, draws: Draws): Promise<void> {
   // No trigger runs, so a list may get longer than its trigger allows. The model has no such graphs.
   if (write(after, 'operator', []).faults.length > 0) throw new NotApplicable();
   const failure = await runUndelete(run, chosen, until);
+  if (failure !== null) run.trace.push(failure);
   // A backup may have associations without an inverse whose ends were deleted earlier.
   if (failure === null) ok(isComplete, 'undelete has not said what it left out');
   else ok(failure.includes('Left out') && (!isComplete || app.fields.some(({ isOneWay }) => isOneWay)), failure);
