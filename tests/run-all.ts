@@ -1,16 +1,10 @@
 // `npm run test:all`: runs every suite, including the slow ones and those that need a service. A missing service is a failure.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { runWithFairShare } from './support/fair-share.ts';
 import { leftOutSuites, prepareRecord } from './support/second-tier.ts';
 import { isMissing, privateDatabase } from './support/services/services.ts';
 
-async function run(options: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<boolean> {
-  const vitest = spawn('vitest', ['run', ...options], {
-    stdio: 'inherit',
-    env: { ...process.env, REQUIRE_SERVICES: '1', ...env },
-  });
-  await once(vitest, 'exit');
-  return vitest.exitCode === 0;
+function run(options: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<boolean> {
+  return runWithFairShare('vitest', ['run', ...options], { ...process.env, REQUIRE_SERVICES: '1', ...env });
 }
 
 /** Starts the server that `sharedDatabase()` gives to the suites. Without one, they say what is missing. */
