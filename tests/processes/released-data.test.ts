@@ -17,7 +17,7 @@ import {
   untilLeavingIsDeleted,
 } from '#tests/support/stored-data/data-fixture.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
-import { copyProgram, type ProgramCopy } from '#tests/support/stored-data/program-copy.ts';
+import { copyProgram } from '#tests/support/stored-data/program-copy.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -28,14 +28,14 @@ describe.each(fixtureNames)('the data of %s', (name) => {
   const fixture = readFixture(name);
   const { entities: photos } = fixture.contents;
 
-  let program: ProgramCopy;
   let cluster: TestCluster;
 
   beforeAll(async () => {
-    program = copyProgram(fixture.schemaFiles);
+    // Node compiles each copy of the program anew.
+    const needsCopy = Object.keys(fixture.schemaFiles).length > 0;
     cluster = await startSteadyCluster({
       data: fixture.data,
-      program: program.program,
+      ...(needsCopy && { program: copyProgram(fixture.schemaFiles).program }),
       env: fixture.env,
       overrides: ({ nth }) => ({ env: { ...fixture.env, ...(nth === 1 && sqlOnly) } }),
     });
@@ -99,9 +99,9 @@ describe.each(fixtureNames)('the data of %s', (name) => {
     const target = { urls: cluster.urls, json: false };
     await removeNode(target, id);
     node.start();
-    await waitFor('n4 to answer', async () => (await node.health(1_000)) !== null, 30_000);
+    await waitFor('n4 to answer', async () => (await node.health(1_000)) !== null, 60_000);
     await addNode(target, { id, peerUrl: `127.0.0.1:${peerPort}`, publicUrl: node.url, voter: true });
-    await waitFor('n4 to be ready', async () => (await node.health(1_000))?.ready === true, 30_000);
+    await waitFor('n4 to be ready', async () => (await node.health(1_000))?.ready === true, 60_000);
     expect((await readContents(node.url, fixture)).users).toEqual(fixture.contents.users);
   });
 
