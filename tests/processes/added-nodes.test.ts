@@ -79,10 +79,13 @@ test('a node that was added is run like the others, until it is removed', async 
       },
       readyMsMax,
     );
+  /** The time that a new member has to catch up would otherwise include its start. */
+  const untilStarted = (url: string) => waitFor(`${url} to answer`, () => healthOf(url), readyMsMax);
 
   let stop = await up();
   const target = { urls: [`http://127.0.0.1:${port}`], json: false };
   noteAdded(dataFolder, 'n4');
+  await untilStarted(planned.publicUrl);
   await addNode(target, { id: 'n4', peerUrl: planned.peerUrl, publicUrl: planned.publicUrl, voter: true });
   const { pid } = await untilReady();
   if (pid === null) throw new Error('n4 left no word of its process');
@@ -120,6 +123,7 @@ test('a node that was added is run like the others, until it is removed', async 
   // It runs once it is added again with an empty folder.
   rmSync(join(dataFolder, 'n2'), { recursive: true });
   noteAdded(dataFolder, 'n2');
+  await untilStarted(initialMember);
   await addNode(target, { id: 'n2', peerUrl: `127.0.0.1:${peerPort + 1}`, publicUrl: initialMember, voter: true });
   await waitFor('n2 to be ready', async () => (await healthOf(initialMember))?.ready === true, readyMsMax);
 

@@ -19,6 +19,12 @@ const creation = (handle: string) => `createUser(input: { handle: "${handle}", n
 const commit = (index: number): LogPoint => ({ kind: 'commit', index });
 const degraded = async (url: string | null) => JSON.stringify((await healthAt(url ?? '', 5_000))?.['degraded']);
 
+/** A node that ends waits only briefly for its archive. Without this note, its next start archives the entries again. */
+function untilNotedAsArchived(nodeFolder: string, index: number) {
+  const noted = (): number => Number(readFileSync(join(nodeFolder, 'archived'), 'utf8').split('\n')[1]);
+  return waitFor(`${nodeFolder} to have archived commit ${index}`, () => noted() >= index);
+}
+
 function restore(site: ReturnType<typeof archiveSite>, until: LogPoint, name = 'copy', database = `${name}/graph.db`) {
   return restoreUntil({
     ...site,
@@ -49,10 +55,11 @@ test('commits that only the logs of killed nodes have are restored, but no uncom
   const last = await commitOf(connect([(await cluster.leader(60_000)).url]), creation('bob'));
   leader.start();
   await cluster.waitUntilReady();
+  for (const { folder } of cluster.nodes) await untilNotedAsArchived(folder, last);
   await cluster.stop();
   expect(new Set((await listSegments(site.archive)).map(({ node }) => node)).size).toBe(3);
   await restore(site, commit(last));
-  await using copy = await start({ data: join(site.folder, 'copy') });
+  await using copy = await start({ data: join(site.folder, 'copy'), env: steadyEnv });
   expect(await copy.query('{ users { nodes { handle } } }')).toEqual({
     users: { nodes: [{ handle: 'bob' }, { handle: 'ada' }] },
   });
@@ -86,6 +93,7 @@ test('a restore stops at a time, and refuses what cannot be right', async () => 
     });
     const index = await commitOf(graph, creation(handle));
     if (backsUp) await site.backUp(graph.url, `sqlite:${site.folder}/${name}/graph.db`);
+    if (name === 'data') await untilNotedAsArchived(join(site.folder, name, 'n1'), index);
     return index;
   };
   const first = await write('data', 'ada', { backsUp: true });

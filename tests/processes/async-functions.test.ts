@@ -35,7 +35,7 @@ const functions = `
     if (ids.length === 1) await holdOnce('migrating');
   }`;
 
-test('a call is retried and a migration goes on when their node is killed', { timeout: 180_000 }, async () => {
+test('a call is retried and a migration goes on when their node is killed', async () => {
   const folder = newFolder();
   writeFileSync(join(folder, 'instaface.graphql'), schema);
   writeFileSync(join(folder, 'instaface.functions.mjs'), functions);

@@ -1,7 +1,7 @@
 // Goal: if the database stays unreachable, writes are refused with a code, but no node dies. Method: a real process with a small heap and a
 // small bound, whose database server is killed under load. The node is restarted without the server, which then comes back.
 import { expect, onTestFinished, test } from 'vitest';
-import { askForData, startCluster, type NodeExit } from '#tests/support/cluster/cluster-process.ts';
+import { askUntilAnswered, startCluster, type NodeExit } from '#tests/support/cluster/cluster-process.ts';
 import { likeUntilRefused } from '#tests/support/load/like-until-refused.ts';
 import { describeWithService, privateDatabase } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -62,7 +62,7 @@ describeWithService('a database that is away for long', server, (database) => {
         caughtUpBoundMs,
       );
       const [id] = users;
-      const { user } = await askForData<{ user: { likes: { totalCount: number } } }>(node.url, likes, { id });
+      const { user } = await askUntilAnswered<{ user: { likes: { totalCount: number } } }>(node.url, likes, { id });
       // A like whose answer was lost may have been committed too.
       expect(user.likes.totalCount).toBeGreaterThanOrEqual(taken / people);
       expect(exits).toHaveLength(1);

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import { textLines } from '#server/files/text/text-lines.ts';
@@ -194,19 +194,20 @@ test('an export of a changing graph has no associations to entities outside the 
   const first = await askForData<{ user: { id: string } }>(url, '{ user(handle: "u0") { id } }');
   const moving = join(folder, 'moving.jsonl');
   let added = 0;
-  const exporting = exportGraph({ file: moving, urls: source.urls, onProgress });
-  const state = { isDone: false };
-  const ended = exporting.finally(() => {
-    state.isDone = true;
-  });
-  while (!state.isDone && added < 500) {
+  const addFriend = async (): Promise<void> => {
     const name = `new${added++}`;
     const made = await askForData<{ createUser: { user: { id: string } } }>(url, create, {
       input: { handle: name, name },
     });
     await askForData(url, befriend, { input: { user: first.user.id, friend: made.createUser.user.id } });
-  }
-  const summary = await ended;
+  };
+  // The graph changes before each query of the export.
+  const send = fetch;
+  const spy = vi.spyOn(globalThis, 'fetch').mockImplementation(async (to, options) => {
+    if (typeof options?.body === 'string' && !options.body.includes('mutation')) await addFriend();
+    return send(to, options);
+  });
+  const summary = await exportGraph({ file: moving, urls: source.urls, onProgress }).finally(() => spy.mockRestore());
   expect(summary.isOneMoment).toBe(false);
   expect(Number(summary.lastIndex)).toBeGreaterThan(Number(summary.firstIndex));
   const lines = readFileSync(moving, 'utf8')

@@ -6,14 +6,14 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { CommandProcess } from '#tests/support/command-process.ts';
-import { askUntilAnswered, startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { askUntilAnswered, startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 const statuses = 40;
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ nodes: 1 });
+  cluster = await startSteadyCluster({ nodes: 1 });
   const text = 'x'.repeat(4_000);
   const operations = Array.from({ length: statuses }, (_, nth) => ({
     createEntity: { type: 'Status', properties: { text: `${nth} ${text}` } },

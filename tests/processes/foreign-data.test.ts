@@ -10,7 +10,7 @@ import { waitFor } from '#tests/support/wait.ts';
 const foreign = join(import.meta.dirname, '..', 'fixtures', 'v0.1', 'data');
 const readyMsMax = 60_000;
 
-test('a node with the data of another cluster reports this, and joins with its own', { timeout: 180_000 }, async () => {
+test('a node with the data of another cluster reports this, and joins with its own', async () => {
   const cluster = await startCluster();
   onTestFinished(() => cluster.stop());
   const [node] = await cluster.followers();

@@ -9,7 +9,7 @@ import { fill, mayMount, mountSmall } from '#tests/support/services/small-disk.t
 import { waitFor } from '#tests/support/wait.ts';
 
 /** On a machine that is busy with other tests. */
-const processStartMsMax = 30_000;
+const processStartMsMax = 60_000;
 const isLinux = existsSync('/dev/full');
 
 /** A command that runs the node with its output in this file. */

@@ -7,6 +7,7 @@ import { WebSocket } from 'ws';
 import {
   ask,
   askForData,
+  askUntilAnswered,
   healthOf,
   startSteadyCluster,
   type TestCluster,
@@ -62,14 +63,13 @@ test('an operator sees a change of the cluster at once, and gets the same errors
   const unplug = 'mutation ($node: ID!, $on: Boolean!) { setPlugged(node: $node, plugged: $on) { plugged } }';
   const [follower] = await cluster.followers();
   const url = (await cluster.leader()).url;
-  const set = (node: string, on: boolean) =>
-    ask<{ readonly setPlugged: { readonly plugged: boolean } }>(url, unplug, { node, on }, elsewhere);
   const id = follower?.options.id ?? '';
   for (const on of [false, true]) {
-    const { data } = await set(id, on);
-    expect(data?.setPlugged.plugged).toBe(on);
+    // The outcome is unknown if the follower is slow to answer.
+    expect(await askUntilAnswered(url, unplug, { node: id, on }, elsewhere)).toEqual({ setPlugged: { plugged: on } });
   }
-  expect((await set('n9', false)).errors?.[0]?.extensions).toMatchObject({ code: 'NOT_FOUND' });
+  const { errors } = await ask(url, unplug, { node: 'n9', on: false }, elsewhere);
+  expect(errors?.[0]?.extensions).toMatchObject({ code: 'NOT_FOUND' });
 });
 
 test('the reports of a bot and the changes of its settings reach every thread', async () => {
@@ -114,7 +114,7 @@ test('a thread that dies is started again, and the others go on', async () => {
     );
     return answers.every((answer) => answer?.data !== null && answer?.data !== undefined);
   });
-  expect((await healthOf(node)).ready).toBe(true);
+  await expect.poll(() => healthOf(node)).toMatchObject({ ready: true });
   // Otherwise a graph of the rate would show all operations since the start once more.
   expect(await metricOf(node.url, 'instaface_operation_seconds_count', elsewhere)).toBeGreaterThanOrEqual(operations);
 });

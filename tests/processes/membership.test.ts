@@ -13,7 +13,7 @@ import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests
 import { waitFor } from '#tests/support/wait.ts';
 
 /** On a machine that is busy with other tests. */
-const processStartMsMax = 30_000;
+const processStartMsMax = 60_000;
 
 let cluster: TestCluster;
 const later: NodeProcess[] = [];
@@ -71,7 +71,7 @@ test('nothing is lost while members are added, removed and given a new disk unde
   const author = await createAuthor(n1.url);
   const journal = join(cluster.folder, 'journal');
   const urls = [n1, n2, n3, fourth].map(({ url }) => url);
-  const client = new RecordingClient({ urls, author, journal, inFlight: 4, requestTimeoutMs: 5_000 });
+  const client = new RecordingClient({ urls, author, journal, inFlight: 4, requestTimeoutMs: 5_000, pauseMs: 25 });
   client.start();
   const more = async (count = 40): Promise<void> => {
     const before = client.acknowledgedAtMs.length;

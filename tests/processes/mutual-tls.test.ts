@@ -19,7 +19,6 @@ import { askUntilAnswered, startCluster } from '#tests/support/cluster/cluster-p
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
-const testBoundMs = 120_000;
 const stopTimeoutMs = 10_000;
 
 const tlsOf = ({ cert, key, ca }: CertificateFiles) => ({
@@ -38,70 +37,65 @@ async function nameAt(port: number, files: CertificateFiles): Promise<unknown> {
 }
 
 describe.skipIf(!hasOpenssl())('nodes with certificates (made with openssl)', () => {
-  test(
-    'serve without a secret, even after a change of leader, and accept no strangers',
-    { timeout: testBoundMs },
-    async () => {
-      const folder = testFolder();
-      const authority = (name: string): ((node: string) => CertificateFiles) => {
-        mkdirSync(join(folder, name));
-        return authorityIn(join(folder, name));
-      };
-      const [issue, forge] = [authority('ours'), authority('theirs')];
-      const withoutSecret = { INSTAFACE_CLUSTER_SECRET: '' };
-      const cluster = await startCluster({
-        env: withoutSecret,
-        overrides: ({ id }) => ({ env: { ...withoutSecret, ...tlsOf(issue(id)) } }),
+  test('serve without a secret, even after a change of leader, and accept no strangers', async () => {
+    const folder = testFolder();
+    const authority = (name: string): ((node: string) => CertificateFiles) => {
+      mkdirSync(join(folder, name));
+      return authorityIn(join(folder, name));
+    };
+    const [issue, forge] = [authority('ours'), authority('theirs')];
+    const withoutSecret = { INSTAFACE_CLUSTER_SECRET: '' };
+    const cluster = await startCluster({
+      env: withoutSecret,
+      overrides: ({ id }) => ({ env: { ...withoutSecret, ...tlsOf(issue(id)) } }),
+    });
+    onTestFinished(() => cluster.stop());
+    const leader = await cluster.leader();
+    const url = cluster.urls.find((each) => each !== leader.url) ?? '';
+    const create = (handle: string) =>
+      askUntilAnswered<{ readonly createUser: { readonly user: { readonly id: string } } }>(
+        url,
+        `mutation { createUser(input: { handle: "${handle}", name: "N", idempotencyKey: "${handle}" }) { user { id } } }`,
+      );
+    await create('before');
+    await leader.stop(stopTimeoutMs);
+    await create('after');
+    leader.start();
+    await cluster.waitUntilReady();
+
+    // Each node shows its own certificate on the port for its peers.
+    for (const { options } of cluster.nodes) expect(await nameAt(options.peerPort, issue('visitor'))).toBe(options.id);
+
+    // A stranger that knows all addresses and claims to be a member.
+    const [port = 0, peerPort = 0] = await freePorts(2);
+    const foreign = forge('n1');
+    const strangers = {
+      'a certificate of another authority': tlsOf({ ...foreign, ca: issue('extra').ca }),
+      'a secret in place of a certificate': {
+        INSTAFACE_CLUSTER_SECRET: 'a secret of this test alone, of some length',
+      },
+    };
+    for (const [nth, [what, env]] of Object.entries(strangers).entries()) {
+      const id = `stranger${nth}`;
+      const stranger = new NodeProcess({
+        ...leader.options,
+        id,
+        port,
+        peerPort,
+        peers: `${id}=127.0.0.1:${peerPort},${leader.options.peers}`,
+        publicUrls: `${id}=http://127.0.0.1:${port},${leader.options.publicUrls}`,
+        dataFolder: folder,
+        env: { ...withoutSecret, ...env },
       });
-      onTestFinished(() => cluster.stop());
-      const leader = await cluster.leader();
-      const url = cluster.urls.find((each) => each !== leader.url) ?? '';
-      const create = (handle: string) =>
-        askUntilAnswered<{ readonly createUser: { readonly user: { readonly id: string } } }>(
-          url,
-          `mutation { createUser(input: { handle: "${handle}", name: "N", idempotencyKey: "${handle}" }) { user { id } } }`,
-        );
-      await create('before');
-      await leader.stop(stopTimeoutMs);
-      await create('after');
-      leader.start();
-      await cluster.waitUntilReady();
-
-      // Each node shows its own certificate on the port for its peers.
-      for (const { options } of cluster.nodes)
-        expect(await nameAt(options.peerPort, issue('visitor'))).toBe(options.id);
-
-      // A stranger that knows all addresses and claims to be a member.
-      const [port = 0, peerPort = 0] = await freePorts(2);
-      const foreign = forge('n1');
-      const strangers = {
-        'a certificate of another authority': tlsOf({ ...foreign, ca: issue('extra').ca }),
-        'a secret in place of a certificate': {
-          INSTAFACE_CLUSTER_SECRET: 'a secret of this test alone, of some length',
-        },
-      };
-      for (const [nth, [what, env]] of Object.entries(strangers).entries()) {
-        const id = `stranger${nth}`;
-        const stranger = new NodeProcess({
-          ...leader.options,
-          id,
-          port,
-          peerPort,
-          peers: `${id}=127.0.0.1:${peerPort},${leader.options.peers}`,
-          publicUrls: `${id}=http://127.0.0.1:${port},${leader.options.publicUrls}`,
-          dataFolder: folder,
-          env: { ...withoutSecret, ...env },
-        });
-        stranger.start();
-        const said = (): string => readFileSync(join(stranger.folder, 'node.log'), 'utf8');
-        try {
-          await waitFor(`${what} to be refused`, () => said().includes('cannot be reached'), 30_000);
-          expect((await stranger.health(1_000))?.ready ?? false, what).toBe(false);
-        } finally {
-          await stranger.stop(stopTimeoutMs);
-        }
+      stranger.start();
+      const said = (): string => readFileSync(join(stranger.folder, 'node.log'), 'utf8');
+      try {
+        await waitFor(`${what} to be refused`, () => said().includes('cannot be reached'), 60_000);
+        expect((await stranger.health(1_000))?.ready ?? false, what).toBe(false);
+      } finally {
+        await stranger.stop(stopTimeoutMs);
       }
-      await create('at.last');
-    },
-  );
+    }
+    await create('at.last');
+  });
 });

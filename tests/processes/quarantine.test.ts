@@ -11,7 +11,7 @@ import { createAuthor, checkJournal, readJournal, RecordingClient } from '#tests
 import { waitFor } from '#tests/support/wait.ts';
 
 /** On a machine that is busy with other tests. */
-const processStartMsMax = 30_000;
+const processStartMsMax = 60_000;
 
 let cluster: TestCluster;
 let exits = 0;
@@ -45,7 +45,7 @@ test('a node that may have forgotten its vote stays in quarantine until it is re
   const author = await createAuthor(leader.url);
   const journal = join(cluster.folder, 'journal');
   const urls = [leader.url, other.url];
-  const client = new RecordingClient({ urls, author, journal, inFlight: 4, requestTimeoutMs: 5_000 });
+  const client = new RecordingClient({ urls, author, journal, inFlight: 4, requestTimeoutMs: 5_000, pauseMs: 25 });
   client.start();
   const more = async (): Promise<void> => {
     const before = client.acknowledgedAtMs.length;

@@ -128,6 +128,7 @@ test('a cluster without any log continues from its database, and refuses its old
   await node.stop(10_000);
   rmSync(node.folder, { recursive: true });
   node.start();
+  await healthOf(node);
   const member = { id: 'n3', peerUrl: `127.0.0.1:${node.options.peerPort}`, publicUrl: node.url, voter: true };
   await addNode({ urls: cluster.urls.slice(0, 2), json: false }, member);
   await becomesReady('n3');

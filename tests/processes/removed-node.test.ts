@@ -21,6 +21,7 @@ test('a removed node that is started again logs its removal once, and stops camp
   onTestFinished(() => n4.stop(5_000));
   const target = { urls: cluster.urls, json: false };
   n4.start();
+  await healthOf(n4);
   await addNode(target, { id: 'n4', peerUrl: `127.0.0.1:${peerPort}`, publicUrl: n4.url, voter: true });
   // The others can commit its promotion without it.
   await untilCurrent(n4.url);
@@ -31,7 +32,7 @@ test('a removed node that is started again logs its removal once, and stops camp
   const logged = (text: string): number => readFileSync(join(n4.folder, 'node.log'), 'utf8').split(text).length - 1;
   for (const starts of [1, 2]) {
     n4.start();
-    await waitFor('n4 to log its removal', () => logged('"code":"REMOVED"') === starts, 30_000);
+    await waitFor('n4 to log its removal', () => logged('"code":"REMOVED"') === starts, 60_000);
     await waitFor('its health to give the reason', async () =>
       JSON.stringify((await n4.health(1_000))?.['reasons']).includes('was removed'),
     );

@@ -16,7 +16,7 @@ import {
 import { waitFor } from '#tests/support/wait.ts';
 
 /** On a machine that is busy with other tests. */
-const processStartMsMax = 30_000;
+const processStartMsMax = 60_000;
 
 let cluster: TestCluster;
 beforeAll(async () => {

@@ -180,7 +180,7 @@ export function startSteadyCluster(options: StartClusterOptions = {}): Promise<T
 
 /** Waits for an answer, while `node.health` gives null if the node is slow. */
 export function healthOf(node: NodeProcess): Promise<Health> {
-  return waitFor(`the health of ${node.options.id}`, () => node.health(10_000));
+  return waitFor(`the health of ${node.options.id}`, () => node.health(10_000), readyBoundMs);
 }
 
 /** Waits until a node with the social graph has applied every mutation that any node has acknowledged. */
