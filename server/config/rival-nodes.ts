@@ -76,9 +76,11 @@ async function isRenewed(
   const endMs = performance.now() + leftMs;
   while (leftMs > 0) {
     await pause(Math.min(pollMs, leftMs));
+    // The answers may be read much later, so they only show that the registration existed at this time.
+    const askedAtMs = performance.now();
     const nowMs = await redis.pttl(keys.address(id));
     if ((await readRegistrations(redis, keys)).get(id)?.peer !== peer) return false;
-    if (nowMs > leftMs + renewalMsMin || performance.now() > endMs + pollMs) return true;
+    if (nowMs > leftMs + renewalMsMin || askedAtMs > endMs + pollMs) return true;
     leftMs = nowMs;
   }
   // A registration without an expiry (-1) was written by hand. It does not show that a node is running.
