@@ -60,7 +60,9 @@ export async function runChecked(options: {
 }): Promise<CheckedRun> {
   const random = new Random(options.seed);
   const witness = new Witness();
-  const cluster = await InProcessCluster.start({ wrapStore: (store, node) => witness.wrap(store, node as NodeId) });
+  const cluster = await InProcessCluster.startSteady({
+    wrapStore: (store, node) => witness.wrap(store, node as NodeId),
+  });
   try {
     const clients = new ObservingClients(() => cluster.running);
     await clients.start(random, users);

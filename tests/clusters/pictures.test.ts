@@ -2,6 +2,7 @@
 // which nothing refers is removed everywhere. Method: real nodes in one process, where leases end at once.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { socialDeclarations as declarations } from '#server/graph/testing/social-declarations.ts';
+import type { pictureExpiry } from '#server/modules/pictures/picture-expiry.ts';
 import { PictureFiles } from '#server/modules/pictures/picture-files.ts';
 import { storageOf } from '#server/modules/pictures/picture-storage.ts';
 import { PictureUploads } from '#server/modules/pictures/picture-uploads.ts';
@@ -16,6 +17,22 @@ vi.mock('#server/modules/pictures/stored-pictures.ts', async (importOriginal) =>
   ...(await importOriginal()),
   unusedPictureMs: 0,
 }));
+
+// A leader looks for ended leases ten seconds after its election, and then every hour. Here it looks again and again, once the test allows it.
+let mayExpire = false;
+vi.mock('#server/modules/pictures/picture-expiry.ts', async (importOriginal) => {
+  const original = await importOriginal<{ pictureExpiry: typeof pictureExpiry }>();
+  const lookMs = 500;
+  const whenAllowed: typeof pictureExpiry = (leader) => {
+    const task = original.pictureExpiry(leader);
+    const run = async (signal: AbortSignal): Promise<number> => {
+      if (mayExpire) await task.run(signal);
+      return lookMs;
+    };
+    return { ...task, firstMs: lookMs, run };
+  };
+  return { ...original, pictureExpiry: whenAllowed };
+});
 
 const boundMs = 120_000;
 const upload = { isPrivate: false, client: 'test', actor: undefined, requestId: 'test', traceparent: null };
@@ -43,6 +60,7 @@ test('a picture is on every node while something refers to it', async () => {
   };
   for (const node of cluster.running) expect(await has(node, face), node.nodeId).toBe(true);
 
+  mayExpire = true;
   const isGone = async (): Promise<boolean> =>
     !(await Promise.all(cluster.running.map((node) => has(node, unused)))).includes(true);
   await waitFor('the unused picture to be removed', isGone, boundMs / 2);

@@ -8,18 +8,17 @@ import { InProcessCluster } from '../support/cluster/in-process-cluster.ts';
 
 const seed = Number(process.env['RESPONSE_CACHE_SEED'] ?? Date.now() % 2 ** 31);
 console.log(`RESPONSE_CACHE_SEED=${seed}`);
-const boundMs = 120_000;
 
 let cluster: InProcessCluster;
 beforeAll(async () => {
-  cluster = await InProcessCluster.start();
-}, boundMs);
+  cluster = await InProcessCluster.startSteady();
+});
 afterAll(async () => {
   await cluster.close();
   expect(cluster.ends).toEqual([]);
 });
 
-test('cached responses are the same as new ones on the leader and on a follower', { timeout: boundMs }, async () => {
+test('cached responses are the same as new ones on the leader and on a follower', async () => {
   const leader = await cluster.leader();
   const follower = cluster.running.find((node) => node !== leader) ?? leader;
   const nodes = [leader, follower].map((node) => new AnswerComparison(node, new ResponseCache(2 ** 24)));

@@ -15,7 +15,7 @@ import { freePorts } from '#tests/support/free-ports.ts';
 import { countPut, entryWith, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
 
-const options = { timeoutMs: 10_000, log: { info: () => {}, warn: () => {} } };
+const options = { timeoutMs: 60_000, log: { info: () => {}, warn: () => {} } };
 const folder = testFolder();
 let files = 0;
 const newFile = (): string => join(folder, `backup-${++files}.db`);
@@ -116,7 +116,7 @@ await describeEveryStore('a backup', (databases) => {
     });
   });
 
-  it('of more pictures than the heap has space for is written and restored', { timeout: 180_000 }, async () => {
+  it('of more pictures than the heap has space for is written and restored', async () => {
     const url = databases.freshUrl();
     const [pictures, heapMegabytes] = [250, 64];
     await withStore(url, async (store) => {

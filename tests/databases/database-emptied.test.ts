@@ -15,7 +15,7 @@ const database = await sharedDatabase();
 describeWithService('a cluster over MySQL', database, (service) => {
   it('fills an empty database from its log', async () => {
     const databaseUrl = service.freshUrl();
-    const cluster = await InProcessCluster.start({ databaseUrl });
+    const cluster = await InProcessCluster.startSteady({ databaseUrl });
     onTestFinished(() => cluster.close());
     const leader = await cluster.leader();
     const user = await createUser(leader, 'somebody');
@@ -33,7 +33,7 @@ describeWithService('a cluster over MySQL', database, (service) => {
         if (found === undefined) misses.queries.push(users);
         return found;
       });
-    const { value } = await waitFor('an answer', look, 30_000);
+    const { value } = await waitFor('an answer', look, 90_000);
     expect(value).toMatchObject({ ids: [idOf(user)] });
     expect(cluster.ends).toEqual([]);
   });

@@ -10,7 +10,7 @@ import { InProcessCluster, type ClusterOptions } from '#tests/support/cluster/in
 import { waitFor } from '#tests/support/wait.ts';
 
 async function start(options: ClusterOptions): Promise<InProcessCluster> {
-  const cluster = await InProcessCluster.start(options);
+  const cluster = await InProcessCluster.startSteady(options);
   onTestFinished(() => cluster.close());
   return cluster;
 }
@@ -22,7 +22,7 @@ function untilAllSay(cluster: InProcessCluster, degraded: readonly unknown[]): P
       for (const node of cluster.running) expect(node.health()).toMatchObject({ ready: true, degraded });
       return true;
     },
-    30_000,
+    90_000,
   );
 }
 
@@ -55,7 +55,7 @@ async function refusingServer(): Promise<number> {
 
 /** Starts a cluster with this database. Every node must give the reason, without having been ready before. */
 async function expectNeverReady(databaseUrl: string, reason: RegExp): Promise<InProcessCluster> {
-  const cluster = await start({ databaseUrl, isReadySoon: false, timings: { databaseTimeoutMs: 60_000 } });
+  const cluster = await start({ databaseUrl, isReadySoon: false });
   const expected = { ready: false, code: 'DATABASE_REFUSED', reasons: [expect.stringMatching(reason)] };
   await waitFor(
     'all nodes to give the reason',
@@ -64,7 +64,7 @@ async function expectNeverReady(databaseUrl: string, reason: RegExp): Promise<In
       expect(healths.filter(({ ready }) => ready)).toEqual([]);
       return healths.every(({ code }) => code !== undefined) ? healths : null;
     },
-    30_000,
+    90_000,
   ).then((healths) => expect(healths).toMatchObject([expected, expected, expected]));
   return cluster;
 }

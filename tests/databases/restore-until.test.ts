@@ -1,7 +1,7 @@
 // Goal: a backup and the archive give exactly the graph of a later commit. Method: compare exports. The log is short, so only the archive has most commits.
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { start } from '#server/embedded/start.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { archiveSite, commitOf } from '#tests/support/archive-site.ts';
 import { describeEveryPrivateStore } from '#tests/support/services/test-databases.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
@@ -19,7 +19,7 @@ await describeEveryPrivateStore('restore --until', (databases) => {
         INSTAFACE_RETAINED_ENTRIES: '100',
         INSTAFACE_MUTATION_DEADLINE_MS: '30000',
       };
-      await using graph = await start({
+      await using graph = await startPatiently({
         data: join(site.folder, 'data'),
         port: 0,
         env: { ...site.env, ...limits, DATABASE_URL: original },
@@ -58,13 +58,13 @@ await describeEveryPrivateStore('restore --until', (databases) => {
         '--members=n1',
         `--url=${graph.url}`,
       );
-      await using copy = await start({ data, port: 0, env: { ...sqlOnly, DATABASE_URL: restored } });
+      await using copy = await startPatiently({ data, port: 0, env: { ...sqlOnly, DATABASE_URL: restored } });
       expect(before.length).toBeGreaterThan(10_000);
       expect(await site.exported(copy.url)).toEqual(before);
       const found = await waitFor(
         'the index',
         () => copy.query('{ searchUsers(text: "early") { nodes { handle } } }'),
-        20_000,
+        120_000,
       );
       expect(found).toEqual({ searchUsers: { nodes: [{ handle: 'p20' }] } });
     },

@@ -38,7 +38,7 @@ await describeEveryStore('a store', (databases) => {
       // Making a counterexample smaller would take many databases, and longer than the test may.
       { numRuns: 8, seed, endOnFailure: true },
     );
-  }, 120_000);
+  });
 });
 
 async function materializeInPieces(store: GraphStore, entries: readonly AppliedEntry[], sizes: readonly number[]) {

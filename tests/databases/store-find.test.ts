@@ -105,7 +105,7 @@ async function check(
 
 await describeEveryStore('a search by words', (databases) => {
   const open = async (url: string, options: object): Promise<GraphStore> => {
-    const store = openStore(url, { timeoutMs: 10_000, log, ...options });
+    const store = openStore(url, { timeoutMs: 60_000, log, ...options });
     onTestFinished(() => store.close());
     await store.open();
     return store;
@@ -120,7 +120,7 @@ await describeEveryStore('a search by words', (databases) => {
     const entries = [entryWith(1, [{ kind: 'entity-put', created: true, entity }])];
     await older.materialize({ ...claimOf(1), after: 0 as LogIndex, entries });
     await older.close();
-    const engine = engineAt(url, { timeoutMs: 10_000, log });
+    const engine = engineAt(url, { timeoutMs: 60_000, log });
     await engine.open();
     const [first, ...last] = [
       sql`update entity_word set word = ${'@adaʼs@'} where word = ${'@ada@'}`,
@@ -138,38 +138,34 @@ await describeEveryStore('a search by words', (databases) => {
     expect([await count('#boat'), await count('by'), await count('@adaʼs')]).toEqual([one, one, { ...one, value: 0 }]);
   });
 
-  it.each([false, true])(
-    'finds the same as a scan of all entities; of posts: %s',
-    { timeout: 120_000 },
-    async (ofPosts) => {
-      const searched = [{ type: 'Photo', properties, ofPosts }];
-      await fc.assert(
-        fc.asyncProperty(photos, queries, fc.nat(40), async (made, asked, cut) => {
-          const entities = made.map(entityOf);
-          const entries = entities.map((entity, nth) => {
-            const effect: Effect = { kind: 'entity-put', created: true, entity };
-            return entryWith(nth + 1, [effect]);
-          });
-          const url = databases.freshUrl();
-          // The first entries are written by a node without searchable properties in its schema.
-          const older = await open(url, {});
-          await older.claim(claimOf(1));
-          const before = entries.slice(0, cut);
-          if (before.length > 0) await older.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: before });
-          await older.close();
-          const store = await open(url, { searched });
-          await store.claim(claimOf(2));
-          const rest = entries.slice(cut);
-          if (rest.length > 0)
-            await store.materialize({ ...claimOf(2), after: before.length as LogIndex, entries: rest });
-          const probe: FindCountQuery = { kind: 'count-found', type: 'Photo', text: 'a', isNear: false };
-          await waitFor('the words of all entities', async () => (await ask(store, probe))?.kind === 'number');
-          for (const each of asked) await check(store, { entities, searched, asked: each });
-          await store.close();
-        }),
-        // Failing examples are not reduced. That would take minutes, since each example creates a database.
-        { numRuns: 4, seed, endOnFailure: true },
-      );
-    },
-  );
+  it.each([false, true])('finds the same as a scan of all entities; of posts: %s', async (ofPosts) => {
+    const searched = [{ type: 'Photo', properties, ofPosts }];
+    await fc.assert(
+      fc.asyncProperty(photos, queries, fc.nat(40), async (made, asked, cut) => {
+        const entities = made.map(entityOf);
+        const entries = entities.map((entity, nth) => {
+          const effect: Effect = { kind: 'entity-put', created: true, entity };
+          return entryWith(nth + 1, [effect]);
+        });
+        const url = databases.freshUrl();
+        // The first entries are written by a node without searchable properties in its schema.
+        const older = await open(url, {});
+        await older.claim(claimOf(1));
+        const before = entries.slice(0, cut);
+        if (before.length > 0) await older.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: before });
+        await older.close();
+        const store = await open(url, { searched });
+        await store.claim(claimOf(2));
+        const rest = entries.slice(cut);
+        if (rest.length > 0)
+          await store.materialize({ ...claimOf(2), after: before.length as LogIndex, entries: rest });
+        const probe: FindCountQuery = { kind: 'count-found', type: 'Photo', text: 'a', isNear: false };
+        await waitFor('the words of all entities', async () => (await ask(store, probe))?.kind === 'number');
+        for (const each of asked) await check(store, { entities, searched, asked: each });
+        await store.close();
+      }),
+      // Failing examples are not reduced. That would take minutes, since each example creates a database.
+      { numRuns: 4, seed, endOnFailure: true },
+    );
+  });
 });

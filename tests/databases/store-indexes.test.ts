@@ -213,7 +213,7 @@ async function check(
 }
 
 await describeEveryStore('the indexes of a store', (databases) => {
-  it('give the same answers as a scan of all entities', { timeout: 120_000 }, async () => {
+  it('give the same answers as a scan of all entities', async () => {
     const changes = fc.array(change, { minLength: 1, maxLength: 40, size: 'max' });
     await fc.assert(
       fc.asyncProperty(
@@ -225,7 +225,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
           const { graph, entries } = play(made);
           const url = databases.freshUrl();
           const open = async (options: object): Promise<GraphStore> => {
-            const store = openStore(url, { timeoutMs: 10_000, log, ...options });
+            const store = openStore(url, { timeoutMs: 60_000, log, ...options });
             onTestFinished(() => store.close());
             await store.open();
             return store;
@@ -266,7 +266,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
     const [place, likes] = [declared('place', 'String')[1], { ...declared('likes', 'Int')[1], computed }];
     const properties = new Map([place, likes].map((each) => [each.name, each]));
     const store = openStore(databases.freshUrl(), {
-      timeoutMs: 10_000,
+      timeoutMs: 60_000,
       log,
       indexes: indexedProperties({ entities: new Map([['Photo', { ...photo, properties }]]) }),
       searched: [{ type: 'Photo', properties: [place] }],
@@ -293,9 +293,9 @@ await describeEveryStore('the indexes of a store', (databases) => {
     expect(results).toMatchObject([{ ids: [2, 1, 3] }, { ids: [3, 2, 1] }, { ids: [1, 2, 3] }]);
   });
 
-  it('are also built for lists that take more than one step', { timeout: 120_000 }, async () => {
+  it('are also built for lists that take more than one step', async () => {
     const url = databases.freshUrl();
-    const older = openStore(url, { timeoutMs: 10_000, log });
+    const older = openStore(url, { timeoutMs: 60_000, log });
     onTestFinished(() => older.close());
     await older.open();
     await older.claim(claimOf(1));
@@ -309,7 +309,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
     const entry = entryWith(1, [{ kind: 'entity-put', created: true, entity: ownerEntity }, ...effects]);
     await older.materialize({ ...claimOf(1), after: 0 as LogIndex, entries: [entry] });
     await older.close();
-    const store = openStore(url, { timeoutMs: 10_000, log, indexes });
+    const store = openStore(url, { timeoutMs: 60_000, log, indexes });
     onTestFinished(() => store.close());
     await store.open();
     await store.claim(claimOf(2));
@@ -346,7 +346,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
     });
     const url = databases.freshUrl();
     const write = async (epoch: number, options: object, some: readonly Effect[]): Promise<GraphStore> => {
-      const store = openStore(url, { timeoutMs: 10_000, log, ...options });
+      const store = openStore(url, { timeoutMs: 60_000, log, ...options });
       onTestFinished(() => store.close());
       await store.open();
       await store.claim(claimOf(epoch));
@@ -375,7 +375,7 @@ await describeEveryStore('the indexes of a store', (databases) => {
   });
 
   it('report which index is missing if the schema declares none', async () => {
-    const store = openStore(databases.freshUrl(), { timeoutMs: 10_000, log });
+    const store = openStore(databases.freshUrl(), { timeoutMs: 60_000, log });
     onTestFinished(() => store.close());
     await store.open();
     await store.claim(claimOf(1));

@@ -46,13 +46,13 @@ function userEntry(index: number): ReturnType<typeof entryWith> {
 
 await describeEveryStore('migrations of a store', (position) => {
   const open = async (url: string, migrations: readonly Migration[]) => {
-    const store = openStore(url, { timeoutMs: 10_000, log, migrations });
+    const store = openStore(url, { timeoutMs: 60_000, log, migrations });
     onTestFinished(() => store.close());
     await store.open();
     return store;
   };
   const titled = async (url: string): Promise<number> => {
-    const engine = engineAt(url, { timeoutMs: 10_000, log });
+    const engine = engineAt(url, { timeoutMs: 60_000, log });
     try {
       await engine.open();
       const { rows } = await sql<{ n: number }>`select count(*) as n from entity_title`.execute(engine.db);

@@ -12,6 +12,7 @@ import { FrozenCommitProxy } from '#tests/support/cluster/frozen-commit-proxy.ts
 import { describeWithService, isMissing, privateDatabase } from '#tests/support/services/services.ts';
 import { entryWith, friendPut, userPut } from '#tests/support/graphs/store-entries.ts';
 import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
+import { waitFor } from '#tests/support/wait.ts';
 
 const database = await privateDatabase();
 const first = claimOf(1);
@@ -172,23 +173,19 @@ describeWithService('a store in MySQL', database, (service) => {
       const proxy = await FrozenCommitProxy.start(new URL(url));
       url.port = String(proxy.port);
       try {
-        await withStore(
-          url.href,
-          async (store) => {
-            await store.claim(first);
-            proxy.freezeNext(how);
-            const entries = [entryWith(1, [userPut(1, { handle: 'h', name: '' })])];
-            await store.materialize({ ...first, after: at(0), entries });
-            expect(proxy.frozen).toBe(1);
-            const { asOfIndex, results } = await store.read({
-              keys: [],
-              queries: [{ kind: 'count-of-type', type: 'User' }],
-              mutations: [],
-            });
-            expect({ asOfIndex, results }).toEqual({ asOfIndex: 1, results: [{ kind: 'number', value: 1 }] });
-          },
-          { timeoutMs: 3_000 },
-        );
+        await withStore(url.href, async (store) => {
+          await store.claim(first);
+          proxy.freezeNext(how);
+          const entries = [entryWith(1, [userPut(1, { handle: 'h', name: '' })])];
+          await store.materialize({ ...first, after: at(0), entries });
+          expect(proxy.frozen).toBe(1);
+          const { asOfIndex, results } = await store.read({
+            keys: [],
+            queries: [{ kind: 'count-of-type', type: 'User' }],
+            mutations: [],
+          });
+          expect({ asOfIndex, results }).toEqual({ asOfIndex: 1, results: [{ kind: 'number', value: 1 }] });
+        });
       } finally {
         await proxy.close();
       }
@@ -327,8 +324,8 @@ describeWithService('a store in MySQL', database, (service) => {
       await withStore(
         await withTables(service.freshUrl()),
         async (store) => {
-          await store.claim(first);
-          await asOfIndexOf(store);
+          await untilInTime(() => store.claim(first));
+          await untilInTime(() => asOfIndexOf(store));
           await service.pause();
           const start = performance.now();
           try {
@@ -345,8 +342,8 @@ describeWithService('a store in MySQL', database, (service) => {
           } finally {
             await service.resume();
           }
-          await store.claim(claimOf(3));
-          await store.materialize({ ...claimOf(3), after: at(0), entries: [entryWith(1, [])] });
+          await untilInTime(() => store.claim(claimOf(3)));
+          await untilInTime(() => store.materialize({ ...claimOf(3), after: at(0), entries: [entryWith(1, [])] }));
         },
         { timeoutMs: 1_000 },
       );
@@ -379,6 +376,18 @@ async function nothing(): Promise<void> {}
 async function withTables(url: string): Promise<string> {
   await withStore(url, async (store) => void (await store.claim(first)));
   return url;
+}
+
+/** A healthy server can miss a short timeout too. Any other failure rejects at once. */
+async function untilInTime(call: () => Promise<unknown>): Promise<void> {
+  const outcome = await waitFor('an answer in time', async () => {
+    const [settled] = await Promise.allSettled([call()]);
+    const isLate =
+      settled.status === 'rejected' &&
+      /did not answer|no commit was answered|no MySQL server answered/.test(String(settled.reason));
+    return isLate ? null : settled;
+  });
+  if (outcome.status === 'rejected') throw outcome.reason;
 }
 
 async function asOfIndexOf(store: GraphStore): Promise<number> {

@@ -53,5 +53,5 @@ await describeEveryPrivateStore('a search among many', (databases) => {
       },
       { timeoutMs: 60_000 },
     );
-  }, 120_000);
+  });
 });

@@ -7,7 +7,7 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { checkCommand } from '#server/command-line/check-command.ts';
 import { status } from '#server/command-line/cluster-commands.ts';
 import { exportGraph } from '#server/files/transfer/export-graph.ts';
-import { startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 import { importEdges, importGraph } from '#tests/support/graphs/import-graph.ts';
 import { formerRelease, readFixture } from '#tests/support/stored-data/data-fixture.ts';
 import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
@@ -15,7 +15,7 @@ import { unpackProgram } from '#tests/support/stored-data/program-copy.ts';
 test('nodes of the former release can be imported into, exported from, checked and shown', async () => {
   const old = unpackProgram(readFixture(formerRelease).program);
   const folder = testFolder();
-  const cluster = await startCluster({ nodes: 1, program: old.program });
+  const cluster = await startSteadyCluster({ nodes: 1, program: old.program });
   onTestFinished(() => cluster.stop());
   const { urls } = cluster;
   const edges = join(folder, 'edges.csv');

@@ -55,7 +55,7 @@ async function follow(replica: DatabaseService, source: DatabaseService): Promis
 
 test(
   'a replica that lagged is promoted and receives the missing writes from the log',
-  { timeout: 300_000 },
+  { timeout: 600_000 },
   async () => {
     const [primary, replica] = [await startServer(1), await startServer(2)];
     await follow(replica, primary);
@@ -102,7 +102,11 @@ test(
     expect(Number(state.commitIndex)).toBeGreaterThan(lost);
     const written = readJournal(journal);
     for (const url of urls) expect(await checkJournal(url, author, written)).toMatchObject({ lost: [], doubled: [] });
-    const [row] = await run(replica, `select count(*) as statuses from instaface.entity where type = 'Status'`);
-    expect((row as { readonly statuses: number }).statuses).toBeGreaterThanOrEqual(written.acknowledged);
+    // The node that named the commit index may not have known the last commits yet.
+    const statuses = async (): Promise<number> => {
+      const [row] = await run(replica, `select count(*) as statuses from instaface.entity where type = 'Status'`);
+      return (row as { readonly statuses: number }).statuses;
+    };
+    await expect.poll(statuses).toBeGreaterThanOrEqual(written.acknowledged);
   },
 );

@@ -115,7 +115,7 @@ async function idsOf(where: string): Promise<readonly string[]> {
   return (data as { tools: { nodes: { id: string }[] } }).tools.nodes.map(({ id }) => id).toSorted();
 }
 
-test('a bulk mutation acts on what meets its conditions at its commit', { timeout: 180_000 }, async () => {
+test('a bulk mutation acts on what meets its conditions at its commit', async () => {
   const seen = { repeated: 0, notRepeated: 0 };
   for (let round = 1; round <= 120; round++) {
     for (let left = random.between(1, 3); left > 0; left--) await changeSomething();

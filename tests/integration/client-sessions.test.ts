@@ -22,7 +22,7 @@ test('a live query follows who is signed in, also across a new password', async 
     { query: me },
     { next: ({ data }) => (shown = data), error: (error) => (shown = error), complete: () => undefined },
   );
-  const shows = (data: unknown) => expect.poll(() => shown, { timeout: 10_000 }).toEqual(data);
+  const shows = (data: unknown) => expect.poll(() => shown).toEqual(data);
   await shows({ me: null });
   await expect(client.signIn('ada', 'a wrong one')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
   await client.signIn('ada', password);

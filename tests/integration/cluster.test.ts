@@ -307,7 +307,8 @@ describe('a cluster that loses its leader', () => {
             });
             if (answer === null) continue;
             acknowledged.set(handle, idOf(answer));
-            if (first === 0) first = answer.commit.index;
+            // A slow node may answer an earlier commit after another node has answered a later one.
+            if (first === 0 || answer.commit.index < first) first = answer.commit.index;
             last = Math.max(last, answer.commit.index) as LogIndex;
             break;
           }
@@ -372,12 +373,22 @@ describe('a cluster that loses its leader', () => {
     const answer = await createUntilAnswered(next, 'together-again');
     expect(await handleOf(leader, idOf(answer), { atLeast: answer.commit.index })).toBe('together-again');
   });
+});
 
+describe('a leader', () => {
   test('distinguishes unknown outcomes from certain refusals when it has no majority', async () => {
+    // It must still lead when the first mutation without a majority arrives. The deadline is the default one.
+    const cluster = await InProcessCluster.startSteady({ timings: { mutationDeadlineMs: 1_800 } });
+    onTestFinished(async () => {
+      await cluster.close();
+      expect(cluster.ends).toEqual([]);
+    });
     const leader = await cluster.leader();
     const others = cluster.running.filter((node) => node !== leader);
     const id = idOf(await createUntilAnswered(leader, 'with-a-majority'));
-    await Promise.all(others.map((node) => leader.setPlugged(node.nodeId, false)));
+    // The first read of a node after its start needs a majority.
+    await handleOf(leader, id, { deadlineMs: inTimeMs });
+    await Promise.all(others.map((node) => node.setPlugged(node.nodeId, false)));
     const key = v7();
     const started = performance.now();
     await expect(createUser(leader, 'perhaps', key)).rejects.toMatchObject({
@@ -392,7 +403,7 @@ describe('a cluster that loses its leader', () => {
     await expect(handleOf(leader, id, { consistency: 'LINEARIZABLE', deadlineMs: 300 })).rejects.toMatchObject({
       code: 'NO_LEADER',
     });
-    await Promise.all(others.map((node) => leader.setPlugged(node.nodeId, true)));
+    await Promise.all(others.map((node) => node.setPlugged(node.nodeId, true)));
     const answer = await createUntilAnswered(await cluster.leader(), 'perhaps', key);
     expect(idOf(answer)).toBeGreaterThan(0);
     // Its handle would be taken if the refused mutation had taken effect.

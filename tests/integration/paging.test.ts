@@ -2,7 +2,7 @@
 // without indexes in memory, as an operator and under rules. Each page is compared with the specification's algorithm on the whole list.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Operations } from '#server/client/operations.ts';
-import { start } from '#server/embedded/start.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { prefixLengthMax } from '#server/gateway/resolvers/pages.ts';
 import { drawer } from '#server/gateway/testing/answer-comparison.ts';
 
@@ -95,14 +95,14 @@ describe.each([
   { source: 'memory', indexes: '1', length: 300 },
   { source: 'SQL', indexes: '0', length: prefixLengthMax + 300 },
 ])('from $source', ({ indexes, length }) => {
-  let graph: Awaited<ReturnType<typeof start>>;
+  let graph: Awaited<ReturnType<typeof startPatiently>>;
   beforeAll(async () => {
     const env = {
       INSTAFACE_MEMORY_INDEXES: indexes,
       INSTAFACE_READ_DEADLINE_MS: '60000',
       INSTAFACE_DATABASE_TIMEOUT_MS: '60000',
     };
-    graph = await start({ memory: true, social: false, schema, env });
+    graph = await startPatiently({ memory: true, social: false, schema, env });
     const [from] = await write(graph, [{ createChat: { name: 'main' } }, { createPerson: { name: 'ada' } }]);
     const draw = drawer(1);
     const added = (type: string) => (to: string) => ({ addAssociation: { from, type, to, time: iso(draw(200)) } });

@@ -16,12 +16,16 @@ import { steadyTimings } from './steady-timings.ts';
 export const { declarations: ownDeclarations } = readNodeSchema();
 
 /** Tests of other things than deadlines must not fail on a busy machine. */
-const longTimeouts = { mutationDeadlineMs: 15_000, readDeadlineMs: 15_000 };
+const longTimeouts = { mutationDeadlineMs: 15_000, readDeadlineMs: 15_000, databaseTimeoutMs: 60_000 };
+/** The first leader is ready when it has opened the database and created its tables. */
+const leaderMsMax = 90_000;
+
+const isReadyLeader = (node: InstafaceNode): boolean => node.raftStatus().role === 'LEADER' && node.health().ready;
 
 export interface ClusterOptions {
   readonly databaseUrl?: string;
   readonly limits?: Partial<Config['limits']>;
-  /** Default: deadlines of 15 s, and otherwise those of a node. */
+  /** Default: deadlines of 15 s, 60 s for the database, and otherwise those of a node. */
   readonly timings?: Partial<Config['timings']>;
   readonly wrapStore?: (store: GraphStore, node: string) => GraphStore;
   /** Whether a node can reach the database. By default it depends on the kind of database; SQLite has no such check. */
@@ -67,7 +71,10 @@ export class InProcessCluster {
 
   /** Starts a cluster with `steadyTimings`, and waits until every node knows the leader. */
   static async startSteady(options: ClusterOptions = {}): Promise<InProcessCluster> {
-    const cluster = await InProcessCluster.start({ ...options, timings: { ...steadyTimings, ...options.timings } });
+    const cluster = await InProcessCluster.start({
+      ...options,
+      timings: { ...steadyTimings, ...longTimeouts, ...options.timings },
+    });
     if (options.isReadySoon !== false) await cluster.followers();
     return cluster;
   }
@@ -135,21 +142,19 @@ export class InProcessCluster {
   }
 
   /** A node that leads and is ready, among the given ones. */
-  leader(among: () => readonly InstafaceNode[] = () => this.running, boundMs?: number): Promise<InstafaceNode> {
-    return waitFor(
-      'a leader',
-      () => among().find((node) => node.raftStatus().role === 'LEADER' && node.health().ready) ?? null,
-      boundMs,
-    );
+  leader(among: () => readonly InstafaceNode[] = () => this.running, boundMs = leaderMsMax): Promise<InstafaceNode> {
+    return waitFor('a leader', () => among().find(isReadyLeader) ?? null, boundMs);
   }
 
-  async followers(): Promise<readonly InstafaceNode[]> {
-    const leader = await this.leader();
-    const followers = this.running.filter((node) => node !== leader);
-    await Promise.all(
-      followers.map((node) => waitFor(`${node.nodeId} to be ready`, () => node.health().leader === leader.nodeId)),
-    );
-    return followers;
+  /** The other nodes, once they all know the same ready leader. */
+  followers(): Promise<readonly InstafaceNode[]> {
+    const look = (): readonly InstafaceNode[] | null => {
+      const leader = this.running.find(isReadyLeader);
+      if (leader === undefined) return null;
+      const followers = this.running.filter((node) => node !== leader);
+      return followers.every((node) => node.health().leader === leader.nodeId) ? followers : null;
+    };
+    return waitFor('a leader that all nodes know', look, leaderMsMax);
   }
 
   async close(): Promise<void> {
