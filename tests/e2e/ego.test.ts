@@ -40,9 +40,9 @@ async function pointAt(page: Page, who: 'somebody' | 'nobody'): Promise<{ readon
 }
 
 describeWithService('the picture of a person among friends', findChromium(), (chromium: ChromiumService) => {
-  const suite = serveSuite(chromium, writeWideGraph);
+  const suite = serveSuite(chromium, writeWideGraph, { nodes: 1 });
 
-  const address = (search: string): string => `${suite.cluster.urls[1]}/u/${suite.graph.hub}?view=graph${search}`;
+  const address = (search: string): string => `${suite.cluster.urls[0]}/u/${suite.graph.hub}?view=graph${search}`;
 
   it.each(sizes)(
     'is the same for the same address, $width pixels wide, whether people moved to their positions or not',
@@ -186,7 +186,7 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
 
   it('adds new friendships when the reader asks for them', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
-    const url = suite.cluster.urls[1] ?? '';
+    const url = suite.cluster.urls[0] ?? '';
     const [, one, other] = suite.graph.friends;
     await page.goto(`${url}/u/${one}?view=graph`);
     const count = page.getByText(/^\d+ people, \d+ friendships$/);
