@@ -2,7 +2,7 @@
 // to be added, and Chromium; the page is compared with the answers of the nodes.
 import { afterAll, expect, it } from 'vitest';
 import { NodeProcess } from '#server/command-line/start/node-process.ts';
-import { askForData } from '../support/cluster/cluster-process.ts';
+import { askForData, healthOf } from '../support/cluster/cluster-process.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
@@ -59,6 +59,8 @@ describeWithService('the members of the cluster', findChromium(), (chromium: Chr
     await waitFor(`${next} to lead`, async () => (await members()).startsWith(`${next} leads`));
 
     fourth = await startFourth();
+    // The page waits only ten seconds for an answer, and the start of a node may take longer.
+    await healthOf(fourth);
     await dialog.getByLabel('Name').fill('n4');
     await dialog.getByLabel('Address for the other nodes').fill('nowhere');
     await dialog.getByLabel('Address for clients').fill(fourth.url);

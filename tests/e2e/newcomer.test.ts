@@ -13,7 +13,6 @@ import { serveSuite, startBoundMs } from './served-client.ts';
 const picture = fileURLToPath(new URL('../../web/pictures/person.png', import.meta.url));
 const password = 'correct horse battery';
 const question = 'Shall we meet at the harbour?';
-const bound = { timeout: 180_000 };
 
 async function writeBob(url: string) {
   const bob = connect([url]);
@@ -52,7 +51,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await signUp();
   }, startBoundMs);
 
-  it('gets people to befriend, and accepts a request from its notification', bound, async () => {
+  it('gets people to befriend, and accepts a request from its notification', async () => {
     await page.getByRole('region', { name: 'People to befriend' }).getByRole('button', { name: 'Add' }).waitFor();
     await checkEveryLook(page);
     const bob = suite.graph;
@@ -67,7 +66,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await page.keyboard.press('Escape');
   });
 
-  it('replies with a mention and a picture, and sees no engine', bound, async () => {
+  it('replies with a mention and a picture, and sees no engine', async () => {
     await press('Like, 0 likes');
     await follow('Reply');
     await expectFocus('textarea');
@@ -109,7 +108,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await expectFocus('main');
   });
 
-  it('crops her picture, which the graph then shows', bound, async () => {
+  it('crops her picture, which the graph then shows', async () => {
     await follow('Settings');
     const halves: string = await page.evaluate(`{
       const context = document.createElement('canvas').getContext('2d');
@@ -132,7 +131,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await checkEveryLook(page);
   });
 
-  it('mutes and blocks, and takes both back in her settings', bound, async () => {
+  it('mutes and blocks, and takes both back in her settings', async () => {
     await page.goto(`${suite.cluster.urls[0]}/@bob`);
     await press('Mute');
     await page.getByRole('button', { name: 'Unmute' }).waitFor();
@@ -152,7 +151,7 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
     await expectFocus('section');
   });
 
-  it('deletes her account with her statuses, and imports them here and elsewhere', bound, async () => {
+  it('deletes her account with her statuses, and imports them here and elsewhere', async () => {
     const all =
       '{ statuses { nodes { text pictures author { handle picture } inReplyTo { text } likedBy { totalCount } } } }';
     const before = await suite.graph.query(all);

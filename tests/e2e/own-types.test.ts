@@ -13,7 +13,7 @@ const boundMs = 180_000;
 const create = 'mutation ($input: CreateEntityInput!) { createEntity(input: $input) { entity { id } } }';
 
 describeWithService('the client beside types of an app', findChromium(), (chromium: ChromiumService) => {
-  it('shows them, and nothing about people if the app has none', { timeout: boundMs }, async () => {
+  it('shows them, and nothing about people if the app has none', async () => {
     const folder = testFolder();
     const schema = join(folder, 'shop.graphql');
     writeFileSync(schema, 'type Product @entity(key: "code") { code: String! } type Order @entity { total: Int }');
@@ -58,7 +58,7 @@ describeWithService('the client beside types of an app', findChromium(), (chromi
     expect(await askForData(url, '{ product(code: "example") { code } }')).toEqual({ product: { code: 'example' } });
   });
 
-  it('lets a newcomer sign up as a person of the app that `init` writes', { timeout: boundMs }, async () => {
+  it('lets a newcomer sign up as a person of the app that `init` writes', async () => {
     const schema = join(import.meta.dirname, '../../docs/starter-app/instaface.graphql');
     const env = { INSTAFACE_SCHEMA: schema, INSTAFACE_SOCIAL: '0', INSTAFACE_ACCOUNTS: '1' };
     const served = await serveClient(chromium, { nodes: 1, env });
@@ -80,7 +80,7 @@ describeWithService('the client beside types of an app', findChromium(), (chromi
     await page.getByRole('link', { name: 'My first note' }).waitFor();
   });
 
-  it('shows no replies if the app declares `replies` as something else', { timeout: boundMs }, async () => {
+  it('shows no replies if the app declares `replies` as something else', async () => {
     const folder = testFolder();
     const schema = join(folder, 'forum.graphql');
     writeFileSync(schema, 'extend type Status { replies: Int }');

@@ -123,7 +123,7 @@ describeWithService('the playground', findChromium(), (chromium: ChromiumService
     await first.page.keyboard.press('Control+Home');
     await first.page.keyboard.type('# written here\n');
     await waitFor('the address to follow', () =>
-      unpacked(new URL(first.page.url()).searchParams.get('q')).includes('# written here'),
+      unpacked(new URL(first.page.url()).searchParams.get('q')).includes('# written here\n'),
     );
     const second = await visit(new URL(first.page.url()).pathname + new URL(first.page.url()).search);
     await expect.poll(() => written(second.page)).toContain('# written here');

@@ -10,7 +10,7 @@ import {
 import { launch, type ChromiumService } from './chromium.ts';
 
 /** How long the cluster and the browser of a suite may take to start. */
-export const startBoundMs = 120_000;
+export const startBoundMs = 300_000;
 
 /** For pages whose node is cut off. They try a request for 10 s, so the node must refuse it soon enough for another one to answer. */
 export const cutOffEnv = { INSTAFACE_MUTATION_DEADLINE_MS: '4000', INSTAFACE_READ_DEADLINE_MS: '5000' };

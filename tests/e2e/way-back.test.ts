@@ -8,7 +8,7 @@ import { connect } from '#server/client/client.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
-import { serveClient } from './served-client.ts';
+import { serveClient, startBoundMs } from './served-client.ts';
 
 const [password, next] = ['correct horse battery', 'another long phrase'];
 const functions = `
@@ -91,6 +91,8 @@ describeWithService('a person without their password', findChromium(), (chromium
     const link = await mailed(1);
     const leader = await cluster.leader();
     await leader.kill();
+    // The form gives up after ten seconds.
+    await cluster.leader(startBoundMs);
     await page.goto(link);
     await send('Set the password', { 'New password': next });
     await openAccount('Ada');

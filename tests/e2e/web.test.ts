@@ -1,7 +1,7 @@
 // Goal: the client works in a real browser with a real cluster. Method: three node processes, Chromium, mouse and keyboard; the page is
 // compared with the answers of each node.
 import { expect, it } from 'vitest';
-import { askForData } from '../support/cluster/cluster-process.ts';
+import { askForData, askUntilAnswered } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
 import {
@@ -15,8 +15,8 @@ import {
 } from './chromium.ts';
 import { firstLoadBytes, firstLoadScriptBytes } from './first-load.ts';
 import { nodesByThemselves, nodesOnPage } from './cluster-page.ts';
-import { cutOffEnv, serveSuite } from './served-client.ts';
-import { writeSmallGraph } from './small-graph.ts';
+import { cutOffEnv, serveSuite, type ServedSuite } from './served-client.ts';
+import { writeSmallGraph, type SmallGraph } from './small-graph.ts';
 import { untilLaterCodeIsLoaded } from './later-code.ts';
 
 /** Every page is checked by axe. */
@@ -38,11 +38,7 @@ interface LinkReport {
   readonly connected: boolean;
 }
 
-describeWithService('the web client', findChromium(), (chromium: ChromiumService) => {
-  // An election begins after one second, or two, which leaves time within `newLeaderBoundMs`.
-  const env = { ...cutOffEnv, INSTAFACE_ELECTION_TIMEOUT_TICKS: '40' };
-  const suite = serveSuite(chromium, writeSmallGraph, { env });
-
+function stepsOf(suite: ServedSuite<SmallGraph>) {
   const person = (index: number) => {
     const found = suite.graph.people[index];
     if (found === undefined) throw new Error(`the small graph has no person ${index}`);
@@ -68,6 +64,13 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
       );
       return answers.every(({ of }) => of.list.totalCount === wanted);
     });
+
+  return { person, visit, everyNodeAnswers };
+}
+
+describeWithService('the web client', findChromium(), (chromium: ChromiumService) => {
+  const suite = serveSuite(chromium, writeSmallGraph, { env: cutOffEnv });
+  const { person, visit, everyNodeAnswers } = stepsOf(suite);
 
   it.each(looks)(
     'opens every page without errors in a new browser, $viewport.width pixels wide, $colorScheme and then $otherScheme',
@@ -213,59 +216,6 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
     await close();
   });
 
-  it('unplugs the leader by its switch, shows the next one, and plugs it in again', async () => {
-    const old = await suite.cluster.leader();
-    const oldId = old.options.id;
-    const { page, troubles, close } = await visit({
-      at: old.url,
-      path: `/s/${suite.graph.statuses[8]}`,
-      actingAs: 0,
-    });
-    // The status is now in the node's memory. Once unplugged, the node can serve only what it has there.
-    await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).waitFor();
-    await page.getByRole('link', { name: 'Cluster', exact: true }).click();
-    const agrees = () =>
-      waitFor('the table to say what each node says of itself', async () => {
-        const [shown, own] = [await nodesOnPage(page), await nodesByThemselves(suite.cluster)];
-        return JSON.stringify(shown) === JSON.stringify(own);
-      });
-    await page.locator(`[data-node=${oldId}][data-status=leader]`).waitFor();
-    await agrees();
-    const oldTerm = Number(await page.locator(`[data-node-row=${oldId}] [data-cell=term]`).innerText());
-
-    const plug = page.getByRole('switch', { name: `${oldId} plugged in` });
-    await plug.click();
-    // The switch changes with the next frame that is drawn.
-    await page.getByRole('switch', { name: `${oldId} plugged in`, checked: false }).waitFor();
-    const next = page.locator(`[data-status=leader]:not([data-node=${oldId}])`);
-    await next.waitFor({ timeout: newLeaderBoundMs });
-    await page.locator(`[data-node=${oldId}][data-status=unreachable]`).waitFor();
-    await page.getByText(`${oldId} is unplugged. You are connected to`).waitFor();
-    await agrees();
-    const nextId = await next.getAttribute('data-node');
-    expect(Number(await page.locator(`[data-node-row=${nextId}] [data-cell=term]`).innerText())).toBeGreaterThan(
-      oldTerm,
-    );
-
-    // The unplugged node refuses the like, so the page sends it to another one.
-    await page.goto(`${old.url}/s/${suite.graph.statuses[8]}?via=${oldId}`);
-    await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).click();
-    await page.locator('.toast-ok').getByText('Liked').waitFor();
-    await page.getByRole('button', { name: 'Like, 2 likes', pressed: true }).waitFor();
-
-    await page.goto(`${old.url}/cluster`);
-    await plug.click();
-    await page.locator(`[data-node=${oldId}][data-status=follower]`).waitFor();
-    await waitFor('it to have caught up', async () => {
-      return (await page.locator(`[data-node-row=${oldId}] [data-cell=lag]`).innerText()) === '0';
-    });
-    await page.getByText(new RegExp(`${nextId} is the leader; 2 of 2 followers connected`)).waitFor();
-    await agrees();
-    await everyNodeAnswers(`{ of: status(id: "${suite.graph.statuses[8]}") { list: likedBy { totalCount } } }`, 2);
-    expect(troubles).toEqual([]);
-    await close();
-  });
-
   it('cuts one direction of a link beside the ring, shows it there, and joins it again', async () => {
     const [one] = await suite.cluster.followers();
     if (one === undefined) throw new Error('no follower');
@@ -399,5 +349,71 @@ describeWithService('the web client', findChromium(), (chromium: ChromiumService
   it('keeps its first load below the size limit', () => {
     expect(firstLoadBytes()).toBeLessThanOrEqual(firstLoadBytesMax);
     expect(firstLoadScriptBytes()).toBeLessThanOrEqual(firstLoadScriptBytesMax);
+  });
+});
+
+describeWithService('the web client with quick elections', findChromium(), (chromium: ChromiumService) => {
+  // An election begins after one second, or two, which leaves time within `newLeaderBoundMs`.
+  const env = { ...cutOffEnv, INSTAFACE_ELECTION_TIMEOUT_TICKS: '40' };
+  const suite = serveSuite(chromium, writeSmallGraph, { env });
+  const { visit, everyNodeAnswers } = stepsOf(suite);
+
+  it('unplugs the leader by its switch, shows the next one, and plugs it in again', async () => {
+    const old = await suite.cluster.leader();
+    const oldId = old.options.id;
+    const { page, troubles, close } = await visit({
+      at: old.url,
+      path: `/s/${suite.graph.statuses[8]}`,
+      actingAs: 0,
+    });
+    // The status is now in the node's memory. Once unplugged, the node can serve only what it has there.
+    await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).waitFor();
+    await page.getByRole('link', { name: 'Cluster', exact: true }).click();
+    const agrees = () =>
+      waitFor('the table to say what each node says of itself', async () => {
+        const [shown, own] = [await nodesOnPage(page), await nodesByThemselves(suite.cluster)];
+        return JSON.stringify(shown) === JSON.stringify(own);
+      });
+    await page.locator(`[data-node-row=${oldId}]`).waitFor();
+    // Another node may have been elected while the page was loading.
+    await askUntilAnswered(old.url, `mutation { transferLeadership(to: "${oldId}") { term } }`);
+    await page.locator(`[data-node=${oldId}][data-status=leader]`).waitFor();
+    await agrees();
+    const oldTerm = Number(await page.locator(`[data-node-row=${oldId}] [data-cell=term]`).innerText());
+
+    const plug = page.getByRole('switch', { name: `${oldId} plugged in` });
+    await plug.click();
+    // The switch changes with the next frame that is drawn.
+    await page.getByRole('switch', { name: `${oldId} plugged in`, checked: false }).waitFor();
+    const next = page.locator(`[data-status=leader]:not([data-node=${oldId}])`);
+    await next.waitFor({ timeout: newLeaderBoundMs });
+    await page.locator(`[data-node=${oldId}][data-status=unreachable]`).waitFor();
+    await page.getByText(`${oldId} is unplugged. You are connected to`).waitFor();
+    await agrees();
+    const nextId = await next.getAttribute('data-node');
+    expect(Number(await page.locator(`[data-node-row=${nextId}] [data-cell=term]`).innerText())).toBeGreaterThan(
+      oldTerm,
+    );
+
+    // The unplugged node refuses the like, so the page sends it to another one.
+    await page.goto(`${old.url}/s/${suite.graph.statuses[8]}?via=${oldId}`);
+    await page.getByRole('button', { name: 'Like, 1 like', pressed: false }).click();
+    await page.locator('.toast-ok').getByText('Liked').waitFor();
+    await page.getByRole('button', { name: 'Like, 2 likes', pressed: true }).waitFor();
+
+    await page.goto(`${old.url}/cluster`);
+    await plug.waitFor();
+    // The other two hold an election whenever one of them stands still for a second.
+    const leaderId = (await suite.cluster.leader()).options.id;
+    await plug.click();
+    await page.locator(`[data-node=${oldId}][data-status=follower]`).waitFor();
+    await waitFor('it to have caught up', async () => {
+      return (await page.locator(`[data-node-row=${oldId}] [data-cell=lag]`).innerText()) === '0';
+    });
+    await page.getByText(new RegExp(`${leaderId} is the leader; 2 of 2 followers connected`)).waitFor();
+    await agrees();
+    await everyNodeAnswers(`{ of: status(id: "${suite.graph.statuses[8]}") { list: likedBy { totalCount } } }`, 2);
+    expect(troubles).toEqual([]);
+    await close();
   });
 });

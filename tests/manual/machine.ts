@@ -13,8 +13,8 @@ import { sharedPackage } from '#tests/support/installed-package.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import { root } from './examples.ts';
 
-/** On a machine that is busy with other tests. */
-export const stepMsMax = 90_000;
+/** It only ends a step that hangs. The longest one restarts three nodes, and `up` allows each of them a minute. */
+export const stepMsMax = 240_000;
 
 /** The Node of this test and the programs of the system, but no package of the clone. */
 export const systemPath = [dirname(process.execPath), ...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin']

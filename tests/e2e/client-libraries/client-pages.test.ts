@@ -12,7 +12,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import { findChromium } from '#tests/e2e/chromium.ts';
-import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { longestGap } from '#tests/support/cluster/longest-gap.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -50,7 +50,7 @@ describeWithService('pages of an app', findChromium(), (found) => {
     site = serve(app.pages);
     await new Promise<void>((resolve) => void site.listen(0, '127.0.0.1', resolve));
     writeFileSync(join(folder, 'secret'), secret);
-    cluster = await startCluster({
+    cluster = await startSteadyCluster({
       env: {
         INSTAFACE_JWT_SECRET_FILE: join(folder, 'secret'),
         INSTAFACE_JWT_ISSUER: issuer,

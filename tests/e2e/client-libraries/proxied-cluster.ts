@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 import { SignJWT } from 'jose';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { startCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
+import { startSteadyCluster, type TestCluster } from '#tests/support/cluster/cluster-process.ts';
 import { type NginxProgram, startProxy } from '#tests/support/services/nginx.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
@@ -27,7 +27,7 @@ export async function startProxiedCluster(nginx: NginxProgram): Promise<ProxiedC
   const folder = testFolder();
   const secret = randomBytes(64);
   writeFileSync(join(folder, 'secret'), secret.toString('base64'));
-  const cluster = await startCluster({
+  const cluster = await startSteadyCluster({
     env: {
       INSTAFACE_JWT_SECRET_FILE: join(folder, 'secret'),
       INSTAFACE_JWT_ISSUER: issuer,
