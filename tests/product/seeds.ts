@@ -21,7 +21,11 @@ export function testSeeds({
       const failures: unknown[] = [];
       for (let seed = first; Date.now() < endMs && failures.length < failuresMax; seed++) {
         const ofSeed = new Map<string, number>();
-        await play({ seed, seen: ofSeed }).catch((error: unknown) => failures.push(error));
+        await play({ seed, seen: ofSeed }).catch((error: unknown) => {
+          // The end of the run may be an hour away.
+          process.stdout.write(`${String(error)}\n`);
+          failures.push(error);
+        });
         process.stdout.write(`seed ${seed}: ${JSON.stringify(Object.fromEntries(ofSeed))}\n`);
       }
       if (failures.length > 0) throw new AggregateError(failures);

@@ -47,6 +47,8 @@ export const operationSteps = {
       if (hadSurplus) {
         await succeed(run, 'export', 'surplus.jsonl');
         await setSinglesAgain(run, draws);
+        // One commit cannot replace very many entries.
+        if (hasSurplus(run.graph)) throw new NotApplicable();
       }
       const { app, graph, site } = run;
       await succeed(run, 'export', 'graph.jsonl');
