@@ -61,8 +61,7 @@ async function expectNeverReady(databaseUrl: string, reason: RegExp): Promise<In
     'all nodes to give the reason',
     () => {
       const healths = cluster.running.map((node) => node.health());
-      expect(healths.filter(({ ready }) => ready)).toEqual([]);
-      return healths.every(({ code }) => code !== undefined) ? healths : null;
+      return healths.some(({ ready }) => ready) || healths.every(({ code }) => code !== undefined) ? healths : null;
     },
     90_000,
   ).then((healths) => expect(healths).toMatchObject([expected, expected, expected]));

@@ -36,6 +36,7 @@ test(
 
     // Until the old leader notices the loss of its quorum it appends the mutation, so the outcome is unknown.
     const codes: unknown[] = [];
+    const created: unknown[] = [];
     await waitFor(
       'the node to notice that it has no quorum',
       async () => {
@@ -44,8 +45,8 @@ test(
         const { data, errors } = await ask<Created>(survivor.url, create, {
           input: { handle: `lost.${codes.length}`, name: 'Lost', idempotencyKey },
         });
+        if (data?.createUser) created.push(data.createUser);
         expect(performance.now() - startedAtMs).toBeLessThan(answerBoundMs + 500);
-        expect(data?.createUser ?? null).toBeNull();
         const [error] = errors ?? [];
         const code = error?.extensions?.['code'];
         expect(['NO_QUORUM', 'OUTCOME_UNKNOWN']).toContain(code);
@@ -55,6 +56,7 @@ test(
       },
       20_000,
     );
+    expect(created).toEqual([]);
 
     const answer = await ask<{ user: { name: string } | null }>(survivor.url, read, { handle: 'kept' });
     expect(answer.errors).toBeUndefined();
