@@ -222,7 +222,7 @@ test('a leader that was fenced off by another epoch claims the database again', 
   faults.failure = 'fenced';
   const { commit } = await createUser(leader, 'behind-the-fence').catch(async () => {
     faults.failure = null;
-    await waitFor('the database', () => leader.clusterState().database.available, 15_000);
+    await waitFor('the database', () => leader.clusterState().database.available);
     return createUser(leader, 'behind-the-fence');
   });
   faults.failure = null;
@@ -242,7 +242,7 @@ test('a database with another history is refused with an alarm, and cached data 
   expect(await handleOf(next, idOf(user))).toBe('somebody');
   await expect(createUser(next, 'needs-the-database')).rejects.toMatchObject({ code: 'DATABASE_UNAVAILABLE' });
   faults.claimed = null;
-  await waitFor('the database', () => next.clusterState().database.available, 15_000);
+  await waitFor('the database', () => next.clusterState().database.available);
   await expect(createUser(next, 'needs-the-database')).resolves.toBeDefined();
 });
 

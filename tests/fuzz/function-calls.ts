@@ -1,7 +1,7 @@
 /** Calls the functions of `fuzzed-app/` on one node with a small heap, and checks the node and its graph afterwards. */
 import { join } from 'node:path';
 import { Random } from '../simulation/random.ts';
-import { ask, askUntilAnswered, startCluster } from '#tests/support/cluster/cluster-process.ts';
+import { ask, askUntilAnswered, startSteadyCluster } from '#tests/support/cluster/cluster-process.ts';
 
 export interface FunctionFuzz {
   /** How many calls ended with each code; `done`: without an error. */
@@ -31,7 +31,7 @@ export async function fuzzFunctions({
   const findings: string[] = [];
   const byCode = new Map<string, number>();
   let isStopping = false;
-  const cluster = await startCluster({
+  const cluster = await startSteadyCluster({
     nodes: 1,
     env: {
       INSTAFACE_SCHEMA: join(import.meta.dirname, 'fuzzed-app', 'instaface.graphql'),

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { inputValuesMax } from '#server/gateway/documents/input-limits.ts';
 import { ask } from '#tests/support/cluster/cluster-process.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 import { withWatchedCluster, type WatchedCluster } from '#tests/support/cluster/watched-cluster.ts';
 import { writeBatch } from '#tests/support/load/write-batch.ts';
 
@@ -33,6 +34,7 @@ export interface HeavyResult {
 /** Sends each request to a follower and to the leader. Large entities are read from the log, and after a restart from the database. */
 export function sendHeavyRequests(): Promise<readonly HeavyResult[]> {
   const env = {
+    ...steadyEnv,
     INSTAFACE_SCHEMA: join(import.meta.dirname, 'indexed-app', 'types.graphql'),
     INSTAFACE_READ_DEADLINE_MS: '60000',
     INSTAFACE_MUTATION_DEADLINE_MS: '60000',

@@ -70,7 +70,7 @@ export async function read<Value>(
   look: (session: ReadSession, misses: Misses) => Value,
   options: { readonly consistency?: Consistency; readonly atLeast?: LogIndex; readonly deadlineMs?: number } = {},
 ): Promise<ReadOutcome<Value>> {
-  const { consistency = 'SESSION', atLeast = 0 as LogIndex, deadlineMs = 5_000 } = options;
+  const { consistency = 'SESSION', atLeast = 0 as LogIndex, deadlineMs = 15_000 } = options;
   const session = await node.openRead({ consistency, atLeast, deadlineMs });
   try {
     for (let runs = 1; runs <= 8; runs++) {

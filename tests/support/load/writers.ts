@@ -57,7 +57,7 @@ export class Writers {
       const { size } = this.acknowledged;
       const what = `the last ${wanted - size} of ${count} acknowledgements`;
       if (performance.now() > endMs) throw new Error(`${what} did not come within ${progressBoundMs} ms`);
-      await waitFor(`one of ${what}`, () => this.acknowledged.size > size, 10_000);
+      await waitFor(`one of ${what}`, () => this.acknowledged.size > size);
     }
   }
 
