@@ -28,6 +28,12 @@ type Note @entity {
   realm: Realm @association(type: "about", inverse: "notes")
   writer: User @association(type: "by", inverse: "noted") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
 }
+type Paper @entity {
+  name: String
+  realm: Realm @association(type: "on", inverse: "papers")
+  writer: User @association(type: "writtenby", inverse: "wrote") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
+  reviewer: User @association(type: "reviewedby", inverse: "reviews") @deny(read: ["writer"])
+}
 type Task @entity @deny(read: ["everybody"], where: { waitsFor: { some: {} } }) {
   name: String!
   waitsFor: [Task!]! @association(type: "awaits", inverse: "holds")
@@ -60,7 +66,8 @@ async function graphWith(entities: readonly string[], associations: readonly str
   const backup = openBackupRows(site.file);
   onTestFinished(backup.close);
   const seenBy = async (reader: Pick<typeof graph, 'query'>) => {
-    const query = '{ posts { nodes { name } } shops { nodes { name } } notes { nodes { writer { name } } } }';
+    const query = `{ posts { nodes { name } } shops { nodes { name } }
+      notes { nodes { writer { name } } } papers { nodes { writer { name } } } }`;
     return JSON.stringify(await reader.query(query)).match(/(?<="name":")\w+/g) ?? [];
   };
   return {
@@ -110,6 +117,19 @@ test.each([[['circle']], [[]]])(
     expect(await undelete(...kept)).toEqual({ seen: ['open'], leftOut: [], back: ['post', 'open', 'p0'] });
   },
 );
+
+test.each([
+  { by: 'another association', removed: [], kept: ['p0'], leftOut: ['associations'] },
+  { by: 'a denied person', removed: ['p0'], kept: [], leftOut: ['User p0', 'associations'] },
+])('an association that $by needs comes back only with what hides it', async ({ removed, kept, leftOut }) => {
+  const { remove, undelete } = await graphWith(
+    ['User eve', 'Paper paper', ...people(2), 'Realm secret'],
+    ['paper on secret', 'paper writtenby p0', 'paper reviewedby p1'],
+  );
+  await remove('paper', 'secret', ...removed);
+  expect(await undelete('secret', ...kept)).toEqual({ seen: [], leftOut, back: [] });
+  expect(await undelete(...kept)).toEqual({ seen: [], leftOut: [], back: ['p0'] });
+});
 
 test('more bans than a commit takes are back before the post', { timeout: 120_000 }, async () => {
   const banned = [...people(300), 'User eve', ...people(600).slice(300)];

@@ -9,6 +9,9 @@ export class Needs {
   readonly lists = new Map<string, () => readonly BackupEdge[]>();
 }
 
+/** An entity, and the paths to follow from it. */
+type Start = readonly [EntityId, readonly NeededPath[]];
+
 /** Follows the needed paths through a backup. */
 export class BackupNeeds {
   readonly #backup: BackupRows;
@@ -37,24 +40,15 @@ export class BackupNeeds {
   }
 
   ofEntity(id: EntityId): Needs {
-    const needs = new Needs();
-    const lists = this.#follow(id, this.#entities.get(this.#backup.typeOf(id) ?? ''), needs);
-    // The associations on these paths come back with the entity, so what hides them must be back too.
-    for (const [start, type] of lists) {
-      const { from = [], to = [] } = this.#associations.get(type) ?? {};
-      if (from.length + to.length > 0)
-        for (const edge of this.#list(start, type))
-          if (this.#backup.typeOf(edge.to) !== null) this.ofAssociation(edge, needs);
-    }
-    const denials = this.#denials.get(id);
-    if (denials !== undefined) needs.lists.set(`to ${id}`, () => denials);
+    const own = this.#entities.get(this.#backup.typeOf(id) ?? '') ?? [];
+    const denials = this.#denials.get(id) ?? [];
+    const needs = this.#along([[id, own], ...denials.flatMap((edge) => this.#startsOf(edge))]);
+    if (denials.length > 0) needs.lists.set(`to ${id}`, () => denials);
     return needs;
   }
 
-  ofAssociation({ from, type, to }: BackupEdge, needs = new Needs()): Needs {
-    this.#follow(from, this.#associations.get(type)?.from, needs);
-    this.#follow(to, this.#associations.get(type)?.to, needs);
-    return needs;
+  ofAssociation(edge: BackupEdge): Needs {
+    return this.#along(this.#startsOf(edge));
   }
 
   /** The entities that chosen ones may hide. They include those that have only lost an association. */
@@ -83,16 +77,38 @@ export class BackupNeeds {
     return isNewest(from, type, to) && isNewest(to, this.#associations.get(type)?.inverse ?? '', from);
   }
 
-  /** Adds what is on the paths to `needs`, and returns the lists that it has passed. */
-  #follow(start: EntityId, paths: readonly NeededPath[] | undefined, needs: Needs) {
+  #startsOf({ from, type, to }: BackupEdge): readonly Start[] {
+    const paths = this.#associations.get(type);
+    return [
+      [from, paths?.from ?? []],
+      [to, paths?.to ?? []],
+    ];
+  }
+
+  /** The associations on the paths come back too. So what hides them is needed as well, and so on. */
+  #along(starts: readonly Start[]): Needs {
+    const needs = new Needs();
+    const pending = [...starts];
+    for (const [start, paths] of pending)
+      for (const [id, type] of this.#follow(start, paths, needs)) {
+        const { from = [], to = [] } = this.#associations.get(type) ?? {};
+        if (from.length + to.length === 0) continue;
+        const edges = this.#comingBack(id, type).filter((edge) => this.#backup.typeOf(edge.to) !== null);
+        if (edges.length > 0) pending.push([id, from]);
+        for (const edge of edges) pending.push([edge.to, to]);
+      }
+    return needs;
+  }
+
+  /** Adds what is on the paths to `needs`, and returns the lists that are new there. */
+  #follow(start: EntityId, paths: readonly NeededPath[], needs: Needs) {
     const passed: (readonly [EntityId, AssociationType])[] = [];
-    const isChosen = ({ from, to }: BackupEdge): boolean => this.#chosen.has(from) || this.#chosen.has(to);
-    for (const { kind, types } of paths ?? []) {
+    for (const { kind, types } of paths) {
       let reached = [start];
       for (const [nth, type] of types.entries()) {
         for (const id of reached) {
-          passed.push([id, type]);
-          needs.lists.set(`${id} ${type}`, () => this.#list(id, type).filter(isChosen));
+          if (!needs.lists.has(`${id} ${type}`)) passed.push([id, type]);
+          needs.lists.set(`${id} ${type}`, () => this.#comingBack(id, type));
         }
         if (kind === 'denial' && nth === types.length - 1) break;
         reached = [...new Set(reached.flatMap((id) => this.#list(id, type).map(({ to }) => to)))];
@@ -104,6 +120,10 @@ export class BackupNeeds {
       }
     }
     return passed;
+  }
+
+  #comingBack(from: EntityId, type: AssociationType): readonly BackupEdge[] {
+    return this.#list(from, type).filter(({ to }) => this.#chosen.has(from) || this.#chosen.has(to));
   }
 
   #list(from: EntityId, type: AssociationType): readonly BackupEdge[] {

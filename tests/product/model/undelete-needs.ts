@@ -15,18 +15,52 @@ export function neededBy(graph: Graph, entity: Entity): Step[] {
   const { app } = graph;
   const { properties, rules } = typeOf(app, entity.type);
   const guarded = [rules, ...properties, ...app.throughs.filter(({ type }) => type === entity.type)];
-  const steps = [
+  return [
     ...fieldsOf(app, entity.type).flatMap(({ name, isRequired }) => (isRequired ? along(graph, entity, [name]) : [])),
     ...guarded.flatMap(({ read }) => stepsOf(graph, read, entity, entity)),
     ...(entity.type === app.person ? bansIn(app) : []).flatMap((fields) => along(graph, entity, fields)),
     ...blocksOf(app, entity.type).flatMap((field) => along(graph, entity, [field], true)),
+    ...denyingFields(app).flatMap((field) =>
+      graph
+        .all()
+        .flatMap((from) =>
+          graph.ends(from, field).includes(entity) ? neededByAssociation(graph, from, field, entity) : [],
+        ),
+    ),
   ];
-  return [...steps, ...steps.flatMap(({ from, field, to }) => neededByAssociation(graph, from, field, to))];
+}
+
+/** Adds what the associations on these steps need, if they come back with a chosen entity. */
+export function withIndirect(graph: Graph, steps: readonly Step[], chosen: readonly Entity[]): Step[] {
+  const keyOf = ({ from, field, to, isDenied }: Step): string => `${from.tag} ${field} ${to.tag} ${isDenied}`;
+  const all = new Map(steps.map((step) => [keyOf(step), step]));
+  for (const { from, field, to } of all.values())
+    if (chosen.some(({ tag }) => tag === from.tag || tag === to.tag))
+      for (const step of neededByAssociation(graph, from, field, to)) all.set(keyOf(step), step);
+  return [...all.values()];
 }
 
 export function neededByAssociation(graph: Graph, from: Entity, field: string, to: Entity): Step[] {
   const { read, inverse } = fieldOf(graph.app, field);
   return [...stepsOf(graph, read, from, to), ...stepsOf(graph, fieldOf(graph.app, inverse).read, to, from)];
+}
+
+/** The associations that lead to denied people, and so come back with them. */
+function denyingFields(app: App): string[] {
+  const guarded = [
+    ...app.types.flatMap(({ rules, properties }) => [rules, ...properties]),
+    ...app.throughs,
+    ...app.fields,
+  ];
+  const denials = guarded.flatMap(({ read = [] }) => read.filter(({ isDenial }) => isDenial));
+  return [
+    ...denials.flatMap(({ paths }) => paths.flatMap((path) => fieldsIn(path).slice(-1))),
+    ...app.types.flatMap(({ name }) => blocksOf(app, name)),
+  ];
+}
+
+function fieldsIn(path: string): string[] {
+  return path.split('.').filter((step) => !['self', 'target', 'everybody'].includes(step));
 }
 
 /** The lists of people who must not add associations to entities of this type. */
@@ -52,10 +86,9 @@ function bansIn(app: App): string[][] {
 function stepsOf(graph: Graph, rule: Rule, self: Entity, target: Entity): Step[] {
   return (rule ?? []).flatMap(({ paths, where, isDenial = false }) => [
     ...(where && paths.length > 0 ? hidingPaths(where, isDenial) : []).flatMap((fields) => along(graph, self, fields)),
-    ...(isDenial ? paths : []).flatMap((path) => {
-      const fields = path.split('.').filter((step) => !['self', 'target', 'everybody'].includes(step));
-      return along(graph, path.startsWith('target') ? target : self, fields, true);
-    }),
+    ...(isDenial ? paths : []).flatMap((path) =>
+      along(graph, path.startsWith('target') ? target : self, fieldsIn(path), true),
+    ),
   ]);
 }
 

@@ -1,7 +1,7 @@
 /** What `undelete` brings back, as `docs/backups.md` describes it. */
 import { fieldOf, fieldsOf, typeOf } from './app.ts';
 import { Graph, type Entity } from './graph.ts';
-import { neededBy, neededByAssociation, type Step } from './undelete-needs.ts';
+import { neededBy, neededByAssociation, withIndirect, type Step } from './undelete-needs.ts';
 
 /** `chosen`: entities of the earlier graph that were deleted since. `isComplete`: nothing is left out. */
 export function undelete(now: Graph, earlier: Graph, chosen: readonly Entity[]): { after: Graph; isComplete: boolean } {
@@ -18,7 +18,7 @@ export function undelete(now: Graph, earlier: Graph, chosen: readonly Entity[]):
     if (to === undefined) return !isDenied;
     return from !== undefined && !now.entities.has(from.tag) && !hasRoom(to, fieldOf(app, field).inverse, from);
   };
-  const lacks = (needed: readonly Step[]): boolean => needed.some(isLost);
+  const lacks = (needed: readonly Step[]): boolean => withIndirect(earlier, needed, chosen).some(isLost);
   for (let size = Infinity; after.entities.size < size;) {
     size = after.entities.size;
     for (const old of chosen) if (lacks(neededBy(earlier, old))) after.entities.delete(old.tag);
