@@ -7,7 +7,7 @@ import { SlowFilesFirst } from './tests/support/slow-files-first.ts';
 
 // `npm test` has the quick suites. Those that take long, or need a service, a browser or Docker, join in `npm run test:all`.
 const slow = isFullRun ? [] : ['tests/{clusters,databases,e2e,faults,manual,processes}/**'];
-const compose = 'tests/e2e/compose.test.ts';
+const compose = 'tests/e2e/{compose,operating}.test.ts';
 // Searches the whole heap, which takes many seconds in a process that has run other files.
 const heapSearch = 'server/gateway/http/disconnected-clients.test.ts';
 const serverTests = '{schema,consensus,server,bot}/**/*.test.ts';
@@ -44,7 +44,7 @@ export default defineConfig({
         },
       },
       { extends: true, test: { name: 'tidy', include: ['tests/tidy/*.test.ts'] } },
-      // Its containers must be ready within a minute, so no other suite runs beside it.
+      // All containers together may get only the CPU share of one process. They must be ready in time, so no other suite runs beside them.
       { extends: true, test: { name: 'compose', include: [compose], fileParallelism: false } },
       // Left out by `npm test`, and part of `npm run check`.
       { extends: true, test: { name: 'simulation', include: ['tests/simulation/**/*.test.ts'] } },

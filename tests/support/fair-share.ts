@@ -6,8 +6,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 
-/** A session with this nice value weighs as much as three others. */
-const nice = -5;
+/** A session with this nice value weighs as much as two others. More would slow the nodes down too much. */
+const nice = -3;
 const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Runs a program, and returns whether it has succeeded. Only root on Linux can give it the larger share. */

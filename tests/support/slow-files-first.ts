@@ -2,7 +2,6 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Parts of the paths of the files that take minutes, the slowest first. `.ci/run` prints the times. */
 const slowFiles = [
-  'e2e/operating',
   'tests/product/',
   'e2e/web.',
   'largest-queries',

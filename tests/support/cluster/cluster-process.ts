@@ -36,7 +36,8 @@ export interface PlannedNode {
 export type NodeOverrides = Pick<NodeProcessOptions, 'host' | 'under' | 'env' | 'say'>;
 export type NodeExit = Parameters<NonNullable<NodeProcessOptions['onExit']>>[0];
 
-const readyBoundMs = 60_000;
+/** It only ends a start that hangs. A former release runs from its sources, and needs a minute on a busy machine. */
+const readyBoundMs = 180_000;
 const stopTimeoutMs = 10_000;
 
 export interface Answer<Data> {
