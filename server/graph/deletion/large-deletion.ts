@@ -124,7 +124,7 @@ function nextToRemove(
     .map(({ to }) => to);
   assert(
     ends.length === read,
-    `at least ${read} ${association.type} from ${from} are counted, and ${ends.length} found`,
+    `at least ${read} ${association.type} from ${from} are counted and ${ends.length} found`,
   );
   return spared === 0 ? ends : ends.slice(-length).toReversed();
 }
