@@ -1,8 +1,10 @@
 import type { DocumentNode } from 'graphql';
 import type { OwnSchema } from '#server/config/config.ts';
 import { readDeclarations, type SchemaDeclarations } from '#server/declarations/read-declarations.ts';
+import { SchemaError } from '#server/declarations/schema-errors.ts';
 import { resolversOf } from '#server/gateway/resolvers/all-resolvers.ts';
 import { unansweredFields } from '#server/gateway/resolvers/unanswered-fields.ts';
+import { mysqlNameCharactersMax } from '#server/graph/limits.ts';
 import { modulesOf } from '#server/modules/all-modules.ts';
 import type { Module } from '#server/modules/module.ts';
 
@@ -25,4 +27,16 @@ export function readNodeSchema(schema: Partial<OwnSchema> = {}, text: string | n
     return { errors: unansweredFields(typeDefs, resolvers, functions), calls };
   };
   return { ...readDeclarations({ ...schema, modules, functions, text, check }), modules };
+}
+
+/** Throws SchemaError for a name that MySQL cannot store. The first commit with it would block all later ones. */
+export function checkFitsMysql({ declarations: { entities, associations } }: NodeSchema): void {
+  const properties = [...entities.values()].flatMap((entity) => [...entity.properties.values()]);
+  const indexed = properties.filter(({ isIndexed }) => isIndexed).map(({ name }) => name);
+  for (const name of [...entities.keys(), ...associations.keys(), ...indexed])
+    if (name.length > mysqlNameCharactersMax)
+      throw new SchemaError(
+        'schema',
+        `${name} has ${name.length} characters; in MySQL at most ${mysqlNameCharactersMax} fit`,
+      );
 }

@@ -1,4 +1,5 @@
 import { sql, type Kysely, type RawBuilder } from 'kysely';
+import { mysqlNameCharactersMax } from '#server/graph/limits.ts';
 import { mix } from '#server/graph/mix.ts';
 import { StoreError } from '#server/graph/store-port.ts';
 
@@ -154,9 +155,7 @@ export function shuffleOf(id: number): number {
  */
 const schemaVersion = 1;
 
-/** The longest names of types and of indexed properties. With a unique key they must fit an index of MySQL (3,072 bytes). */
-const nameCharactersMax = 191;
-/** For stored data of 0.1.0: the same limit in its tables. */
+/** For stored data of 0.1.0: the longest name in its tables. */
 const formerNameCharactersMax = 64;
 
 /**
@@ -165,7 +164,7 @@ const formerNameCharactersMax = 64;
  */
 const mysqlTypes: Readonly<Record<ColumnKind, string>> = {
   number: 'bigint',
-  name: `varchar(${nameCharactersMax})`,
+  name: `varchar(${mysqlNameCharactersMax})`,
   key: 'varbinary(2048)',
   word: 'varbinary(256)',
   text: 'varchar(255)',

@@ -1,6 +1,8 @@
 /** Goal: long names of types work in MySQL and MariaDB as they do in SQLite, also in tables that version 0.1.0 has created. */
 import { createConnection } from 'mysql2/promise';
 import { expect, it } from 'vitest';
+import { testFolder } from '#consensus/storage/testing/test-folder.ts';
+import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { entryWith } from '#tests/support/graphs/store-entries.ts';
@@ -10,6 +12,20 @@ import { claimOf, withStore } from '#tests/support/services/test-databases.ts';
 const database = await sharedDatabase();
 
 describeWithService('names in MySQL', database, (service) => {
+  it.each([
+    ['an entity type', (name: string) => `type ${name} @entity { text: String }`],
+    ['an association type', (name: string) => `type Note @entity { links: [Note!]! @association(type: "${name}") }`],
+    ['an indexed property', (name: string) => `type Note @entity { ${name}: Int @index }`],
+  ])('starts only if the name of %s fits', async (_kind, schemaWith) => {
+    const options = { data: testFolder(), env: { DATABASE_URL: service.freshUrl() } };
+    await expect(startPatiently({ ...options, schema: schemaWith('t'.repeat(192)) })).rejects.toMatchObject({
+      code: 'SCHEMA_CONTRADICTION',
+      message: expect.stringContaining('192 characters; in MySQL at most 191 fit'),
+    });
+    const graph = await startPatiently({ ...options, schema: schemaWith('t'.repeat(191)) });
+    await graph.stop();
+  });
+
   it('takes long names of types, also in the tables of version 0.1.0', async () => {
     const url = service.freshUrl();
     await withStore(url, async (store) => void (await store.claim(claimOf(1))));
