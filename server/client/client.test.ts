@@ -201,6 +201,13 @@ test('the page of a proxy is reported with its status', async () => {
   await expect(request).rejects.toThrow('the answer (status 502) is not a GraphQL answer');
 });
 
+test('an operation can have its own timeout', async () => {
+  const node = await scriptedNode('n1', { replies: ['hang'] });
+  const client = connect([node.url], { timeoutMs: 3_600_000, patienceMs: 0 });
+  const { errors } = await client.ask({ query: '{ a }', timeoutMs: 1 });
+  expect(errors).toMatchObject([{ message: 'no answer in time' }]);
+});
+
 test('an answer that stops halfway is reported as late', async () => {
   const node = await scriptedNode('n1', { replies: ['hang in the body'] });
   const request = connect([node.url], { timeoutMs: 200, patienceMs: 100 }).query('{ a }');

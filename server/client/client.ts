@@ -38,6 +38,8 @@ export interface Operation {
    * still limits all other failures. Default: `patienceMs`.
    */
   readonly unansweredMs?: number | undefined;
+  /** How long one node may take to answer it. Default: the client's `timeoutMs`. */
+  readonly timeoutMs?: number | undefined;
   /** Whether a browser sends it also while the page is closed. Such operations must be small: browsers allow 64 kB at a time. */
   readonly keepalive?: boolean | undefined;
 }
@@ -248,9 +250,9 @@ export class Client implements Operations {
     const keys = addsKeys && isMutation ? ownKeysOf(request, body) : 'all';
     // The other nodes must be known before this one fails.
     if (this.#learnsAddresses) void this.#askNodes();
-    const { keepalive = false, unansweredMs } = operation;
+    const { keepalive = false, timeoutMs, unansweredMs } = operation;
     const asked = { hasKey: keys !== 'all', hasOwnKeys: keys === 'some' };
-    return this.#ask(body, { ...options, ...asked, isMutation, unansweredMs, keepalive });
+    return this.#ask(body, { ...options, ...asked, isMutation, timeoutMs, unansweredMs, keepalive });
   }
 
   async *#follow(operation: Operation, signal: AbortSignal | undefined): AsyncGenerator<never, void, void> {
@@ -386,9 +388,10 @@ export class Client implements Operations {
       keepalive = false,
       isAnyState = false,
       isMutation = false,
+      timeoutMs = this.#options.timeoutMs ?? 10_000,
     }: RequestOptions & { readonly key: string | null },
   ): Promise<GraphResult> {
-    const { timeoutMs = 10_000, atLeast = () => String(this.connection.seen) } = this.#options;
+    const { atLeast = () => String(this.connection.seen) } = this.#options;
     const state = isAnyState ? null : atLeast();
     const isPicture = typeof body !== 'string';
     const headers = {
@@ -497,6 +500,7 @@ interface RequestOptions {
   /** Some fields of the mutation have a key in their input, which the node uses for them. */
   readonly hasOwnKeys?: boolean;
   readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number | undefined;
   readonly unansweredMs?: number | undefined;
   readonly keepalive?: boolean;
   readonly isMutation?: boolean;

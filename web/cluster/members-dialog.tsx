@@ -1,7 +1,7 @@
 import { useId, useState, type FormEvent, type ReactNode } from 'react';
 import type { AnyVariables, TypedDocumentNode } from 'urql';
 import { failureOf } from '../connection/failure.ts';
-import { urqlClient } from '../connection/page-client.ts';
+import { urqlClient, type SendingOptions } from '../connection/page-client.ts';
 import { useMay } from '../connection/token.ts';
 import {
   AddNodeDocument,
@@ -177,12 +177,15 @@ interface Outcome {
   readonly text: string;
 }
 
+/** Adding waits until the new node has caught up, and removing a leader until another one leads. */
+const sending: SendingOptions = { timeoutMs: 45_000 };
+
 async function change<Variables extends AnyVariables>(
   document: TypedDocumentNode<unknown, Variables>,
   variables: Variables,
   done: string,
 ): Promise<Outcome> {
-  const { error } = await urqlClient.mutation(document, variables);
+  const { error } = await urqlClient.mutation(document, variables, { sending });
   if (error === undefined) return { isDone: true, text: done };
   const { code, text } = failureOf(error);
   return { isDone: false, text: `${text} (${code})` };

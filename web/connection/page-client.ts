@@ -130,7 +130,7 @@ async function onceConnected<Result>(result: Result): Promise<Result> {
 }
 
 /** How a mutation is sent: in `sending` of its context. */
-export type SendingOptions = Pick<Operation, 'keepalive' | 'unansweredMs'>;
+export type SendingOptions = Pick<Operation, 'keepalive' | 'timeoutMs' | 'unansweredMs'>;
 
 /** Queries, mutations and subscriptions with a cache of the graph. */
 export const urqlClient = new Client({
