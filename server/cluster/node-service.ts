@@ -23,8 +23,8 @@ export interface ReadOptions {
   readonly consistency: Consistency;
   /** The answer must include this commit; 0: none asked for. */
   readonly atLeast: LogIndex;
-  /** Milliseconds for the whole operation. */
-  readonly deadlineMs: number;
+  /** Milliseconds for the whole operation. Default: the setting `readDeadlineMs`. */
+  readonly deadlineMs?: number;
 }
 
 /** The commit that holds a mutation. */

@@ -32,6 +32,6 @@ export interface GatewayConfig extends Pick<Config, Settings> {
   /** Modules sign tokens with it. */
   readonly clusterSecret?: string;
   readonly schema: Pick<Config['schema'], 'functions'>;
-  readonly timings: Pick<Config['timings'], 'readDeadlineMs' | 'slowOperationMs' | 'keepAliveMs'>;
+  readonly timings: Pick<Config['timings'], 'slowOperationMs' | 'keepAliveMs'>;
   readonly limits: Pick<Config['limits'], Limits>;
 }

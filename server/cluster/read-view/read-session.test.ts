@@ -63,23 +63,40 @@ test('a run that takes turns reads all at its index, though the log goes on', ()
   expect([session.count(from, 'friend'), session.endRun(), session.index()]).toEqual([2, true, 1]);
 });
 
-test('a node that was removed does not wait for commits, which never arrive', async () => {
-  const clock = new ManualClock();
-  const gate = new ReadGate({
+function gateOf({
+  clock = new ManualClock(),
+  progress = new AppliedProgress(clock, zero),
+  willArrive = (): boolean => true,
+}): ReadGate {
+  return new ReadGate({
     cache: new GraphCache({ bytesMax: 1_000, horizon: zero }),
     touched: new LastTouched(1_000),
     indexes: {} as NodeIndexes,
     fills: {} as Fills,
-    progress: new AppliedProgress(clock, zero),
+    progress,
     clock,
-    willArrive: () => false,
+    willArrive,
     raft: { readIndex: async () => zero },
     raftStatus: new RaftStatusWatch(clock, new RaftDouble().status()),
-    readDeadlineMs: 5_000,
+    readDeadlineMs: 7_000,
     gaps: [],
   });
+}
+
+test('a read waits as long as the setting of its node says', async () => {
+  const clock = new ManualClock();
+  const read = Promise.resolve(gateOf({ clock }).open({ consistency: 'SESSION', atLeast: 1 as LogIndex }));
+  const failedAtMs = read.catch(() => clock.monotonicMs());
+  await clock.settle();
+  await clock.advance(10_000);
+  expect(await failedAtMs).toBe(7_000);
+});
+
+test('a node that was removed does not wait for commits, which never arrive', async () => {
+  const clock = new ManualClock();
+  const gate = gateOf({ clock, willArrive: () => false });
   const open = (atLeast: LogIndex): Promise<ReadSession> =>
-    Promise.resolve(gate.open({ consistency: 'SESSION', atLeast, deadlineMs: 5_000 }));
+    Promise.resolve(gate.open({ consistency: 'SESSION', atLeast }));
   const [read, later] = [open(zero), open(1 as LogIndex)];
   later.catch(() => undefined);
   await clock.settle();
@@ -92,21 +109,8 @@ test('a node that was removed does not wait for commits, which never arrive', as
 test('a read waits for a commit that its node has answered and not applied yet', async () => {
   const clock = new ManualClock();
   const progress = new AppliedProgress(clock, zero);
-  const gate = new ReadGate({
-    cache: new GraphCache({ bytesMax: 1_000, horizon: zero }),
-    touched: new LastTouched(1_000),
-    indexes: {} as NodeIndexes,
-    fills: {} as Fills,
-    progress,
-    clock,
-    willArrive: () => true,
-    raft: { readIndex: async () => zero },
-    raftStatus: new RaftStatusWatch(clock, new RaftDouble().status()),
-    readDeadlineMs: 5_000,
-    gaps: [],
-  });
-  const open = (): Promise<ReadSession> =>
-    Promise.resolve(gate.open({ consistency: 'SESSION', atLeast: zero, deadlineMs: 5_000 }));
+  const gate = gateOf({ clock, progress });
+  const open = (): Promise<ReadSession> => Promise.resolve(gate.open({ consistency: 'SESSION', atLeast: zero }));
   // The first read after a start asks the leader how far this node must be. Later ones know it.
   const first = open();
   await clock.settle();

@@ -70,10 +70,10 @@ export class ReadGate {
 
   /** Throws HISTORY_GONE if `atLeast` is a commit that may be lost. */
   open(options: ReadOptions): Promise<ReadSession> | ReadSession {
-    const { clock, progress, gaps } = this.#options;
+    const { clock, progress, gaps, readDeadlineMs } = this.#options;
     if (options.consistency !== 'LOCAL') checkHistory(gaps, options.atLeast);
     const started = clock.monotonicMs();
-    const deadline = started + options.deadlineMs;
+    const deadline = started + (options.deadlineMs ?? readDeadlineMs);
     switch (options.consistency) {
       case 'LOCAL':
         return this.#session({ floor: 0 as LogIndex, isLocal: true, deadline, waitedMs: 0 });

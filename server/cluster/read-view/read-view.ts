@@ -226,7 +226,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   /** Without the record of the schema, a read would take computed properties for unfinished, and miss undeclared types. */
   async #openWithRecord(options: ReadOptions): Promise<ReadSession> {
     const session = await this.reads.open(options);
-    await this.schema.untilKnown(options.deadlineMs / 2);
+    await this.schema.untilKnown((options.deadlineMs ?? this.#options.config.timings.readDeadlineMs) / 2);
     return session;
   }
 

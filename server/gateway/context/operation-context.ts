@@ -71,7 +71,6 @@ interface ContextOptions {
   readonly asyncFunctions?: AsyncFunctions | undefined;
   readonly reader: Reader;
   readonly session: ReadSession | null;
-  readonly readDeadlineMs: number;
   readonly request: RequestDetails;
   /** The idempotency key of a mutation whose input has none. Null: the node makes one. */
   readonly keyOf?: ((responseKey: string | number) => string) | null;
@@ -354,8 +353,8 @@ export class OperationContext {
     read: (context: OperationContext) => MaybePromise<Value>,
   ): Promise<{ readonly value: Value; readonly index: LogIndex }> {
     const options = this.#outsideGraph;
-    const { service, readDeadlineMs: deadlineMs } = options;
-    const session = await service.openRead({ consistency: 'LINEARIZABLE', atLeast: this.#latestCommit, deadlineMs });
+    const { service } = options;
+    const session = await service.openRead({ consistency: 'LINEARIZABLE', atLeast: this.#latestCommit });
     const value = await readAtOneIndex(session, (reader) =>
       read(new OperationContext({ ...options, reader, session })),
     );

@@ -6,9 +6,7 @@ import { Reader } from './reader.ts';
 
 test('a run records three dependencies for each of the 10,000 entities that a path may reach, but not any number', async () => {
   const node = new MemoryNode(readNodeSchema({}, null).declarations);
-  const reader = new Reader(
-    node.openRead({ consistency: 'LOCAL', atLeast: node.state.appliedIndex, deadlineMs: 60_000 }),
-  );
+  const reader = new Reader(node.openRead({ consistency: 'LOCAL', atLeast: node.state.appliedIndex }));
   reader.noteDependencies();
   const dependenciesOf = async (entities: number): Promise<number | undefined> => {
     reader.beginRun({ memoryOnly: false });

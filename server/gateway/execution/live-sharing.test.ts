@@ -34,7 +34,7 @@ function requestOf(subject: string | null, query: string): OperationRequest {
 
 function liveGateway(node: MemoryNode) {
   const responseCache = new ResponseCache(2 ** 22);
-  const options = { moduleServices: [], readDeadlineMs: 1000, costMax: 1e12, counters: noCounters };
+  const options = { moduleServices: [], costMax: 1e12, counters: noCounters };
   const executor = new OperationExecutor({ ...served, ...options, service: node, log: recordingLog(), responseCache });
   const holders: Holders = new Map();
   const isTouched = ({ dependencies, trueSince }: WhatWasRead): boolean =>

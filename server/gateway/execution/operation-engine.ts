@@ -90,7 +90,6 @@ export class OperationEngine {
       declarations,
       moduleServices,
       asyncFunctions: options.asyncFunctions,
-      readDeadlineMs: timings.readDeadlineMs,
       slowOperationMs: timings.slowOperationMs,
       costMax: limits.operationCostMax,
       log,

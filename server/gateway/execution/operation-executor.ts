@@ -65,7 +65,6 @@ interface ExecutorOptions {
   readonly declarations: Declarations;
   readonly moduleServices: readonly ModuleService[];
   readonly asyncFunctions?: AsyncFunctions | undefined;
-  readonly readDeadlineMs: number;
   /** Operations that take so long are logged. Default: none is. */
   readonly slowOperationMs?: number;
   /** The maximum cost of one operation, in objects that its answer may hold. */
@@ -192,13 +191,13 @@ export class OperationExecutor {
   #open(readsGraph: boolean, read: Pick<OperationPlan, 'consistency' | 'atLeast'>): MaybePromise<Opened> {
     if (!readsGraph) return { session: null, failure: null };
     const { consistency, atLeast } = read;
-    const { service, readDeadlineMs: deadlineMs } = this.#options;
+    const { service } = this.#options;
     const failed = (error: unknown): Opened => {
       if (error instanceof GraphError) return { session: null, failure: error };
       throw error;
     };
     try {
-      const session = service.openRead({ consistency, atLeast, deadlineMs });
+      const session = service.openRead({ consistency, atLeast });
       if (!isPromise(session)) return { session, failure: null };
       return session.then((open) => ({ session: open, failure: null }), failed);
     } catch (error) {
@@ -223,7 +222,7 @@ export class OperationExecutor {
   #begin(begun: Begun, { session, failure }: Opened, rootValue: unknown): MaybePromise<ExecutionResult> {
     const { request } = begun;
     const { operation, variableValues, idempotencyKey = null } = request;
-    const { service, declarations, moduleServices, readDeadlineMs, responseCache } = this.#options;
+    const { service, declarations, moduleServices, responseCache } = this.#options;
     const requested = failure === null ? cacheKeyFor(request, session) : null;
     const cached = requested === null ? null : this.#fromCache(requested, begun, session);
     if (cached !== null) return cached;
@@ -239,7 +238,6 @@ export class OperationExecutor {
       rules: this.#rules,
       moduleServices,
       asyncFunctions: this.#options.asyncFunctions,
-      readDeadlineMs,
       reader,
       session,
       request,

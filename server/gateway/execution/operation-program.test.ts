@@ -42,7 +42,7 @@ async function bothWays(text: string, variableValues: Readonly<Record<string, un
   const document = parse(text);
   const operation = getOperationAST(document) as OperationDefinitionNode;
   const contextWith = (memoryOnly: boolean) => {
-    const session = gateway.node.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex, deadlineMs: 1_000 });
+    const session = gateway.node.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex });
     if (session instanceof Promise) throw new Error('a session of a node in memory is there at once');
     const reader = new Reader(session);
     reader.beginRun({ memoryOnly });
@@ -54,7 +54,6 @@ async function bothWays(text: string, variableValues: Readonly<Record<string, un
       reader,
       session,
       moduleServices: [botControl],
-      readDeadlineMs: 1_000,
       request: { requestId: 'r', signal },
     });
     return { parts: null, context };

@@ -126,11 +126,11 @@ export class FunctionRoutes {
   }
 
   #admit(client: Client, route: FunctionRoute, { address, requestId }: Asked): Promise<Caller> {
-    const { access, config, declarations, service } = this.#options;
+    const { access, declarations, service } = this.#options;
     const { name, owner, role, session, subject } = client;
     const actor = client.role === null ? undefined : this.#actors.of(client);
     return admitCaller(
-      { declarations, service, sessions: access.sessions, readDeadlineMs: config.timings.readDeadlineMs },
+      { declarations, service, sessions: access.sessions },
       {
         client: name,
         role,

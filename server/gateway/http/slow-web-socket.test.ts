@@ -43,7 +43,7 @@ test('a client that stops reading is cut off, and nothing piles up for it until 
     schema: {},
     publicUrl: '',
     publicUrls: new Map(),
-    timings: { readDeadlineMs: 1000, slowOperationMs: 0, keepAliveMs: 65_000 },
+    timings: { slowOperationMs: 0, keepAliveMs: 65_000 },
     limits,
   };
   const engine = new OperationEngine({ ...read, service, config, log, counters: noCounters, tracing: null });

@@ -10,7 +10,6 @@ export interface Admission {
   readonly service: NodeService;
   readonly declarations: Declarations;
   readonly sessions: SessionCheck | null;
-  readonly readDeadlineMs: number;
 }
 
 /**
@@ -22,11 +21,11 @@ export async function admitCaller(
   client: Omit<Caller, 'me'>,
   action: string | null,
 ): Promise<Caller> {
-  const { service, declarations, sessions, readDeadlineMs: deadlineMs } = admission;
+  const { service, declarations, sessions } = admission;
   const { actor, atLeast, session } = client;
   await Promise.all([session && sessions?.confirm(session), action && authorizeAction(admission, actor, action)]);
   const person = actor ?? { subject: client.subject, ...(session && { person: session.person }) };
   if (person.subject === null) return { ...client, me: null };
-  const read = await service.openRead({ consistency: 'SESSION', atLeast, deadlineMs });
+  const read = await service.openRead({ consistency: 'SESSION', atLeast });
   return { ...client, me: await readAtOneIndex(read, (reader) => idOfCaller(person, reader, declarations)) };
 }

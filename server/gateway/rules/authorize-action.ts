@@ -9,9 +9,6 @@ import { RulesInForce } from '../context/rules-in-force.ts';
 import type { Actor } from './actors.ts';
 import { ReadAuthorizer } from './read-authorizer.ts';
 
-/** As queries have by default. */
-const deadlineMs = 5_000;
-
 /**
  * For actions that the leader does not evaluate. Rejects with FORBIDDEN unless the rules allow the client this one. It reads the latest commit, so
  * that a ban also holds at a node that is behind. `actor` undefined: no rules bind the client.
@@ -27,7 +24,7 @@ export async function authorizeAction(
   const inForce = new RulesInForce({ service, declarations, onChange: () => undefined });
   const failure = inForce.isKnown() ? null : await inForce.load();
   if (failure !== null) throw failure;
-  const session = await service.openRead({ consistency: 'LINEARIZABLE', atLeast: 0 as LogIndex, deadlineMs });
+  const session = await service.openRead({ consistency: 'LINEARIZABLE', atLeast: 0 as LogIndex });
   const conditions = await readAtOneIndex(session, (reader) =>
     new ReadAuthorizer({ reader, declarations, actor, history: service }).conditions(),
   );

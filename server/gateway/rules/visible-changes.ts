@@ -14,9 +14,6 @@ import { falseIfUnknown, PastReader } from './past-reader.ts';
 import { ReadAuthorizer, unknownHistory, type AuthorizerOptions } from './read-authorizer.ts';
 import { VisibleGraph } from './visible-graph.ts';
 
-/** As queries have by default. */
-const deadlineMs = 5_000;
-
 export interface ChangeToCheck {
   /** An entity or an association. */
   readonly about: Pick<Entity, 'id' | 'type'> | Pick<Association, 'from' | 'type' | 'to'>;
@@ -40,7 +37,7 @@ export class VisibleChanges {
    */
   async isVisible(change: ChangeToCheck, commit: LogIndex): Promise<boolean> {
     if (this.#isOpen(change)) return true;
-    const session = await this.#service.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex, deadlineMs });
+    const session = await this.#service.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex });
     try {
       await session.advance(commit);
     } catch (error) {

@@ -98,7 +98,7 @@ export class AnswerComparison {
   again = 0;
 
   constructor(service: NodeService, responseCache: ResponseCache) {
-    const options = { service, declarations, moduleServices: [new BotControl()], readDeadlineMs: 10_000 };
+    const options = { service, declarations, moduleServices: [new BotControl()] };
     const more = { costMax: 1e12, log: recordingLog(), counters: noCounters };
     this.#cached = new OperationExecutor({ ...options, ...more, responseCache });
     this.#fresh = new OperationExecutor({ ...options, ...more, responseCache: new ResponseCache(0) });

@@ -26,7 +26,7 @@ export const gatewayConfig: GatewayConfig = {
   schema: {},
   publicUrl: 'http://127.0.0.1:4000',
   publicUrls: new Map([['n2', 'http://n2.example:4001']]),
-  timings: { readDeadlineMs: 1000, slowOperationMs: 0, keepAliveMs: 65_000 },
+  timings: { slowOperationMs: 0, keepAliveMs: 65_000 },
   limits: {
     cacheBytesMax: 2 ** 23,
     requestBodyBytesMax: bodyBytesMax,

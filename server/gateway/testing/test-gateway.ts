@@ -88,7 +88,6 @@ export class TestGateway {
       ...served,
       service: this.node,
       moduleServices: [this.botControl],
-      readDeadlineMs: 1000,
       costMax,
       log: this.log,
       counters: noCounters,

@@ -23,15 +23,13 @@ export const accounts: Module = {
   open: ({ config, declarations, isAllowedOrigin, ...host }) => {
     const subject = declarations.rules?.subject;
     if (!subject || isAllowedOrigin === null) return null;
-    const { clusterSecret = '', limits, openId, siteUrl = config.publicUrl, timings } = config;
-    const { readDeadlineMs } = timings;
+    const { clusterSecret = '', limits, openId, siteUrl = config.publicUrl } = config;
     return new Accounts({
       ...host,
       clusterSecret,
       subject,
       openId,
       siteUrl,
-      readDeadlineMs,
       limits,
       isAllowedOrigin,
     });

@@ -14,7 +14,6 @@ import { readPage } from '#server/gateway/resolvers/pages.ts';
 export interface PeopleOptions {
   readonly subject: SubjectProperty;
   readonly service: NodeService;
-  readonly readDeadlineMs: number;
 }
 
 /** Reads people with their accounts, whatever the rules hide. All methods fail with GraphError if the node cannot read. */
@@ -82,7 +81,7 @@ export class People {
     read: (reader: Reader) => MaybePromise<Value>,
     atLeast = 0 as LogIndex,
   ): MaybePromise<Value> {
-    const { readDeadlineMs: deadlineMs, service } = this.#options;
-    return andThen(service.openRead({ consistency, atLeast, deadlineMs }), (session) => readAtOneIndex(session, read));
+    const { service } = this.#options;
+    return andThen(service.openRead({ consistency, atLeast }), (session) => readAtOneIndex(session, read));
   }
 }

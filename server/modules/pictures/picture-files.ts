@@ -15,7 +15,6 @@ import { withScratchFile } from './store/scratch-folder.ts';
 import { WorkQueue } from './store/work-queue.ts';
 import { contentOf, pictureMediaType, pictureType, sizedName, type PictureContent } from './stored-pictures.ts';
 
-const readDeadlineMs = 10_000;
 const resizedBytesMax = 4_000_000;
 
 export interface PictureStorage {
@@ -35,7 +34,7 @@ export async function readAs<Value>(
   read: (reader: Reader) => MaybePromise<Value>,
 ): Promise<Value> {
   const atLeast = 0 as ReadOptions['atLeast'];
-  return readAtOneIndex(await service.openRead({ consistency, atLeast, deadlineMs: readDeadlineMs }), read);
+  return readAtOneIndex(await service.openRead({ consistency, atLeast }), read);
 }
 
 export interface PictureFile {

@@ -24,7 +24,6 @@ export function gatewayOf(
     ...served,
     service,
     moduleServices: [new BotControl()],
-    readDeadlineMs: 10_000,
     costMax: 1e12,
     log: recordingLog(),
     counters: noCounters,
