@@ -1,7 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import type { LinkTls } from './sockets.ts';
-import { authorityIn, hasOpenssl, textsOf } from './testing/test-certificates.ts';
+import { authorityIn, describeWithOpenssl, textsOf } from './testing/test-certificates.ts';
 import { isOpen, n1, n2, n3, openPair, openTestLinks, stranger, until, untilOpen } from './testing/test-links.ts';
 
 /** Issues certificates of an authority that is created for one test. */
@@ -11,7 +11,7 @@ function authority(): (name: string, days?: number) => LinkTls {
   return (name, days) => textsOf(issue(name, days));
 }
 
-describe.skipIf(!hasOpenssl())('links over TLS (certificates are made with openssl)', () => {
+describeWithOpenssl('links over TLS', () => {
   it('open between members, carry large messages, and need no secret', async () => {
     const certificate = authority();
     const own = certificate('n1');

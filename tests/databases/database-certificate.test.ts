@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { getCACertificates, setDefaultCACertificates, TLSSocket } from 'node:tls';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { authorityIn, hasOpenssl, textsOf } from '#consensus/transport/testing/test-certificates.ts';
+import { authorityIn, describeWithOpenssl, textsOf } from '#consensus/transport/testing/test-certificates.ts';
 import type { CertificateFiles } from '#consensus/transport/testing/test-certificates.ts';
 import { openStore } from '#server/store/open-store.ts';
 
@@ -51,7 +51,7 @@ async function logsInAt(files: CertificateFiles, tls = 'on'): Promise<boolean> {
   return isLoggedIn;
 }
 
-describe.skipIf(!hasOpenssl())('a database with a certificate (made with openssl)', () => {
+describeWithOpenssl('a database with a certificate', () => {
   test.each([
     { altName: 'DNS:localhost', isReceived: true },
     { altName: 'DNS:elsewhere.example', isReceived: false },

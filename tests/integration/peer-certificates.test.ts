@@ -2,9 +2,13 @@
 // Method: certificates that openssl makes, looked at with different clocks.
 import { copyFileSync, mkdirSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
-import { authorityIn, hasOpenssl, type CertificateFiles } from '#consensus/transport/testing/test-certificates.ts';
+import {
+  authorityIn,
+  describeWithOpenssl,
+  type CertificateFiles,
+} from '#consensus/transport/testing/test-certificates.ts';
 import { ConfigSource } from '#server/config/config-source.ts';
 import {
   certificateEndMs,
@@ -34,7 +38,7 @@ function problemsAt(files: CertificateFiles, nowMs: number): readonly string[] {
   return source.problems;
 }
 
-describe.skipIf(!hasOpenssl())('the certificate of a node (made with openssl)', () => {
+describeWithOpenssl('the certificate of a node', () => {
   test('is refused at the start once it has expired, and before it is valid', () => {
     const files = folderWithAuthority().issue('n1');
     expect(problemsAt(files, Date.now() + dayMs)).toEqual([]);

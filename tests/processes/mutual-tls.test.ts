@@ -6,11 +6,11 @@ import { once } from 'node:events';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import {
   authorityIn,
-  hasOpenssl,
+  describeWithOpenssl,
   textsOf,
   type CertificateFiles,
 } from '#consensus/transport/testing/test-certificates.ts';
@@ -36,7 +36,7 @@ async function nameAt(port: number, files: CertificateFiles): Promise<unknown> {
   return socket.authorized ? subject.CN : null;
 }
 
-describe.skipIf(!hasOpenssl())('nodes with certificates (made with openssl)', () => {
+describeWithOpenssl('nodes with certificates', () => {
   test('serve without a secret, even after a change of leader, and accept no strangers', async () => {
     const folder = testFolder();
     const authority = (name: string): ((node: string) => CertificateFiles) => {

@@ -1,18 +1,17 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { describe } from 'vitest';
+import { leaveOut } from '../../storage/testing/requirements.ts';
 import type { LinkTls } from '../sockets.ts';
 
 /** PEM files of one node. */
 export type CertificateFiles = Readonly<Record<keyof LinkTls, string>>;
 
-export function hasOpenssl(): boolean {
-  try {
-    execFileSync('openssl', ['version'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    return false;
-  }
+/** A suite that makes certificates. */
+export function describeWithOpenssl(name: string, suite: () => void): void {
+  if (spawnSync('openssl', ['version']).status === 0) describe(name, suite);
+  else leaveOut(name, 'needs openssl');
 }
 
 /**
