@@ -108,6 +108,8 @@ export class Site {
       // Not every mutation can be repeated: `start()` sends no key, and some end the session of their sender.
       INSTAFACE_MUTATION_DEADLINE_MS: '15000',
       INSTAFACE_CALL_DEADLINE_MS: '60000',
+      // Drawn queries nest several lists of 100, which are nearly empty.
+      INSTAFACE_OPERATION_COST_MAX: '1000000000',
       INSTAFACE_OPERATIONS_PER_SECOND_MAX: '0',
       INSTAFACE_SIGN_UPS_PER_HOUR_MAX: '0',
       ...(this.#app.hasAccounts ? await this.#providerSettings() : {}),
