@@ -2,7 +2,7 @@
 // graph in memory with the types of an app.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { type SeedSummary } from '#server/files/seed/write-seed.ts';
 import { seedGraph } from '#server/files/transfer/seed-graph.ts';
@@ -59,10 +59,10 @@ beforeAll(async () => {
 });
 afterAll(() => graph.stop());
 
-async function seed(content: unknown, { name = 'seed.json', type = '' } = {}): Promise<SeedSummary> {
+async function seed(content: unknown, { name = 'seed.json', type = '', into = graph } = {}): Promise<SeedSummary> {
   const file = join(folder, name);
   writeFileSync(file, typeof content === 'string' ? content : JSON.stringify(content, null, 2));
-  return seedGraph({ file, urls: [graph.url], ...(type === '' ? {} : { type }) });
+  return seedGraph({ file, urls: [into.url], ...(type === '' ? {} : { type }) });
 }
 
 /** What `seed` reports, without the file. */
@@ -406,4 +406,27 @@ test('pictures are sent if they fit their addresses', async () => {
   expect((await fetch(new URL(`/${address}`, graph.url ?? ''))).status).toBe(200);
   for (const $files of [{ [address]: 'nothing' }, { [pictureAddress('A'.repeat(43))]: url }])
     await expect(seed({ $files })).rejects.toThrow('has no data URL that fits');
+});
+
+test('single associations are replaced in any number, also those that were lists', async () => {
+  const data = testFolder();
+  const startWith = async (type: string): Promise<Graph> => {
+    const types = `extend type User { mentor: ${type} @association(type: "learnsfrom", inverse: "teaches")
+      pupils: [User!]! @association(type: "teaches", inverse: "learnsfrom") }`;
+    const started = await startPatiently({ schema: types, data, port: 0 });
+    onTestFinished(() => started.stop());
+    return started;
+  };
+  const mentors = ['ann', 'bob', 'cyd'].map((handle) => ({ handle, name: handle }));
+  const pupilsOf = (mentor: unknown) =>
+    Array.from({ length: 400 }, (_, nth) => ({ handle: `p${nth}`, name: 'Pupil', mentor }));
+  const before = await startWith('[User!]!');
+  await seed({ users: [...mentors, ...pupilsOf(['ann', 'bob'])] }, { into: before });
+  await before.stop();
+  const after = await startWith('User');
+  await seed({ users: pupilsOf('cyd') }, { into: after });
+  for (const [handle, totalCount] of Object.entries({ ann: 0, bob: 0, cyd: 400 }))
+    expect(await after.execute(`{ user(handle: "${handle}") { pupils { totalCount } } }`)).toMatchObject({
+      data: { user: { pupils: { totalCount } } },
+    });
 });

@@ -11,6 +11,7 @@ export interface UniqueValue<Value = string> {
 }
 
 export const lookUpsPerRequest = 500;
+const listsPerRequest = 50;
 
 /** An entity in an answer, with the fields that were selected. */
 export type Found = Readonly<Record<string, unknown>> & { readonly id: string };
@@ -32,6 +33,31 @@ export async function lookUp(
     found.push(...some.map((_, nth) => answers[`h${nth}`] ?? null));
   }
   return found;
+}
+
+interface List {
+  readonly edges: readonly { readonly node: { readonly id: string } | null }[];
+}
+
+/** Yields each list of associations with the ids of its `first` newest ends. */
+export async function* readLists<Wanted extends { readonly id: string; readonly type: string }>(
+  client: Client,
+  lists: readonly Wanted[],
+  first: number,
+): AsyncGenerator<readonly [Wanted, readonly string[]]> {
+  for (const some of chunks(lists, listsPerRequest)) {
+    const parameters = some.map((_, nth) => `$f${nth}: ID!`);
+    const fields = some.map(
+      ({ type }, nth) =>
+        `l${nth}: associations(from: $f${nth}, type: "${type}", first: ${first}) { edges { node { id } } }`,
+    );
+    const answer = await client.query<Readonly<Record<string, List | null>>>(
+      `query Lists(${parameters.join(', ')}) { ${fields.join(' ')} }`,
+      Object.fromEntries(some.map(({ id }, nth) => [`f${nth}`, id])),
+    );
+    for (const [nth, list] of some.entries())
+      yield [list, (answer[`l${nth}`]?.edges ?? []).flatMap(({ node }) => node?.id ?? [])];
+  }
 }
 
 export function chunks<Item>(items: readonly Item[], size: number): readonly (readonly Item[])[] {

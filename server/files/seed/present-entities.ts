@@ -2,9 +2,9 @@
 import type { Client } from '#server/client/client.ts';
 import { matchEqual, type Neighbours } from './equal-entities.ts';
 import { isObject, SeedError } from './seed-forms.ts';
-import type { SeedEntity } from './seed-entities.ts';
+import type { SeedEntity, SeedLink } from './seed-entities.ts';
 import type { SeedProperty, SeedType } from './seed-types.ts';
-import { chunks, fittingPage, lookUp, type Found, type UniqueValue } from './look-up.ts';
+import { chunks, fittingPage, lookUp, readLists, type Found, type UniqueValue } from './look-up.ts';
 
 /** An entity of the graph. */
 export interface PresentEntity {
@@ -18,9 +18,10 @@ const lookUpsPerRequest = 200;
 const entitiesPerPage = 100;
 /** How many entities without a key may have the values of the seed. They are in memory. */
 const candidatesMax = 200_000;
-const listsPerRequest = 50;
 /** So much of a list tells equal entities apart. */
 const listLengthMax = 100;
+/** As many entries as a mutation replaces. */
+const replacedMax = 200;
 
 /**
  * An entity with a unique value is found by it. Any other one is there if an entity has the same values and the same single associations, and no
@@ -40,6 +41,27 @@ export async function findPresent(
   await finder.readCandidates(others);
   for (const level of levelsOf(others)) await finder.find(level);
   return present;
+}
+
+/** For each single association that gets another end, the ids to which it must no longer lead. There may be several if it was a list before. */
+export async function findReplaced(
+  client: Client,
+  present: ReadonlyMap<SeedEntity, PresentEntity>,
+): Promise<ReadonlyMap<SeedLink, readonly string[]>> {
+  const changed = [...present].flatMap(([{ links }, { id, ends }]) =>
+    links.flatMap((link) => {
+      const { field, type } = link.association;
+      const [before = null, after] = [ends.get(field), present.get(link.to)?.id];
+      return before === null || before === after ? [] : [{ id, type, link, after }];
+    }),
+  );
+  const replaced = new Map<SeedLink, readonly string[]>();
+  for await (const [{ link, after }, ends] of readLists(client, changed, replacedMax))
+    replaced.set(
+      link,
+      ends.filter((end) => end !== after),
+    );
+  return replaced;
 }
 
 /** Leaves out the entities with `$existing` that the graph does not have, and removes the links to them. */
@@ -219,21 +241,8 @@ class KeylessFinder {
       return candidates.flatMap(({ id }) => [...types].map((type) => ({ id, type })));
     });
     const lists = new Map<string, readonly string[]>();
-    for (const some of chunks(wanted, listsPerRequest)) {
-      const parameters = some.map((_, nth) => `$f${nth}: ID!`);
-      const fields = some.map(
-        ({ type }, nth) =>
-          `l${nth}: associations(from: $f${nth}, type: "${type}", first: ${listLengthMax}) { edges { node { id } } }`,
-      );
-      const answer = await this.#client.query<Readonly<Record<string, List | null>>>(
-        `query Lists(${parameters.join(', ')}) { ${fields.join(' ')} }`,
-        Object.fromEntries(some.map(({ id }, nth) => [`f${nth}`, id])),
-      );
-      for (const [nth, { id, type }] of some.entries()) {
-        const ends = (answer[`l${nth}`]?.edges ?? []).flatMap(({ node }) => node?.id ?? []);
-        lists.set(id, [...(lists.get(id) ?? []), ...ends.map((end) => `${type} ${this.#looksById.get(end) ?? end}`)]);
-      }
-    }
+    for await (const [{ id, type }, ends] of readLists(this.#client, wanted, listLengthMax))
+      lists.set(id, [...(lists.get(id) ?? []), ...ends.map((end) => `${type} ${this.#looksById.get(end) ?? end}`)]);
     return lists;
   }
 }
@@ -242,10 +251,6 @@ class KeylessFinder {
 interface Group {
   readonly entities: readonly SeedEntity[];
   readonly candidates: readonly PresentEntity[];
-}
-
-interface List {
-  readonly edges: readonly { readonly node: { readonly id: string } | null }[];
 }
 
 function singlesOf({ associations }: SeedType) {

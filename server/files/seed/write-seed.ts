@@ -1,6 +1,6 @@
 import type { Client } from '#server/client/client.ts';
 import type { LocatedJson } from './located-json.ts';
-import { findPresent, uniqueOf, withoutGone, type PresentEntity } from './present-entities.ts';
+import { findPresent, findReplaced, uniqueOf, withoutGone, type PresentEntity } from './present-entities.ts';
 import { SeedReader, type SeedEntity, type SeedLink } from './seed-entities.ts';
 import { SeedError, stringOrJson } from './seed-forms.ts';
 import { sendSeedFiles } from './seed-files.ts';
@@ -44,7 +44,8 @@ export async function writeSeed({ client, send, ...file }: Seed): Promise<SeedSu
     );
   }
   await sendSeedFiles(client, file);
-  const writer = new SeedWriter(send, present, operationsPerBatch(await askForBatchOptions(client)));
+  const replaced = await findReplaced(client, present);
+  const writer = new SeedWriter(send, present, replaced, operationsPerBatch(await askForBatchOptions(client)));
   await writer.write(inOrder);
   const { created, commitIndex } = writer;
   const count = inOrder.filter((entity) => !entity.isMentioned).length;
@@ -69,7 +70,7 @@ function othersFirst(entities: readonly SeedEntity[]): readonly SeedEntity[] {
 class SeedWriter {
   readonly #send: SendSeed;
   readonly #operationsMax: number;
-  readonly #present: ReadonlyMap<SeedEntity, PresentEntity>;
+  readonly #replaced: ReadonlyMap<SeedLink, readonly string[]>;
   /** An id, or the position of the operation that creates the entity: `#3`. */
   readonly #ids: Map<SeedEntity, string>;
   #lines: LineOperation[] = [];
@@ -77,10 +78,15 @@ class SeedWriter {
   created = 0;
   commitIndex = 0;
 
-  constructor(send: SendSeed, present: ReadonlyMap<SeedEntity, PresentEntity>, operationsMax: number) {
+  constructor(
+    send: SendSeed,
+    present: ReadonlyMap<SeedEntity, PresentEntity>,
+    replaced: ReadonlyMap<SeedLink, readonly string[]>,
+    operationsMax: number,
+  ) {
     this.#operationsMax = operationsMax;
     this.#send = send;
-    this.#present = present;
+    this.#replaced = replaced;
     this.#ids = new Map([...present].map(([entity, { id }]) => [entity, id]));
   }
 
@@ -88,13 +94,13 @@ class SeedWriter {
     const later: (readonly [SeedEntity, SeedLink])[] = [];
     for (const entity of entities) {
       const own = entity.links.filter(({ association, to }) => !association.isList && this.#ids.has(to));
-      await this.#makeSpace(1 + 2 * own.length);
+      await this.#makeSpace(1 + this.#operationsFor(own));
       this.#writeEntity(entity);
       for (const link of own) this.#writeLink(entity, link);
       for (const link of entity.links) if (!own.includes(link)) later.push([entity, link]);
     }
     for (const [entity, link] of later) {
-      await this.#makeSpace(2);
+      await this.#makeSpace(this.#operationsFor([link]));
       this.#writeLink(entity, link);
     }
     await this.#flush();
@@ -114,11 +120,15 @@ class SeedWriter {
       this.#add(entity, { updateEntity: { id, properties: Object.fromEntries(properties) } });
   }
 
-  #writeLink(entity: SeedEntity, { association, to, properties }: SeedLink): void {
-    const { field, type, isList } = association;
-    const ends = { from: this.#ids.get(entity), type, to: this.#ids.get(to) };
-    const before = isList ? null : (this.#present.get(entity)?.ends.get(field) ?? null);
-    if (before !== null && before !== ends.to) this.#add(entity, { removeAssociation: { ...ends, to: before } });
+  #operationsFor(links: readonly SeedLink[]): number {
+    return links.length + links.flatMap((link) => this.#replaced.get(link) ?? []).length;
+  }
+
+  #writeLink(entity: SeedEntity, link: SeedLink): void {
+    const { association, to, properties } = link;
+    const ends = { from: this.#ids.get(entity), type: association.type, to: this.#ids.get(to) };
+    for (const before of this.#replaced.get(link) ?? [])
+      this.#add(entity, { removeAssociation: { ...ends, to: before } });
     const given = properties.size === 0 ? {} : { properties: Object.fromEntries(properties) };
     this.#add(entity, { addAssociation: { ...ends, ...given } });
   }
