@@ -75,7 +75,7 @@ function mayLink(commit: Commit, from: string, { how, field: name, to }: Link): 
   const replaced = how === 'set' ? (entities.get(from)?.ends[name] ?? []).filter((other) => other !== to) : [];
   if (!replaced.every((other) => mayChangeEnds(commit, 'remove', field, [from, other]))) return false;
   if (to !== null) return mayChangeEnds(commit, how === 'remove' ? how : 'add', field, [from, to]);
-  return replaced.length > 0 || hasRules(field) || hasRules(fieldOf(app, field.inverse)) || mayUpdate(commit, from);
+  return replaced.length > 0 || hasGrants(field) || hasGrants(fieldOf(app, field.inverse)) || mayUpdate(commit, from);
 }
 
 function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends: readonly [string, string]): boolean {
@@ -110,6 +110,11 @@ function mayChangeEnds(commit: Commit, act: 'add' | 'remove', field: Field, ends
 
 function hasRules({ add, remove }: Field): boolean {
   return add !== undefined || remove !== undefined;
+}
+
+/** Denials alone leave the default in force. */
+function hasGrants({ add = [], remove = [] }: Field): boolean {
+  return [...add, ...remove].some(({ isDenial }) => !isDenial);
 }
 
 /** Whether a status that is new, edited or moved answers somebody who has blocked its author. */
