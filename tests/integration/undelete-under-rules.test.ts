@@ -34,6 +34,11 @@ type Paper @entity {
   writer: User @association(type: "writtenby", inverse: "wrote") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
   reviewer: User @association(type: "reviewedby", inverse: "reviews") @deny(read: ["writer"])
 }
+type Memo @entity @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } }) @deny(read: ["topic"]) {
+  name: String
+  realm: Realm @association(type: "filedin", inverse: "memos")
+  topic: User @association(type: "concerns", inverse: "topicof") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
+}
 type Task @entity @deny(read: ["everybody"], where: { waitsFor: { some: {} } }) {
   name: String!
   waitsFor: [Task!]! @association(type: "awaits", inverse: "holds")
@@ -66,7 +71,7 @@ async function graphWith(entities: readonly string[], associations: readonly str
   const backup = openBackupRows(site.file);
   onTestFinished(backup.close);
   const seenBy = async (reader: Pick<typeof graph, 'query'>) => {
-    const query = `{ posts { nodes { name } } shops { nodes { name } }
+    const query = `{ posts { nodes { name } } shops { nodes { name } } memos { nodes { name } }
       notes { nodes { writer { name } } } papers { nodes { writer { name } } } }`;
     return JSON.stringify(await reader.query(query)).match(/(?<="name":")\w+/g) ?? [];
   };
@@ -129,6 +134,15 @@ test.each([
   await remove('paper', 'secret', ...removed);
   expect(await undelete('secret', ...kept)).toEqual({ seen: [], leftOut, back: [] });
   expect(await undelete(...kept)).toEqual({ seen: [], leftOut: [], back: ['p0'] });
+});
+
+test('what hides an entity comes back with it, also if a person has needed that before', async () => {
+  const { remove, undelete } = await graphWith(
+    ['User eve', 'Realm secret', ...people(120), 'Memo memo'],
+    ['memo filedin secret', 'memo concerns p0'],
+  );
+  await remove('memo', 'p0');
+  expect(await undelete()).toEqual({ seen: [], leftOut: [], back: ['memo'] });
 });
 
 test('more bans than a commit takes are back before the post', { timeout: 120_000 }, async () => {

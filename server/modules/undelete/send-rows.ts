@@ -12,6 +12,7 @@ import { BackupNeeds, type Needs } from './backup-needs.ts';
 import { inDependencyOrder } from './dependency-order.ts';
 import { neededEdgesMax, type Rows } from './evaluate-undelete.ts';
 import type { NeededPaths } from './needed-paths.ts';
+import { SentLists } from './sent-lists.ts';
 
 interface Sending {
   readonly client: ReturnType<typeof connect>;
@@ -58,7 +59,7 @@ export async function sendRows(ids: readonly string[], sending: Sending): Promis
     }
   }
   const needs = new BackupNeeds(backup, paths, new Set(chosen.keys()));
-  const sender = new GroupSender(sending);
+  const sender = new GroupSender(sending, new SentLists(chosen.keys()));
   const all = new Set([...chosen.keys(), ...needs.hiddenByChosen()].sort((a, b) => a - b));
   const ordered = inDependencyOrder(all, (id) =>
     needs
@@ -95,11 +96,11 @@ async function askForPaths(sending: Sending): Promise<NeededPaths> {
 
 class GroupSender {
   readonly #sending: Sending;
-  /** The needed lists that are back. Many entities may need the same long one. */
-  readonly #sentLists = new Set<string>();
+  readonly #sentLists: SentLists;
 
-  constructor(sending: Sending) {
+  constructor(sending: Sending, sentLists: SentLists) {
     this.#sending = sending;
+    this.#sentLists = sentLists;
   }
 
   /** Sends batches in order, and yields the items that are refused, with the reason. It finds them by halving a batch. */
@@ -109,8 +110,7 @@ class GroupSender {
       const rows = this.#rowsOf(items);
       const isLarge = rows.needed.length > edgesPerCommit || piecesOf(rows).length > piecesMax;
       const reason = isLarge && batch.length > 1 ? 'too large' : await this.#refusalOf(rows);
-      if (reason === null)
-        for (const list of items.flatMap(({ needs }) => [...needs.lists.keys()])) this.#sentLists.add(list);
+      if (reason === null) this.#sentLists.onCommitted(items);
       else if (batch.length > 1) yield* this.send(batch, Math.ceil(batch.length / 2));
       else if (items.length > 1) yield* this.send(smallerGroups(items), 1);
       else yield* items.map((item) => [item, reason] as const);
@@ -120,8 +120,7 @@ class GroupSender {
   #rowsOf(items: readonly Item[]) {
     const { backup } = this.#sending;
     const entitiesIn = (needs: Needs) => Array.from(needs.entities, ([id, type]) => ({ id, type }));
-    const lists = new Map(items.flatMap(({ needs }) => [...needs.lists]));
-    const edges = [...lists].flatMap(([name, read]) => (this.#sentLists.has(name) ? [] : read()));
+    const edges = this.#sentLists.toSendWith(items);
     return {
       entities: items.flatMap(({ entity: id, needs }) => {
         const entity = id === undefined ? null : backup.entity(id);
