@@ -81,6 +81,34 @@ test('a deletion that lifts a ban does not show what it deletes', async () => {
   while (await seesPosts(graph));
 });
 
+test('an entity that a deletion makes visible does not show its associations to what is deleted', async () => {
+  const { graph, replay, write, writeMany } = await startWithRules(`
+    type Case @entity { name: String }
+    type Hearing @entity {
+      case: Case! @association(type: "of", inverse: "hearings", onDelete: CASCADE)
+      witness: Witness @association(type: "hears", inverse: "heardin")
+    }
+    type Record @entity { hearing: Hearing! @association(type: "records", inverse: "recordedin", onDelete: CASCADE) }
+    type Witness @entity(plural: "witnesses") @access(read: ["everybody"], where: { shieldedIn: null }) {
+      shieldedIn: Case @association(type: "shieldedin", inverse: "shields")
+      hearings: [Hearing!]! @association(type: "heardin", inverse: "hears")
+    }`);
+  const [id, witness] = await write({ createCase: {} }, { createWitness: { shieldedIn: '#0' } });
+  const hearings = await writeMany(70, () => ({ createHearing: { case: id, witness } }));
+  await writeMany(70, (nth) => ({ createRecord: { hearing: hearings[nth] } }));
+  const query = `{ witnesses { nodes { hearings { totalCount nodes { id } } } }
+    hearings { nodes { witness { id } } } found: hearings(where: { witness: {} }) { nodes { id } } }`;
+  const seesHearings = async (client: Pick<typeof graph, 'query'>) =>
+    /"id"|"totalCount":[1-9]/.test(JSON.stringify(await client.query(query)));
+
+  await graph.mutate(`mutation { deleteCase(input: { id: "${id}" }) { deletedId } }`);
+  do expect(await seesHearings(graph.as('eve'))).toBe(false);
+  while (await seesHearings(graph));
+
+  const [, last] = await write({ createCase: {} }, { createHearing: { case: '#0', witness } });
+  expect(await replay(null, `associationsChanged(from: ["${witness}"])`, last)).toEqual([]);
+});
+
 test('a condition works on a list whose rule denies many paths', async () => {
   const lists = Array.from({ length: 8 }, (_, nth) => `list${nth}`);
   const { graph, people, write } = await startWithRules(`

@@ -20,12 +20,13 @@ import {
   allRules,
   clausesOf,
   followedMax,
+  noRule,
   readRulesOf,
   type AccessRules,
   type Clause,
   type Rule,
 } from './access-rules.ts';
-import { dependsOnAbsence } from './excluding-types.ts';
+import { dependsOnAbsence, excludingPaths } from './excluding-types.ts';
 import { anyOf, mapAssociated, not, leafConditions } from './logic.ts';
 
 /** The first commit of a large deletion puts this key. The leader removes it when no deletion is left. */
@@ -62,11 +63,34 @@ export function duringDeletion(declarations: Declarations, rule: Rule): Rule {
 export function edgesDuringDeletion(declarations: Declarations, type: AssociationType, rule: Rule): Rule {
   const { fromType, toType } = declaredAssociation(declarations, type);
   // An end that becomes visible by the deletion would show its associations to what is deleted.
-  const ofEnds = [fromType, toType].flatMap(typesIn).flatMap((each) => declarations.rules?.types.get(each)?.read ?? []);
-  if (![rule, ...ofEnds].some(dependsOnAbsence)) return rule;
+  if (![rule, ...rulesOfEnds(declarations, type)].some(dependsOnAbsence)) return rule;
   const { denials, ...rest } = duringDeletion(declarations, rule);
   const atEnds = [fromType, toType].map((types, end) => denialOfDeleted(declarations, typesIn(types), end === 1));
   return { ...rest, denials: [...denials.filter(({ isOfDeletion }) => isOfDeletion !== true), ...atEnds] };
+}
+
+/** Whether an association needs that even without a rule of its own: a deletion can make one end visible, and does not hide the other. */
+export function isExposedByDeletion(declarations: Declarations, type: AssociationType): boolean {
+  const rules = rulesOfEnds(declarations, type);
+  return rules.some((rule) => opensByDeletion(declarations, rule)) && !rules.every(dependsOnAbsence);
+}
+
+function rulesOfEnds(declarations: Declarations, type: AssociationType): readonly Rule[] {
+  const { fromType, toType } = declaredAssociation(declarations, type);
+  return [fromType, toType].flatMap(typesIn).map((each) => declarations.rules?.types.get(each)?.read ?? noRule);
+}
+
+/** Whether an entity can outlive what hides it. It cannot if it depends on all of that, as a post may on its group. */
+function opensByDeletion(declarations: Declarations, { grants, denials }: Rule): boolean {
+  const pathsOf = ({ where, caller }: Clause, excludes: boolean) =>
+    excludingPaths([...where, ...(caller?.where ?? [])], { excludes });
+  const types = [
+    ...(grants ?? []).flatMap((grant) => pathsOf(grant, false).flat()),
+    ...denials.flatMap((denial) => pathsOf(denial, true).flat()),
+    // The last step leads to the client itself.
+    ...denials.flatMap(({ steps }) => steps?.slice(0, -1).map(({ type }) => type) ?? []),
+  ];
+  return types.some((type) => declaredAssociation(declarations, type).onDelete === undefined);
 }
 
 const adaptedRules = oncePer((declarations: Declarations) => oncePer((rule: Rule) => adapted(declarations, rule)));

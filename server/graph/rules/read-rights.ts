@@ -10,7 +10,7 @@ import { touchedBy } from '../query/touched-by.ts';
 import { sortForm, valueForm } from '../query/property-indexes.ts';
 import { valueIn } from '../schema-names.ts';
 import { clausesOf, isForAll, isOpen, nobody, noRule, type Clause, type Rule } from './access-rules.ts';
-import { edgesDuringDeletion } from './during-deletion.ts';
+import { edgesDuringDeletion, isExposedByDeletion } from './during-deletion.ts';
 
 /** The rules about the lists of one association type. */
 export interface ListRules {
@@ -28,7 +28,7 @@ export interface ListRules {
   readonly pastOwner: Rule;
   /** Another rule at the owner. Who lacks this right may read no listed entity, because a denial or all grants lead through the owner. */
   readonly ofAny: Rule;
-  /** Who may read the associations themselves. Null: everybody who may read both ends. */
+  /** Who may read the associations themselves. Null: everybody who may read both ends, also during a deletion. */
   readonly ofEdges: EdgeRule | null;
   readonly ofEdgesDuringDeletion: EdgeRule | null;
 }
@@ -198,9 +198,10 @@ function edgeRulesOf(
   declarations: Declarations,
 ): Pick<ListRules, 'ofEdges' | 'ofEdgesDuringDeletion'> {
   const { rules } = declarations;
-  const stated = [association.type, ...inverseTypes(association)].find((type) => rules?.associations.has(type));
-  const rule = rules?.associations.get(stated ?? '')?.read ?? noRule;
-  if (stated === undefined || isOpen(rule)) return { ofEdges: null, ofEdgesDuringDeletion: null };
+  const stated =
+    [association.type, ...inverseTypes(association)].find((type) => rules?.associations.has(type)) ?? association.type;
+  const rule = rules?.associations.get(stated)?.read ?? noRule;
+  if (isOpen(rule) && !isExposedByDeletion(declarations, stated)) return { ofEdges: null, ofEdgesDuringDeletion: null };
   const fromThisEnd = ({ grants, denials }: Rule): EdgeRule => {
     if (association.inverse === association.type) return symmetricRule({ grants, denials });
     const partsOf = stated === association.type ? inParts : inReversedParts;
