@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { v7 as newKey } from 'uuid';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
@@ -90,6 +90,9 @@ export class Site {
     const { folder } = this;
     const data = join(folder, '.instaface');
     await this.#host?.stop();
+    // An archive has no large pictures, so its replay needs the store of the cluster that wrote it.
+    for (const store of globSync('*pictures', { cwd: data }))
+      cpSync(join(data, store), join(folder, 'former-pictures'), { recursive: true });
     rmSync(data, { recursive: true, force: true });
     mkdirSync(data);
     this.clusters += 1;

@@ -178,6 +178,7 @@ async function replayUntilBackup(
     'restore',
     older,
     '--archive=archive',
+    '--picture-store=former-pictures',
     `--until=${index}`,
     `--database=${database}`,
     `--members=${members.join()}`,
