@@ -54,7 +54,11 @@ const steps = new Map<string, Step>(
     ...closingSteps,
   }),
 );
-const weights = Object.fromEntries([...steps].map(([name, { weight }]) => [name, weight]));
+/** Steps whose names match are drawn ten times as often. */
+const focus = process.env['PRODUCT_FOCUS'];
+const weights = Object.fromEntries(
+  [...steps].map(([name, { weight }]) => [name, focus && name.match(focus) ? 10 * weight : weight]),
+);
 export const allKinds: readonly string[] = [...Object.values(kinds).flat(), ...features, ...steps.keys()];
 
 /** The closing steps come after these. */
@@ -85,7 +89,8 @@ export async function play(playing: Playing): Promise<void> {
     (positions) => attempt(playing, positions),
     AbortSignal.timeout(shrinkMs),
   );
-  throw new Error(`PRODUCT_SEED=${playing.seed} PRODUCT_STEPS=${played.join()}\n${report}`);
+  const ofFocus = focus ? `PRODUCT_FOCUS='${focus}' ` : '';
+  throw new Error(`${ofFocus}PRODUCT_SEED=${playing.seed} PRODUCT_STEPS=${played.join()}\n${report}`);
 }
 
 /** Plays the steps at these positions of the run. Returns null if nothing is wrong. */
