@@ -39,6 +39,9 @@ type Memo @entity @deny(read: ["everybody"], where: { realm: { name: { eq: "secr
   realm: Realm @association(type: "filedin", inverse: "memos")
   topic: User @association(type: "concerns", inverse: "topicof") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
 }
+type Court @entity { name: String }
+extend type User { barredBy: [Court!]! @association(type: "barredby", inverse: "bars") @access(add: [], remove: []) }
+type Verdict @entity @deny(caller: { barredBy: { some: {} } }, read: ["everybody"]) { name: String }
 type Task @entity @deny(read: ["everybody"], where: { waitsFor: { some: {} } }) {
   name: String!
   waitsFor: [Task!]! @association(type: "awaits", inverse: "holds")
@@ -71,7 +74,7 @@ async function graphWith(entities: readonly string[], associations: readonly str
   const backup = openBackupRows(site.file);
   onTestFinished(backup.close);
   const seenBy = async (reader: Pick<typeof graph, 'query'>) => {
-    const query = `{ posts { nodes { name } } shops { nodes { name } } memos { nodes { name } }
+    const query = `{ posts { nodes { name } } shops { nodes { name } } memos { nodes { name } } verdicts { nodes { name } }
       notes { nodes { writer { name } } } papers { nodes { writer { name } } } }`;
     return JSON.stringify(await reader.query(query)).match(/(?<="name":")\w+/g) ?? [];
   };
@@ -143,6 +146,15 @@ test('what hides an entity comes back with it, also if a person has needed that 
   );
   await remove('memo', 'p0');
   expect(await undelete()).toEqual({ seen: [], leftOut: [], back: ['memo'] });
+});
+
+test('a person who has stayed is banned again before anything else is back', async () => {
+  const { remove, undelete } = await graphWith(
+    ['Verdict verdict', ...people(120), 'Court court', 'User eve'],
+    ['eve barredby court'],
+  );
+  await remove('verdict', 'court');
+  expect(await undelete('eve')).toEqual({ seen: [], leftOut: [], back: ['verdict'] });
 });
 
 test('more bans than a commit takes are back before the post', { timeout: 120_000 }, async () => {

@@ -1,5 +1,6 @@
 import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import type { BackupEdge, BackupRows } from '#server/store/backup-rows.ts';
+import { inDependencyOrder } from './dependency-order.ts';
 import type { NeededPath, NeededPaths } from './needed-paths.ts';
 
 /** What must be back before some rows, or in the same commit. */
@@ -16,15 +17,17 @@ type Start = readonly [EntityId, readonly NeededPath[]];
 export class BackupNeeds {
   readonly #backup: BackupRows;
   readonly #chosen: ReadonlySet<EntityId>;
+  readonly #bannedType: EntityType | undefined;
   readonly #entities: ReadonlyMap<EntityType, readonly NeededPath[]>;
   readonly #associations: ReadonlyMap<AssociationType, NeededPaths['associations'][number]>;
   readonly #paths: readonly NeededPath[];
   /** The associations by which each chosen person is denied something. */
   readonly #denials: ReadonlyMap<EntityId, readonly BackupEdge[]>;
 
-  constructor(backup: BackupRows, { entities, associations }: NeededPaths, chosen: ReadonlySet<EntityId>) {
+  constructor(backup: BackupRows, { entities, associations, bannedType }: NeededPaths, chosen: ReadonlySet<EntityId>) {
     this.#backup = backup;
     this.#chosen = chosen;
+    this.#bannedType = bannedType;
     this.#entities = new Map(entities.map(({ type, paths }) => [type, paths]));
     this.#associations = new Map(associations.map((each) => [each.type, each]));
     this.#paths = [
@@ -51,8 +54,22 @@ export class BackupNeeds {
     return this.#along(this.#startsOf(edge));
   }
 
+  /** The chosen entities and those that they may hide, in groups that share a commit. Each group comes after what it needs. */
+  inOrder(): readonly (readonly EntityId[])[] {
+    const all = new Set([...this.#chosen, ...this.#hiddenByChosen()].sort((a, b) => a - b));
+    const needsOf = (id: EntityId) =>
+      this.ofEntity(id)
+        .entities.keys()
+        .filter((other) => all.has(other));
+    // A ban on a person who has stayed may hide any entity from them, so bans come first.
+    const banned = [...all].filter((id) => !this.#chosen.has(id) && this.#backup.typeOf(id) === this.#bannedType);
+    const first = [...inDependencyOrder(banned, needsOf)].flat();
+    for (const id of first) all.delete(id);
+    return [first, ...inDependencyOrder(all, needsOf)].filter((group) => group.length > 0);
+  }
+
   /** The entities that chosen ones may hide. They include those that have only lost an association. */
-  *hiddenByChosen(): Generator<EntityId> {
+  *#hiddenByChosen(): Generator<EntityId> {
     const paths = [...this.#entities.values()].flat().filter(({ kind }) => kind !== 'required');
     const steps = paths.map(({ kind, types }) => (kind === 'denial' ? types.slice(0, -1) : types));
     for (const types of new Map(steps.map((each) => [each.join(), each])).values()) {

@@ -25,6 +25,8 @@ export type NeededPaths = ReturnType<typeof neededPaths>;
 
 export function neededPaths(declarations: Declarations) {
   return {
+    // The type of people, if a rule about the caller gives them more while an association is missing.
+    ...(ofCallers(declarations).length > 0 && { bannedType: declarations.rules?.subject?.type }),
     entities: [...declarations.entities.keys()].map((type) => ({ type, paths: ofEntity(declarations, type) })),
     associations: [...declarations.associations.values()].map(({ type, inverse, single }) => ({
       type,
@@ -38,14 +40,17 @@ export function neededPaths(declarations: Declarations) {
 function ofEntity(declarations: Declarations, type: EntityType): readonly NeededPath[] {
   const { rules } = declarations;
   const required = associationsFrom(declarations, type).filter((each) => each.required && constrains(each, type));
-  const callers = type === rules?.subject?.type ? callersOf(declarations) : [];
   const all = [
     ...required.map((each): NeededPath => ({ kind: 'required', types: [each.type] })),
     ...readRulesOf(rules, type).flatMap((rule) => ofRule(rule).from),
     ...blocksOf(declarations, type),
-    ...callers.flatMap(({ where, isOfDenial }) => ofConditions(where, { excludes: isOfDenial })),
+    ...(type === rules?.subject?.type ? ofCallers(declarations) : []),
   ];
   return [...new Map(all.map((path) => [`${path.kind} ${path.types.join()}`, path])).values()];
+}
+
+function ofCallers(declarations: Declarations): readonly NeededPath[] {
+  return callersOf(declarations).flatMap(({ where, isOfDenial }) => ofConditions(where, { excludes: isOfDenial }));
 }
 
 /** The lists of people who must not add associations to an entity. By following or joining it, they could gain a right. */

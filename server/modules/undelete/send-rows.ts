@@ -60,13 +60,7 @@ export async function sendRows(ids: readonly string[], sending: Sending): Promis
   }
   const needs = new BackupNeeds(backup, paths, new Set(chosen.keys()));
   const sender = new GroupSender(sending, new SentLists(chosen.keys()));
-  const all = new Set([...chosen.keys(), ...needs.hiddenByChosen()].sort((a, b) => a - b));
-  const ordered = inDependencyOrder(all, (id) =>
-    needs
-      .ofEntity(id)
-      .entities.keys()
-      .filter((other) => all.has(other)),
-  );
+  const ordered = needs.inOrder();
   const itemOf = (id: EntityId): Item => ({ ...(chosen.has(id) && { entity: id }), needs: needs.ofEntity(id) });
   for await (const [{ entity }, reason] of sender.send(ordered.map((group) => group.map(itemOf)))) {
     if (entity === undefined) continue;
