@@ -2,7 +2,7 @@
 import { fail } from 'node:assert/strict';
 import type { GraphResult } from '#server/client/client.ts';
 import { reportOf } from '#server/client/connection.ts';
-import { fieldOf, hasSecret, readFieldsOf, type App } from '../model/app.ts';
+import { hasSecret, isGuarded, readFieldsOf, type App } from '../model/app.ts';
 import type { Actor, Graph } from '../model/graph.ts';
 import { idOf, View } from '../model/reads.ts';
 import { plural, uncapitalized } from '../site/names.ts';
@@ -34,7 +34,7 @@ export function overviewQuery(app: App): string {
   const id = '{ ... on Entity { id } }';
   const lists = app.types.map(({ name: type }) => {
     const fields = readFieldsOf(app, type)
-      .filter(({ read, inverse }) => read ?? fieldOf(app, inverse).read)
+      .filter((field) => isGuarded(app, field))
       .map(
         ({ name, association, isSingle }) => `${association}: ${name}${isSingle ? id : `(first: 300) { nodes ${id} }`}`,
       );

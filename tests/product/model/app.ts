@@ -172,6 +172,15 @@ export function fieldsOf(app: App, type: string): readonly Field[] {
   return app.fields.filter((field) => isOf(app, type, field.type) && field.isUndeclared !== true);
 }
 
+/** Whether a field is nullable even if it is required: it has a rule for reading, or its inverse has one that hides something. */
+export function isGuarded(app: App, { read, inverse }: Field): boolean {
+  const { denials = [], grants } = Object.groupBy(fieldOf(app, inverse).read ?? [], ({ isDenial }) =>
+    isDenial ? 'denials' : 'grants',
+  );
+  const isForAll = grants?.some(({ paths, where, caller }) => paths.includes('everybody') && !where && !caller) ?? true;
+  return read !== undefined || !isForAll || denials.some(({ paths }) => paths.length > 0);
+}
+
 /** The fields that queries ask for. */
 export function readFieldsOf(app: App, type: string): readonly Field[] {
   return fieldsOf(app, type).filter(({ isOneWay }) => !isOneWay);

@@ -3,6 +3,7 @@ import {
   fieldOf,
   fieldsOf,
   hasSecret,
+  isGuarded,
   longText,
   propertyOf,
   throughOf,
@@ -136,13 +137,13 @@ export class View {
         selected[list.field] = this.#list(this.entries(entity, through, list.where), list, true);
         continue;
       }
-      const { name, hasRank, inverse, isRequired, isSingle, read } = fieldOf(this.#graph.app, list.field);
+      const field = fieldOf(this.#graph.app, list.field);
+      const { name, hasRank, isRequired, isSingle } = field;
       const ends = this.ends(entity, name).filter((end) => this.#passes(end, list.where));
       selected[name] = isSingle ? this.select(ends[0], list.select) : this.#list(rowsOf(ends), list, true);
       if (isAggregated(this.#graph.app, list)) selected[`${name}Aggregate`] = { count: ends.length };
       if (hasRank) selected[`${name}Ranks`] = { unordered: this.#edges(entity, name) };
-      // With a rule for reading, the field is nullable.
-      if (isRequired && !read && !fieldOf(this.#graph.app, inverse).read && selected[name] === null) {
+      if (isRequired && !isGuarded(this.#graph.app, field) && selected[name] === null) {
         this.codes.add('NOT_FOUND');
         return null;
       }
