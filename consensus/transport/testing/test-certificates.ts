@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe } from 'vitest';
-import { leaveOut } from '../../storage/testing/requirements.ts';
+import { leaveOut } from '#consensus/storage/testing/requirements.ts';
 import type { LinkTls } from '../sockets.ts';
 
 /** PEM files of one node. */
