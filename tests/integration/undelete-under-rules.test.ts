@@ -148,13 +148,13 @@ test('what hides an entity comes back with it, also if a person has needed that 
   expect(await undelete()).toEqual({ seen: [], leftOut: [], back: ['memo'] });
 });
 
-test('a person who has stayed is banned again before anything else is back', async () => {
+test.each([[[]], [['other']]])('a person who has stayed is banned again first (left deleted: %j)', async (left) => {
   const { remove, undelete } = await graphWith(
-    ['Verdict verdict', ...people(120), 'Court court', 'User eve'],
-    ['eve barredby court'],
+    ['Verdict verdict', ...people(120), 'Court court', 'Court other', 'User eve'],
+    ['eve barredby court', 'eve barredby other'],
   );
-  await remove('verdict', 'court');
-  expect(await undelete('eve')).toEqual({ seen: [], leftOut: [], back: ['verdict'] });
+  await remove('verdict', 'court', 'other');
+  expect(await undelete('eve', ...left)).toEqual({ seen: [], leftOut: [], back: ['verdict'] });
 });
 
 test('more bans than a commit takes are back before the post', { timeout: 120_000 }, async () => {

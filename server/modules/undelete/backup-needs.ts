@@ -43,9 +43,26 @@ export class BackupNeeds {
   }
 
   ofEntity(id: EntityId): Needs {
-    const own = this.#entities.get(this.#backup.typeOf(id) ?? '') ?? [];
+    if (!this.#mayBeBanned(id)) return this.#allOf(id);
+    // They get each ban that comes back, even if another one does not.
+    const own = new Needs();
+    const edges = this.#follow(id, this.#pathsOf(id), own).flatMap(([from, type]) => this.#comingBack(from, type));
+    const needs = this.#along(edges.flatMap((edge) => this.#startsOf(edge)));
+    return { entities: needs.entities, lists: new Map([...own.lists, ...needs.lists]) };
+  }
+
+  /** True for a person who has stayed, if rules ask for the associations of the caller. */
+  #mayBeBanned(id: EntityId): boolean {
+    return !this.#chosen.has(id) && this.#backup.typeOf(id) === this.#bannedType;
+  }
+
+  #pathsOf(id: EntityId): readonly NeededPath[] {
+    return this.#entities.get(this.#backup.typeOf(id) ?? '') ?? [];
+  }
+
+  #allOf(id: EntityId): Needs {
     const denials = this.#denials.get(id) ?? [];
-    const needs = this.#along([[id, own], ...denials.flatMap((edge) => this.#startsOf(edge))]);
+    const needs = this.#along([[id, this.#pathsOf(id)], ...denials.flatMap((edge) => this.#startsOf(edge))]);
     if (denials.length > 0) needs.lists.set(`to ${id}`, () => denials);
     return needs;
   }
@@ -58,11 +75,11 @@ export class BackupNeeds {
   inOrder(): readonly (readonly EntityId[])[] {
     const all = new Set([...this.#chosen, ...this.#hiddenByChosen()].sort((a, b) => a - b));
     const needsOf = (id: EntityId) =>
-      this.ofEntity(id)
+      this.#allOf(id)
         .entities.keys()
         .filter((other) => all.has(other));
     // A ban on a person who has stayed may hide any entity from them, so bans come first.
-    const banned = [...all].filter((id) => !this.#chosen.has(id) && this.#backup.typeOf(id) === this.#bannedType);
+    const banned = [...all].filter((id) => this.#mayBeBanned(id));
     const first = [...inDependencyOrder(banned, needsOf)].flat();
     for (const id of first) all.delete(id);
     return [first, ...inDependencyOrder(all, needsOf)].filter((group) => group.length > 0);
