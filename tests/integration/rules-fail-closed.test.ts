@@ -81,29 +81,31 @@ test('a deletion that lifts a ban does not show what it deletes', async () => {
   while (await seesPosts(graph));
 });
 
-test('an entity that a deletion makes visible does not show its associations to what is deleted', async () => {
-  const { graph, replay, write, writeMany } = await startWithRules(`
+test('an entity that a deletion makes visible shows nothing that goes with what is deleted', async () => {
+  const { graph, people, replay, write, writeMany } = await startWithRules(`
     type Case @entity { name: String }
     type Hearing @entity {
       case: Case! @association(type: "of", inverse: "hearings", onDelete: CASCADE)
+      judge: Person @association(type: "ledby", inverse: "leads")
       witness: Witness @association(type: "hears", inverse: "heardin")
     }
     type Record @entity { hearing: Hearing! @association(type: "records", inverse: "recordedin", onDelete: CASCADE) }
     type Witness @entity(plural: "witnesses") @access(read: ["everybody"], where: { shieldedIn: null }) {
+      address: String @access(read: ["hearings.judge"])
       shieldedIn: Case @association(type: "shieldedin", inverse: "shields")
       hearings: [Hearing!]! @association(type: "heardin", inverse: "hears")
     }`);
-  const [id, witness] = await write({ createCase: {} }, { createWitness: { shieldedIn: '#0' } });
-  const hearings = await writeMany(70, () => ({ createHearing: { case: id, witness } }));
+  const [judge] = await people('eve');
+  const [id, witness] = await write({ createCase: {} }, { createWitness: { shieldedIn: '#0', address: 'secret' } });
+  const hearings = await writeMany(70, () => ({ createHearing: { case: id, witness, judge } }));
   await writeMany(70, (nth) => ({ createRecord: { hearing: hearings[nth] } }));
-  const query = `{ witnesses { nodes { hearings { totalCount nodes { id } } } }
+  const query = `{ witnesses { nodes { address hearings { totalCount nodes { id } } } }
     hearings { nodes { witness { id } } } found: hearings(where: { witness: {} }) { nodes { id } } }`;
-  const seesHearings = async (client: Pick<typeof graph, 'query'>) =>
-    /"id"|"totalCount":[1-9]/.test(JSON.stringify(await client.query(query)));
+  const seenBy = async (client: Pick<typeof graph, 'query'>) => JSON.stringify(await client.query(query));
 
   await graph.mutate(`mutation { deleteCase(input: { id: "${id}" }) { deletedId } }`);
-  do expect(await seesHearings(graph.as('eve'))).toBe(false);
-  while (await seesHearings(graph));
+  do expect(await seenBy(graph.as('eve'))).not.toMatch(/secret|"id"|"totalCount":[1-9]/);
+  while ((await seenBy(graph)).includes('"id"'));
 
   const [, last] = await write({ createCase: {} }, { createHearing: { case: '#0', witness } });
   expect(await replay(null, `associationsChanged(from: ["${witness}"])`, last)).toEqual([]);

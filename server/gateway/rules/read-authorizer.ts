@@ -6,8 +6,7 @@ import { callersOf, metCallers, noCallers, proofsFor, type MetCallers } from '#s
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
-import { deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
-import { dependsOnAbsence } from '#server/graph/rules/excluding-types.ts';
+import { changesDuringDeletion, deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { namedIds, not } from '#server/graph/rules/logic.ts';
 import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
@@ -144,7 +143,7 @@ export class ReadAuthorizer {
    * the client, and a denial that leads to it from nowhere is left out.
    */
   inForce(stated: Rule): MaybePromise<Rule> {
-    if (stated.denials.length === 0 && (stated.isAdapted === true || !dependsOnAbsence(stated))) return stated;
+    if (stated.denials.length === 0 && !changesDuringDeletion(this.#options.declarations, stated)) return stated;
     return this.#inForce.get(stated, () => perform(this.#adapt(stated)));
   }
 

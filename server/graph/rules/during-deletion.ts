@@ -1,7 +1,8 @@
 /**
  * Keeps a deletion of several commits from granting rights. It removes associations before the entities that they hide: for a while, the post of a
  * deleted group has no group, and a deleted person blocks nobody. So rules that depend on the absence of an association treat everything that such a
- * deletion will remove as gone from its first commit. Other rules can only lose by it.
+ * deletion will remove as gone from its first commit. Other rules can only lose by it. They do the same if the deletion can make
+ * something visible, since a right that is about to be lost must not apply to that.
  *
  * That takes more look-ups, so it is only done while a deletion is under way. The graph then has a key, which is cached and tracked like any other value.
  */
@@ -56,14 +57,31 @@ const innerSteps = oncePer((rules: AccessRules): ReadonlySet<AssociationType> =>
 
 /** The rule as it holds while a deletion is under way. */
 export function duringDeletion(declarations: Declarations, rule: Rule): Rule {
-  return rule.isAdapted === true || !dependsOnAbsence(rule) ? rule : adaptedRules(declarations)(rule);
+  return changesDuringDeletion(declarations, rule) ? adaptedRules(declarations)(rule) : rule;
 }
+
+export function changesDuringDeletion(declarations: Declarations, rule: Rule): boolean {
+  return rule.isAdapted !== true && (dependsOnAbsence(rule) || (opensAny(declarations) && followsAssociations(rule)));
+}
+
+const opensAny = oncePer((declarations: Declarations): boolean => {
+  const { entities, rules } = declarations;
+  const ofEntities = [...entities.keys()].flatMap((type) => readRulesOf(rules, type));
+  const ofAssociations = [...(rules?.associations.values() ?? [])].map(({ read }) => read);
+  return [...ofEntities, ...ofAssociations].some((rule) => opensByDeletion(declarations, rule));
+});
+
+const followsAssociations = oncePer((rule: Rule): boolean =>
+  clausesOf(rule).some(
+    ({ steps, where }) => Boolean(steps?.length) || leafConditions(where).some(({ kind }) => kind === 'associated'),
+  ),
+);
 
 /** The same for reading the association that states the rule. It goes with either end, also with one that the rule does not ask about. */
 export function edgesDuringDeletion(declarations: Declarations, type: AssociationType, rule: Rule): Rule {
   const { fromType, toType } = declaredAssociation(declarations, type);
   // An end that becomes visible by the deletion would show its associations to what is deleted.
-  if (![rule, ...rulesOfEnds(declarations, type)].some(dependsOnAbsence)) return rule;
+  if (![rule, ...rulesOfEnds(declarations, type)].some(dependsOnAbsence)) return duringDeletion(declarations, rule);
   const { denials, ...rest } = duringDeletion(declarations, rule);
   const atEnds = [fromType, toType].map((types, end) => denialOfDeleted(declarations, typesIn(types), end === 1));
   return { ...rest, denials: [...denials.filter(({ isOfDeletion }) => isOfDeletion !== true), ...atEnds] };
@@ -87,8 +105,10 @@ function opensByDeletion(declarations: Declarations, { grants, denials }: Rule):
   const types = [
     ...(grants ?? []).flatMap((grant) => pathsOf(grant, false).flat()),
     ...denials.flatMap((denial) => pathsOf(denial, true).flat()),
-    // The last step leads to the client itself.
-    ...denials.flatMap(({ steps }) => steps?.slice(0, -1).map(({ type }) => type) ?? []),
+    // The last step leads to the client itself. Built-in blocks are not worth slower lists: they hide what visitors can read by default.
+    ...denials.flatMap(({ steps, isBuiltIn }) =>
+      steps === null || isBuiltIn ? [] : steps.slice(0, -1).map(({ type }) => type),
+    ),
   ];
   return types.some((type) => declaredAssociation(declarations, type).onDelete === undefined);
 }
