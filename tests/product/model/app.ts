@@ -174,11 +174,15 @@ export function fieldsOf(app: App, type: string): readonly Field[] {
 
 /** Whether a field is nullable even if it is required: it has a rule for reading, or its inverse has one that hides something. */
 export function isGuarded(app: App, { read, inverse }: Field): boolean {
-  const { denials = [], grants } = Object.groupBy(fieldOf(app, inverse).read ?? [], ({ isDenial }) =>
-    isDenial ? 'denials' : 'grants',
+  return read !== undefined || effectiveOf(fieldOf(app, inverse).read).length > 0;
+}
+
+/** The statements of a rule for reading that have an effect. No grant has one if everybody is granted the right anyway. */
+export function effectiveOf(read: Rule = []): readonly Statement[] {
+  const isForAll = read.some(
+    ({ paths, where, caller, isDenial }) => !isDenial && paths.includes('everybody') && !where && !caller,
   );
-  const isForAll = grants?.some(({ paths, where, caller }) => paths.includes('everybody') && !where && !caller) ?? true;
-  return read !== undefined || !isForAll || denials.some(({ paths }) => paths.length > 0);
+  return read.filter(({ isDenial, paths }) => (isDenial ? paths.length > 0 : !isForAll));
 }
 
 /** The fields that queries ask for. */

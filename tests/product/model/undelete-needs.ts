@@ -1,5 +1,5 @@
 /** The associations without which `undelete` leaves something out: those that it requires, and those that could hide it. */
-import { fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule } from './app.ts';
+import { effectiveOf, fieldOf, fieldsOf, isOf, typeOf, type App, type Condition, type Rule } from './app.ts';
 import { withRules } from './features.ts';
 import type { Entity, Graph } from './graph.ts';
 
@@ -75,8 +75,8 @@ function blocksOf(app: App, type: string): string[] {
 /** The paths from a person to associations without which they could have more rights. */
 function bansIn(app: App): string[][] {
   const bans: string[][] = [];
-  withRules((rule) => {
-    for (const { caller, paths, isDenial = false } of rule ?? [])
+  withRules((rule, right) => {
+    for (const { caller, paths, isDenial = false } of right === 'read' ? effectiveOf(rule) : (rule ?? []))
       if (caller && paths.length > 0) bans.push(...hidingPaths(caller, isDenial));
     return rule;
   })(app);
@@ -84,7 +84,7 @@ function bansIn(app: App): string[][] {
 }
 
 function stepsOf(graph: Graph, rule: Rule, self: Entity, target: Entity): Step[] {
-  return (rule ?? []).flatMap(({ paths, where, isDenial = false }) => [
+  return effectiveOf(rule).flatMap(({ paths, where, isDenial = false }) => [
     ...(where && paths.length > 0 ? hidingPaths(where, isDenial) : []).flatMap((fields) => along(graph, self, fields)),
     ...(isDenial ? paths : []).flatMap((path) =>
       along(graph, path.startsWith('target') ? target : self, fieldsIn(path), true),
