@@ -16,10 +16,11 @@ type Circle @entity {
   realm: Realm @association(type: "partof", inverse: "parts")
   banned: [User!]! @association(type: "bans", inverse: "bannedin")
   shunned: [User!]! @association(type: "shuns")
+  suspects: [User!]! @association(type: "suspects") @deny(read: ["everybody"], where: { realm: { name: { eq: "secret" } } })
 }
 type Post @entity
   @access(read: ["everybody"], where: { not: { circle: { realm: { name: { eq: "secret" } } } } })
-  @deny(read: ["circle.banned", "circle.shunned"]) {
+  @deny(read: ["circle.banned", "circle.shunned", "circle.suspects"]) {
   name: String!
   circle: Circle @association(type: "in", inverse: "has")
 }
@@ -75,7 +76,8 @@ async function graphWith(entities: readonly string[], associations: readonly str
   onTestFinished(backup.close);
   const seenBy = async (reader: Pick<typeof graph, 'query'>) => {
     const query = `{ posts { nodes { name } } shops { nodes { name } } memos { nodes { name } } verdicts { nodes { name } }
-      notes { nodes { writer { name } } } papers { nodes { writer { name } } } }`;
+      notes { nodes { writer { name } } } papers { nodes { writer { name } } }
+      circles { nodes { suspects(first: 1) { nodes { name } } } } }`;
     return JSON.stringify(await reader.query(query)).match(/(?<="name":")\w+/g) ?? [];
   };
   return {
@@ -155,6 +157,20 @@ test.each([[[]], [['other']]])('a person who has stayed is banned again first (l
   );
   await remove('verdict', 'court', 'other');
   expect(await undelete('eve', ...left)).toEqual({ seen: [], leftOut: [], back: ['verdict'] });
+});
+
+test('a long hidden list does not come back for an entity that is left out', async () => {
+  const { remove, undelete } = await graphWith(
+    ['User eve', 'Post post', 'Circle circle', 'Realm secret', ...people(600)],
+    [
+      'post in circle',
+      'circle partof secret',
+      ...people(600).map((person) => person.replace('User', 'circle suspects')),
+    ],
+  );
+  await remove('post', 'circle', 'secret');
+  const kept = people(600).map((person) => person.replace('User ', ''));
+  expect(await undelete('secret', ...kept)).toEqual({ seen: [], leftOut: ['Post post', 'associations'], back: [] });
 });
 
 test('more bans than a commit takes are back before the post', { timeout: 120_000 }, async () => {

@@ -71,6 +71,12 @@ export class BackupNeeds {
     return this.#along(this.#startsOf(edge));
   }
 
+  /** Whether associations of this type may be hidden by other associations. */
+  hasNeeds(type: AssociationType): boolean {
+    const { from = [], to = [] } = this.#associations.get(type) ?? {};
+    return from.length + to.length > 0;
+  }
+
   /** The chosen entities and those that they may hide, in groups that share a commit. Each group comes after what it needs. */
   inOrder(): readonly (readonly EntityId[])[] {
     const all = new Set([...this.#chosen, ...this.#hiddenByChosen()].sort((a, b) => a - b));
@@ -125,8 +131,8 @@ export class BackupNeeds {
     const pending = [...starts];
     for (const [start, paths] of pending)
       for (const [id, type] of this.#follow(start, paths, needs)) {
+        if (!this.hasNeeds(type)) continue;
         const { from = [], to = [] } = this.#associations.get(type) ?? {};
-        if (from.length + to.length === 0) continue;
         const edges = this.#comingBack(id, type).filter((edge) => this.#backup.typeOf(edge.to) !== null);
         if (edges.length > 0) pending.push([id, from]);
         for (const edge of edges) pending.push([edge.to, to]);

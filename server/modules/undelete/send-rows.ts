@@ -59,7 +59,7 @@ export async function sendRows(ids: readonly string[], sending: Sending): Promis
     }
   }
   const needs = new BackupNeeds(backup, paths, new Set(chosen.keys()));
-  const sender = new GroupSender(sending, new SentLists(chosen.keys()));
+  const sender = new GroupSender(sending, needs, new SentLists(chosen.keys()));
   const ordered = needs.inOrder();
   const itemOf = (id: EntityId): Item => ({ ...(chosen.has(id) && { entity: id }), needs: needs.ofEntity(id) });
   for await (const [{ entity }, reason] of sender.send(ordered.map((group) => group.map(itemOf)))) {
@@ -90,9 +90,11 @@ async function askForPaths(sending: Sending): Promise<NeededPaths> {
 
 class GroupSender {
   readonly #sending: Sending;
+  readonly #needs: BackupNeeds;
   readonly #sentLists: SentLists;
 
-  constructor(sending: Sending, sentLists: SentLists) {
+  constructor(sending: Sending, needs: BackupNeeds, sentLists: SentLists) {
+    this.#needs = needs;
     this.#sending = sending;
     this.#sentLists = sentLists;
   }
@@ -136,8 +138,11 @@ class GroupSender {
   /** Sends the rows. Null: they are committed. */
   async #refusalOf(rows: Rows & { readonly needed: readonly BackupEdge[] }): Promise<string | null> {
     const ids = new Set(rows.entities.map(({ id }) => id));
-    const { earlier = [], needed = [] } = Object.groupBy(rows.needed, ({ from, to }) =>
-      rows.needed.length <= edgesPerCommit || ids.has(from) || ids.has(to) ? 'needed' : 'earlier',
+    // What hides an association may be among the entities, or be missing. Only their commit shows that.
+    const goesWithEntities = ({ from, type, to }: BackupEdge): boolean =>
+      ids.has(from) || ids.has(to) || (ids.size > 0 && this.#needs.hasNeeds(type));
+    const { earlier = [], needed = [] } = Object.groupBy(rows.needed, (edge) =>
+      rows.needed.length <= edgesPerCommit || goesWithEntities(edge) ? 'needed' : 'earlier',
     );
     if (needed.length > neededEdgesMax)
       return `rules need ${needed.length} associations in the same commit, which holds at most ${neededEdgesMax}`;
