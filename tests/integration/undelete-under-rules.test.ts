@@ -159,7 +159,10 @@ test.each([[[]], [['other']]])('a person who has stayed is banned again first (l
   expect(await undelete('eve', ...left)).toEqual({ seen: [], leftOut: [], back: ['verdict'] });
 });
 
-test('a long hidden list does not come back for an entity that is left out', async () => {
+test.each([
+  ['is deleted', ['post']],
+  ['has stayed', []],
+])('a long list does not come back without what hides it, for a post that %s', async (_state, removed) => {
   const { remove, undelete } = await graphWith(
     ['User eve', 'Post post', 'Circle circle', 'Realm secret', ...people(600)],
     [
@@ -168,9 +171,14 @@ test('a long hidden list does not come back for an entity that is left out', asy
       ...people(600).map((person) => person.replace('User', 'circle suspects')),
     ],
   );
-  await remove('post', 'circle', 'secret');
+  await remove(...removed, 'circle', 'secret');
+  const posts = removed.length === 0 ? ['post'] : [];
   const kept = people(600).map((person) => person.replace('User ', ''));
-  expect(await undelete('secret', ...kept)).toEqual({ seen: [], leftOut: ['Post post', 'associations'], back: [] });
+  expect(await undelete('secret', ...kept)).toEqual({
+    seen: posts,
+    leftOut: ['Post post', 'associations'],
+    back: posts,
+  });
 });
 
 test('more bans than a commit takes are back before the post', { timeout: 120_000 }, async () => {

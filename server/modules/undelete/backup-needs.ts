@@ -6,6 +6,8 @@ import type { NeededPath, NeededPaths } from './needed-paths.ts';
 /** What must be back before some rows, or in the same commit. */
 export class Needs {
   readonly entities = new Map<EntityId, EntityType>();
+  /** Those of the entities that may hide an association that comes back. An entity that exists needs only these. */
+  readonly ofAssociations = new Map<EntityId, EntityType>();
   /** Lists of associations, by a text that names each. */
   readonly lists = new Map<string, () => readonly BackupEdge[]>();
 }
@@ -43,26 +45,12 @@ export class BackupNeeds {
   }
 
   ofEntity(id: EntityId): Needs {
-    if (!this.#mayBeBanned(id)) return this.#allOf(id);
-    // They get each ban that comes back, even if another one does not.
-    const own = new Needs();
-    const edges = this.#follow(id, this.#pathsOf(id), own).flatMap(([from, type]) => this.#comingBack(from, type));
-    const needs = this.#along(edges.flatMap((edge) => this.#startsOf(edge)));
-    return { entities: needs.entities, lists: new Map([...own.lists, ...needs.lists]) };
-  }
-
-  /** True for a person who has stayed, if rules ask for the associations of the caller. */
-  #mayBeBanned(id: EntityId): boolean {
-    return !this.#chosen.has(id) && this.#backup.typeOf(id) === this.#bannedType;
-  }
-
-  #pathsOf(id: EntityId): readonly NeededPath[] {
-    return this.#entities.get(this.#backup.typeOf(id) ?? '') ?? [];
-  }
-
-  #allOf(id: EntityId): Needs {
+    const own = this.#entities.get(this.#backup.typeOf(id) ?? '') ?? [];
     const denials = this.#denials.get(id) ?? [];
-    const needs = this.#along([[id, this.#pathsOf(id)], ...denials.flatMap((edge) => this.#startsOf(edge))]);
+    const needs = this.#along(
+      denials.flatMap((edge) => this.#startsOf(edge)),
+      [id, own],
+    );
     if (denials.length > 0) needs.lists.set(`to ${id}`, () => denials);
     return needs;
   }
@@ -81,11 +69,11 @@ export class BackupNeeds {
   inOrder(): readonly (readonly EntityId[])[] {
     const all = new Set([...this.#chosen, ...this.#hiddenByChosen()].sort((a, b) => a - b));
     const needsOf = (id: EntityId) =>
-      this.#allOf(id)
+      this.ofEntity(id)
         .entities.keys()
         .filter((other) => all.has(other));
     // A ban on a person who has stayed may hide any entity from them, so bans come first.
-    const banned = [...all].filter((id) => this.#mayBeBanned(id));
+    const banned = [...all].filter((id) => !this.#chosen.has(id) && this.#backup.typeOf(id) === this.#bannedType);
     const first = [...inDependencyOrder(banned, needsOf)].flat();
     for (const id of first) all.delete(id);
     return [first, ...inDependencyOrder(all, needsOf)].filter((group) => group.length > 0);
@@ -126,11 +114,11 @@ export class BackupNeeds {
   }
 
   /** The associations on the paths come back too. So what hides them is needed as well, and so on. */
-  #along(starts: readonly Start[]): Needs {
+  #along(ofAssociations: readonly Start[], ofEntity?: Start): Needs {
     const needs = new Needs();
-    const pending = [...starts];
-    for (const [start, paths] of pending)
-      for (const [id, type] of this.#follow(start, paths, needs)) {
+    const pending = [...(ofEntity ? [ofEntity] : []), ...ofAssociations];
+    for (const start of pending)
+      for (const [id, type] of this.#follow(start, needs, { isOfEntity: start === ofEntity })) {
         if (!this.hasNeeds(type)) continue;
         const { from = [], to = [] } = this.#associations.get(type) ?? {};
         const edges = this.#comingBack(id, type).filter((edge) => this.#backup.typeOf(edge.to) !== null);
@@ -141,7 +129,7 @@ export class BackupNeeds {
   }
 
   /** Adds what is on the paths to `needs`, and returns the lists that are new there. */
-  #follow(start: EntityId, paths: readonly NeededPath[], needs: Needs) {
+  #follow([start, paths]: Start, needs: Needs, { isOfEntity }: { readonly isOfEntity: boolean }) {
     const passed: (readonly [EntityId, AssociationType])[] = [];
     for (const { kind, types } of paths) {
       let reached = [start];
@@ -155,7 +143,9 @@ export class BackupNeeds {
         for (const id of reached) {
           // An association without an inverse may have outlived its end.
           const found = this.#backup.typeOf(id);
-          if (found !== null) needs.entities.set(id, found);
+          if (found === null) continue;
+          needs.entities.set(id, found);
+          if (!isOfEntity) needs.ofAssociations.set(id, found);
         }
       }
     }

@@ -115,7 +115,7 @@ class GroupSender {
 
   #rowsOf(items: readonly Item[]) {
     const { backup } = this.#sending;
-    const entitiesIn = (needs: Needs) => Array.from(needs.entities, ([id, type]) => ({ id, type }));
+    const entitiesIn = (types: Needs['entities']) => Array.from(types, ([id, type]) => ({ id, type }));
     const edges = this.#sentLists.toSendWith(items);
     return {
       entities: items.flatMap(({ entity: id, needs }) => {
@@ -126,11 +126,11 @@ class GroupSender {
         return {
           ...entity,
           properties: withoutAccumulators(withTexts(entity.properties, texts)),
-          needs: entitiesIn(needs),
+          needs: entitiesIn(needs.entities),
         };
       }),
       associations: items.flatMap(({ association }) => association ?? []),
-      needs: items.flatMap(({ entity, needs }) => (entity === undefined ? entitiesIn(needs) : [])),
+      needs: entitiesIn(new Map(items.flatMap(({ needs }) => [...needs.ofAssociations]))),
       needed: [...new Map(edges.map((edge) => [`${edge.from} ${edge.type} ${edge.to}`, edge])).values()],
     };
   }
