@@ -12,7 +12,7 @@ export const keyCharactersMax = 512;
 /** The longest such key in bytes of UTF-8. */
 export const keyBytesMax = 4 * keyCharactersMax;
 
-/** The longest name of a type or an indexed property in MySQL. With a unique key it must fit an index. SQLite has no limit. */
+/** The longest name of a type or an indexed property in MySQL. An index must hold it together with a unique key. SQLite has no limit. */
 export const mysqlNameCharactersMax = 191;
 
 /** For all properties of one entity or edge together, after merging. */

@@ -87,7 +87,7 @@ export function edgesDuringDeletion(declarations: Declarations, type: Associatio
   return { ...rest, denials: [...denials.filter(({ isOfDeletion }) => isOfDeletion !== true), ...atEnds] };
 }
 
-/** Whether an association needs that even without a rule of its own: a deletion can make one end visible, and does not hide the other. */
+/** Whether a deletion can make one end of an association visible without hiding the other. It then needs `edgesDuringDeletion` even if it has no rule. */
 export function isExposedByDeletion(declarations: Declarations, type: AssociationType): boolean {
   const rules = rulesOfEnds(declarations, type);
   return rules.some((rule) => opensByDeletion(declarations, rule)) && !rules.every(dependsOnAbsence);
