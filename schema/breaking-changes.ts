@@ -1,7 +1,7 @@
 import { buildSchema, findBreakingChanges } from 'graphql';
 
 /**
- * Compares a schema with its baseline. All three inputs are texts. `accepted` lists the intended breaking changes, one per line; `#` begins
+ * Compares a schema with its baseline. All three inputs are strings. `accepted` lists the intended breaking changes, one per line; `#` begins
  * a comment.
  */
 export function breakingChanges(texts: {

@@ -33,7 +33,7 @@ describe('whole numbers in JSON', () => {
   test('are found wherever they stand, and named', () => {
     const text = '{"variables":{"p":{"others":[{"id":1},{"id":-1234567890123456789}]}}}';
     expect(roundedNumber(text, 'variables')).toBe(
-      `variables.p.others[1].id ${numberOf} (-1234567890123456789): write it as a text, in quotes`,
+      `variables.p.others[1].id ${numberOf} (-1234567890123456789): write it as a string, in quotes`,
     );
     for (let before = 0; before < 40; before++)
       expect(roundedNumber(`["${'x'.repeat(before)}",9007199254740993]`)).toContain(numberOf);

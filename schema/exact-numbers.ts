@@ -20,7 +20,7 @@ export function roundedNumber(text: string, ...path: readonly string[]): string 
 
 export function roundedMessage(path: string, written: string): string {
   const name = path === '' ? 'a value' : path;
-  return `${name} is a whole number with more digits than are kept (${written.slice(0, 60)}): write it as a text, in quotes`;
+  return `${name} is a whole number with more digits than are kept (${written.slice(0, 60)}): write it as a string, in quotes`;
 }
 
 /** Whether JSON.parse keeps this whole number as it was written. */

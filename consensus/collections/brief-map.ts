@@ -1,6 +1,6 @@
 /**
  * A map for values that stay only briefly, such as requests under way. With a plain `Map` they would pile up in memory and cost a multiple of
- * the processor time: when a Map reorganizes itself, V8 keeps a pointer from the old table to the new one. After a full garbage collection
+ * the CPU time: when a Map reorganizes itself, V8 keeps a pointer from the old table to the new one. After a full garbage collection
  * an old table is among the old objects. From then on every later table, and all values that it held, count as used until the next full
  * collection. Here the tables hold only small boxes, which are emptied when a value is deleted.
  */

@@ -5,7 +5,7 @@ import type { LogIndex, Message, NodeId, Term } from './types.ts';
 
 /**
  * Goal: no step of the core takes longer on a longer log. Method: three cores run in one thread without checkers.
- * Processor time is measured, since others may use the machine. The bound is far below what a slow machine reaches.
+ * CPU time is measured, since others may use the machine. The bound is far below what a slow machine reaches.
  */
 const batches = 2000;
 const batchSize = 500;
@@ -76,7 +76,7 @@ test('three nodes in one thread agree on hundreds of thousands of entries a seco
   }
   const seconds = process.cpuUsage(begin).user / 1e6;
   const entriesPerSecond = Math.round((batches * batchSize) / seconds);
-  console.log(`core: ${entriesPerSecond} entries a second of processor time`); // oxlint-disable-line no-console -- to compare
+  console.log(`core: ${entriesPerSecond} entries a second of CPU time`); // oxlint-disable-line no-console -- to compare
   expect(leader.status().commitIndex).toBe(batches * batchSize + 1);
   expect(entriesPerSecond).toBeGreaterThan(100_000);
 });

@@ -14,7 +14,7 @@ export type WriteOutcome = 'queued' | 'full' | 'too-large';
 /**
  * After how many ticks of the event loop messages are sent. A leader tells its followers of a commit, applies the entry
  * and answers its commands, and appends the next entry, each in the tick after the last step. All of this is sent with
- * one write call, and wakes each follower once. That saves 3 % of the processor time of a mutation. A tick of an idle
+ * one write call, and wakes each follower once. That saves 3 % of the CPU time of a mutation. A tick of an idle
  * node takes some 10 µs.
  */
 const gatheredTicks = 3;

@@ -2330,25 +2330,25 @@ export type StatusPayload = {
 };
 
 /**
- * Conditions on a text. All of them must hold. `eq` and `in` compare exactly. The others ignore case and accents, as the order of lists does. Of long
- * texts only the beginning counts: 250 letters without accents, or 50 characters of any kind.
+ * Conditions on a string. All of them must hold. `eq` and `in` compare exactly. The others ignore case and accents, as the order of lists does. Of long
+ * strings only the beginning counts: 250 letters without accents, or 50 characters of any kind.
  */
 export type StringFilter = {
-  /** It contains this text, of at most 48 characters. No index finds such texts, so at most 50,000 entities are checked: use `@search` for more. */
+  /** It contains this string, of at most 48 characters. No index finds such strings, so at most 50,000 entities are checked: use `@search` for more. */
   readonly contains?: InputMaybe<Scalars['String']['input']>;
-  /** It is this text. `null`: there is none. */
+  /** It is this string. `null`: there is none. */
   readonly eq?: InputMaybe<Scalars['String']['input']>;
-  /** It sorts after this text. */
+  /** It sorts after this string. */
   readonly gt?: InputMaybe<Scalars['String']['input']>;
-  /** It is this text, apart from case and accents, or sorts after it. */
+  /** It is this string, apart from case and accents, or sorts after it. */
   readonly gte?: InputMaybe<Scalars['String']['input']>;
-  /** It is one of these texts, at most 100. */
+  /** It is one of these strings, at most 100. */
   readonly in?: InputMaybe<ReadonlyArray<Scalars['String']['input']>>;
-  /** It sorts before this text. */
+  /** It sorts before this string. */
   readonly lt?: InputMaybe<Scalars['String']['input']>;
-  /** It is this text, apart from case and accents, or sorts before it. */
+  /** It is this string, apart from case and accents, or sorts before it. */
   readonly lte?: InputMaybe<Scalars['String']['input']>;
-  /** It begins with this text, of at most 48 characters. */
+  /** It begins with this string, of at most 48 characters. */
   readonly startsWith?: InputMaybe<Scalars['String']['input']>;
 };
 

@@ -285,6 +285,6 @@ test('`signInWith` checks the variables of a typed document, and keeps its sessi
     'mutation ($name: String!) { signUp(name: $name) { token expiresAt renewal name person { id } } }',
   );
   expect(await graph.signInWith(signUp, { name: 'ada' })).toEqual(session);
-  // @ts-expect-error -- the name must be a text
+  // @ts-expect-error -- the name must be a string
   await graph.signInWith(signUp, { name: 1 });
 });

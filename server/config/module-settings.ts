@@ -57,7 +57,7 @@ export function signingSecretProblem(
   return (
     weakness &&
     `${name} is too weak for INSTAFACE_ACCOUNTS beyond loopback: ${weakness}, and whoever guesses it can act as anybody; ` +
-      `allowed: a random text of at least ${signingSecretLengthMin} characters, as \`openssl rand -hex 16\` prints one`
+      `allowed: a random string of at least ${signingSecretLengthMin} characters, as \`openssl rand -hex 16\` prints one`
   );
 }
 

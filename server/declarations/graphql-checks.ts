@@ -107,7 +107,7 @@ function wrongArguments(typeDefs: DocumentNode, schema: GraphQLSchema): readonly
 }
 
 const scalarsInWords: ReadonlyMap<string, string> = new Map([
-  ['String', 'a text in quotation marks'],
+  ['String', 'a string in quotation marks'],
   ['Int', 'a whole number'],
   ['Float', 'a number'],
 ]);

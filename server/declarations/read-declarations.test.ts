@@ -238,7 +238,7 @@ describe('declarations', () => {
     ],
     [
       'name: String }\ntype Lens @entity(plural: lenses) { a: Int',
-      'plural of @entity must be a text in quotation marks, not lenses',
+      'plural of @entity must be a string in quotation marks, not lenses',
     ],
   ])('of an app whose directives have a wrong argument are refused: %s', (field, message) => {
     const text = `type City @entity {\n${field} }`;

@@ -31,7 +31,7 @@ export interface SchemaOptions {
   readonly folder?: string;
   /** A file or a folder with further types. */
   readonly path?: string | null;
-  /** Further types as a text, instead of `path`. */
+  /** Further types as a string, instead of `path`. */
   readonly text?: string | null;
   readonly modules?: readonly SchemaModule[];
   /** True: with the jobs of functions. */

@@ -242,7 +242,7 @@ const printed = oncePer((document: DocumentNode) => print(document));
 /** Code generators write documents as syntax trees or as objects that hold a text. Throws GraphQLError. */
 function documentText(document: unknown): string {
   if (isText(document)) return String(document);
-  if (!isDocument(document)) throw badInput('the document must be a text or a parsed document');
+  if (!isDocument(document)) throw badInput('the document must be a string or a parsed document');
   return printed(document);
 }
 

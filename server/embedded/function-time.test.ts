@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { appWith, change, countOnlyProcessorTime, codeOf, inTime } from './testing/app-with-functions.ts';
 
 const options = { memory: true, social: false, logLevel: 'error' } as const;
-/** It counts processor time, so it means the same on a busy machine. Other threads add to that time, so it also waits for the clock. */
+/** It counts CPU time, so it means the same on a busy machine. Other threads add to that time, so it also waits for the clock. */
 const spin = `const spin = (ms) => {
   for (const before = process.cpuUsage(), endMs = performance.now() + ms; ; ) {
     const { user, system } = process.cpuUsage(before);

@@ -49,7 +49,7 @@ test('a wrong value is refused with its name, and changes nothing', async () => 
     ['graph.updateTool({ id: saw, ifVersion: -1 })', 'BAD_INPUT', 'LogIndex must be a whole number'],
     ['graph.createTool({ name: "x".repeat(2e6) })', 'TOO_LARGE', 'createTool: the input has more than'],
     ['saw.parts.first(-1)', 'BAD_INPUT', 'first: the length must be a number'],
-    ['graph.tool({ name: ["saw"] })', 'BAD_INPUT', 'tool: name must be a text, not a list'],
+    ['graph.tool({ name: ["saw"] })', 'BAD_INPUT', 'tool: name must be a string, not a list'],
     ['graph.part(btoa(atob(saw.id).replace("Tool", "Part")).replaceAll("=", ""))', 'NOT_FOUND', 'there is no Part'],
     ['throw new Error("x".repeat(1e7))', 'REFUSED', 'xxx'],
     ['throw Object.create(null)', 'FUNCTION_FAILED', 'the function run has failed'],

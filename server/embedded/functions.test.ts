@@ -343,7 +343,7 @@ test.each([
   ],
   [{ 'instaface.functions.ts': 'export default { Note() {} };' }, 'Note is only a member of the default export'],
   [{ 'instaface.functions.ts': 'export const Remark = () => {};' }, 'the type Remark is now called Note'],
-  [{ 'instaface.functions.ts': 'export const schedule = { night: 3 };' }, 'schedule.night must be a text'],
+  [{ 'instaface.functions.ts': 'export const schedule = { night: 3 };' }, 'schedule.night must be a string'],
   [{ 'instaface.functions.ts': 'process.exit(1);' }, 'it has ended the thread that loads it'],
   [
     { 'instaface.functions.ts': 'export const Note = (): void => {};', 'package.json': '{ "type": "commonjs" }' },

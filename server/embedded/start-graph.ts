@@ -139,14 +139,14 @@ const logLevels = ['debug', 'info', 'warn', 'error'];
 
 /** The values that each option accepts, apart from undefined. The compiler checks the same, but only for programs in TypeScript. */
 const allowed: Readonly<Record<keyof StartOptions, readonly [what: string, accepts: (value: unknown) => boolean]>> = {
-  schema: ['a text: GraphQL SDL or a path', isFilledText],
+  schema: ['a string: GraphQL SDL or a path', isFilledText],
   social: ['true or false', isBoolean],
   data: ['the path of a folder', isFilledText],
   memory: ['true or false', isBoolean],
   port: ['0 to 65535 (0: any that is free)', (value) => typeof value === 'number' && isPort(value)],
   log: ['a function that takes a line', (value) => typeof value === 'function'],
   logLevel: [logLevels.join(', '), (value) => logLevels.some((level) => level === value)],
-  env: ['an object with texts, such as process.env', isEnvironment],
+  env: ['an object with strings, such as process.env', isEnvironment],
 };
 
 /** Throws ConfigError (BAD_CONFIG) with every option that cannot be used. */

@@ -83,7 +83,7 @@ function entityBy(call: string, type: string, by: unknown): unknown {
   if (key === undefined) return objects.shown(ask({ kind: 'entity', type, id: idIn(by) }));
   const [property, given = null] = key;
   if (given !== null && typeof given !== 'string' && typeof given !== 'number')
-    throw new GraphRefusal('BAD_INPUT', `${call}: ${property} must be a text, not ${describe(given)}`);
+    throw new GraphRefusal('BAD_INPUT', `${call}: ${property} must be a string, not ${describe(given)}`);
   const text = String(given ?? '');
   // No key is empty, and none is that long.
   const value = text.length > keyBytesMax || !text.isWellFormed() ? '' : text;

@@ -47,7 +47,7 @@ function isJob(value: unknown): boolean {
 function scheduleIn(schedule: unknown): LoadedFile['schedule'] {
   const entries = Object.entries(schedule ?? {}).map(([name, times]: readonly [string, unknown]) => {
     if (typeof times === 'string') return [name, times] as const;
-    throw new Error(`schedule.${name} must be a text, such as '0 3 * * *'`);
+    throw new Error(`schedule.${name} must be a string, such as '0 3 * * *'`);
   });
   return Object.fromEntries(entries);
 }

@@ -7,7 +7,7 @@ const busyMsMax = 300;
 export class TimeLimit {
   /** The name of that first function. */
   readonly name: string;
-  /** Whether the process has had less processor time than the functions may take. */
+  /** Whether the process has had less CPU time than the functions may take. */
   wasStarved = false;
   readonly #beganMs = performance.now();
   readonly #usedBefore = process.cpuUsage();

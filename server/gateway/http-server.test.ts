@@ -143,7 +143,7 @@ describe('GraphQL over HTTP', () => {
     const tokens = `{ ${'a '.repeat(20_000)} }`;
     const codes: unknown[] = [];
     for (const query of [deep, wide, exploding, nested, cyclic, tokens]) {
-      // Measures processor time, since other processes may be running, too.
+      // Measures CPU time, since other processes may be running, too.
       const before = process.cpuUsage();
       codes.push((await gateway.post(query)).json().errors?.[0]?.extensions['code']);
       const { user, system } = process.cpuUsage(before);

@@ -116,7 +116,7 @@ spec:
             - { name: DATABASE_URL, valueFrom: { configMapKeyRef: { name: instaface-database, key: url } } }
             - { name: DATABASE_PASSWORD_FILE, value: /secrets/database-password }
           # Live: the process responds. Ready: the node takes part in the cluster. A node that is not ready is not restarted, because it may
-          # be waiting for other nodes. On a machine that is short of processor time, a node answers late. A restart would only cost more of it,
+          # be waiting for other nodes. On a machine that is short of CPU time, a node answers late. A restart would only cost more of it,
           # so a node has minutes to answer, and only one that hangs for good is restarted.
           startupProbe:
             {

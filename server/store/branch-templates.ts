@@ -225,7 +225,7 @@ export function numberAt(row: SqlRow, column: number): number {
 
 export function textAt(row: SqlRow, column: number): string {
   const value = row[column];
-  if (typeof value !== 'string') throw corrupt(`a text, not ${String(value)}`);
+  if (typeof value !== 'string') throw corrupt(`a string, not ${String(value)}`);
   return value;
 }
 

@@ -175,7 +175,7 @@ class KeyBranches {
     let shared = this.#shared.get(key);
     if (shared === undefined) {
       const found = new Map<string, Read>();
-      // A server may return a number as a text.
+      // A server may return a number as a string.
       const take = (row: SqlRow): void => void found.set(String(row[column]), read(row));
       shared = { template: this.#templates[name], before, wanted: new Set(), take, found };
       this.#shared.set(key, shared);

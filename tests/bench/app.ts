@@ -1,5 +1,5 @@
 // A whole app: an issue tracker with rules, sorted and filtered lists, counts and search. A different person sends each request, and one in twenty
-// is a write. A node is compared with mercurius by the processor time of server and database, which share a core. The client has the other core.
+// is a write. A node is compared with mercurius by the CPU time of server and database, which share a core. The client has the other core.
 // Nothing is measured unless both give the same answers.
 import { deepStrictEqual } from 'node:assert';
 import { fileURLToPath } from 'node:url';
@@ -30,7 +30,7 @@ const waitMsMax = 120_000;
 const cores = { servers: '0', client: '1' };
 const schema = fileURLToPath(new URL('tracker/tracker.graphql', import.meta.url));
 
-/** The processor time of mercurius, divided by that of a node. */
+/** The CPU time of mercurius, divided by that of a node. */
 const kinds = [
   { name: 'the open tickets of a project by priority, with their count', draw: pages.board, goal: 1.5, bound: 1 },
   { name: 'a ticket with its notes', draw: pages.ticket, goal: 1.5, bound: 1 },

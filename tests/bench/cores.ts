@@ -60,7 +60,7 @@ async function measure(cluster: WatchedCluster, threads: number): Promise<readon
     if (isLast) await restart(cluster);
     const heavy = await beHeavy(cluster, ids, isLast ? minutesOf(10) * 60 : secondsOf(4) * 5);
     const costRow = (what: string, figures: LoadStats, target: Target): BenchRow => ({
-      name: `${name}: processor time of ${what}`,
+      name: `${name}: CPU time of ${what}`,
       measured: figures.cpuMicros.get('node') ?? Number.NaN,
       unit: 'µs',
       target,

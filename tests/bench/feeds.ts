@@ -193,7 +193,7 @@ async function pageRows(bench: Bench, { count, target }: (typeof pageGoals)[numb
   if ((await metricOf(url, 'instaface_kept_answers')) > 0) throw new Error('answers or parts of them were cached');
   return [
     {
-      name: `processor time of a warm page for ${who}`,
+      name: `CPU time of a warm page for ${who}`,
       measured: without,
       unit: 'ms',
       target,
@@ -288,7 +288,7 @@ async function openFeedRows(bench: Bench): Promise<readonly BenchRow[]> {
     return [
       { name: 'runs of 1,000 open feeds after 20 posts of a stranger', measured: needless, unit: 'runs', target: zero },
       {
-        name: 'processor time for each of these feeds, under rules, when somebody posts whom all follow',
+        name: 'CPU time for each of these feeds, under rules, when somebody posts whom all follow',
         measured: (usedMs([pid]) - beforeMs) / openFeeds,
         unit: 'ms',
         target: atMost({ goal: 4.5, bound: 9 }),
@@ -308,7 +308,7 @@ async function starRow({ leaderUrl: url, pids, star, stranger }: Bench): Promise
   }));
   const [ofStranger = 0, ofStar = 0] = await processorMsOf(requests, pids);
   return {
-    name: 'processor time of all nodes and the database for a post to 100,000 followers, against one to none',
+    name: 'CPU time of all nodes and the database for a post to 100,000 followers, against one to none',
     measured: ofStar / ofStranger,
     unit: '×',
     target: atMost({ goal: 1.1, bound: 1.5 }),

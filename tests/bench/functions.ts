@@ -69,7 +69,7 @@ async function compare(cluster: WatchedCluster): Promise<readonly BenchRow[]> {
     const own = others[nth] ?? [];
     const last = own.at(-1);
     return {
-      name: `processor time of the leader that a function adds to a mutation if it ${name}`,
+      name: `CPU time of the leader that a function adds to a mutation if it ${name}`,
       measured: median(own.map((load, round) => micros(load) - micros(plain[round]))),
       unit: 'µs',
       target,

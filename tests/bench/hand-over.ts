@@ -9,7 +9,7 @@ const inFlight = 64;
 
 /**
  * Planned leadership transfers under load. Nothing may fail, and clients should hardly notice. Takes about two minutes.
- * Since the clients never pause, nodes also wait for processor time. So the gaps without a transfer, and the stalls of
+ * Since the clients never pause, nodes also wait for CPU time. So the gaps without a transfer, and the stalls of
  * event loops, are reported too.
  */
 export function run(): Promise<readonly BenchRow[]> {

@@ -172,7 +172,7 @@ function askAsReader<Data>(url: string, query: string) {
 
 async function pageRow({ url, pids, visible }: Bench, { name, query, compare }: Page): Promise<BenchRow> {
   const row = {
-    name: `${name} of a million articles, half of them hidden, processor time with rules against without`,
+    name: `${name} of a million articles, half of them hidden, CPU time with rules against without`,
     unit: '×',
     target: atMost({ goal: 3, bound: 3 }),
   };
@@ -203,7 +203,7 @@ async function countRows({ url, pids, visible }: Bench): Promise<readonly BenchR
     },
     {
       // The goal is the time that a query has by default.
-      name: 'processor time of that count',
+      name: 'CPU time of that count',
       measured: errors === undefined ? processorMs : Number.NaN,
       unit: 'ms',
       target: atMost({ goal: 5_000, bound: 5_000 }),

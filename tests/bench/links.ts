@@ -1,5 +1,5 @@
 // Two processes on loopback with real links between them: small messages and round trips per second, and their
-// processor time.
+// CPU time.
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { setImmediate as nextTick, setTimeout as pause } from 'node:timers/promises';

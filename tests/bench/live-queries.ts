@@ -111,7 +111,7 @@ async function follow(url: string, authors: readonly string[], received: Receive
 }
 
 /**
- * The processor time of a node for the same mutations, with live queries as a multiple of that without. The rounds
+ * The CPU time of a node for the same mutations, with live queries as a multiple of that without. The rounds
  * alternate, and the median counts.
  */
 async function costOfUnconcerned(options: {
@@ -167,7 +167,7 @@ function rowsOf(measured: {
       note: `p50 ${median(delaysMs).toFixed(1)} ms; below 0: the live query knew first. p99 of a bare echo ${echoMs.toFixed(1)} ms`,
     },
     {
-      name: `processor time of a node for mutations that concern none of ${liveQueries} live queries, as a multiple of that without them`,
+      name: `CPU time of a node for mutations that concern none of ${liveQueries} live queries, as a multiple of that without them`,
       measured: ratio,
       unit: '×',
       target: atMost({ goal: 1.05, bound: 1.25 }),

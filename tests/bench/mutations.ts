@@ -1,5 +1,5 @@
 // Complete mutations: GraphQL requests to followers, forwarded, replicated, synced to disk and finally written to the
-// database. The client shares the cores with the nodes, so the processor time of each process is reported too. With a
+// database. The client shares the cores with the nodes, so the CPU time of each process is reported too. With a
 // database server, the same mutations are also sent to mercurius with that server, alternating: one process without
 // replication.
 import { connect } from '#server/client/client.ts';

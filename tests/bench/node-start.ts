@@ -1,5 +1,5 @@
 // Measures the start of one node, and that of an embedded graph. Compiled program and sources alternate, since only ratios within a run
-// can be compared. The lowest processor time of all rounds counts, because on a busy machine everything else includes waiting.
+// can be compared. The lowest CPU time of all rounds counts, because on a busy machine everything else includes waiting.
 import { execFileSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -40,7 +40,7 @@ export async function run(): Promise<readonly BenchRow[]> {
   const [node, slow] = [bestOf(compiled), bestOf(sources)];
   return [
     {
-      name: 'processor time of a node until it serves',
+      name: 'CPU time of a node until it serves',
       measured: node.cpuMs,
       unit: 'ms',
       target: atMost({ goal: 900, bound: 1_800 }),
@@ -91,7 +91,7 @@ async function startOf(program: string, idleMs: number): Promise<Start> {
   }
 }
 
-/** Starts two graphs in memory one after the other, in a separate process. Returns the processor time of each in milliseconds. */
+/** Starts two graphs in memory one after the other, in a separate process. Returns the CPU time of each in milliseconds. */
 function embeddedStarts(): { readonly first: number; readonly second: number } {
   const program = `
     const cpuMs = {};
@@ -112,7 +112,7 @@ function embeddedStarts(): { readonly first: number; readonly second: number } {
 
 function embeddedRow(which: string, measured: number): BenchRow {
   return {
-    name: `processor time until the ${which} graph in memory of a program has answered, its process included`,
+    name: `CPU time until the ${which} graph in memory of a program has answered, its process included`,
     measured,
     unit: 'ms',
     target: atMost({ goal: 1_000, bound: which === 'first' ? 1_400 : 300 }),

@@ -76,7 +76,7 @@ async function costs(
       target: logTarget,
     },
     {
-      name: `processor time of a follower for a picture of ${kilobytes} kB, as a multiple of that for a status`,
+      name: `CPU time of a follower for a picture of ${kilobytes} kB, as a multiple of that for a status`,
       measured: picture.us / status.us,
       unit: '×',
       target: atMost({ goal: 10, bound: 14 }),

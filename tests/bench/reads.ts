@@ -1,4 +1,4 @@
-// The processor time of a node for a read from its cache, compared with that of `node:http` for a constant body of the
+// The CPU time of a node for a read from its cache, compared with that of `node:http` for a constant body of the
 // same size. Both get the same load, alternating in the same run, which gives reliable results on two busy cores. Also
 // compared with mercurius and a database server, whose time is counted too.
 import { startCluster } from '#tests/support/cluster/cluster-process.ts';
@@ -86,7 +86,7 @@ async function compare(
       ? ''
       : `; mercurius ${ofBaseline.toFixed(0)} µs ${baseline?.pids.length === 2 ? 'with' : 'without'} its database`;
   const rowOf = (what: string, ofNode: number, target: Target): BenchRow => ({
-    name: `${read.name}, ${what}, processor time against a constant answer`,
+    name: `${read.name}, ${what}, CPU time against a constant answer`,
     measured: ofNode / ofConstant,
     unit: '×',
     target,

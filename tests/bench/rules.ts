@@ -1,4 +1,4 @@
-// The cost of access rules: the processor time of a node for the reads of a person to whom the rules apply, compared
+// The cost of access rules: the CPU time of a node for the reads of a person to whom the rules apply, compared
 // with an operator, to whom they do not apply. Both send the same requests to the same node alternately, and get the same
 // answers.
 import { writeFileSync } from 'node:fs';
@@ -69,7 +69,7 @@ async function measure({ name, types, target }: Rules): Promise<readonly BenchRo
       const asked = clients.map((posts) => ({ target: server, posts, isNew: true }));
       const [without = 0, bounded = 0] = await microsecondsAlternating(read, asked, roundsOf(8));
       rows.push({
-        name: `${name}: ${read.name}, processor time with rules against without`,
+        name: `${name}: ${read.name}, CPU time with rules against without`,
         measured: bounded / without,
         unit: '×',
         target,

@@ -1,7 +1,7 @@
 /**
  * Compares the mutations of this version with those of another one: BENCH_AGAINST is a folder with a built checkout of it, such as
  * `git worktree add --detach ../other 59018cc && cd ../other && npm ci && npm run build`. Both clusters get the load alternately, because
- * the speed of a shared machine changes from minute to minute. The other cluster is stopped in the meantime, so that it takes no processor time.
+ * the speed of a shared machine changes from minute to minute. The other cluster is stopped in the meantime, so that it takes no CPU time.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -85,11 +85,11 @@ function rowsOf(before: readonly LoadStats[], now: readonly LoadStats[]): readon
   };
   return [
     row(`mutations, ${inFlight} in flight, against the other version`, ({ perSecond }) => perSecond, 'a second', false),
-    row('mutations for the same processor time of the nodes', nodesMicros, 'µs each', true),
+    row('mutations for the same CPU time of the nodes', nodesMicros, 'µs each', true),
   ];
 }
 
-/** The processor time that all nodes together spend on one mutation. */
+/** The CPU time that all nodes together spend on one mutation. */
 function nodesMicros({ cpuMicros }: LoadStats): number {
   return [...cpuMicros].reduce((sum, [name, micros]) => (name === 'client' ? sum : sum + micros), 0);
 }

@@ -15,7 +15,7 @@ const { queryDepthMax, operationCostMax } = gatewayConfig.limits;
 const queries = largestQueries(schema, { depthMax: queryDepthMax, costMax: operationCostMax });
 const people = 24;
 const errorBytesMax = 1024 * 1024;
-/** Processor time, since the machine may be busy with other things. */
+/** CPU time, since the machine may be busy with other things. */
 const healthMsMax = 1_000;
 
 let gateway: ServedGateway;

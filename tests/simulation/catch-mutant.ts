@@ -7,7 +7,7 @@ export interface CatchOptions {
   readonly first: number;
   /** A mutant that survives this many seeds counts as not caught. */
   readonly seedsMax: number;
-  /** No seed starts after this much processor time on one core. Wall-clock time would mean little on a busy machine. */
+  /** No seed starts after this much CPU time on one core. Wall-clock time would mean little on a busy machine. */
   readonly minutesMax: number;
   readonly threads: number;
 }
@@ -17,7 +17,7 @@ export interface MutantOutcome {
   /** The violated property, or null if the mutant survived. */
   readonly checker: string | null;
   readonly seeds: number;
-  /** Processor time on one core. */
+  /** CPU time on one core. */
   readonly cpuS: number;
   readonly message: string;
 }

@@ -11,7 +11,7 @@ export interface SeedsOptions<World extends WorldName> {
   readonly sweepEvery?: number | undefined;
   /** No seed starts after this time, in milliseconds since 1970. */
   readonly endsAtMs?: number;
-  /** No seed starts once all threads together have used this much processor time. */
+  /** No seed starts once all threads together have used this much CPU time. */
   readonly cpuMsMax?: number;
 }
 

@@ -19,7 +19,7 @@ export interface SeedOrder {
   /** For whole nodes, see ClusterWorldOptions. */
   readonly sweepEvery?: number | undefined;
   readonly endsAtMs: number;
-  /** No seed starts after this much processor time of the thread. */
+  /** No seed starts after this much CPU time of the thread. */
   readonly cpuMsMax: number;
 }
 
@@ -36,7 +36,7 @@ export type SeedReport<World extends WorldName = WorldName> = (
   | { readonly kind: 'passed'; readonly result: ResultsByWorld[World] }
   | SeedFailure
 ) & {
-  /** Processor time of this thread, without loading, compilation and garbage collection in other threads. */
+  /** CPU time of this thread, without loading, compilation and garbage collection in other threads. */
   readonly cpuMs: number;
 };
 

@@ -58,7 +58,7 @@ function receivedCommand(request: CommandRequest): CommandRequest {
     request.command;
   const { judgedOperations, upgradedOperations, ...command } = sent;
   if (!isSender(request.command))
-    throw new GraphError('BAD_INPUT', 'the subject must be a text, and the session that of a person');
+    throw new GraphError('BAD_INPUT', 'the subject must be a string, and the session that of a person');
   if (!hasMatches(request.command))
     throw new GraphError('BAD_INPUT', 'this version does not understand the conditions');
   // `validateCommand` checks them.

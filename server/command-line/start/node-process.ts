@@ -14,7 +14,7 @@ import { kebab } from '#server/config/config-source.ts';
  * Engine options of a node. Its memory is mostly its caches and its log; a bounded old generation and few malloc arenas keep the total near
  * that. The young generation has space for everything that a thousand concurrent requests hold. If it were smaller, short-lived objects
  * would be moved to the old generation first, and garbage collection would take a quarter of the time of an import. Only one background
- * thread compiles and collects garbage: the usual four per node would take processor time from the other nodes on the machine. NODE_OPTIONS
+ * thread compiles and collects garbage: the usual four per node would take CPU time from the other nodes on the machine. NODE_OPTIONS
  * come last and override these options.
  */
 function engineOptions(env: NodeJS.ProcessEnv): string {

@@ -54,7 +54,7 @@ export async function codeOf(act: Promise<unknown>): Promise<unknown> {
 // oxlint-disable-next-line typescript/unbound-method -- It is called with its object.
 const { untilMs } = TimeLimit.prototype;
 
-/** Until the test ends, functions get their processor time, however long they wait for a processor. They get no more than that. */
+/** Until the test ends, functions get their CPU time, however long they wait for a processor. They get no more than that. */
 export function countOnlyProcessorTime(): void {
   TimeLimit.prototype.untilMs = function (this: TimeLimit) {
     return untilMs.call(this) ?? (this.wasStarved ? performance.now() + 10 : null);

@@ -165,7 +165,7 @@ export function booleanIn(cell: string): boolean | null {
   return truths.get(cell.toLowerCase()) ?? null;
 }
 
-/** In Python: a text in quotes, a bracket of a tuple, a comma before the end of a list, or a word such as `7` or `datetime.date(2020, 1, 1)`. */
+/** In Python: a string in quotes, a bracket of a tuple, a comma before the end of a list, or a word such as `7` or `datetime.date(2020, 1, 1)`. */
 const pythonToken =
   /'((?:[^'\\]|\\.)*)'|"((?:[^"\\]|\\.)*)"|([()])|,\s*(?=[\])}])|([^[\](){},:'"\s][^[\](){},:'"]*(?:\([^()]*\))?)/g;
 const pythonWords: ReadonlyMap<string, string> = new Map([

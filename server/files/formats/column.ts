@@ -52,7 +52,7 @@ export interface ColumnForm {
   readonly writing: Writing;
 }
 
-/** Words among numbers stay texts as long as there are at least so many numbers for each. Otherwise the numbers are texts too. */
+/** Words among numbers stay strings as long as there are at least so many numbers for each. Otherwise the numbers are strings too. */
 const numbersPerWordMin = 10;
 
 /** The escapes of `mysql -B` and of PostgreSQL's COPY. */
@@ -227,7 +227,7 @@ export class Column {
     return isMissing(text) || isSurelyMissing(text) ? undefined : this.#times.timeOf(beginningOf(text));
   }
 
-  /** Which value stays a text although it, or the rest of the column, looks like something else. */
+  /** Which value stays a string although it, or the rest of the column, looks like something else. */
   doubts(habits: Habits): readonly string[] {
     const { title, kind, isDeclared = false, isTime: isOfTime = false } = this.form;
     if (isDeclared && kind !== 'text') {
@@ -245,7 +245,7 @@ export class Column {
     if (example === null) return [];
     const shown = `${title}: ${JSON.stringify(example.text.slice(0, 60))} in line ${example.line}`;
     if (isOfTime) return [`${shown} is not surely a time, and becomes a property`];
-    return [`${shown} stays a text${example === but && are === 'texts' ? ', and so does the column' : ''}`];
+    return [`${shown} stays a string${example === but && are === 'texts' ? ', and so does the column' : ''}`];
   }
 
   #numbers(): number {

@@ -299,7 +299,7 @@ function declaredName(
   return declared === undefined || of.titles.includes(declared) ? name : declared;
 }
 
-/** The types of Neo4j, GraphML and GEXF 1.3. Others, such as lists, stay texts. */
+/** The types of Neo4j, GraphML and GEXF 1.3. Others, such as lists, stay strings. */
 export function kindNamed(type: string): ValueKind | null {
   if (/^(?:int|integer|long|float|double|short|byte|bigdecimal|biginteger)$/.test(type)) return 'number';
   if (type === '') return null;

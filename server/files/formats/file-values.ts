@@ -68,7 +68,7 @@ export class FileValues {
     for await (const some of records) yield this.read(some);
   }
 
-  /** After the first reading: which values stay texts, and why. */
+  /** After the first reading: which values stay strings, and why. */
   get doubts(): readonly string[] {
     const habits = this.#habitsOfAll();
     return [...this.#columns.values()].flatMap((column) => column.doubts(habits));

@@ -1,6 +1,6 @@
 /** Tells which of several entities with the same values is which, by their associations. A wrong choice would mix up their lists. */
 
-/** The associations of an entity, each as a text. */
+/** The associations of an entity, each as a string. */
 export type Neighbours = readonly string[];
 
 /** A neighbour that more candidates have tells too little to be worth the time. */

@@ -34,7 +34,7 @@ export interface DryRun {
   readonly repeatedLines: number;
   readonly linesToOneself: number;
   readonly linesLeftOut: number;
-  /** Which values stay texts although they look like numbers or times, and why. */
+  /** Which values stay strings although they look like numbers or times, and why. */
   readonly doubts: readonly string[];
   /** The first records, and the first lines that cannot be read. */
   readonly first: readonly string[];

@@ -16,11 +16,11 @@ export const inputTextLengthMax = longTextBytesMax;
 const tooMany = () =>
   requestError(
     'TOO_LARGE',
-    `A request may hold ${inputValuesMax} values: send fewer at once, or large JSON as a text.`,
+    `A request may hold ${inputValuesMax} values: send fewer at once, or large JSON as a string.`,
   );
 const tooWide = () => requestError('TOO_LARGE', `An object may have ${objectMembersMax} members.`);
 const tooDeep = () => requestError('BAD_INPUT', `A value may be nested ${inputDepthMax} deep.`);
-const tooLong = () => requestError('BAD_INPUT', `A text or a name may have ${inputTextLengthMax} characters.`);
+const tooLong = () => requestError('BAD_INPUT', `A string or a name may have ${inputTextLengthMax} characters.`);
 
 const [quote, backslash, comma, openList, openObject] = Array.from('"\\,[{', (character) => character.charCodeAt(0));
 

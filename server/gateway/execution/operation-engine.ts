@@ -269,8 +269,8 @@ function heldBack(
 
 /** Throws GraphQLError if a member has the wrong type. Clients whose texts are never null send an empty name. */
 function checkedMembers({ query, operationName, variables, extensions }: SentOperation) {
-  if (typeof (query ?? '') !== 'string') throw badRequest('`query` must be a text');
-  if (typeof (operationName ?? '') !== 'string') throw badRequest('`operationName` must be a text');
+  if (typeof (query ?? '') !== 'string') throw badRequest('`query` must be a string');
+  if (typeof (operationName ?? '') !== 'string') throw badRequest('`operationName` must be a string');
   if (!isObjectOrNull(variables)) throw badRequest('`variables` must be an object');
   if (!isObjectOrNull(extensions)) throw badRequest('`extensions` must be an object');
   return {

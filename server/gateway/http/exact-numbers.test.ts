@@ -58,11 +58,11 @@ async function overWebSocket(payload: string): Promise<string> {
 test.each(Object.entries(ways))('by %s', async (_way, send) => {
   const answer = await send();
   expect(answer).toContain('"BAD_INPUT"');
-  expect(answer).toContain(`(${long}): write it as a text`);
+  expect(answer).toContain(`(${long}): write it as a string`);
   expect(gateway.service.mutations).toEqual([]);
 });
 
-test('as a text it is kept, and so is a number that a double holds', async () => {
+test('as a string it is kept, and so is a number that a double holds', async () => {
   const properties = { otherId: long, seen: 1766000000000000 };
   const kept = create.replace('{ id }', '{ properties }');
   const { text } = await post(body(kept, JSON.stringify({ p: properties })));

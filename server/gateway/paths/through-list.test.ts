@@ -39,7 +39,7 @@ beforeEach(async () => {
   ]);
 });
 
-/** Each edge of a list as a text: its node, from, path, pathCount and distance. */
+/** Each edge of a list as a string: its node, from, path, pathCount and distance. */
 async function edgesOf(field: string, owner = 'person(name: "ada")'): Promise<readonly string[]> {
   const named = '{ ... on Person { name } ... on Post { name } }';
   const data = await graph.data(`{ owner: ${owner} { list: ${field} {

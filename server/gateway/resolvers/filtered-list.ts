@@ -284,7 +284,7 @@ function reasonsOf(condition: Conditions[number]): readonly string[] {
   switch (condition.kind) {
     case undefined:
       return condition.operator === 'contains'
-        ? ['no index finds what a text contains, but @search finds its words and their parts']
+        ? ['no index finds what a string contains, but @search finds its words and their parts']
         : [];
     case 'ids':
     case 'time':

@@ -60,7 +60,7 @@ export class PackedReader {
     if (form === 0xc4 || form === 0xd9) return this.#unsigned(1);
     if (form === 0xc5 || form === 0xda) return this.#unsigned(2);
     if (form === 0xc6 || form === 0xdb) return this.#unsigned(4);
-    throw new Error(`a text or bytes were expected, and form ${form} found`);
+    throw new Error(`a string or bytes were expected, and form ${form} found`);
   }
 
   text(): string {

@@ -1,4 +1,4 @@
-// The query used by several benchmarks: a person with friends who have posted. Also measures the processor time of its
+// The query used by several benchmarks: a person with friends who have posted. Also measures the CPU time of its
 // answer.
 import { type Client, connect } from '#server/client/client.ts';
 import type { KeepAlivePost } from '#tests/support/load/keep-alive-post.ts';
@@ -14,7 +14,7 @@ export const requestTimeoutMs = 30_000;
 export interface Read {
   readonly name: string;
   readonly query: string;
-  /** For `reads`: the processor time if the query is executed, relative to a constant answer. */
+  /** For `reads`: the CPU time if the query is executed, relative to a constant answer. */
   readonly executed: Target;
   /** For `peers`: the requests of a node, relative to mercurius. */
   readonly againstMercurius: Target;
@@ -58,7 +58,7 @@ interface Load {
   readonly nextBody: () => string;
 }
 
-/** Processor time of one request in the answering processes, including a node's heartbeats and timers. */
+/** CPU time of one request in the answering processes, including a node's heartbeats and timers. */
 export async function cpuMicroseconds(
   { url, pids, requestsPerRound: requests }: Omit<ReadTarget, 'id'>,
   { posts, nextBody }: Load,
@@ -114,7 +114,7 @@ async function createUser(client: Client, user: { readonly handle: string; reado
 const warmUpRounds = 3;
 
 /**
- * The processor time of one request at each target, in microseconds. This is the median of several rounds in which the
+ * The CPU time of one request at each target, in microseconds. This is the median of several rounds in which the
  * targets alternate.
  */
 export async function microsecondsAlternating(

@@ -23,7 +23,7 @@ export function pidsOf(cluster: TestCluster, server: DatabaseService | null): re
   return [...cluster.nodes.map(({ pid }) => pid), server?.pid()].filter((pid) => typeof pid === 'number');
 }
 
-/** The processor time that these processes have used so far. */
+/** The CPU time that these processes have used so far. */
 export function usedMs(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => sum + 1_000 * scheduledSeconds(pid), 0);
 }
@@ -31,7 +31,7 @@ export function usedMs(pids: readonly number[]): number {
 let sent = 0;
 
 /**
- * The processor time of these processes for each request, in milliseconds. One client repeats one request for a round, and then the next.
+ * The CPU time of these processes for each request, in milliseconds. One client repeats one request for a round, and then the next.
  * The median of these rounds counts. Rejects if an answer has errors.
  */
 export async function processorMsOf(

@@ -1,5 +1,5 @@
 // Loaded into a process before its program (`--import`). Records event-loop stalls, and how much of each was caused by
-// a lack of processor time. For measurements that must distinguish a busy machine from a fault in the program.
+// a lack of CPU time. For measurements that must distinguish a busy machine from a fault in the program.
 import { appendFileSync, readFileSync } from 'node:fs';
 import { isMainThread } from 'node:worker_threads';
 

@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net';
 
 /**
  * Sends JSON over persistent connections. Made for clients that send thousands of requests on the same processors as
- * the nodes that they measure, so it must use little processor time. It supports only the parts of HTTP/1.1 that such
+ * the nodes that they measure, so it must use little CPU time. It supports only the parts of HTTP/1.1 that such
  * answers need, over plain sockets, with one request at a time on each. `node:http` takes more time in the client than
  * a node takes to answer.
  */

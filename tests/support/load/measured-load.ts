@@ -20,7 +20,7 @@ export interface LoadStats {
   /** In milliseconds, measured by the client. */
   readonly medianMs: number;
   readonly p99Ms: number;
-  /** Microseconds of processor time per request, by process. `client` is this process. */
+  /** Microseconds of CPU time per request, by process. `client` is this process. */
   readonly cpuMicros: ReadonlyMap<string, number>;
   /** Resident memory at the end in megabytes (10⁶ bytes), by process. */
   readonly residentMb: ReadonlyMap<string, number>;
@@ -78,9 +78,9 @@ function usageOf(pids: ReadonlyMap<string, number>): Usage {
   return { atMs: performance.now(), seconds: new Map([...seconds, ['client', (user + system) / 1e6]]) };
 }
 
-/** Processor time and memory as text, such as `n1 120 µs, client 80 µs; n1 140 MB`. */
+/** CPU time and memory as text, such as `n1 120 µs, client 80 µs; n1 140 MB`. */
 export function costOf({ cpuMicros, residentMb }: LoadStats): string {
   const cpu = [...cpuMicros].map(([name, micros]) => `${name} ${micros.toFixed(0)} µs`).join(', ');
   const memory = [...residentMb].map(([name, megabytes]) => `${name} ${megabytes.toFixed(0)} MB`).join(', ');
-  return `processor time a request: ${cpu}; resident: ${memory}`;
+  return `CPU time a request: ${cpu}; resident: ${memory}`;
 }

@@ -2,7 +2,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 
 const ticksPerSecond = 100;
 
-/** Seconds of processor time that a process has used, according to Linux. */
+/** Seconds of CPU time that a process has used, according to Linux. */
 export function cpuSeconds(pid: number): number {
   const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
   // The process name in parentheses may contain spaces.

@@ -6,7 +6,7 @@ import { createUser, idOf, postStatus, read } from '../graphs/graph-operations.t
 import type { InProcessCluster } from '../cluster/in-process-cluster.ts';
 import { waitFor } from '../wait.ts';
 
-/** All nodes share one thread. With fifteen of them, 30 commits take 3 s of processor time, and far longer on a busy machine. */
+/** All nodes share one thread. With fifteen of them, 30 commits take 3 s of CPU time, and far longer on a busy machine. */
 const progressBoundMs = 60_000;
 
 /** Clients that post without pauses, each mutation once, to the next node that serves. No mutation may fail. */
