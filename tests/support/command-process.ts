@@ -20,6 +20,8 @@ export interface CommandOptions {
   readonly input?: string;
   /** Another version or a copy. Default: the packaged program. */
   readonly program?: string;
+  /** The process gets SIGTERM after this time. */
+  readonly timeoutMs?: number;
   /** Options for Node itself. */
   readonly nodeOptions?: readonly string[];
   /** A command that runs this one, such as `setpriv …`. */
@@ -59,6 +61,7 @@ export class CommandProcess {
     const { signal = '', call = '', nth = 0 } = signalAt ?? {};
     this.#child = spawn(command, words, {
       cwd,
+      timeout: options.timeoutMs,
       stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
       env: {
         ...process.env,

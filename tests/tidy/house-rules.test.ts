@@ -84,8 +84,10 @@ test('tests get their temporary folders from testFolder()', () => {
 });
 
 test('tests start the command with CommandProcess', () => {
-  const program = /\b(own|packaged)Program\b|\w\.program,|\binstaface\.[jt]s'/;
-  expect(testsWith(/from 'vitest'/, /\bprocess\.execPath\b/, program)).toEqual(['tests/support/command-process.ts']);
+  const program = /\b(own|packaged)Program\b|\w\.#?program,|\binstaface\.[jt]s'/;
+  const outsideVitest = ['tests/bench/node-start.ts', 'tests/support/stored-data/write-fixture.ts'];
+  const starters = testsWith(/\bprocess\.execPath\b/, program).filter((path) => !outsideVitest.includes(path));
+  expect(starters).toEqual(['tests/support/command-process.ts']);
 });
 
 function longFunctionsOf(source: Source): string[] {

@@ -1,6 +1,4 @@
 /** The three ways in which the nodes of a random app run. */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -13,6 +11,7 @@ import { startNode, type StartedNode } from '#server/node/start-node.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
+import { CommandProcess } from '#tests/support/command-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
 export interface HostSetup {
@@ -133,7 +132,7 @@ export class EmbeddedHost implements Host {
 export class UpHost implements Host {
   readonly #setup: HostSetup;
   readonly #program: string;
-  #up: ChildProcess | undefined;
+  #up: CommandProcess | undefined;
   /** The process of each node. It changes only if the test ends it. */
   #pids: readonly number[] = [];
 
@@ -151,31 +150,25 @@ export class UpHost implements Host {
       env['INSTAFACE_SOCIAL'] === '0' && '--no-social',
     ];
     const args = [
-      this.#program,
       'up',
-      '--json',
       '--no-demo',
       '--no-bot',
       '--no-watch',
       ...positions,
       ...schema.filter((flag) => flag !== false),
     ];
-    const up = spawn(process.execPath, args, { cwd: folder, env: { ...process.env, ...env } });
-    this.#up = up;
-    let said = '';
-    up.stderr.on('data', (text) => (said += text));
-    await Promise.race([once(up.stdout, 'data'), once(up, 'close')]);
-    if ((up.exitCode ?? up.signalCode) !== null) throw new Error(`up has ended: ${said}`);
+    this.#up = new CommandProcess(args, { program: this.#program, cwd: folder, env });
+    await this.#up.says(/^ready$/m);
     this.#pids = ports.map((_, nth) => this.#pidOf(nth));
   }
 
   async stop(): Promise<void> {
     const up = this.#up;
     this.#up = undefined;
-    if (up === undefined || (up.exitCode ?? up.signalCode) !== null) return;
+    if (up === undefined || up.hasEnded()) return;
     for (const nth of this.#pids.keys()) this.#checkAlive(nth);
-    up.kill();
-    await once(up, 'close');
+    up.signal('SIGTERM');
+    await up.ended;
   }
 
   async restart(nth: number): Promise<void> {

@@ -1,4 +1,3 @@
-import { execFile } from 'node:child_process';
 import { cpSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { v7 as newKey } from 'uuid';
@@ -6,10 +5,10 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { isPassing, type GraphResult } from '#server/client/client.ts';
 import { reportOf } from '#server/client/connection.ts';
 import { healthAt } from '#server/client/node-health.ts';
-import { ownProgram } from '#server/config/program-folder.ts';
 import { operatorToken } from '#server/modules/accounts/accounts.ts';
 import { serveProvider } from '#server/modules/accounts/testing/provider.ts';
 import { backUp, graphAt } from '#server/node/backup.ts';
+import { CommandProcess } from '#tests/support/command-process.ts';
 import { freePorts } from '#tests/support/free-ports.ts';
 import { waitFor } from '#tests/support/wait.ts';
 import type { App } from '../model/app.ts';
@@ -224,15 +223,11 @@ export class Site {
     // Beside `up`, a command finds the nodes and gets its rights by itself.
     const flags = isOfUp ? ['--data', '.instaface'] : ['--url', this.urls.join(',')];
     const token = isOfUp ? '' : (this.operator.token ?? '');
-    const env = { ...process.env, DATABASE_URL: this.#database, INSTAFACE_TOKEN: token };
-    const { promise, resolve } = Promise.withResolvers<string | null>();
-    const options = { cwd: this.folder, env, timeout: waitMsMax };
-    execFile(process.execPath, [isOfUp ? host.program : ownProgram, ...args, ...flags], options, (error) =>
-      resolve(error?.message ?? null),
-    );
-    const failure = await promise;
+    const env = { DATABASE_URL: this.#database, INSTAFACE_TOKEN: token };
+    const options = { cwd: this.folder, env, timeoutMs: waitMsMax, ...(isOfUp && { program: host.program }) };
+    const { code, signal, stderr } = await new CommandProcess([...args, ...flags], options).ended;
     if (['seed', 'import', 'undelete', 'purge'].includes(args[0] ?? '')) await this.catchUp();
-    return failure;
+    return code === 0 ? null : `${args.join(' ')} ended with ${code ?? signal}\n${stderr}`;
   }
 
   /** Makes later answers include the commits of others, such as jobs and commands. */
