@@ -1,6 +1,5 @@
 // Goal: a cluster of the former release is upgraded to this version while it serves. Method: the original program of that release continues
 // with data that it wrote. Its nodes are replaced one by one under load. In each mixture a new and an old node lead for a while.
-// `program.tar.gz` is `git archive COMMIT package.json schema server consensus bot` without tests.
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#server/client/client.ts';

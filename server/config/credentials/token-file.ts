@@ -66,7 +66,7 @@ function formsOf(line: string): readonly string[] {
   return [...new Set(forms)].filter((form) => form !== '');
 }
 
-/** Returns the error as a string if the line is invalid. The text does not quote the line, because any part of it may be a secret. */
+/** Returns the error as a string if the line is invalid. It does not quote the line, because any part of it may be a secret. */
 function tokenIn(line: string) {
   const [roleName, written, name, ...more] = line.split(/\s+/);
   const role = clientRoles.find((each) => each === roleName);
