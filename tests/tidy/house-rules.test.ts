@@ -85,8 +85,8 @@ test('tests get their temporary folders from testFolder()', () => {
 
 test('tests start the command with CommandProcess', () => {
   const program = /\b(own|packaged)Program\b|\w\.#?program,|\binstaface\.[jt]s'/;
-  const outsideVitest = ['tests/bench/node-start.ts', 'tests/support/stored-data/write-fixture.ts'];
-  const starters = testsWith(/\bprocess\.execPath\b/, program).filter((path) => !outsideVitest.includes(path));
+  const outsideVitest = new Set(['tests/bench/node-start.ts', 'tests/support/stored-data/write-fixture.ts']);
+  const starters = testsWith(/\bprocess\.execPath\b/, program).filter((path) => !outsideVitest.has(path));
   expect(starters).toEqual(['tests/support/command-process.ts']);
 });
 
