@@ -17,6 +17,7 @@ import {
   type VariablesAnd,
 } from './operations.ts';
 import { SessionKeeper, type Session, type SessionStore } from './session.ts';
+import { TokenRefusals } from './token-refusals.ts';
 
 export * from './operations.ts';
 export { sessionFields } from '#schema/client-documents.ts';
@@ -317,7 +318,7 @@ export class Client implements Operations {
     let [failedAtMs, untilMs] = [beganMs, beganMs + patienceMs];
     let key = hasKey ? this.#newKey() : null;
     let { endpoint } = connection.state;
-    let isCured = false;
+    const cure = this.#cureFor(options);
     const { changes } = this.#sessions;
     let last: GraphResult = { errors: [{ message: 'the session has ended', extensions: { code: 'UNAUTHENTICATED' } }] };
     for (let attempt = 1; ; attempt++) {
@@ -348,10 +349,7 @@ export class Client implements Operations {
         key = this.#newKey();
         continue;
       }
-      if (!isCured) {
-        isCured = this.#cure(code, options);
-        if (isCured) continue;
-      }
+      if (cure(code)) continue;
       const isAnswered = code !== 'NO_ANSWER';
       // When a node ends, the next one is asked at once.
       const ownPause = isAnswered || attempt > 1 ? pauseAfter(attempt, pauseMs) : 0;
@@ -368,13 +366,22 @@ export class Client implements Operations {
     }
   }
 
-  /** Removes the cause of an error that lies with this client. False: the cause is another one. */
-  #cure(code: string, { token }: RequestOptions): boolean {
-    const isRefused = code === 'UNAUTHENTICATED' && token === undefined && typeof this.#tokenSource === 'function';
-    if (isRefused) void this.#token(true).catch(() => null);
-    // The log that the latest answer belongs to is gone.
-    if (code === 'HISTORY_GONE') this.connection.forget();
-    return isRefused || code === 'HISTORY_GONE';
+  /** For one request: a function that removes the cause of an error that lies with this client. It returns false if it cannot. */
+  #cureFor({ token }: RequestOptions): (code: string) => boolean {
+    const refusals = new TokenRefusals();
+    let hasForgotten = false;
+    return (code) => {
+      // The log that the latest answer belongs to is gone.
+      if (code === 'HISTORY_GONE' && !hasForgotten) {
+        hasForgotten = true;
+        this.connection.forget();
+        return true;
+      }
+      const isRenewable = token === undefined && typeof this.#tokenSource === 'function';
+      if (code !== 'UNAUTHENTICATED' || !isRenewable || !refusals.add()) return false;
+      void this.#token(true).catch(() => null);
+      return true;
+    };
   }
 
   async #post(

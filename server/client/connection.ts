@@ -1,5 +1,6 @@
 import { kindOf } from './operation-kind.ts';
 import { type GraphResult, type GraphResultError, isPassing } from './operations.ts';
+import { TokenRefusals } from './token-refusals.ts';
 
 /** What a node says about itself in `extensions.instaface`, and in each acknowledgement and pong of a WebSocket. */
 export interface NodeReport {
@@ -103,6 +104,7 @@ export class Connection {
   readonly #options: ConnectionOptions;
   readonly #listeners = new Set<() => void>();
   readonly #streams = new Map<string, Stream>();
+  readonly #refusals = new TokenRefusals();
   #endpoints: readonly Endpoint[];
   #state: ConnectionState;
   #socket: WebSocket | null = null;
@@ -113,7 +115,6 @@ export class Connection {
   #closing: ReturnType<typeof setTimeout> | undefined;
   #left = new AbortController();
   #failures = 0;
-  #refusals = 0;
   #answerWithinMs: number = answerWithinMs.min;
   /** 0: no pong is due. */
   #pingedAtMs = 0;
@@ -279,7 +280,7 @@ export class Connection {
     const attempt = this.#attempt;
     // Without a token, for example because the network is away, the next attempt follows as after a failure of the node.
     void this.#options
-      .token(this.#refusals > 0)
+      .token(this.#refusals.hasAny)
       .then((token) => attempt === this.#attempt && this.#dial(attempt, token))
       .catch(() => attempt === this.#attempt && this.#lose());
   };
@@ -289,16 +290,14 @@ export class Connection {
     const isMine = (): boolean => attempt === this.#attempt;
     this.#socket = socket;
     this.#socketHolder = holderOf(token);
-    if (this.#refusals === 0) this.#lastHolder = this.#socketHolder;
+    if (!this.#refusals.hasAny) this.#lastHolder = this.#socketHolder;
     this.#expectAnswer();
     socket.onopen = () => isMine() && this.#send({ type: 'connection_init', payload: token === null ? {} : { token } });
     socket.onmessage = ({ data }: MessageEvent<string>) => isMine() && this.#receive(JSON.parse(data) as Message);
     socket.onclose = ({ code, reason }) => {
       if (!isMine()) return;
       if (code !== forbidden) return this.#lose();
-      this.#refusals++;
-      // The next token may be accepted: the last one may have expired.
-      if (this.#refusals === 1) return this.retryNow();
+      if (this.#refusals.add()) return this.retryNow();
       const error = { message: reason || 'the token is refused', extensions: { code: 'UNAUTHENTICATED' } };
       this.#endAll((sink) => sink.error([error]));
     };
@@ -328,7 +327,7 @@ export class Connection {
     // If all nodes are silent, the last one is as good as any.
     if (isSilent && this.#options.leavesSilent && this.#failures < this.#endpoints.length - 1) return this.#lose();
     this.#failures = 0;
-    this.#refusals = 0;
+    this.#refusals.clear();
     if (cluster !== undefined) this.meet(cluster);
     this.see(index);
     clearTimeout(this.#timer);
@@ -440,7 +439,7 @@ export class Connection {
   #endAll(end: (sink: Sink<GraphResult>) => void): void {
     const streams = [...this.#streams.values()];
     this.#streams.clear();
-    this.#refusals = 0;
+    this.#refusals.clear();
     this.#drop({ kind: 'idle', endpoint: this.#state.endpoint, lostAtMs: Date.now() });
     for (const { sink, retry } of streams) {
       clearTimeout(retry);
