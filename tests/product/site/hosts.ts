@@ -11,6 +11,7 @@ import { startNode, type StartedNode } from '#server/node/start-node.ts';
 import { createLogger } from '#server/observability/logger.ts';
 import { createMetrics } from '#server/observability/metrics.ts';
 import { sqlOnly } from '#tests/support/cluster/sql-only.ts';
+import { steadyEnv } from '#tests/support/cluster/steady-timings.ts';
 import { CommandProcess } from '#tests/support/command-process.ts';
 import { waitFor } from '#tests/support/wait.ts';
 
@@ -128,6 +129,9 @@ export class EmbeddedHost implements Host {
   }
 }
 
+/** Removes the longer timeouts that `CommandProcess` sets. */
+const defaultTimings = Object.fromEntries(Object.keys(steadyEnv).map((name) => [name, undefined]));
+
 /** `instaface up`, with a process for each node. */
 export class UpHost implements Host {
   readonly #setup: HostSetup;
@@ -157,7 +161,7 @@ export class UpHost implements Host {
       ...positions,
       ...schema.filter((flag) => flag !== false),
     ];
-    this.#up = new CommandProcess(args, { program: this.#program, cwd: folder, env });
+    this.#up = new CommandProcess(args, { program: this.#program, cwd: folder, env: { ...defaultTimings, ...env } });
     await this.#up.says(/^ready$/m);
     this.#pids = ports.map((_, nth) => this.#pidOf(nth));
   }
