@@ -96,6 +96,7 @@ export async function buildClient(): Promise<void> {
 /** The public files. They import only types of each other, so their declarations are complete without these. */
 const publicFiles = [
   'schema/client-documents.ts',
+  'server/client/urql-transport.ts',
   'server/embedded/library.ts',
   'server/embedded/start.ts',
   ...['client', 'connection', 'graph-client', 'live-list', 'live-pages', 'operations', 'react', 'session'].map(

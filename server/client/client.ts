@@ -21,6 +21,7 @@ import { TokenRefusals } from './token-refusals.ts';
 
 export * from './operations.ts';
 export { sessionFields } from '#schema/client-documents.ts';
+export { urqlTransport, type UrqlTransport } from './urql-transport.ts';
 export type { Session, SessionStore } from './session.ts';
 export type { Connection, ConnectionState, Endpoint, Sink } from './connection.ts';
 

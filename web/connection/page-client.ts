@@ -1,6 +1,13 @@
 import { Client, mapExchange, subscriptionExchange } from 'urql';
 import { useMemo, useSyncExternalStore } from 'react';
-import { connect, type ConnectionState, type Endpoint, type Operation, type Session } from '#server/client/client.ts';
+import {
+  connect,
+  urqlTransport,
+  type ConnectionState,
+  type Endpoint,
+  type Operation,
+  type Session,
+} from '#server/client/client.ts';
 import { compareNodeNames } from '../parts/format.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
 import { hasAccounts, providerHost, sessionStore } from './session.ts';
@@ -132,6 +139,8 @@ async function onceConnected<Result>(result: Result): Promise<Result> {
 /** How a mutation is sent: in `sending` of its context. */
 export type SendingOptions = Pick<Operation, 'keepalive' | 'timeoutMs' | 'unansweredMs'>;
 
+const transport = urqlTransport(graph);
+
 /** Queries, mutations and subscriptions with a cache of the graph. */
 export const urqlClient = new Client({
   url: `${pageRoot}/graphql`,
@@ -154,12 +163,11 @@ export const urqlClient = new Client({
       },
     }),
     subscriptionExchange({
-      enableAllOperations: true,
-      forwardSubscription: (request, { context }) => ({
-        subscribe: (sink) => ({
-          unsubscribe: graph.subscribe({ ...request, ...(context['sending'] as SendingOptions | undefined) }, sink),
-        }),
-      }),
+      ...transport,
+      forwardSubscription: (request, operation) => {
+        const sending = operation.context['sending'] as SendingOptions | undefined;
+        return transport.forwardSubscription({ ...request, ...sending }, operation);
+      },
     }),
   ],
 });

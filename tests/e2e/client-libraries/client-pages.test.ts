@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
 import { SignJWT } from 'jose';
 import { chromium, type BrowserServer, type Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { connect } from '#server/client/client.ts';
 import { findChromium } from '#tests/e2e/chromium.ts';
@@ -83,6 +83,11 @@ describeWithService('pages of an app', findChromium(), (found) => {
     const context = await (await chromium.connect(browser.wsEndpoint())).newContext();
     const pages = new Map<string, Page>();
     const complaints: string[] = [];
+    // Also after a failure: the errors of the pages explain it, and their writes would disturb the next test.
+    onTestFinished(async () => {
+      await context.close();
+      expect(complaints).toEqual([]);
+    });
     for (const name of ['react', 'urql']) {
       const page = await context.newPage();
       page.on('pageerror', (error) => complaints.push(`${name}: ${String(error)}`));
@@ -163,8 +168,6 @@ describeWithService('pages of an app', findChromium(), (found) => {
       expect((await texts()).toSorted()).toEqual(written.toSorted());
       await expect.poll(() => page.locator('li').allTextContents()).toEqual((await texts()).slice(-10).reverse());
     }
-    expect(complaints).toEqual([]);
-    await context.close();
   });
 
   test('the endless list loads more, and keeps it when a status is posted', async () => {

@@ -42,7 +42,7 @@ export async function clientLibraries({ url, token, folder }: ProxiedCluster): P
 /** What the expressions of docs/clients.md import, by the first words of the comment above each. */
 const imports = {
   'Apollo Client': "import { ApolloLink, Observable } from '@apollo/client';",
-  urql: "import { subscriptionExchange } from '@urql/core';",
+  urql: "import { subscriptionExchange } from '@urql/core'; import { urqlTransport } from '#server/client/client.ts';",
   Relay: "import { Network, Observable } from 'relay-runtime';",
 } as const;
 

@@ -64,8 +64,9 @@ function urqlPage(): string {
     chapter: 'Apollo Client, urql, Relay',
     language: 'js',
   })[0] ?? { text: '' };
-  const exchange = /^const exchange = .*?^\}\);/ms.exec(text)?.[0] ?? '';
+  const exchange = /^const exchange = .*/m.exec(text)?.[0] ?? '';
   return `import { cacheExchange, Client, subscriptionExchange } from '@urql/core';
+import { urqlTransport } from 'instaface/client';
 ${begin}
 ${exchange}
 const client = new Client({ url: location.origin, preferGetMethod: false, exchanges: [cacheExchange, exchange] });
@@ -110,7 +111,7 @@ export async function buildOutsideApp(folder: string): Promise<OutsideApp> {
     writeFileSync(join(folder, `${name}.html`), `<main></main><script type="module" src="/${name}.tsx"></script>`);
   }
   const run = (...command: readonly string[]): void =>
-    void execFileSync('npx', command, { cwd: folder, env, stdio: ['ignore', 'pipe', 'inherit'] });
+    void execFileSync('npx', command, { cwd: folder, env, stdio: ['ignore', 'inherit', 'inherit'] });
   run(
     'tsc',
     '--strict',
