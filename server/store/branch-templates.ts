@@ -67,8 +67,11 @@ function compileLists(db: Kysely<Tables>, flavour: Flavour) {
   const newest = edges.orderBy('time', 'desc').orderBy('to_id', 'desc').limit(1);
   const window = newest.where('time', '>=', 0).where('time', '<', 0);
   const ties = edges.where('time', '=', 0).where('to_id', '<', 0).orderBy('to_id', 'desc').limit(1);
+  const oldest = newest.clearOrderBy().orderBy('time').orderBy('to_id');
   const risingWindow = window.clearOrderBy().orderBy('time').orderBy('to_id');
   const risingTies = edges.where('time', '=', 0).where('to_id', '>', 0).orderBy('to_id').limit(1);
+  // To read a long list from its end, MySQL's planner would sort it, or scan other lists too.
+  const byTime = forcingIndex(flavour, 'association', 'association_by_time');
   return {
     /** from, type, …to */
     edges: whole(edges.where('to_id', 'in', [0]), [null, 0, '', 0]),
@@ -80,8 +83,9 @@ function compileLists(db: Kysely<Tables>, flavour: Flavour) {
     window: checked(limited(db, flavour, window), [null, 0, '', 0, 0, 1]),
     /** from, type, time, to (exclusive), length */
     ties: checked(limited(db, flavour, ties), [null, 0, '', 0, 0, 1]),
-    /** The same two, oldest first. */
-    risingWindow: checked(limited(db, flavour, risingWindow), [null, 0, '', 0, 0, 1]),
+    /** The same three, oldest first. */
+    risingList: byTime(checked(limited(db, flavour, oldest), [null, 0, '', 1])),
+    risingWindow: byTime(checked(limited(db, flavour, risingWindow), [null, 0, '', 0, 0, 1])),
     risingTies: checked(limited(db, flavour, risingTies), [null, 0, '', 0, 0, 1]),
   };
 }
@@ -99,8 +103,7 @@ function compileEntities(db: Kysely<Tables>, flavour: Flavour) {
     .orderBy('id')
     .limit(1);
   // MySQL's planner assumes that types are spread evenly over ids. To find the oldest users it would scan all statuses written since.
-  const byType = (text: string) =>
-    flavour === 'sqlite' ? text : text.replace('from `entity`', 'from `entity` force index (`entity_by_type`)');
+  const byType = forcingIndex(flavour, 'entity', 'entity_by_type');
   return {
     /** type, before, length */
     entitiesOfType: byType(checked(limited(db, flavour, older), [null, '', 0, 1])),
@@ -111,6 +114,12 @@ function compileEntities(db: Kysely<Tables>, flavour: Flavour) {
     /** length */
     deleting: checked(limited(db, flavour, deleting), [null, 1]),
   };
+}
+
+/** Returns a function that makes a statement for MySQL read the table by this index. */
+function forcingIndex(flavour: Flavour, table: keyof Tables, index: string): (text: string) => string {
+  const from = `from \`${table}\``;
+  return (text) => (flavour === 'sqlite' ? text : text.replace(from, `${from} force index (\`${index}\`)`));
 }
 
 function compileCounts(db: Kysely<Tables>, flavour: Flavour) {

@@ -69,6 +69,14 @@ interface Source {
   readonly few: Expression | null;
 }
 
+/** A part of the rows of a source. `isOfTies`: they all have the word of a position. */
+interface Range {
+  readonly rows: Expression;
+  readonly isOfTies?: true;
+}
+
+const wholeRange: Range = { rows: sql`v.id > 0` };
+
 /**
  * One row with the frequency of each word, counted up to `wordCandidatesMax` + 1, and then the counts for the conditions. The other functions take it as
  * `counts`. Null for a single word without conditions: there is no rarest one to choose, and every entity that has the word matches.
@@ -115,7 +123,7 @@ export function findBranches(
 ) {
   const { after, length } = query;
   return sourcesOf(on.flavour, query, counts, after).flatMap((source) => {
-    const ranges = isAt(source, after) && after !== null ? rangesAfter(after, source) : [sql`v.id > 0`];
+    const ranges = isAt(source, after) && after !== null ? rangesAfter(after, source) : [wholeRange];
     return ranges.map((range) => {
       const page = sql`select ${sql.join(columns({ n1: 'v.id', t1: sql`cast(v.word as char)` }))}
         ${rowsOf(on.flavour, query, source, range)} limit ${length}`;
@@ -127,9 +135,7 @@ export function findBranches(
 /** The branches that count the entities found. The total is the sum of their numbers. */
 export function countBranches(on: SqlTarget, query: Search, counts: readonly number[]): readonly Statement[] {
   return sourcesOf(on.flavour, query, counts, null).map((source) => {
-    const rows = query.isRanked
-      ? entitiesOf(on.flavour, query, source)
-      : rowsOf(on.flavour, query, source, sql`v.id > 0`);
+    const rows = query.isRanked ? entitiesOf(on.flavour, query, source) : rowsOf(on.flavour, query, source, wholeRange);
     const found = sql`select v.id ${rows} limit ${foundCountMax + 1}`;
     return branchOf(on, sql`select ${sql.join(columns({ n1: sql`count(*)` }))} from (${found}) as counted`);
   });
@@ -307,12 +313,14 @@ export function wordRows({ isRanked }: Search, alias: 'v' | 'o' | 'w', byId: Fla
 function rowsOf(
   flavour: Flavour,
   search: Search,
-  { rows, others, once, isFrequent, isNewestFirst = false, few }: Source,
-  range: Expression,
+  { stage, rows, others, once, isFrequent, isNewestFirst = false, few }: Source,
+  range: Range,
 ): Expression {
-  const found = sql`${candidates(flavour, search, { rows, few })} and ${range}`;
+  const found = sql`${candidates(flavour, search, { rows, few })} and ${range.rows}`;
   const conditions = allOf([...others, ...once]);
-  const order = isNewestFirst ? sql`order by v.word desc, v.id desc` : sql`order by v.word, v.id`;
+  const byId = isNewestFirst ? sql`v.id desc` : sql`v.id`;
+  // MariaDB sorts the whole range if the order names a binary column that has only one value in it.
+  const order = stage === 'words' || range.isOfTies ? sql`order by ${byId}` : sql`order by v.word, ${byId}`;
   if (!isFrequent) return sql`${found} and ${conditions} ${order}`;
   const text = sql.raw(search.isRanked ? ', v.text_id' : '');
   return sql`from (select v.id, v.word${text} ${found} ${order} limit ${wordCandidatesMax}) as v where ${conditions}`;
@@ -335,9 +343,9 @@ function allOf(conditions: readonly Expression[]): Expression {
 }
 
 /** After the position: entities with the same word, then those with later words. Each is one range of the index. */
-function rangesAfter({ word, id }: FindPosition, { isNewestFirst = false }: Source): readonly Expression[] {
-  if (isNewestFirst) return [sql`v.id < ${id}`];
-  return [sql`v.word = ${word} and v.id > ${id}`, sql`v.word > ${word}`];
+function rangesAfter({ word, id }: FindPosition, { isNewestFirst = false }: Source): readonly Range[] {
+  if (isNewestFirst) return [{ rows: sql`v.id < ${id}` }];
+  return [{ rows: sql`v.word = ${word} and v.id > ${id}`, isOfTies: true }, { rows: sql`v.word > ${word}` }];
 }
 
 function beginsWithEither(row: Expression, text: string, other: string | null): Expression {

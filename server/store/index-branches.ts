@@ -98,12 +98,14 @@ export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readon
   const isDescending = !hasAscendingIds(query);
   const joined = others.map((order, nth) => joinedValue(query, order, sql.raw(`s${nth}`)));
   const byId = inOrder(sql`v.id`, { isDescending });
-  const byFirst = first === null ? [] : [inOrder(sql`v.value`, first)];
+  const hasOneValue = first === null || isOneValue(ownCriterion(planOf(query).criteria, first));
   const byOthers = others.map((order, nth) => inOrder(sql.raw(`s${nth}.value`), order));
-  const sorted = sql.join([...byFirst, byId]);
   const value = first === null ? {} : { t1: sql`cast(v.value as char)` };
   const rowsMax = on.isShort === true ? length + checkedAtFirstMax : checkedMax;
-  return rangesAfter(after, isDescending).map((pageRange): BoundedBranch => {
+  return rangesAfter(after, isDescending).map(({ pageRange, isOfTies }): BoundedBranch => {
+    // MariaDB sorts the whole range if the order names a binary column that has only one value in it.
+    const byFirst = hasOneValue || isOfTies ? [] : [inOrder(sql`v.value`, first)];
+    const sorted = sql.join([...byFirst, byId]);
     const { rows, conditions, beyond } = boundedRows(source, { pageRange, sorted, hasValue: first !== null, rowsMax });
     // Bounded rows are in this order. To sort them again, the database would have to check all of them.
     const isSorted = beyond !== null && others.length === 0;
@@ -271,7 +273,9 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
     if (chosen !== null && (isFew(chosen) || isListed))
       return source(sql`(${idsOf(chosen)}) as v`, [sql`v.id > 0`], [covered]);
     const same = criteria.find(isOneValue);
-    if (same === undefined) return source(sql`entity as v`, [sql`v.type = ${type}`], []);
+    // Without the hint, MariaDB may read a type from its start up to the position of the page.
+    const byType = flavour === 'sqlite' ? sql`` : sql`force index (entity_by_type)`;
+    if (same === undefined) return source(sql`entity as v ${byType}`, [sql`v.type = ${type}`], []);
     return source(sql`${tableOf(same)} as v`, rangeOf(same), [same]);
   }
   if (chosen === null || !isFew(chosen) || covered === own)
@@ -341,10 +345,16 @@ function inOrder(value: Expression, { isDescending }: Pick<IndexOrder, 'isDescen
 }
 
 /** The conditions of each branch: first the entities with the value of the position, then those after it. */
-function rangesAfter(after: IndexPosition | null, isDescending: boolean): readonly (readonly Expression[])[] {
-  if (after === null) return [[]];
+function rangesAfter(
+  after: IndexPosition | null,
+  isDescending: boolean,
+): readonly { readonly pageRange: readonly Expression[]; readonly isOfTies?: true }[] {
+  if (after === null) return [{ pageRange: [] }];
   const beyond = isDescending ? sql`<` : sql`>`;
   const { value, id } = after;
-  if (value === null) return [[sql`v.id ${beyond} ${id}`]];
-  return [[sql`v.value = ${value}`, sql`v.id ${beyond} ${id}`], [sql`v.value ${beyond} ${value}`]];
+  if (value === null) return [{ pageRange: [sql`v.id ${beyond} ${id}`] }];
+  return [
+    { pageRange: [sql`v.value = ${value}`, sql`v.id ${beyond} ${id}`], isOfTies: true },
+    { pageRange: [sql`v.value ${beyond} ${value}`] },
+  ];
 }

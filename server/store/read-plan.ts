@@ -430,7 +430,7 @@ class QueryBranches {
    * another. Oldest first, both are mirrored.
    */
   #wantPage({ from, type, after, since, until, length, isOldestFirst }: QueryOf<'page'>): () => StoreResult {
-    const { ties, window, risingTies, risingWindow } = this.#parts.templates;
+    const { ties, window, risingTies, risingList, risingWindow } = this.#parts.templates;
     const edges: Association[] = [];
     const take = (row: SqlRow) => edges.push(associationOf(row));
     const low = since ?? timeMsMin;
@@ -441,7 +441,10 @@ class QueryBranches {
     }
     const start = after !== null && isOldestFirst ? Math.max(low, after.time + 1) : low;
     const end = after !== null && !isOldestFirst ? Math.min(high, after.time) : high;
-    if (end > start)
+    // MySQL cannot read a range of a descending column backwards. It sorts the range, so a whole list is asked for without one.
+    if (isOldestFirst && after === null && since === null && until === null)
+      this.#add({ sql: risingList, parameters: [from, type, length + 1] }, take);
+    else if (end > start)
       this.#add({ sql: isOldestFirst ? risingWindow : window, parameters: [from, type, start, end, length + 1] }, take);
     return () => ({
       kind: 'page',
