@@ -30,6 +30,8 @@ const candidatesMax = 5_000;
 export const checkedMax = 50_000;
 /** The same in a short read. Most pages are full long before, and the database checks up to the bound even then. */
 const checkedAtFirstMax = 500;
+/** Without a limit, planners ignore the order of a derived table. */
+const allRows = Number.MAX_SAFE_INTEGER;
 
 /** The database for which a statement is written. `isShort`: see `StoreRead`. */
 export interface ReadTarget extends SqlTarget {
@@ -106,10 +108,14 @@ export function pageBranches(on: ReadTarget, query: IndexedQuery, counts: readon
     // MariaDB sorts the whole range if the order names a binary column that has only one value in it.
     const byFirst = hasOneValue || isOfTies ? [] : [inOrder(sql`v.value`, first)];
     const sorted = sql.join([...byFirst, byId]);
-    const { rows, conditions, beyond } = boundedRows(source, { pageRange, sorted, hasValue: first !== null, rowsMax });
-    // Bounded rows are in this order. To sort them again, the database would have to check all of them.
-    const isSorted = beyond !== null && others.length === 0;
-    const order = isSorted ? sql`` : sql`order by ${sql.join([...byFirst, ...byOthers, byId])}`;
+    const { rows, conditions, beyond, isSorted } = checkedRows(source, {
+      pageRange,
+      sorted,
+      hasValue: first !== null,
+      rowsMax,
+    });
+    // To sort the rows again, the database would have to check all of them.
+    const order = isSorted && others.length === 0 ? sql`` : sql`order by ${sql.join([...byFirst, ...byOthers, byId])}`;
     const page = sql`select ${sql.join(columns({ n1: 'v.id', ...value }))} from ${rows} ${sql.join(joined, sql` `)}
       where ${sql.join(conditions, sql` and `)} ${order} limit ${length}`;
     return { branch: branchOf(on, page), beyond: beyond && branchOf(on, beyond) };
@@ -146,8 +152,8 @@ function idsInOrder(flavour: Flavour, query: IndexedCountQuery | GroupsQuery, co
   const hasLookUps = others.length > 0 || query.kind === 'groups';
   const isInOrder = isOneValue(covered) || covered?.kind === 'listed';
   if (isFew(chosen) || isBounded || !hasLookUps || isInOrder) return { ids: all, checks, isBounded };
-  // Without a limit, planners ignore the order of a derived table. Without `distinct`, MariaDB sorts whole rows, which takes eight times as long.
-  const ids = sql`select distinct u.id from (${all}) as u order by u.id limit ${Number.MAX_SAFE_INTEGER}`;
+  // Without `distinct`, MariaDB sorts whole rows, which takes eight times as long.
+  const ids = sql`select distinct u.id from (${all}) as u order by u.id limit ${allRows}`;
   return { ids, checks, isBounded };
 }
 
@@ -246,6 +252,8 @@ interface Source {
   readonly checks: (among?: Expression) => readonly Expression[];
   /** Whether so many rows may have to be checked that there must be a bound. */
   readonly isBounded: boolean;
+  /** No index has the rows in their order. If they are sorted before they are checked, the checks end when the page is full. */
+  readonly sortsFirst?: boolean;
 }
 
 /** The entities of a query, in its first order: read from the few that meet one of its conditions, or else from all. */
@@ -271,7 +279,7 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
     // Entities of several types are not in one range of ids, but those of a list are.
     const isListed = typesIn(type).length > 1 && chosen !== null;
     if (chosen !== null && (isFew(chosen) || isListed))
-      return source(sql`(${idsOf(chosen)}) as v`, [sql`v.id > 0`], [covered]);
+      return { ...source(sql`(${idsOf(chosen)}) as v`, [sql`v.id > 0`], [covered]), sortsFirst: covered === null };
     const same = criteria.find(isOneValue);
     // Without the hint, MariaDB may read a type from its start up to the position of the page.
     const byType = flavour === 'sqlite' ? sql`` : sql`force index (entity_by_type)`;
@@ -284,7 +292,7 @@ function sourceOf(flavour: Flavour, query: IndexedQuery, counts: readonly number
   // The values of one list are one range, and databases tend to read all of it first. This makes them begin with the few entities.
   const joined = own.isOfAssociation ? joinInOrder(flavour) : sql`inner join`;
   const rows = sql`(${idsOf(chosen)}) as few ${joined} ${tableOf(own)} as v on v.id = few.id`;
-  return source(rows, range, [own, covered]);
+  return { ...source(rows, range, [own, covered]), sortsFirst: ordersOf(query).length === 1 };
 }
 
 /** The conditions on the property of the order. */
@@ -299,8 +307,8 @@ function ownCriterion(
 }
 
 /** The rows of the source that are checked, and what selects a row if there are more. */
-function boundedRows(
-  { rows, range, checks, isBounded }: Source,
+function checkedRows(
+  { rows, range, checks, isBounded, sortsFirst = false }: Source,
   {
     pageRange,
     sorted,
@@ -314,14 +322,20 @@ function boundedRows(
   },
 ) {
   const first = [...range, ...pageRange];
-  if (!isBounded) return { rows, conditions: [...first, ...checks()], beyond: null };
   const found = sql`from ${rows} where ${sql.join(first, sql` and `)} order by ${sorted}`;
   const selected = hasValue ? sql`v.id, v.value` : sql`v.id`;
+  if (!isBounded) {
+    const conditions = checks();
+    if (!sortsFirst || conditions.length === 0)
+      return { rows, conditions: [...first, ...conditions], beyond: null, isSorted: false };
+    return { rows: sql`(select ${selected} ${found} limit ${allRows}) as v`, conditions, beyond: null, isSorted: true };
+  }
   const checked = sql`select ${selected} ${found} limit ${rowsMax}`;
   return {
     rows: sql`(${checked}) as v`,
     conditions: [sql`v.id > 0`, ...checks(checked)],
     beyond: sql`select ${sql.join(columns({ n1: 'v.id' }))} ${found} limit 1 offset ${rowsMax}`,
+    isSorted: true,
   };
 }
 

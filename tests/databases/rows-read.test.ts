@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { idsIn, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
+import type { Condition, IndexedQuery } from '#server/graph/query/indexed-query.ts';
 import { indexedProperties, indexValue } from '#server/graph/query/property-indexes.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { openStore } from '#server/store/open-store.ts';
@@ -19,6 +20,8 @@ import { waitFor } from '#tests/support/wait.ts';
 const users = 60_000;
 const length = 20;
 const rowsReadMax = 10 * length;
+/** The middle user has so many friends, which the database sorts for a page. */
+const few = 1_000;
 const tables = ['entity', 'entity_key', 'entity_value', 'entity_word', 'association'];
 const type = 'User';
 const [owner, middle] = [1 as EntityId, (users / 2) as EntityId];
@@ -31,7 +34,8 @@ function effectsOf(id: EntityId): readonly Effect[] {
   // A plan that goes through all users by id reads many others before the first match, in either direction.
   const isMatch = Math.abs(id - middle) < users / 4;
   const user = { handle: `u${id}`, name: isMatch ? 'ann' : 'bob', level: isMatch ? 0 : 1 };
-  return [userPut(id, user), { kind: 'key-put', type, key: user.handle, id }, friendPut(owner, id, 5)];
+  const ofMiddle = id > users - few ? [friendPut(middle, id, 5), friendPut(id, middle, 5)] : [];
+  return [userPut(id, user), { kind: 'key-put', type, key: user.handle, id }, friendPut(owner, id, 5), ...ofMiddle];
 }
 
 const found = { kind: 'find', type, text: 'ann', isNear: false, after: null, length } as const;
@@ -71,6 +75,16 @@ const otherPages: Readonly<Record<string, StoreQuery>> = {
     after: { type, key: 'u3', id: middle, count: 0 },
     length,
   },
+};
+
+const friendOf = (id: EntityId): Condition => {
+  return { kind: 'associated', association: 'friend', inverse: 'friend', type, where: [{ kind: 'ids', ids: [id] }] };
+};
+const byLevel = { property: 'level', isDescending: true };
+const pagesOfFew: Readonly<Record<string, IndexedQuery>> = {
+  'a sorted list of an entity': { ...listed, within: { from: middle, association: 'friend' }, order: byLevel },
+  'a condition on associations': { ...listed, where: [friendOf(middle)] },
+  'a condition on associations, sorted': { ...listed, where: [friendOf(middle)], order: byLevel },
 };
 
 // The counters are those of the whole server, so nobody else may use it.
@@ -119,19 +133,32 @@ describeWithService<DatabaseService>('the rows that a page reads', service ?? mi
     return rows.reduce((sum, row) => sum + Number(row['Value']), 0);
   }
 
+  async function rowsReadBy(query: StoreQuery): Promise<number> {
+    // Reading the counters counts too.
+    const [first, before] = [await rowsReadSoFar(), await rowsReadSoFar()];
+    const result = (await read(query)) ?? expect.fail('no result');
+    const rowsRead = (await rowsReadSoFar()) - before - (before - first);
+    expect(result.kind === 'rows' ? result.rows : idsIn(result)).toHaveLength(length);
+    expect(rowsRead).toBeGreaterThanOrEqual(length);
+    return rowsRead;
+  }
+
   describe.each([
     ['ascending', pagesIn(false)],
     ['descending', pagesIn(true)],
     ['in one direction', otherPages],
   ])('%s', (_direction, pages) => {
     test.each(Object.entries(pages))('%s', async (_what, query) => {
-      // Reading the counters counts too.
-      const [first, before] = [await rowsReadSoFar(), await rowsReadSoFar()];
-      const result = (await read(query)) ?? expect.fail('no result');
-      const rowsRead = (await rowsReadSoFar()) - before - (before - first);
-      expect(result.kind === 'rows' ? result.rows : idsIn(result)).toHaveLength(length);
-      expect(rowsRead).toBeGreaterThanOrEqual(length);
-      expect(rowsRead).toBeLessThanOrEqual(rowsReadMax);
+      expect(await rowsReadBy(query)).toBeLessThanOrEqual(rowsReadMax);
     });
+  });
+
+  test.each(Object.entries(pagesOfFew))('rules are checked only until the page is full: %s', async (_what, query) => {
+    const underDenials = (...ids: readonly EntityId[]): Promise<number> => {
+      const denials = ids.map((id): Condition => ({ kind: 'not', where: [friendOf(id)] }));
+      return rowsReadBy({ ...query, where: [...query.where, ...denials], ruleConditions: ids.length });
+    };
+    const ofSecondDenial = (await underDenials(owner, 2 as EntityId)) - (await underDenials(owner));
+    expect(ofSecondDenial).toBeLessThanOrEqual(rowsReadMax);
   });
 });
