@@ -17,6 +17,8 @@ import { growth, type Ends, type Walk } from './walk.ts';
 
 /** After so many hidden entries, the rest of a list is read under the rules, which can skip long runs of them. */
 const hiddenMax = bound(16, { small: 1 });
+/** With `since`, a list is begun with at most so many edges. A count asks for a thousand entries, but few are usually that recent. */
+const recentEdges = bound(8, { small: 1 });
 /** The time of the head of an empty list. */
 const noHead = Number.NEGATIVE_INFINITY;
 
@@ -132,8 +134,8 @@ export class Merge {
   }
 
   #nextLength({ length, last }: Progress, count: number): number {
-    if (length === 0) return Math.ceil(count / this.#lists.length);
-    const { start } = this.#range;
+    const { start, since } = this.#range;
+    if (length === 0) return Math.min(Math.ceil(count / this.#lists.length), since === null ? count : recentEdges);
     // Within the range, no list can have more than `count` of the next entries.
     const isInRange = last !== null && (start === null || last.time < start.time);
     return isInRange ? Math.min(growth * length, length + Math.max(count, length >> 1)) : growth * length;

@@ -60,6 +60,16 @@ test('totalCount ends at 1,000', async () => {
   expect(await listOf(graph, 'own { totalCount }')).toEqual({ totalCount: null });
 });
 
+test('a count with `since` loads hardly more of a list than its recent entries', async () => {
+  const graph = await graphWith(500, (post, index) => [['ada', 'wrote', post, index]]);
+  for (const recent of [3, 40]) {
+    graph.node.forget();
+    expect(await listOf(graph, `own(since: ${timeText(500 - recent)}) { totalCount }`)).toEqual({ totalCount: recent });
+    const lists = graph.node.state.fills.flatMap(({ keys }) => keys).filter((key) => key.kind === 'list');
+    expect(lists.at(-1)?.length).toBeLessThanOrEqual(4 * recent);
+  }
+});
+
 test('a page checks 10,000 entries, and the next one goes on from there', async () => {
   const graph = await graphWith(10_001, (post, index) => [['ada', 'wrote', post, index]]);
   const ask = (more: string) =>
