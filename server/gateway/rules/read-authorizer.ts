@@ -39,8 +39,11 @@ export const unknownHistory: SchemaHistory = { isPaired: () => false, wasList: (
 /** The most associations by which a denial is decided from the end of the client. */
 const ownEdgesMax = bound(200, { small: 1 });
 
-/** Which entities of a list the client may read, as far as its owner shows. With `some`, each must be checked. */
-export type Share = 'all' | 'some' | 'none';
+/**
+ * Which entities of a list the client may read, as far as its owner shows. With `some`, each must be checked against its whole rule. With
+ * `unless-denied`, the denials in `ListRules.pastOwner` are enough.
+ */
+export type Share = 'all' | 'unless-denied' | 'some' | 'none';
 
 export type Authorizer = Pick<ReadAuthorizer, keyof ReadAuthorizer>;
 
@@ -108,7 +111,7 @@ export class ReadAuthorizer {
     // During a deletion, the owner does not show which of its entities will go.
     if (ofOwner !== null && rule.isAdapted !== true && this.#leadsBack(type)) {
       const others = rule.denials.length === 0 ? noRule : yield* waitFor(this.inForce(pastOwner));
-      if (isOpen(others) && (yield* waitFor(this.allows(ofOwner, from)))) return 'all';
+      if (yield* waitFor(this.allows(ofOwner, from))) return isOpen(others) ? 'all' : 'unless-denied';
     }
     if (!(yield* waitFor(this.maySeeSome(toType)))) return 'none';
     // The owner may hide every entry, as somebody who has blocked the client hides their posts.

@@ -58,6 +58,7 @@ type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
 interface List extends IndexedList {
   /** What the rule of its associations asks of each listed entity. */
   readonly ofEdges: Rule;
+  readonly share: Share;
   /** The client may read all of it, so nothing needs to be checked one by one. */
   readonly isWhole: boolean;
   /** The only entities that `ofEdges` can allow, such as the client. Null: it does not name them. */
@@ -115,7 +116,7 @@ export class VisibleGraph implements GraphReader {
     const { fromType, toType } = this.#rights.listOf(type);
     const seesEnd = andThen(this.#shareOf(from, type), (share) => {
       if (share === 'all') this.#entities.allow(to, toType);
-      return share === 'some' ? this.isVisible(to, toType) : share === 'all';
+      return share === 'all' || (share !== 'none' && this.#seesListed({ association: type, share }, to));
     });
     const [seesOwner, seesEdge] = [this.isVisible(from, fromType), this.allowsEdge(edge)];
     if (seesOwner === true && seesEdge === true) return seesEnd;
@@ -225,7 +226,7 @@ export class VisibleGraph implements GraphReader {
     const share = yield* waitFor(this.#shareOf(from, association));
     if (share === 'none') return null;
     const named = ofEdges.grants && (yield* waitFor(this.#authorizer.namedBy(ofEdges)));
-    return { from, association, ofEdges, isWhole: share === 'all' && isOpen(ofEdges), named };
+    return { from, association, ofEdges, share, isWhole: share === 'all' && isOpen(ofEdges), named };
   }
 
   #shareOf(from: EntityId, type: AssociationType): MaybePromise<Share> {
@@ -322,15 +323,15 @@ export class VisibleGraph implements GraphReader {
     if (list === null) return nothingFor(query);
     if (query.kind === 'groups' || !isOpen(list.ofEdges)) return yield* this.#queries.answer(query, list.ofEdges);
     const needsNoRule = list.isWhole && (yield* this.#queries.isPlain(query));
-    if (!needsNoRule) return yield* this.#indexed(query);
+    if (!needsNoRule) return yield* this.#indexed(query, list);
     const result = yield* waitFor(this.#reader.query(query));
     const { toType } = this.#rights.listOf(association);
     for (const id of idsIn(result)) this.#entities.allow(id, toType);
     return result;
   }
 
-  #indexed(query: AnyIndexedQuery): Waiting<StoreResult> {
-    return query.kind === 'indexed' ? this.#page(query, query) : this.#queries.answer(query);
+  #indexed(query: AnyIndexedQuery, list?: List): Waiting<StoreResult> {
+    return query.kind === 'indexed' ? this.#page(query, query, list) : this.#queries.answer(query);
   }
 
   #allOfList({ from, association }: IndexedList): IndexedQuery {
@@ -345,16 +346,16 @@ export class VisibleGraph implements GraphReader {
 
   /**
    * A page of entities. The head of the list is tried first: such an answer depends only on the entities that were checked, and not on all
-   * associations that the rules name. `indexed`: the same query in a form that takes conditions.
+   * associations that the rules name. `indexed`: the same query in a form that takes conditions. `list`: the one that it is within.
    */
-  *#page(query: PageQuery, indexed: IndexedQuery | FindQuery): Waiting<StoreResult> {
+  *#page(query: PageQuery, indexed: IndexedQuery | FindQuery, list?: List): Waiting<StoreResult> {
     const seesAll = yield* waitFor(this.#authorizer.seesAll(query.type));
     const isPlain = yield* this.#queries.isPlain(indexed);
     if (seesAll && isPlain) return yield* waitFor(this.#reader.query(query));
     const maySeeSome = yield* waitFor(this.#authorizer.maySeeSome(query.type));
     // The order of a search for several words would depend on hidden entities.
     const hasWords = 'text' in indexed && queryWords(indexed.text, indexed).length > 1;
-    const page = maySeeSome && isPlain && !hasWords ? yield* this.#fromHead(query) : null;
+    const page = maySeeSome && isPlain && !hasWords ? yield* this.#fromHead(query, list) : null;
     return page ?? (yield* this.#queries.answer(indexed));
   }
 
@@ -362,21 +363,27 @@ export class VisibleGraph implements GraphReader {
    * The page, taken from the head of the list. Null if the head has too few visible entities. An index in memory is
    * cheap to ask again, so a shorter head is tried there first.
    */
-  *#fromHead(query: PageQuery): Waiting<StoreResult | null> {
+  *#fromHead(query: PageQuery, list?: List): Waiting<StoreResult | null> {
     const long = Math.max(query.length, Math.min(headFactor * query.length, longList));
     const short = Math.ceil(shortHeadFactor * query.length);
     const known = short < long ? this.#reader.queryIfIndexed({ ...query, length: short }) : undefined;
-    const page = known === undefined ? null : yield* this.#pageIn(known, short, query);
+    const page = known === undefined ? null : yield* this.#pageIn(known, short, query, list);
     if (page !== null) return page;
     const head = yield* waitFor(this.#reader.query({ ...query, length: long }));
-    return yield* this.#pageIn(head, long, query);
+    return yield* this.#pageIn(head, long, query, list);
   }
 
-  *#pageIn(head: StoreResult, headLength: number, { type, length }: PageQuery): Waiting<StoreResult | null> {
+  *#pageIn(
+    head: StoreResult,
+    headLength: number,
+    { type, length }: PageQuery,
+    list?: List,
+  ): Waiting<StoreResult | null> {
     if (head.kind !== 'ids' && head.kind !== 'found') return null;
     const ids = idsIn(head);
     const read = () => ({ items: ids, isAll: ids.length < headLength && head.isPartial !== true });
-    const visible = (some: readonly EntityId[]) => this.#idsOf(some, type);
+    const visible = (some: readonly EntityId[]) =>
+      list === undefined ? this.#idsOf(some, type) : this.#kept(some, (id) => this.#seesListed(list, id));
     const { items, isAll } = yield* firstVisible(length, { read, visible, lengthMax: headLength });
     return isAll || items.length >= length ? only(head, items.slice(0, length)) : null;
   }
@@ -409,13 +416,20 @@ export class VisibleGraph implements GraphReader {
     );
   }
 
-  #edgesOf({ association, ofEdges }: List, edges: readonly Association[]): MaybePromise<readonly Association[]> {
-    const { toType } = this.#rights.listOf(association);
+  #edgesOf(list: List, edges: readonly Association[]): MaybePromise<readonly Association[]> {
+    const { ofEdges } = list;
     this.#reader.charge(Math.floor(edges.length / edgesPerLookup));
-    if (isOpen(ofEdges)) return this.#kept(edges, ({ to }) => this.isVisible(to, toType));
+    if (isOpen(ofEdges)) return this.#kept(edges, ({ to }) => this.#seesListed(list, to));
     return this.#kept(edges, ({ to }) =>
-      andThen(this.#authorizer.allows(ofEdges, to), (isAllowed) => isAllowed && this.isVisible(to, toType)),
+      andThen(this.#authorizer.allows(ofEdges, to), (isAllowed) => isAllowed && this.#seesListed(list, to)),
     );
+  }
+
+  /** Whether the client may read an entity. It must be in the list. */
+  #seesListed({ association, share }: Pick<List, 'association' | 'share'>, id: EntityId): MaybePromise<boolean> {
+    const rules = this.#rights.listOf(association);
+    if (share === 'unless-denied') this.#entities.allowUnlessDenied(id, rules);
+    return this.isVisible(id, rules.toType);
   }
 
   #idsOf(ids: readonly EntityId[], type: EntityType): MaybePromise<readonly EntityId[]> {

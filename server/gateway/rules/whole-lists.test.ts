@@ -1,4 +1,4 @@
-// Goal: where the owner of a list decides who reads its entities, these are not checked one by one. Method: the cache is empty, so fills show all look-ups.
+// Goal: where the owner of a list decides who reads its entities, only denials are checked one by one. Method: the cache is empty, so fills show all look-ups.
 import { expect, test } from 'vitest';
 import { schemaWith, TestGateway, textAt } from '../testing/test-gateway.ts';
 
@@ -24,7 +24,7 @@ const types = (listed: string): string => `
   }`;
 const served = schemaWith(types('Note'));
 
-/** Ada and Bob are members, and each has written a note. Bob has blocked Ada. */
+/** Ada and Bob are members, and each has written a note. Bob and Dan have blocked Ada. */
 async function club(isOpen: boolean) {
   const gateway = new TestGateway(served);
   const operations = [
@@ -34,17 +34,20 @@ async function club(isOpen: boolean) {
     { createNote: { stars: 1, author: '#0', club: '#2' } },
     { createNote: { stars: 2, author: '#1', club: '#2' } },
     { createPerson: { login: 'cyd' } },
+    { createPerson: { login: 'dan', blocked: ['#0'] } },
   ];
   const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
-  return { gateway, note: textAt(await gateway.data(batch, { operations }), 'batch', 'ids', 3) };
+  return { gateway, note: textAt(await gateway.data(batch, { operations }), 'batch', 'ids', 4) };
 }
 
 test.each([
-  { isOpen: true, subject: null, seen: [2, 1], checksEach: false },
-  { isOpen: false, subject: 'ada', seen: [2, 1], checksEach: false },
-  { isOpen: false, subject: 'cyd', seen: [], checksEach: false },
-  { isOpen: true, subject: 'bob', seen: [2], checksEach: true },
-])('$subject reads the notes of a club (open: $isOpen)', async ({ isOpen, subject, seen, checksEach }) => {
+  { isOpen: true, subject: null, seen: [2, 1], ofEach: [] },
+  { isOpen: false, subject: 'ada', seen: [2, 1], ofEach: [] },
+  { isOpen: false, subject: 'cyd', seen: [], ofEach: [] },
+  { isOpen: true, subject: 'bob', seen: [2], ofEach: ['writtenby'] },
+  { isOpen: false, subject: 'bob', seen: [2], ofEach: ['writtenby'] },
+  { isOpen: false, subject: 'dan', seen: [], ofEach: [] },
+])('$subject reads the notes of a club (open: $isOpen)', async ({ isOpen, subject, seen, ofEach }) => {
   const { gateway } = await club(isOpen);
   gateway.subject = subject;
   gateway.node.forget();
@@ -53,13 +56,14 @@ test.each([
       club: { list: { totalCount: seen.length, nodes: seen.map((stars) => ({ stars })) } },
     });
   const read = gateway.node.state.fills.flatMap(({ keys }) => keys);
-  expect(read.some((key) => key.kind === 'list' && key.type === 'heldby')).toBe(checksEach);
+  const isRead = (type: string): boolean => read.some((key) => key.kind === 'list' && key.type === type);
+  expect(['heldby', 'writtenby'].filter(isRead)).toEqual(ofEach);
 });
 
-test('an entity from before the list had its type keeps its own rule', async () => {
+test.each(['ada', 'bob'])('an entity from before the list had its type keeps its own rule for %s', async (subject) => {
   const { gateway, note } = await club(true);
   const later = schemaWith(`${types('Memo')} type Note @entity @access(read: []) { stars: Int! }`);
-  const ada = Object.assign(new TestGateway(later, gateway.node), { subject: 'ada' });
-  const data = await ada.data(`{ club(slug: "chess") { notes { edges { time } } } note(id: "${note}") { stars } }`);
+  const client = Object.assign(new TestGateway(later, gateway.node), { subject });
+  const data = await client.data(`{ club(slug: "chess") { notes { edges { time } } } note(id: "${note}") { stars } }`);
   expect(data['note']).toBeNull();
 });
