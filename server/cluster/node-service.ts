@@ -79,8 +79,11 @@ export interface ReadSession {
   list(from: EntityId, type: AssociationType, length: number): ListPrefix | undefined;
   /** `note` gets what the result depends on. That is less if an index in memory has answered. */
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined;
-  /** The same for a caller that can do without the result. Undefined is no miss: no index in memory has it now. */
-  queryIfIndexed(query: StoreQuery, note?: OnDependencies): StoreResult | undefined;
+  /**
+   * The same for a caller that can do without the result. Undefined is no miss: no index in memory has it now. `missRows`: how many entities
+   * the caller then reads instead. The more, the sooner the index is built.
+   */
+  queryIfIndexed(query: StoreQuery, missRows: number, note?: OnDependencies): StoreResult | undefined;
   /** Why the database answers a query. Null: memory does, perhaps after values were loaded for it. It is final after the query's `fetch`. */
   reasonFor(query: StoreQuery): string | null;
   /** One fill. Rejects with a GraphError (NO_LEADER, DATABASE_UNAVAILABLE, DATABASE_BEHIND, DEADLINE_EXCEEDED, OVERLOADED). */

@@ -1,6 +1,8 @@
 // Goal: with a whole cache, the lists of an app are right under rules and need no SQL. Method: all pages of each list, before and after changes.
 import { expect, test, vi } from 'vitest';
+import { CachedIndexes } from '#server/cache/indexes/cached-indexes.ts';
 import { StoreReads } from '#server/cluster/leader/store-reads.ts';
+import type { Graph } from '#server/embedded/start.ts';
 import { startPatiently } from '#server/embedded/testing/start-patiently.ts';
 import { pictureLease } from '#server/modules/pictures/stored-pictures.ts';
 import { waitFor } from '#tests/support/wait.ts';
@@ -59,32 +61,38 @@ interface Answer {
   };
 }
 
-test('sorted, filtered and searched lists come from memory', async () => {
-  using read = vi.spyOn(StoreReads.prototype, 'read');
-  // The leader looks for unused pictures at times of its own.
-  const reads = () =>
-    read.mock.calls.map((call) => JSON.stringify(call)).filter((text) => !text.includes(pictureLease.type));
-  await using graph = await startPatiently({ schema, memory: true, social: false, port: 0 });
-  const metric = async (name: string): Promise<number> =>
-    Number(
-      new RegExp(`^instaface_${name}\\S* (\\d+)`, 'm').exec(await (await fetch(`${graph.url}/metrics`)).text())?.[1],
-    );
-  const asVisitor = async (query: string, after: string | null): Promise<Answer> => {
-    const { data, errors } = await graph.execute<Answer>(query, { after }, { subject: null });
-    return data ?? expect.unreachable(JSON.stringify(errors));
-  };
-  const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
-  const numbers = Array.from({ length: 120 }, (_, nth) => nth);
-  const made = await graph.mutate<{ batch: { ids: string[] } }>(batch, {
+const batch = 'mutation ($operations: [BatchOperation!]!) { batch(input: { operations: $operations }) { ids } }';
+const numbers = Array.from({ length: 120 }, (_, nth) => nth);
+
+function fillShelves(graph: Graph) {
+  return graph.mutate<{ batch: { ids: string[] } }>(batch, {
     operations: [
       { createLibrary: { name: 'l' } },
       ...['a', 'b'].map((name) => ({ createShelf: { name, library: '#0' } })),
       ...numbers.map((nth) => ({ createBook: { ...bookOf(nth, 0), shelf: `#${1 + (nth % 2)}` } })),
     ],
   });
+}
+
+async function metric({ url }: Graph, name: string): Promise<number> {
+  const text = await (await fetch(`${url}/metrics`)).text();
+  return Number(new RegExp(`^instaface_${name}\\S* (\\d+)`, 'm').exec(text)?.[1]);
+}
+
+test('sorted, filtered and searched lists come from memory', async () => {
+  using read = vi.spyOn(StoreReads.prototype, 'read');
+  // The leader looks for unused pictures at times of its own.
+  const reads = () =>
+    read.mock.calls.map((call) => JSON.stringify(call)).filter((text) => !text.includes(pictureLease.type));
+  await using graph = await startPatiently({ schema, memory: true, social: false, port: 0 });
+  const asVisitor = async (query: string, after: string | null): Promise<Answer> => {
+    const { data, errors } = await graph.execute<Answer>(query, { after }, { subject: null });
+    return data ?? expect.unreachable(JSON.stringify(errors));
+  };
+  const made = await fillShelves(graph);
   await waitFor(
     'a whole cache',
-    async () => (await metric('cache_whole')) > 0 && (await metric('cache_loading')) === 0,
+    async () => (await metric(graph, 'cache_whole')) > 0 && (await metric(graph, 'cache_loading')) === 0,
   );
   expect(reads(), 'those of the preload').not.toEqual([]);
   for (const turn of [0, 1]) {
@@ -109,5 +117,18 @@ test('sorted, filtered and searched lists come from memory', async () => {
     // On a slow machine, the database may answer while an index is built.
     if (turn > 0) expect(reads()).toEqual([]);
   }
-  expect(await metric('cache_index_bytes')).toBeGreaterThan(0);
+  expect(await metric(graph, 'cache_index_bytes')).toBeGreaterThan(0);
+});
+
+test('without a whole cache, a sorted path gets its index at the first read, which loads all entries anyway', async () => {
+  const env = { INSTAFACE_PRELOAD_PERCENT: '0' };
+  await using graph = await startPatiently({ schema, memory: true, social: false, port: 0, env });
+  using begin = vi.spyOn(CachedIndexes.prototype, 'begin');
+  const indexedLists = () => begin.mock.calls.filter(([{ scope }]) => scope.kind === 'list');
+  await fillShelves(graph);
+  expect(await metric(graph, 'cache_whole')).toBe(0);
+  await graph.query(`{ shelf(name: "a") { same(${isLent} first: 2) { nodes { title } } } }`);
+  expect(indexedLists()).toHaveLength(0);
+  await graph.query(`{ shelf(name: "a") { same(${byPages} first: 2) { nodes { title } } } }`);
+  expect(indexedLists()).toHaveLength(1);
 });

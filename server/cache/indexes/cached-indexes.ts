@@ -80,10 +80,10 @@ export class CachedIndexes {
   /**
    * Counts a miss of an index, and returns whether to build it now. It is built once its misses have cost as much as building does. So indexes that are
    * seldom read, or that evict each other, at most double the cost. `loadedRows`: how many entities would have to be loaded for it.
-   * `missCost`: in queries of the database.
+   * `missRows`: how many entities this miss reads instead. Default: it asks the database.
    */
-  admits({ name }: IndexDefinition, loadedRows: number, missCost: number): boolean {
-    const left = (this.#costs.get(name) ?? loadedRows) - missCost * rowsPerMiss;
+  admits({ name }: IndexDefinition, loadedRows: number, missRows = rowsPerMiss): boolean {
+    const left = (this.#costs.get(name) ?? loadedRows) - missRows;
     if (left > 0) this.#setCost(name, left);
     else this.#costs.delete(name);
     return left <= 0;

@@ -41,8 +41,11 @@ export class IndexBuilds {
     this.#options = options;
   }
 
-  /** Call it when a query has missed an index. Resolves when it is built, has failed, or takes long. Null: it is not built now. */
-  request(definition: IndexDefinition, missCost = 1): Promise<void> | null {
+  /**
+   * Call it when a query has missed an index. Resolves when it is built, has failed, or takes long. Null: it is not built now.
+   * `missRows`: see `CachedIndexes.admits`.
+   */
+  request(definition: IndexDefinition, missRows?: number): Promise<void> | null {
     const { cache, clock, log } = this.#options;
     const { name } = definition;
     const known = this.#builds.get(name);
@@ -52,7 +55,7 @@ export class IndexBuilds {
     if (
       loadedRows === null ||
       this.#builds.size >= buildsMax ||
-      !cache.indexes.admits(definition, loadedRows, missCost)
+      !cache.indexes.admits(definition, loadedRows, missRows)
     )
       return null;
     const { promise, resolve } = Promise.withResolvers<void>();

@@ -23,8 +23,6 @@ const roundsMax = 5;
 const outdatedRunsMax = 2;
 /** An answer that has read more depends on whole types instead, which is cheaper to watch. */
 const dependenciesMax = 2_000;
-/** The cost of doing without an index in memory, against that of a query of the database. */
-const cheapMiss = 1 / 20;
 
 /** The queries of one operation that indexes in memory answer. Once a query is left to the database, it stays there, so that the runs come to an end. */
 export class MemoryQueries {
@@ -61,10 +59,15 @@ export class MemoryQueries {
   }
 
   /** As `answer`, for a caller that can do without. Missing indexes are built for later operations. */
-  answerIfIndexed(query: StoreQuery, past: LogIndex | null, note?: OnDependencies): StoreResult | undefined {
+  answerIfIndexed(
+    query: StoreQuery,
+    missRows: number,
+    past: LogIndex | null,
+    note?: OnDependencies,
+  ): StoreResult | undefined {
     const answer = this.#attempt(query);
     if (answer === null) return undefined;
-    for (const definition of answer.read.missingIndexes) void this.#builds.request(definition, cheapMiss);
+    for (const definition of answer.read.missingIndexes) void this.#builds.request(definition, missRows);
     return this.#resultOf(query, answer, past, note);
   }
 

@@ -253,8 +253,8 @@ export class NodeReadSession implements ReadSession {
     return this.#seen(result);
   }
 
-  queryIfIndexed(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
-    return this.#inMemory.answerIfIndexed(query, this.#pastIndex, note);
+  queryIfIndexed(query: StoreQuery, missRows: number, note?: OnDependencies): StoreResult | undefined {
+    return this.#inMemory.answerIfIndexed(query, missRows, this.#pastIndex, note);
   }
 
   reasonFor(query: StoreQuery): string | null {

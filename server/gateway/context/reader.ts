@@ -203,11 +203,11 @@ export class Reader {
     return this.#look((session) => session.query(query, this.#onDependencies), { query });
   }
 
-  /** Undefined: no index in memory has the result now. The database is not asked. */
-  queryIfIndexed(query: StoreQuery): StoreResult | undefined {
+  /** Undefined: no index in memory has the result now. The database is not asked. See `ReadSession`. */
+  queryIfIndexed(query: StoreQuery, missRows: number): StoreResult | undefined {
     if (this.#failure !== null) throw this.#failure;
     this.#hasLooked = true;
-    return this.#session?.queryIfIndexed(query, this.#onDependencies);
+    return this.#session?.queryIfIndexed(query, missRows, this.#onDependencies);
   }
 
   get #onDependencies(): OnDependencies | undefined {

@@ -25,10 +25,17 @@ interface Wanted {
   readonly until: number | null;
 }
 
+interface CountedLists {
+  readonly lists: readonly List[];
+  readonly counts: readonly number[];
+}
+
 /** Reads the last step of a path from the indexes in memory that ordinary lists use, so that a page need not look at every entry. */
 export class IndexedEntries {
   readonly #reader: Reader;
   readonly #lists: readonly List[];
+  /** Without an index, so many entries of each list are read to sort them. Null: a page reads only the newest. */
+  readonly #sortedCounts: readonly number[] | null;
   readonly #query: Omit<IndexedQuery, 'within' | 'after' | 'length'>;
   #left = entriesMax;
 
@@ -46,12 +53,13 @@ export class IndexedEntries {
     const counts = yield* waitFor(allOf(lists.map(({ from, step }) => reader.count(from, step.type))));
     const longest = Math.max(0, ...counts);
     if (longest <= fewEntries || (isSorted && longest > width)) return null;
-    return new IndexedEntries(reader, lists, itemType, { ...wanted, where });
+    return new IndexedEntries(reader, { lists, counts }, itemType, { ...wanted, where });
   }
 
-  private constructor(reader: Reader, lists: readonly List[], type: string, wanted: Wanted) {
+  private constructor(reader: Reader, { lists, counts }: CountedLists, type: string, wanted: Wanted) {
     this.#reader = reader;
     this.#lists = lists;
+    this.#sortedCounts = wanted.orders.length > 0 ? counts : null;
     this.#query = {
       kind: 'indexed',
       type,
@@ -69,9 +77,12 @@ export class IndexedEntries {
       id: position.to,
     };
     // All lists are asked, so that all missing indexes are built.
-    const found = this.#lists.map((list) => {
+    const found = this.#lists.map((list, nth) => {
       const within = { from: list.from, association: list.step.type };
-      const result = reader.queryIfIndexed({ ...this.#query, within, after, length });
+      const result = reader.queryIfIndexed(
+        { ...this.#query, within, after, length },
+        this.#sortedCounts?.[nth] ?? length,
+      );
       return result && idsIn(result).map((to) => ({ list, to }));
     });
     if (!found.every((each) => each !== undefined)) return null;

@@ -366,7 +366,7 @@ export class VisibleGraph implements GraphReader {
   *#fromHead(query: PageQuery, list?: List): Waiting<StoreResult | null> {
     const long = Math.max(query.length, Math.min(headFactor * query.length, longList));
     const short = Math.ceil(shortHeadFactor * query.length);
-    const known = short < long ? this.#reader.queryIfIndexed({ ...query, length: short }) : undefined;
+    const known = short < long ? this.#reader.queryIfIndexed({ ...query, length: short }, long - short) : undefined;
     const page = known === undefined ? null : yield* this.#pageIn(known, short, query, list);
     if (page !== null) return page;
     const head = yield* waitFor(this.#reader.query({ ...query, length: long }));
