@@ -7,6 +7,7 @@ import { idsIn } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import { edgeTime } from '#server/graph/query/property-indexes.ts';
 import { IndexedNode } from './indexed-node.ts';
 
 const idOf = (nth: number): EntityId => (idsPerEntryMax + nth) as EntityId;
@@ -130,4 +131,41 @@ test('a list that is longer than a prefix gets its index without a look at the o
   expect(lookUp.mock.calls.length).toBeLessThanOrEqual(count);
   const counted = await node.ask({ kind: 'count-indexed', type: 'Tool', within, where: [] });
   expect(counted).toMatchObject({ reason: null, result: { value: count - 2 } });
+});
+
+/** A list of 100 tools with one price, whose index is sorted by that and then by the time of the associations. */
+async function listByTime() {
+  const { node, set } = toolsIn({ isWhole: false, bytesMax: 1_000_000 });
+  const [from, type, count] = [idOf(3_000), 'owns', 100];
+  const link = (nth: number, time: number, version: LogIndex): Effect => ({
+    kind: 'association-put',
+    association: { from, type, to: idOf(nth), time, properties: {}, version },
+  });
+  node.commit((index) => [
+    { kind: 'count-put', from, type, count },
+    ...Array.from({ length: count }, (_, nth) => [put(nth, { price: 1 }, index), link(nth, nth, index)]).flat(),
+  ]);
+  const newestFirst = { property: edgeTime.name, isOfAssociation: true, isDescending: true };
+  const query = { ...cheapest, within: { from, association: type }, order: [order, newestFirst] };
+  const page = async () => idsIn((await node.ask(query)).result);
+  expect([await page(), node.cache.indexes.size]).toEqual([[99, 98, 97].map(idOf), 1]);
+  return { node, set, link, page, edgeTo: (nth: number) => node.cache.association(from, type, idOf(nth)) };
+}
+
+test('an index outlives its evicted list while only other properties change', async () => {
+  const { node, set, page, edgeTo } = await listByTime();
+  node.evictValues();
+  await node.session().fetch([{ kind: 'entity', id: idOf(50) }], []);
+  set(50, { price: 1, name: 'Saw' });
+  expect([edgeTo(50), node.cache.indexes.size]).toEqual([undefined, 1]);
+  set(50, { price: 0 });
+  expect(await page()).toEqual([50, 99, 98].map(idOf));
+});
+
+test('an index follows the time of an association, alone and together with its entity', async () => {
+  const { node, link, page } = await listByTime();
+  node.commit((index) => [link(50, 200, index)]);
+  node.commit((index) => [put(99, { price: 1, name: 'Saw' }, index), link(99, 0, index)]);
+  node.commit((index) => [link(98, 300, index), put(98, { price: 2 }, index)]);
+  expect([node.cache.indexes.size, await page()]).toEqual([1, [50, 97, 96].map(idOf)]);
 });

@@ -2,6 +2,7 @@ import { bound } from '#server/graph/bound.ts';
 import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
 import { isOneOf } from '#server/graph/declarations.ts';
 import type { OnDependency } from '#server/graph/dependencies.ts';
+import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { EffectHead } from '#server/graph/payload/log-payload.ts';
 import type { CachedIndexes } from './cached-indexes.ts';
@@ -22,7 +23,10 @@ type ValueOf = (key: CacheKey) => CacheValue | undefined;
 type Values = IndexedValues | null | undefined;
 
 interface Change {
-  readonly before: Values;
+  /** The entity before the entry. Null: it had no rows. Undefined: it is not known. */
+  readonly former: Entity | null | undefined;
+  /** The edge before the entry. Null: the entry does not change it. */
+  replaced: { readonly edge: Association | null | undefined } | null;
   readonly wasListed: boolean;
   isListed: boolean;
 }
@@ -48,6 +52,7 @@ export class IndexChanges {
       const { from, type, to } = effect.kind === 'association-put' ? effect.association : effect;
       for (const index of this.#indexes.ofList({ from, association: type })) {
         const change = this.#changeOf(index, to, this.#indexes.isListed(index, to), valueOf);
+        change.replaced ??= { edge: change.former && this.#edgeIn(index, to, valueOf) };
         change.isListed = effect.kind === 'association-put';
       }
     }
@@ -66,7 +71,8 @@ export class IndexChanges {
   #changeOf(index: OrderedIndex, id: EntityId, wasListed: boolean, valueOf: ValueOf | null): Change {
     const changes = this.#changes.get(index) ?? new Map<EntityId, Change>();
     const change = changes.get(id) ?? {
-      before: wasListed && valueOf !== null ? this.#valuesIn(index, id, valueOf) : null,
+      former: wasListed && valueOf !== null ? this.#entityIn(index, id, valueOf) : null,
+      replaced: null,
       wasListed,
       isListed: wasListed,
     };
@@ -77,10 +83,16 @@ export class IndexChanges {
   #applyOne(
     index: OrderedIndex,
     id: EntityId,
-    { before, wasListed, isListed }: Change,
+    { former, replaced, wasListed, isListed }: Change,
     { valueOf, touch }: { readonly valueOf: ValueOf; readonly touch: OnDependency },
   ): boolean {
-    const after = isListed ? this.#valuesIn(index, id, valueOf) : null;
+    const entity = isListed ? this.#entityIn(index, id, valueOf) : null;
+    // Most changes are about other properties. They need no edge, which is slow to find in a long list and may have been evicted.
+    const isOnlyEntity = replaced === null && index.trueSince !== null;
+    if (isOnlyEntity && areEqual(valuesIn(index, former, null), valuesIn(index, entity, null))) return true;
+    const edge = isListed ? this.#edgeIn(index, id, valueOf) : null;
+    const before = valuesIn(index, former, replaced === null ? edge : replaced.edge);
+    const after = valuesIn(index, entity, edge);
     if (after === undefined || this.#steps > stepsMax) return false;
     if (before === undefined && index.size > searchedRowsMax) return false;
     if (index.trueSince === null) index.changed.add(id);
@@ -94,22 +106,41 @@ export class IndexChanges {
     return true;
   }
 
-  #valuesIn({ definition: { shape, scope } }: OrderedIndex, id: EntityId, valueOf: ValueOf): Values {
+  /** Null: it has no rows. */
+  #entityIn({ definition: { shape } }: OrderedIndex, id: EntityId, valueOf: ValueOf): Entity | null | undefined {
     const found = this.#steps > stepsMax ? undefined : valueOf({ kind: 'entity', id });
     if (found?.kind !== 'entity') return undefined;
     const { entity } = found;
     this.#steps += stepsFor(entity);
-    if (entity === null || !isOneOf(shape.type, entity.type)) return null;
-    if (scope.kind !== 'list' || !shape.needsEdge) return shape.valuesOf(entity, null);
-    const edge = valueOf({ kind: 'association', from: scope.list.from, type: scope.list.association, to: id });
-    if (edge?.kind !== 'association') return undefined;
-    this.#steps += stepsFor(edge.association);
-    return shape.valuesOf(entity, edge.association);
+    return entity !== null && isOneOf(shape.type, entity.type) ? entity : null;
+  }
+
+  /** Null also if the index does not need it. */
+  #edgeIn(
+    { definition: { shape, scope } }: OrderedIndex,
+    to: EntityId,
+    valueOf: ValueOf,
+  ): Association | null | undefined {
+    if (scope.kind !== 'list' || !shape.needsEdge) return null;
+    const { from, association: type } = scope.list;
+    const found = this.#steps > stepsMax ? undefined : valueOf({ kind: 'association', from, type, to });
+    if (found?.kind !== 'association') return undefined;
+    this.#steps += stepsFor(found.association);
+    return found.association;
   }
 }
 
-function areEqual(before: Values, after: IndexedValues | null): boolean {
-  if (!before || after === null) return before === after;
+function valuesIn(
+  index: OrderedIndex,
+  entity: Entity | null | undefined,
+  edge: Association | null | undefined,
+): Values {
+  return entity && (edge === undefined ? undefined : index.definition.shape.valuesOf(entity, edge));
+}
+
+/** False if one of them is not known. */
+function areEqual(before: Values, after: Values): boolean {
+  if (!before || !after) return before === null && after === null;
   return before.length === after.length && before.every((value, nth) => value === after[nth]);
 }
 
