@@ -181,6 +181,11 @@ export class GraphCache implements GraphView {
     return true;
   }
 
+  /** See `S3Fifo.reverse`. */
+  reverseEviction(): void {
+    this.#records.eviction.reverse();
+  }
+
   /** Whether the value is cached, perhaps from ahead or as a shorter prefix, or is known to be absent. Eviction does not count this as a use. */
   holds(key: CacheKey): boolean {
     return this.#records.recordOf(key) >= 0 || this.coverage.covers(key);

@@ -95,6 +95,11 @@ export class S3Fifo {
     if (!this.#hasBeenFull) this.#toSweep += sweptPerDeath;
   }
 
+  /** Of the records that are in the small queue now, those that were added first will leave last. */
+  reverse(): void {
+    this.#small.reverse();
+  }
+
   makeSpace(): void {
     if (this.#toSweep > 0) this.#sweep();
     // Each pass over a used record of the main queue takes away one of its uses, so this loop ends.
@@ -218,6 +223,11 @@ class RecordQueue {
     this.#head = this.#head + 1 === this.#ring.length ? 0 : this.#head + 1;
     this.size -= 1;
     return record;
+  }
+
+  reverse(): void {
+    const { length } = this.#ring.reverse();
+    this.#head = (2 * length - this.#head - this.size) % length;
   }
 
   /** The record after which so many others were pushed. */

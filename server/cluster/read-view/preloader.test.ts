@@ -221,3 +221,22 @@ test('of a graph that is larger than the cache, the newest entities are loaded w
   expect(people.slice(-70).every(isCached)).toBe(true);
   expect(people.slice(0, 350).some(isCached)).toBe(false);
 });
+
+test.each([
+  ['is larger than the cache', 500],
+  ['outgrows the cache', 80],
+])('of a graph that %s, the newest entities are evicted last', async (_, count) => {
+  const bench = new Bench();
+  const people = range(count).map(() => bench.create());
+  for (const id of people) bench.toggle(id, range(3));
+  const cache = await bench.start(40_000);
+  expect(cache.coverage.isWhole).toBe(count === 80);
+  const held = (): EntityId[] => people.filter((id) => cache.holds({ kind: 'entity', id }));
+  const loaded = held().length;
+  while (held().length > loaded / 2) {
+    const key = { kind: 'entity', id: bench.create() } as const;
+    cache.fill(key, bench.graph.value(key), cache.appliedIndex);
+  }
+  expect(held()).toEqual(people.slice(-held().length));
+  cache.assertInvariants();
+});

@@ -98,6 +98,8 @@ export class Preloader {
     this.#since = cache.appliedIndex;
     cache.coverage.track(this.#since);
     await this.#loadGraph();
+    // The newest entities were loaded first, and are the most likely to be read.
+    cache.reverseEviction();
     const { isWhole } = cache.coverage;
     log.info(
       { isWhole, ms: Math.round(clock.monotonicMs() - beganMs), bytes: cache.stats().bytes },
