@@ -16,8 +16,8 @@ export interface UnloadedList {
  * key and count that an entry changes. What existed before is preloaded meanwhile. After that the cache is _whole_. Both end when the cache is
  * full, before it evicts a value of the graph.
  *
- * Invariant of a whole cache: every entity, unique key and count that is not absent at P has a record, except for entities that are not preloaded, whose ids are
- * known. The count tells whether a list is empty. So a list may still be loaded later, like any other miss.
+ * Invariant of a whole cache: every entity and unique key that exists at P has a record, except for entities that are not preloaded, whose ids are
+ * known. Every list with edges is cached completely, or its count is. In the second case the list may be loaded later, like any other miss.
  */
 export class Coverage {
   readonly #records: CacheRecords;
@@ -59,7 +59,7 @@ export class Coverage {
     this.#unloaded.clear();
   }
 
-  /** Whether a missing record means that the value of this key is absent. */
+  /** Whether the value of this key is known if it has no record: it is absent then, or the length of a complete list. */
   covers(key: CacheKey): boolean {
     switch (key.kind) {
       case 'entity':
@@ -95,7 +95,8 @@ export class Coverage {
   isEmpty(from: EntityId, type: AssociationType): boolean {
     if (!this.coversCounts(from)) return false;
     const count = this.#records.countRecord(from, type);
-    return count < 0 || (this.#records.countAt(count) === 0 && !this.#records.has(count, marks.ahead));
+    if (count < 0) return this.#records.listRecord(from, type) < 0;
+    return this.#records.countAt(count) === 0 && !this.#records.has(count, marks.ahead);
   }
 
   setNotPreloaded(id: EntityId, exists: boolean): void {

@@ -2,13 +2,14 @@
  * Goal: whatever happens to a cache, in whatever order, every value it holds equals replay(log up to max(asOfIndex, P)) of its key, and every
  * look-up answers what the log says at P.
  * Method: a log of random real commands, and random events: the next entry is applied, a fill comes from a source that is behind or ahead,
- * a snapshot arrives, the tail is trimmed. In some runs memory is so small that values are evicted all the time. After each event a checker
+ * a snapshot arrives, the tail is trimmed, the graph is preloaded. In some runs memory is so small that values are evicted all the time. After each event a checker
  * reads the whole cache. The same checker must then find four deliberate faults.
  */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { CacheKey, CacheValue } from '#server/graph/cache-key.ts';
+import { isAbsent, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
+import { changedKey } from '#server/graph/payload/log-payload.ts';
 import { commandSketch } from '#server/graph/testing/arbitrary-command.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
@@ -17,7 +18,7 @@ import { assertTrue, checkTruth } from './testing/check-truth.ts';
 import { historyOf, type History } from './testing/random-history.ts';
 
 interface Event {
-  readonly kind: 'apply' | 'fill' | 'clear' | 'trim';
+  readonly kind: 'apply' | 'fill' | 'clear' | 'trim' | 'track' | 'preload';
   readonly pick: number;
   readonly keys: readonly number[];
 }
@@ -25,6 +26,7 @@ const event: fc.Arbitrary<Event> = fc.record({
   kind: fc.oneof(
     { weight: 12, arbitrary: fc.constantFrom('apply' as const, 'fill' as const) },
     { weight: 1, arbitrary: fc.constantFrom('clear' as const, 'trim' as const) },
+    { weight: 1, arbitrary: fc.constantFrom('track' as const, 'preload' as const) },
   ),
   pick: fc.nat(10_000),
   keys: fc.array(fc.nat(10_000), { minLength: 1, maxLength: 8 }),
@@ -55,9 +57,20 @@ interface Seen {
   evicted: number;
   noted: number;
   past: number;
+  whole: number;
 }
 
-const nothingSeen: Seen = { checks: 0, accepted: 0, refused: 0, ahead: 0, rolled: 0, evicted: 0, noted: 0, past: 0 };
+const nothingSeen: Seen = {
+  checks: 0,
+  accepted: 0,
+  refused: 0,
+  ahead: 0,
+  rolled: 0,
+  evicted: 0,
+  noted: 0,
+  past: 0,
+  whole: 0,
+};
 
 test('every cached value is what the log says, after every event', () => {
   const seen = { ...nothingSeen };
@@ -124,7 +137,33 @@ class Run {
         return;
       case 'trim':
         return cache.tail.trim({ keepAfter: last as LogIndex, bytesMax: 10_000, entriesMax: event.pick % 10 });
+      case 'track':
+        return cache.coverage.isTracking ? undefined : cache.coverage.track(cache.appliedIndex);
+      case 'preload':
+        return cache.coverage.isTracking ? this.#preload(event.pick) : undefined;
     }
+  }
+
+  /** Some lists are left out, and some come as prefixes or from ahead. */
+  #preload(pick: number): void {
+    const { appliedIndex, coverage } = this.#cache;
+    const next = Math.min(appliedIndex + 1, this.#history.entries.length) as LogIndex;
+    for (const [nth, key] of this.#changedKeys().entries()) {
+      if (key.kind === 'association' || isAbsent(this.#truth(key, appliedIndex))) continue;
+      const length = (pick + nth) % 4;
+      if (key.kind === 'count' && length > 0)
+        this.#fillAt({ ...key, kind: 'list', length }, nth % 3 === 0 ? next : appliedIndex);
+      this.#fillAt(key, appliedIndex);
+    }
+    coverage.setWhole();
+  }
+
+  /** The keys that the entries after an index have changed, up to P. */
+  #changedKeys(after = 0): readonly CacheKey[] {
+    return this.#history.entries
+      .slice(after, this.#cache.appliedIndex)
+      .flatMap(({ payload }) => (payload?.kind === 'mutations' ? payload.records : []))
+      .flatMap(({ effects }) => effects.map(changedKey));
   }
 
   #apply(): void {
@@ -155,7 +194,10 @@ class Run {
     const cache = this.#cache;
     cache.assertInvariants();
     this.#seen.checks += checkTruth(cache, (key, index) => this.#truth(key, index));
-    for (const key of this.#keys(event)) {
+    if (cache.coverage.isWhole) this.#seen.whole += 1;
+    // A value that lacks its record would count as absent.
+    const tracked = cache.coverage.isTracking ? this.#changedKeys(cache.appliedIndex - 1) : [];
+    for (const key of [...this.#keys(event), ...tracked]) {
       this.#checkPast(key, event.pick);
       const answered = cache.valueAt(key);
       if (answered === undefined) continue;

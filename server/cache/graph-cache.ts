@@ -1,3 +1,4 @@
+import { bound } from '#server/graph/bound.ts';
 import { absentValue, isAbsent, type CacheKey, type CacheValue, type ListPrefix } from '#server/graph/cache-key.ts';
 import { changedKey, type Effect, type ScannedEffect, type ScannedPayload } from '#server/graph/payload/log-payload.ts';
 import type { OnDependency } from '#server/graph/dependencies.ts';
@@ -30,6 +31,12 @@ export interface CacheStats {
 }
 
 const noEdges: ListPrefix = { edges: [], complete: true };
+
+/**
+ * A complete list of up to so many edges gets no record for its count. Most lists are that short, so this saves two fifths of the records. A longer one
+ * needs its count in case it outgrows its prefix.
+ */
+export const uncountedEdgesMax = bound(16, { small: 2 });
 
 /**
  * The part of the graph that a node caches, kept true by the log. Invariant: every cached value equals replay(log up to max(asOfIndex, P)) of
@@ -173,6 +180,8 @@ export class GraphCache implements GraphView {
     if (rolled === undefined) return false;
     const found = this.#records.recordOf(key);
     if (found < 0 && this.coverage.covers(key)) return true;
+    if (found < 0 && key.kind === 'count' && this.#tellsCount(this.#records.listRecord(key.from, key.type), rolled))
+      return true;
     const isNews = found < 0 || this.#records.has(found, marks.ahead) || this.#saysMore(rolled, found);
     const record = isNews ? this.#records.put(key, rolled) : found;
     if (record < 0) return false;
@@ -329,8 +338,8 @@ export class GraphCache implements GraphView {
   #count(from: EntityId, type: AssociationType): number | undefined {
     const record = this.#records.countRecord(from, type);
     if (this.#reached(record)) return this.#records.countAt(record);
-    if (record < 0 && this.coverage.coversCounts(from)) return 0;
     const list = this.#records.listRecord(from, type);
+    if (record < 0 && list < 0 && this.coverage.coversCounts(from)) return 0;
     return list >= 0 && this.#records.isComplete(list) && this.#reached(list)
       ? this.#records.lengthAt(list)
       : undefined;
@@ -405,9 +414,17 @@ export class GraphCache implements GraphView {
   #trackCount(key: Extract<CacheKey, { kind: 'count' }>, decode: () => Effect): void {
     const { from, type } = key;
     const list = this.#listToChange(from, type);
-    this.#rollValue(key, decode, true);
-    if (!this.coverage.isEmpty(from, type)) this.coverage.noteList(from, type);
-    else if (list >= 0) this.#records.drop(list);
+    const effect = decode();
+    const count = valueOf(effect);
+    this.#rollValue(key, () => effect, !this.#tellsCount(list, count));
+    if (this.#records.countRecord(from, type) >= 0) this.coverage.noteList(from, type);
+    else if (list >= 0 && isAbsent(count) && this.coverage.coversCounts(from)) this.#records.drop(list);
+  }
+
+  /** Whether the record of a list makes one for this count needless. */
+  #tellsCount(list: number, value: CacheValue): boolean {
+    const isShort = value.kind === 'count' && value.count <= uncountedEdgesMax;
+    return isShort && this.#isRolled(list) && this.#records.isComplete(list);
   }
 
   /** A record that is still marked as ahead has an `asOfIndex` of at least the entry's index, so its value includes the effect already. */

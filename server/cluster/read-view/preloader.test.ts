@@ -2,7 +2,7 @@
 // with every read. The simulator of whole nodes adds failures; this adds what is too large for it: long lists, pictures, many deletions.
 import { setImmediate as nextTick } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { GraphCache } from '#server/cache/graph-cache.ts';
+import { GraphCache, uncountedEdgesMax } from '#server/cache/graph-cache.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
@@ -162,6 +162,26 @@ test('a graph that changes while it is loaded is cached as a whole', async () =>
   ]);
 });
 
+test('a short list takes one record, whether it was loaded or written', async () => {
+  const bench = new Bench();
+  const [loaded, written] = [bench.create(), bench.create()];
+  bench.toggle(loaded, range(3));
+  const cache = await bench.start(100_000);
+  const kinds = () => Array.from(cache.cachedValues()).flatMap(({ key }) => ('from' in key ? key.kind : []));
+  const toggleBoth = (ends: readonly number[]): void => {
+    for (const id of [loaded, written]) bench.toggle(id, ends);
+    cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+    expect(bench.misses(cache)).toEqual([]);
+  };
+  bench.toggle(written, range(3));
+  toggleBoth([4]);
+  expect(kinds()).toEqual(['list', 'list']);
+  toggleBoth(range(uncountedEdgesMax, 5));
+  expect(kinds().sort()).toEqual(['count', 'count', 'list', 'list']);
+  toggleBoth(range(uncountedEdgesMax + 4));
+  expect(kinds()).toEqual([]);
+});
+
 test('every edge of a list is known that is longer than a prefix, or outgrows one', async () => {
   const bench = new Bench();
   const [long, growing] = [bench.create(), bench.create()];
@@ -218,8 +238,8 @@ test('of a graph that is larger than the cache, the newest entities are loaded w
   const cache = await bench.start(40_000);
   const isCached = (id: EntityId): boolean => cache.entity(id) !== undefined && cache.list(id, type, 3) !== undefined;
   expect(cache.coverage.isTracking).toBe(false);
-  expect(people.slice(-70).every(isCached)).toBe(true);
-  expect(people.slice(0, 350).some(isCached)).toBe(false);
+  expect(people.slice(-150).every(isCached)).toBe(true);
+  expect(people.slice(0, 330).some(isCached)).toBe(false);
 });
 
 test.each([

@@ -4,7 +4,8 @@ import { retry } from '#consensus/collections/retry.ts';
 import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import type { UnloadedList } from '#server/cache/coverage.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
-import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
+import { uncountedEdgesMax } from '#server/cache/graph-cache.ts';
+import { fillWeightMax, portionsOf, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { ListPosition } from '#server/graph/entity.ts';
 import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
@@ -98,8 +99,6 @@ export class Preloader {
     this.#since = cache.appliedIndex;
     cache.coverage.track(this.#since);
     await this.#loadGraph();
-    // The newest entities were loaded first, and are the most likely to be read.
-    cache.reverseEviction();
     const { isWhole } = cache.coverage;
     log.info(
       { isWhole, ms: Math.round(clock.monotonicMs() - beganMs), bytes: cache.stats().bytes },
@@ -118,20 +117,26 @@ export class Preloader {
   }
 
   async #loadGraph(): Promise<void> {
-    const { coverage } = this.#options.cache;
+    const { cache } = this.#options;
+    const { coverage } = cache;
     const entities = this.#pages('entities', (rows, _, deadline) => this.#loadEntities(rows, deadline));
-    const counts = this.#pages('counts', (rows, asOfIndex) => this.#fillCounts(rows, asOfIndex));
+    const counts = this.#pages('counts', async (rows, asOfIndex, deadline) => {
+      await this.#loadShortLists(rows, deadline);
+      this.#fillCounts(rows, asOfIndex);
+    });
     const keys = this.#pages('keys', (rows, asOfIndex) => {
       for (const { type, key, id } of rows)
         this.#fill({ kind: 'unique', type, key }, { kind: 'unique', id }, asOfIndex);
     });
-    while (!keys.isDone && this.#hasSpace()) {
+    while (!(entities.isDone && counts.isDone) && this.#hasSpace()) {
       // Entities and their lists keep pace, in case only the newest fit.
       if (!entities.isDone && (counts.isDone || entities.lastId >= counts.lastId)) await entities.next();
-      else if (!counts.isDone) await counts.next();
-      else await keys.next();
+      else await counts.next();
       await this.#loadLists();
     }
+    // The newest entities were loaded first, and are the most likely to be read.
+    cache.reverseEviction();
+    while (entities.isDone && counts.isDone && !keys.isDone && this.#hasSpace()) await keys.next();
     if (keys.isDone) coverage.setWhole();
     else coverage.end();
   }
@@ -184,6 +189,20 @@ export class Preloader {
       keys.filter((key) => !cache.holds(key)),
       deadline,
     );
+  }
+
+  /** They come before their counts, which then need no records. */
+  async #loadShortLists(rows: readonly TableRow[], deadline: number): Promise<void> {
+    const { cache } = this.#options;
+    const keys = rows
+      .filter(({ count }) => count <= uncountedEdgesMax)
+      .map(
+        ({ id: from, type, count }) =>
+          ({ kind: 'list', from, type, length: count + spareEdges, isShort: true }) as const,
+      )
+      .filter((key) => !cache.holds(key));
+    for (const portion of portionsOf(keys, ({ length }) => length))
+      if (this.#hasSpace()) await this.#load(portion, deadline);
   }
 
   #fillCounts(rows: readonly TableRow[], asOfIndex: LogIndex): void {
@@ -254,8 +273,10 @@ export class Preloader {
   }
 
   async #load(keys: readonly CacheKey[], deadline: number): Promise<void> {
-    const { cache, fills } = this.#options;
-    await fills.load(new PinnedValues(cache), keys, { min: cache.horizon, deadline });
+    const { cache, fills, progress } = this.#options;
+    const asOfIndex = await fills.load(new PinnedValues(cache), keys, { min: cache.horizon, deadline });
+    await progress.whenApplied(asOfIndex, deadline);
+    this.#over.signal.throwIfAborted();
     // The cache refuses values that have become older than its tail on their way.
     if (cache.coverage.isTracking && keys.some((key) => key.kind === 'entity' && !cache.holds(key))) throw behind();
   }
