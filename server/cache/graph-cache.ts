@@ -96,6 +96,10 @@ export class GraphCache implements GraphView {
     return true;
   }
 
+  get freeBytes(): number {
+    return this.bytesMax - this.#records.eviction.bytes;
+  }
+
   stats(): CacheStats {
     const { table, eviction } = this.#records;
     return { entries: table.size, bytes: eviction.bytes, hits: this.#hits, misses: this.#misses };

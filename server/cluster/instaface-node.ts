@@ -70,6 +70,7 @@ export class InstafaceNode implements NodeService {
   readonly askForStoredSchema: NodeService['askForStoredSchema'] = () => this.#parts.readView.askForStoredSchema();
   readonly isPaired: NodeService['isPaired'] = (type) => this.#parts.readView.isPaired(type);
   readonly wasList: NodeService['wasList'] = (type) => this.#parts.readView.wasList(type);
+  readonly freeCacheBytes: NodeService['freeCacheBytes'] = () => this.#parts.readView.freeCacheBytes();
   readonly isComputed: NodeService['isComputed'] = (computation) => this.#parts.readView.isComputed(computation);
   readonly repeatAsLeader = (task: LeaderTask): void => this.#parts.background.repeat(task);
   /** This node's report about itself. */

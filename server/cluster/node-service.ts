@@ -351,6 +351,8 @@ export interface NodeService {
   wasList(type: AssociationType): boolean;
   /** Whether the leader has computed the property for all entities that were there before it. */
   isComputed(computation: Computation): boolean;
+  /** The memory for values of the graph that the cache of this thread does not use now. */
+  freeCacheBytes(): number;
   health(): NodeHealth;
   /** Role, term, applied index and milliseconds since the leader was last heard (0 on the leader, null: never). */
   raftStatus(): {

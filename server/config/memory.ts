@@ -62,11 +62,13 @@ export function heapGrowthPercent(now: { readonly memoryBytes: number; readonly 
 /**
  * The bytes of the parts of a cache.
  * - `answers`: answers and their parts, which the gateway keeps. They are all in the heap, which may be small beside a cache that was set.
+ *   Beyond `min` they get only what the values leave free, since loading a value costs far more than making an answer again.
  * - `touched`: the table of the last entry that touched each part of the graph. It shows whether a cached response is outdated.
  * - `values`: the graph. The rest is for its indexes.
  */
 export function cacheParts(cacheBytes: number) {
-  const answers = Math.min(cacheBytes / 4, answerBytesMax, getHeapStatistics().heap_size_limit / 7);
+  const max = Math.min(cacheBytes / 4, answerBytesMax, getHeapStatistics().heap_size_limit / 7);
+  const answers = { min: max / 4, max };
   const touched = Math.min(cacheBytes / 64, 8 * mebibyte);
-  return { answers, touched, values: (cacheBytes - answers - touched) / (1 + indexShare) };
+  return { answers, touched, values: (cacheBytes - answers.min - touched) / (1 + indexShare) };
 }

@@ -98,6 +98,7 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
   readonly isPaired: NodeService['isPaired'] = (type) => this.schema.isPaired(type);
   readonly wasList: NodeService['wasList'] = (type) => this.schema.wasList(type);
   readonly isComputed: NodeService['isComputed'] = (computation) => this.schema.isComputed(computation);
+  readonly freeCacheBytes: NodeService['freeCacheBytes'] = () => this.#options.cache.freeBytes;
 
   /** The parts are notified of a change of leader in the order in which they are built: fills fail before new ones begin. */
   constructor(options: ReadViewOptions) {

@@ -198,6 +198,7 @@ class RemoteMember {
       askForStoredSchema: readView.askForStoredSchema,
       isPaired: readView.isPaired,
       wasList: readView.wasList,
+      freeCacheBytes: readView.freeCacheBytes,
       isComputed: readView.isComputed,
       setPlugged: (...node) => member.setPlugged(...node),
       setLink: (...link) => member.setLink(...link),

@@ -49,6 +49,9 @@ type EngineOptions = Pick<
   | 'asyncFunctions'
 >;
 
+/** How often the response cache adapts to the memory that the graph leaves. */
+const resizeEveryMs = 1_000;
+
 /** Executes the operations of all protocols. */
 export class OperationEngine {
   readonly #options: EngineOptions;
@@ -56,6 +59,7 @@ export class OperationEngine {
   readonly #trusted: TrustedDocuments;
   readonly #executor: OperationExecutor;
   readonly #responseCache: ResponseCache;
+  readonly #resizing: NodeJS.Timeout;
   readonly #actors: Actors;
   readonly #streams = new Set<ResultStream<ExecutionResult>>();
   readonly #liveHolders = new Map<ResponseCacheKey, number>();
@@ -83,7 +87,10 @@ export class OperationEngine {
       kind: 'subscriptions',
       row: thread?.position ?? 0,
     });
-    this.#responseCache = new ResponseCache(cacheParts(limits.cacheBytesMax).answers);
+    const { answers } = cacheParts(limits.cacheBytesMax);
+    this.#responseCache = new ResponseCache(answers.max);
+    const resize = (): void => this.#responseCache.resize(answers.min + service.freeCacheBytes());
+    this.#resizing = setInterval(resize, resizeEveryMs).unref();
     counters.exposeResponseCache(() => this.#responseCache.stats());
     this.#executor = new OperationExecutor({
       service,
@@ -249,6 +256,7 @@ export class OperationEngine {
 
   /** Ends every subscription, so that connections can close. */
   async close(): Promise<void> {
+    clearInterval(this.#resizing);
     await Promise.all([...this.#streams].map((stream) => stream.return()));
   }
 }

@@ -134,12 +134,15 @@ export class ResponseCache {
   /** Null: there is no memory for any. */
   readonly #entries: LRUCache<string | number, CachedResponse | CachedPart> | null;
   readonly #seen = new SeenRequests();
+  /** The memory that it may take now. */
+  #bytesAllowed: number;
   #hits = 0;
   #outdated = 0;
   #crowdedOut = 0;
 
   constructor(bytesMax: number) {
     const maxSize = Math.floor(bytesMax);
+    this.#bytesAllowed = maxSize;
     this.#entries =
       maxSize < bytesOfEach
         ? null
@@ -156,6 +159,16 @@ export class ResponseCache {
     return { answers, bytes, hits: this.#hits, outdated: this.#outdated, crowdedOut: this.#crowdedOut };
   }
 
+  /** It never grows beyond its first size. */
+  resize(bytes: number): void {
+    this.#bytesAllowed = Math.min(bytes, this.#entries?.maxSize ?? 0);
+    this.#makeSpace();
+  }
+
+  #makeSpace(): void {
+    while (this.#entries?.size && this.#entries.calculatedSize > this.#bytesAllowed) this.#entries.pop();
+  }
+
   /** Whether the request has come before, so that its response is worth caching. */
   isRequestedAgain(cacheKey: ResponseCacheKey): boolean {
     return this.#seen.ask(hashOfText(cacheKey)) || this.#entries?.has(cacheKey) === true;
@@ -163,7 +176,7 @@ export class ResponseCache {
 
   /** Whether more than half of the memory is taken. */
   get isCrowded(): boolean {
-    return this.#entries === null || 2 * this.#entries.calculatedSize > this.#entries.maxSize;
+    return this.#entries === null || 2 * this.#entries.calculatedSize > this.#bytesAllowed;
   }
 
   set(
@@ -173,6 +186,7 @@ export class ResponseCache {
     const { data: text } = answer;
     const data = Buffer.byteLength(text) === text.length ? text : Buffer.from(text).toString('latin1');
     this.#entries?.set(cacheKey, { ...answer, data, dependencies: [...answer.dependencies] });
+    this.#makeSpace();
   }
 
   clear(): void {
@@ -185,6 +199,7 @@ export class ResponseCache {
 
   setPart(part: CachedPart): void {
     this.#entries?.set(hashOfPart(part), part);
+    this.#makeSpace();
   }
 
   /** An answer that may still be true. */

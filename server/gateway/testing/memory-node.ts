@@ -203,6 +203,10 @@ export class MemoryNode implements NodeService {
     if (change.kind !== 'add') throw new GraphError('NOT_FOUND', `there is no node ${change.id}`);
   }
 
+  freeCacheBytes(): number {
+    return Infinity;
+  }
+
   wasList(): boolean {
     return false;
   }
