@@ -60,6 +60,36 @@ test('a packed prefix is rolled forward as a plain one is', () => {
   fc.assert(property, { numRuns: 60 });
 });
 
+test('every edge of a long list is found after each change', () => {
+  const step = fc.record({
+    to: fc.integer({ min: 1, max: 200 }),
+    kind: fc.constantFrom('append', 'insert', 'keep the time', 'remove', 'load another list'),
+  });
+  const ends = Array.from({ length: 200 }, (_, nth) => (nth + 1) as EntityId);
+  const edgesFrom = (first: number) => ends.slice(0, 135).map((nth) => edge(1 + ((first + nth) % 200), 200 - nth));
+  const property = fc.property(fc.array(step, { maxLength: 20, size: 'max' }), fc.boolean(), (steps, complete) => {
+    const lists = new EdgeLists();
+    let list = lists.add(edgesFrom(0));
+    for (const [nth, { to, kind }] of steps.entries()) {
+      if (kind === 'load another list') {
+        lists.drop(list);
+        list = lists.add(edgesFrom(to));
+      } else if (kind === 'remove') list = lists.remove(list, to as EntityId);
+      else {
+        const times = {
+          append: 1_000 + nth,
+          insert: to,
+          'keep the time': lists.edge(owner, list, to as EntityId)?.time,
+        };
+        list = lists.put(list, edge(to, times[kind] ?? 1), { complete, isNew: false }).position;
+      }
+      const held = new Map(lists.newest(owner, list, Infinity).map((each) => [each.to, each.time]));
+      expect(ends.filter((end) => lists.edge(owner, list, end)?.time !== held.get(end))).toEqual([]);
+    }
+  });
+  fc.assert(property);
+});
+
 test('a complete list that outgrows its bound drops its oldest edges and is complete no more', () => {
   const lists = new EdgeLists();
   const edges = Array.from({ length: edgesHeldMax }, (_, position) =>
@@ -67,10 +97,13 @@ test('a complete list that outgrows its bound drops its oldest edges and is comp
   );
   const list = lists.add(edges);
   expect(lists.put(list, edge(20_000, 20_001), { complete: true, isNew: false }).complete).toBe(true);
+  const found = () => edges.slice(5_000, 5_100).map(({ to }) => lists.edge(owner, list, to));
+  expect(found()).toEqual(edges.slice(5_000, 5_100));
   expect(lists.put(list, edge(40_000, 40_000), { complete: true, isNew: false })).toEqual({
     position: list,
     complete: false,
   });
+  expect(found()).toEqual(edges.slice(5_000, 5_100));
   const held = lists.newest(owner, list, edgesHeldMax);
   expect(held.length).toBeLessThan(edgesHeldMax);
   expect(held.length, 'a path follows up to 10,000').toBeGreaterThan(10_000);

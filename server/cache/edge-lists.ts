@@ -2,6 +2,7 @@ import type { Association, ListPosition } from '#server/graph/entity.ts';
 import { idsPerEntryMax, type AssociationType, type EntityId, type LogIndex } from '#server/graph/identifiers.ts';
 import { comparePositions } from '#server/graph/opaque-text.ts';
 import { noProperties, withProperties } from '#server/graph/payload/large-properties.ts';
+import { EdgeFinder, finderBytesFor } from './edge-finder.ts';
 import { notShared, OwnProperties, SharedProperties } from './edge-properties.ts';
 import { ValuePool } from './value-pool.ts';
 
@@ -40,6 +41,8 @@ export class EdgeLists {
   #singles = new SingleEdges();
   readonly #shared = new SharedProperties(tagsMax);
   readonly #properties = new Map<number, OwnProperties>();
+  /** Of the long lists in which edges were looked up. */
+  readonly #finders = new Map<number, EdgeFinder>();
 
   /** `edges`: newest first. Only the newest `edgesHeldMax` are kept. */
   add(edges: readonly Association[]): number {
@@ -73,7 +76,7 @@ export class EdgeLists {
 
   edge(owner: Owner, list: number, to: EntityId): Association | null {
     const packed = this.#get(list);
-    const offset = offsetOfEdge(packed, to);
+    const offset = this.#find(list, packed, to);
     return offset < 0 ? null : this.#unpack(owner, list, packed, offset);
   }
 
@@ -88,7 +91,8 @@ export class EdgeLists {
   ): { readonly position: number; readonly complete: boolean } {
     let packed = this.#get(list);
     const oldest = packed.length === 0 ? null : positionAt(packed, 0);
-    const present = prefix.isNew ? -1 : offsetOfEdge(packed, edge.to);
+    const present = prefix.isNew ? -1 : this.#find(list, packed, edge.to);
+    if (movesOthers(packed, edge, present)) this.#finders.delete(list);
     if (present >= 0) packed = withoutEdge(packed, present);
     const isInside = prefix.complete || (oldest !== null && comparePositions(edge, oldest) <= 0);
     let properties = this.#properties.get(list);
@@ -107,8 +111,9 @@ export class EdgeLists {
 
   remove(list: number, to: EntityId): number {
     const packed = this.#get(list);
-    const present = offsetOfEdge(packed, to);
+    const present = this.#find(list, packed, to);
     if (present < 0) return list;
+    this.#finders.delete(list);
     const properties = this.#properties.get(list);
     properties?.delete(to);
     return this.#replace(list, withoutEdge(packed, present), properties);
@@ -118,6 +123,7 @@ export class EdgeLists {
     if (list === nowhere) return;
     (isSingle(list) ? this.#singles : this.#packed).remove(list);
     this.#properties.delete(list);
+    this.#finders.delete(list);
   }
 
   bytes(list: number): number {
@@ -129,6 +135,15 @@ export class EdgeLists {
     this.#packed.clear();
     this.#singles = new SingleEdges();
     this.#properties.clear();
+    this.#finders.clear();
+  }
+
+  /** Where the edge to `to` starts, or -1. */
+  #find(list: number, packed: PackedEdges, to: EntityId): number {
+    if (finderBytesFor(edgesIn(packed)) === 0) return offsetOfEdge(packed, to);
+    let finder = this.#finders.get(list);
+    if (finder === undefined) this.#finders.set(list, (finder = new EdgeFinder(numbersPerEdge)));
+    return finder.offsetOf(packed, to);
   }
 
   #get(list: number): PackedEdges {
@@ -223,6 +238,12 @@ function offsetOfEdge(edges: PackedEdges, to: EntityId): number {
   return -1;
 }
 
+/** Whether putting the edge may change the offsets of others. `present`: its own, or -1. */
+function movesOthers(edges: PackedEdges, edge: Association, present: number): boolean {
+  if (present >= 0) return positionAt(edges, present).time !== edge.time;
+  return edgesIn(edges) === edgesHeldMax || offsetFor(edges, edge) < edges.length;
+}
+
 /** Where an edge at this position is or would go. */
 function offsetFor(edges: PackedEdges, position: ListPosition): number {
   let low = 0;
@@ -261,8 +282,8 @@ function newestEdges(edges: PackedEdges, length: number): PackedEdges {
   return edges.slice(Math.max(0, edges.length - length * numbersPerEdge));
 }
 
-/** The bytes of the array. One that grows in place has up to half its length to spare; a quarter is counted. */
+/** The bytes of the array and its finder. An array that grows in place has up to half its length to spare; a quarter is counted. */
 function packedBytes(edges: PackedEdges): number {
   const numbers = edges.length;
-  return 48 + 8 * (edgesIn(edges) > exactEdgesMax ? numbers * 1.25 : numbers);
+  return 48 + 8 * (edgesIn(edges) > exactEdgesMax ? numbers * 1.25 : numbers) + finderBytesFor(edgesIn(edges));
 }
