@@ -1,8 +1,8 @@
 /** Goal: a JSON Web Token is accepted only if everything about it is valid, and only until it expires. */
-import { createHmac, generateKeyPairSync } from 'node:crypto';
+import { createHmac, generateKeyPairSync, subtle } from 'node:crypto';
 import { once } from 'node:events';
 import { SignJWT, UnsecuredJWT, type JWTPayload } from 'jose';
-import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from 'graphql-ws';
 import { WebSocket } from 'ws';
 import type { GatewayConfig } from '../gateway-config.ts';
@@ -70,6 +70,18 @@ test('a token by one of the keys allows what its role does, again and again', as
     const operating = await ask(gateway, token, 'mutation { setPlugged(node: "n1", plugged: true) { id } }');
     expect(operating).toEqual({ status: 403, code: 'FORBIDDEN' });
   }
+});
+
+test('a secret is imported once for each of its algorithms, and for no other', async () => {
+  const gateway = await serve(bySecret);
+  const signed = (text: string) =>
+    Promise.all(['HS256', 'HS384', 'HS512'].map((alg) => sign(Buffer.from(text), { alg })));
+  const valid = await signed(secret);
+  const invalid = [...(await signed('x'.repeat(64))), await sign(pair.privateKey)];
+  using importKey = vi.spyOn(subtle, 'importKey');
+  for (const token of valid) expect(await ask(gateway, token)).toEqual(allowed);
+  for (const token of invalid) expect(await ask(gateway, token)).toEqual(refused);
+  expect(importKey).toHaveBeenCalledTimes(3);
 });
 
 test("idempotency keys stay a client's own when its token is renewed, and are not those of others", async () => {

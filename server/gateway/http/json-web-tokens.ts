@@ -7,6 +7,7 @@ import type { MaybePromise } from '../context/maybe-promise.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import type { KnownClient } from './client.ts';
 import type { TokenProblem } from './reply.ts';
+import { secretKeys } from './secret-keys.ts';
 
 /** How the owner of a JSON Web Token begins. */
 export const ownerOfSubject = 'subject ';
@@ -39,7 +40,8 @@ export class TokenVerifier {
       clockTolerance: clockToleranceSeconds,
     };
     if (key.kind === 'secret') {
-      this.#verify = async (token) => (await jwtVerify(token, key.secret, options)).payload;
+      const keys = secretKeys(key.secret);
+      this.#verify = async (token) => (await jwtVerify(token, keys, options)).payload;
     } else {
       // The configuration has checked the type of each key. Any other error in a key appears when it is used.
       const keys = createLocalJWKSet({ keys: [...key.keys] });

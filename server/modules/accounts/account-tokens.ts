@@ -1,5 +1,6 @@
 import { hkdfSync } from 'node:crypto';
 import { errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
+import { secretKeys } from '#server/gateway/http/secret-keys.ts';
 
 const issuer = 'instaface';
 
@@ -9,9 +10,11 @@ export type TokenUse = 'requests' | 'renewal' | 'operator' | 'passkey' | 'open-i
 /** Signs and reads tokens. All nodes have the same secret, so each accepts those of the others. */
 export class AccountTokens {
   readonly #key: Uint8Array;
+  readonly #verifyingKeys: ReturnType<typeof secretKeys>;
 
   constructor(clusterSecret: string) {
     this.#key = new Uint8Array(hkdfSync('sha512', clusterSecret, '', 'tokens of accounts', 64));
+    this.#verifyingKeys = secretKeys(this.#key);
   }
 
   sign(
@@ -31,7 +34,7 @@ export class AccountTokens {
   async read(token: string, use: TokenUse): Promise<JWTPayload | null> {
     try {
       const options = { issuer, audience: use, algorithms: ['HS512'], requiredClaims: ['exp', 'sub'] };
-      return (await jwtVerify(token, this.#key, options)).payload;
+      return (await jwtVerify(token, this.#verifyingKeys, options)).payload;
     } catch (error) {
       if (error instanceof errors.JOSEError) return null;
       throw error;
