@@ -4,6 +4,7 @@ import { Kind, OperationTypeNode, getArgumentValues, type ExecutionResult, type 
 import type { NodeService } from '#server/cluster/node-service.ts';
 import type { ErrorCode } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
@@ -138,9 +139,14 @@ class LiveQuery implements LiveProgress {
   }
 }
 
+const digestOfText = oncePer(({ text }: JsonText) => hash('sha1', text));
+
 /** A short answer does not wait for a time slice, in which it would come after the runs of all other holders. */
 function digestOf({ data = null, errors }: ExecutionResult): MaybePromise<string> {
-  const digest = (): string => hash('sha1', dataJson(data) + (errors === undefined ? '' : JSON.stringify(errors)));
+  const digest = (): string =>
+    data instanceof JsonText && errors === undefined
+      ? digestOfText(data)
+      : hash('sha1', dataJson(data) + (errors === undefined ? '' : JSON.stringify(errors)));
   return data instanceof JsonText && data.text.length <= shortAnswerLength ? digest() : inSlice(digest);
 }
 

@@ -23,7 +23,7 @@ import { oversized, type ProgramResult } from './program-run.ts';
 import { cachedReportText, reportOf, type ResponseReport } from './response-report.ts';
 import { SlowOperations } from './slow-operations.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
-import { cacheKeyFor, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
+import { cacheKeyFor, type CachedResponse, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
 
 /** How many runs of a query may be given up. Each may find only some of what is missing, so the later runs go on to their end. */
 const givenUpRunsMax = 3;
@@ -296,7 +296,7 @@ export class OperationExecutor {
       totalMs,
       isRestricted,
     });
-    const text = new JsonText(Buffer.from(answer.data, 'latin1').toString());
+    const text = decodedText(answer);
     return {
       data: request.asText === true ? text : text.toJSON(),
       extensions: {
@@ -466,6 +466,17 @@ export class OperationExecutor {
     for (const { extensions } of refusals) counters.error(String(extensions['code']));
     return { errors: refusals.map(asRequestError) };
   }
+}
+
+const decodedTexts = new WeakMap<CachedResponse, WeakRef<JsonText>>();
+
+/** Hundreds of live queries may get one response. They share its decoded text, which is held weakly because the cache does not count it. */
+function decodedText(answer: CachedResponse): JsonText {
+  const known = decodedTexts.get(answer)?.deref();
+  if (known !== undefined) return known;
+  const text = new JsonText(Buffer.from(answer.data, 'latin1').toString());
+  decodedTexts.set(answer, new WeakRef(text));
+  return text;
 }
 
 function closedAfter(

@@ -80,7 +80,7 @@ interface CachedText {
 }
 
 /** In its data, each character stands for one byte of the UTF-8 text, so it can be sent without encoding it again. */
-interface CachedResponse extends CachedText {
+export interface CachedResponse extends CachedText {
   /** False: the query reads only the schema (introspection), so it needs no read session. */
   readonly readsGraph: boolean;
   readonly consistency: Consistency;
