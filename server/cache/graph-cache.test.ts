@@ -222,6 +222,18 @@ test('a shorter answer does not replace a longer one', () => {
   expect(cache.list(ann, 'friend', 2)?.edges).toEqual(edges);
 });
 
+test('the values that entries have replaced are known for earlier indexes, except for the oldest ones', () => {
+  const cache = cacheAt(5, 20_000_000);
+  const people = Array.from({ length: 1_200 }, (_, nth) => ({ ...user(nth), properties: { bio: 'x'.repeat(10_000) } }));
+  for (const entity of people) cache.fill({ kind: 'entity', id: entity.id }, { kind: 'entity', entity }, at(5));
+  const change = (nth: number): Effect => ({ kind: 'entity-put', entity: user(nth), created: false });
+  for (let nth = 0; nth < people.length; nth += 3)
+    apply(cache, entry(cache.appliedIndex + 1, ...[nth, nth + 1, nth, nth + 2].map(change)));
+  const past = people.map((each) => cache.pastValue({ kind: 'entity', id: each.id }, at(5)));
+  expect(past.slice(-400)).toEqual(people.slice(-400).map((entity) => ({ kind: 'entity', entity })));
+  expect(past.slice(0, 300).filter((value) => value !== undefined)).toHaveLength(0);
+});
+
 test('a snapshot empties everything and moves on', () => {
   const cache = cacheAt(3);
   cache.fill({ kind: 'entity', id: ann }, { kind: 'entity', entity: user(1) }, at(3));

@@ -33,6 +33,12 @@ const effectsPassedMax = 1_024;
 /** Through how many dependent entities a deletion is traced back to its beginning. */
 const deletionLevelsMax = 1_000;
 
+/** An entry, and where an effect is in its bytes. */
+export interface EffectPosition {
+  readonly index: LogIndex;
+  readonly offset: number;
+}
+
 /** The bounds for `trim`. It removes the oldest entries until the tail is within them, but never one after `keepAfter`. */
 interface TailBounds {
   /** Entries after this index are not in the database yet. */
@@ -156,11 +162,11 @@ export class Tail {
   }
 
   /** The first entry after this index that has changed the value of a key, with the effect; null if none has. */
-  nextChange(key: CacheKey, after: LogIndex): { readonly index: LogIndex; readonly effect: Effect } | null {
-    let next: { readonly index: LogIndex; readonly effect: Effect } | null = null;
+  nextChange(key: CacheKey, after: LogIndex): (EffectPosition & { readonly effect: Effect }) | null {
+    let next: (EffectPosition & { readonly effect: Effect }) | null = null;
     this.#touched.visit(touchOfKey(key), after, (index, offset) => {
       const effect = this.effectAt(index, offset);
-      if (changesValueOf(effect, key)) next = { index, effect };
+      if (changesValueOf(effect, key)) next = { index, offset, effect };
       return false;
     });
     return next;

@@ -1,10 +1,9 @@
-import { absentValue, withChanges, cacheKeyText, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
+import { absentValue, withChanges, type CacheKey, type CacheValue } from '#server/graph/cache-key.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import { changedKey, type Effect, type ScannedEffect } from '#server/graph/payload/log-payload.ts';
-import { textBytes } from '#server/graph/heap-bytes.ts';
 import { heldPropertiesBytes } from '#server/graph/payload/large-properties.ts';
-import type { Tail } from './tail.ts';
+import type { EffectPosition, Tail } from './tail.ts';
 
 /** Brings a value up to date with effects that concern its key, in the order of the log. */
 export function rollForward(value: CacheValue, effects: readonly Effect[]): CacheValue {
@@ -57,7 +56,7 @@ export function valueOf(effect: Effect): CacheValue {
 const entriesKeptFor = 65_536;
 /** A value takes a few hundred bytes, so this is enough for ten thousands of them. The oldest are dropped first. */
 const pastBytesMax = 8 * 1024 * 1024;
-/** An entry of the Map, and the object of the value without its properties. */
+/** A `Replaced`, and the object of the value without its properties. */
 const valueBytes = 200;
 /** A list is not traced back over more changed edges than this. */
 const edgesTracedMax = 1_024;
@@ -66,7 +65,8 @@ type EdgeKey = Extract<CacheKey, { kind: 'association' }>;
 type ListKey = Extract<CacheKey, { kind: 'list' }>;
 type Current = (key: CacheKey) => CacheValue | undefined;
 
-interface Replaced {
+/** What the key of an effect had before the entry. */
+interface Replaced extends EffectPosition {
   readonly value: CacheValue;
   readonly bytes: number;
 }
@@ -77,8 +77,8 @@ interface Replaced {
  */
 export class PastValues {
   readonly #tail: Tail;
-  /** By the entry that replaced the value, and its key. The oldest come first. */
-  readonly #replaced = new Map<string, Replaced>();
+  /** In the order of the log. */
+  #replaced: Replaced[] = [];
   #bytes = 0;
   #keptUpTo = 0 as LogIndex;
 
@@ -92,29 +92,29 @@ export class PastValues {
 
   /** Call this before the cache applies the effects of an entry. `current`: finds a value without the tail, which has the entry already. */
   beforeEntry(index: LogIndex, effects: readonly ScannedEffect[], current: Current): void {
-    for (const { head } of effects) {
+    for (const { head, offset } of effects) {
       // Rules need the former properties of entities, also for a subscriber who comes from another node later.
       const replacesEntity = head.kind === 'entity-removed' || (head.kind === 'entity-put' && !head.created);
       if (index > this.#keptUpTo && !replacesEntity) continue;
-      const key = changedKey(head);
-      const name = nameOf(key, index);
-      const value = this.#replaced.has(name) ? undefined : current(key);
+      const value = current(changedKey(head));
       if (value === undefined) continue;
-      const bytes = bytesOf(value) + textBytes(name);
-      this.#replaced.set(name, { value, bytes });
+      const bytes = bytesOf(value);
+      this.#replaced.push({ index, offset, value, bytes });
       this.#bytes += bytes;
     }
     if (this.#bytes <= pastBytesMax) return;
-    // Many are dropped at once, because each walk through a Map first passes the positions of those that were deleted before.
-    for (const [name, { bytes }] of this.#replaced) {
+    // Many are dropped at once, because the others have to be copied.
+    let dropped = 0;
+    for (const { bytes } of this.#replaced) {
       if (this.#bytes <= pastBytesMax * 0.75) break;
-      this.#replaced.delete(name);
+      dropped += 1;
       this.#bytes -= bytes;
     }
+    this.#replaced = this.#replaced.slice(dropped);
   }
 
   clear(): void {
-    this.#replaced.clear();
+    this.#replaced = [];
     this.#bytes = 0;
   }
 
@@ -125,7 +125,7 @@ export class PastValues {
     const next = this.#tail.nextChange(key, index);
     if (next === null) return current(key);
     if (isCreation(next.effect)) return absentValue(key);
-    const replaced = this.#replaced.get(nameOf(key, next.index));
+    const replaced = this.#replacedAt(next);
     if (replaced !== undefined) return replaced.value;
     const last = this.#tail.newest(key, index);
     if (last === undefined) return undefined;
@@ -133,6 +133,18 @@ export class PastValues {
     // Everything about an entity that was created in the tail is in the tail.
     const isNew = (key.kind === 'count' || key.kind === 'association') && this.#tail.created(key.from) !== null;
     return isNew ? absentValue(key) : undefined;
+  }
+
+  #replacedAt({ index, offset }: EffectPosition): Replaced | undefined {
+    for (let low = 0, high = this.#replaced.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      const replaced = this.#replaced[middle];
+      const order = replaced === undefined ? 0 : replaced.index - index || replaced.offset - offset;
+      if (order === 0) return replaced;
+      if (order < 0) low = middle + 1;
+      else high = middle;
+    }
+    return undefined;
   }
 
   /** Undoes the changes of single edges in the present list. */
@@ -168,10 +180,6 @@ function isCreation(effect: Effect): boolean {
 function endOf(effect: Effect): EntityId | null {
   if (effect.kind === 'association-put') return effect.association.to;
   return effect.kind === 'association-removed' ? effect.to : null;
-}
-
-function nameOf(key: CacheKey, index: LogIndex): string {
-  return `${index} ${cacheKeyText(key)}`;
 }
 
 function bytesOf(value: CacheValue): number {

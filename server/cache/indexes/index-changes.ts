@@ -106,7 +106,7 @@ export class IndexChanges {
     return true;
   }
 
-  /** Null: it has no rows. */
+  /** Null: the entity is gone or of another type, so it has no rows. */
   #entityIn({ definition: { shape } }: OrderedIndex, id: EntityId, valueOf: ValueOf): Entity | null | undefined {
     const found = this.#steps > stepsMax ? undefined : valueOf({ kind: 'entity', id });
     if (found?.kind !== 'entity') return undefined;

@@ -182,6 +182,20 @@ test('a short list takes one record, whether it was loaded or written', async ()
   expect(kinds()).toEqual([]);
 });
 
+test.each([
+  { list: 'a prefix', length: 1, ahead: 0 },
+  { list: 'a list from a later index', length: 3, ahead: 1 },
+])('$list does not replace its count', ({ length, ahead }) => {
+  const bench = new Bench();
+  const from = bench.create();
+  bench.toggle(from, range(2));
+  const cache = new GraphCache({ bytesMax: 10_000, horizon: 2 as LogIndex });
+  const [list, count] = [{ kind: 'list', from, type, length } as const, { kind: 'count', from, type } as const];
+  cache.fill(list, bench.graph.value(list), (cache.appliedIndex + ahead) as LogIndex);
+  cache.fill(count, bench.graph.value(count), cache.appliedIndex);
+  expect(cache.count(from, type)).toBe(2);
+});
+
 test('every edge of a list is known that is longer than a prefix, or outgrows one', async () => {
   const bench = new Bench();
   const [long, growing] = [bench.create(), bench.create()];
