@@ -365,7 +365,8 @@ export class NodeReadSession implements ReadSession {
     return {
       cacheHits: this.#hits,
       cacheMisses: this.#misses,
-      ...this.#fetches,
+      leaderFetches: this.#fetches.leaderFetches,
+      databaseFetches: this.#fetches.databaseFetches,
       waitMs: this.#waitMs,
       fetchMs: this.#fetchMs,
     };
@@ -405,7 +406,8 @@ export class NodeReadSession implements ReadSession {
   /** P, or the latest index of a pinned result if one of them is no longer true at P. */
   #indexForRun(): LogIndex {
     const { appliedIndex } = this.#options.cache;
-    const usable = [...(this.#results?.values() ?? [])].filter(
+    if (this.#results === null) return appliedIndex;
+    const usable = [...this.#results.values()].filter(
       ({ asOfIndex }) => asOfIndex >= this.#floor && asOfIndex <= appliedIndex,
     );
     if (usable.every((pinned) => this.#resultAt(pinned, appliedIndex) !== undefined)) return appliedIndex;

@@ -29,7 +29,7 @@ export interface ResponseReport {
   readonly ms: { readonly total: number; readonly wait: number; readonly fetch: number; readonly execute: number };
 }
 
-const hiddenStats = {
+const hiddenStatsText = JSON.stringify({
   hidesFigures: true,
   cacheHits: 0,
   cacheMisses: 0,
@@ -37,8 +37,7 @@ const hiddenStats = {
   databaseFetches: 0,
   runs: 0,
   ms: { total: 0, wait: 0, fetch: 0, execute: 0 },
-} as const;
-const hiddenStatsText = JSON.stringify(hiddenStats).slice(1);
+}).slice(1);
 
 export function reportOf(options: {
   readonly service: NodeService;
@@ -54,32 +53,35 @@ export function reportOf(options: {
   /** Whether rules bind the client. */
   readonly isRestricted: boolean;
 }): ResponseReport {
-  const { service, session, latestCommit, eventCommit = 0, runs, partial, errorsLeftOut = 0, totalMs } = options;
+  const { service, session, latestCommit, eventCommit = 0, runs, partial, errorsLeftOut = 0 } = options;
   const { role, term, appliedIndex, leaderHeardMs } = service.raftStatus();
-  const cost = session?.cost();
+  const { isRestricted } = options;
+  const cost = isRestricted ? undefined : session?.cost();
+  const totalMs = isRestricted ? 0 : options.totalMs;
   const waitMs = cost?.waitMs ?? 0;
   const fetchMs = cost?.fetchMs ?? 0;
+  // The optional fields come last, because V8 is slow to add a field after a spread.
   return {
     node: service.nodeId,
     role,
     term,
     index: String(Math.max(session?.index() ?? appliedIndex, latestCommit)),
-    ...(eventCommit === 0 ? {} : { commit: String(eventCommit) }),
     leaderHeardMs,
     cacheHits: cost?.cacheHits ?? 0,
     cacheMisses: cost?.cacheMisses ?? 0,
     leaderFetches: cost?.leaderFetches ?? 0,
     databaseFetches: cost?.databaseFetches ?? 0,
-    runs,
-    ...(partial.length === 0 ? {} : { partial }),
-    ...(errorsLeftOut === 0 ? {} : { errorsLeftOut }),
+    runs: isRestricted ? 0 : runs,
     ms: {
       total: rounded(totalMs),
       wait: rounded(waitMs),
       fetch: rounded(fetchMs),
       execute: rounded(Math.max(0, totalMs - waitMs - fetchMs)),
     },
-    ...(options.isRestricted ? hiddenStats : {}),
+    ...(eventCommit === 0 ? null : { commit: String(eventCommit) }),
+    ...(partial.length === 0 ? null : { partial }),
+    ...(errorsLeftOut === 0 ? null : { errorsLeftOut }),
+    ...(isRestricted ? { hidesFigures: true } : null),
   };
 }
 

@@ -230,11 +230,12 @@ function additions(
 ): readonly Operation[] {
   if (field.kind !== 'association') return [];
   const declaration = declaredAssociation(references.declarations, field.association);
-  return endsOf(value, field, declaration, references).map((end) => ({
+  return endsOf(value, field, declaration, references).map(({ to, properties }) => ({
     kind: 'add-association',
     from,
     type: declaration.type,
-    ...end,
+    to,
+    properties,
     time: null,
     ifPresent: declaration.properties === undefined ? 'keep' : 'merge',
   }));
@@ -275,9 +276,9 @@ function endsOf(
   { declarations, ids }: References,
 ): readonly End[] {
   const { toType, properties } = declaration;
-  const given: readonly unknown[] = [value].flat();
-  return given.flatMap((end) => {
-    if (end === null || end === undefined) return [];
+  const given: readonly unknown[] = Array.isArray(value) ? value : [value];
+  const ends = given.filter((end) => end !== null && end !== undefined);
+  return ends.map((end) => {
     const { id, ...values } = (typeof end === 'string' ? { id: end } : end) as Values;
     const stored = properties === undefined ? {} : storedValues(values, properties.properties);
     return { to: ids.read(String(id), toType, name, declarations), properties: propertiesOf(stored, null) };
