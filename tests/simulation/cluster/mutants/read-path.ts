@@ -82,8 +82,8 @@ export const readPathMutants: readonly Mutant[] = [
     source:
       'Bernstein et al., Concurrency Control and Recovery in Database Systems, 5.2 (the version that a reader must see)',
     file: 'server/cache/tail.ts',
-    find: 'if (changesValueOf(effect, key)) next = { index, effect };\n      return false;',
-    replace: 'if (changesValueOf(effect, key)) next = { index, effect };\n      return next !== null;',
+    find: 'if (changesValueOf(effect, key)) next = { index, offset, effect };\n      return false;',
+    replace: 'if (changesValueOf(effect, key)) next = { index, offset, effect };\n      return next !== null;',
   }),
   mutant({
     name: 'fill returned with a later index',
