@@ -39,8 +39,8 @@ class Trial {
   readonly links: Link[] = [];
   readonly graph: PathGraph;
 
-  constructor(round: number) {
-    this.draw = drawer(seed + round);
+  constructor(ownSeed: number) {
+    this.draw = drawer(ownSeed);
     for (const [index, item] of (['Person', 'Post', 'Person', 'Post', 'Post', 'Entity'] as const).entries()) {
       const paths = (count: number) => [...new Set(Array.from({ length: count }, () => this.#path(item)))];
       const rest = { repeats: this.draw(3) === 0, width: this.one([2, 4, 10_000, 10_000]) };
@@ -193,15 +193,24 @@ async function checkPages(trial: Trial, name: string): Promise<number> {
   return compared;
 }
 
+/** Resolves to how much was compared. */
+async function checkTrial(trial: Trial): Promise<number> {
+  let compared = 0;
+  await trial.graph.create('Person', people, (index) => index % 3);
+  await trial.graph.create('Post', posts, (index) => index % 3);
+  await trial.grow(trial.one([60, 120, 200]), timesMax);
+  for (const name of Object.keys(trial.fields))
+    for (let question = 0; question < 4; question++) compared += await checkPages(trial, name);
+  return compared;
+}
+
 test('random lists are those of the reference, page by page', { timeout: 300_000 }, async () => {
   let compared = 0;
-  for (let round = 0; round < Number(process.env['PATHS_ROUNDS'] ?? 12); round++) {
-    const trial = new Trial(round);
-    await trial.graph.create('Person', people, (index) => index % 3);
-    await trial.graph.create('Post', posts, (index) => index % 3);
-    await trial.grow(trial.one([60, 120, 200]), timesMax);
-    for (const name of Object.keys(trial.fields))
-      for (let question = 0; question < 4; question++) compared += await checkPages(trial, name);
-  }
+  for (let round = 0; round < Number(process.env['PATHS_ROUNDS'] ?? 12); round++)
+    compared += await checkTrial(new Trial(seed + round));
   expect(compared).toBeGreaterThan(200);
+});
+
+test('an empty cache answers a list whose entities are reached both through granted lists and through others', async () => {
+  expect(await checkTrial(new Trial(1_188_207_573))).toBeGreaterThan(0);
 });

@@ -5,8 +5,15 @@ import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
 import type { GuardedProperty, ListRules, ReadRights } from '#server/graph/rules/read-rights.ts';
 import { propertyName } from '#server/graph/schema-names.ts';
 import { allOf, andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { runsMax } from '../context/read-at-one-index.ts';
 import { RunMemo, type MemoReader } from '../context/run-memo.ts';
 import type { Authorizer, VisibleEntity } from './read-authorizer.ts';
+
+/**
+ * Whether a list spares an entity its own check depends on which is read first. The search for missing values reads in another order than the answer,
+ * so it may skip a few values again and again. The last attempts of an operation therefore check every entity. Each attempt has a run and a search.
+ */
+const runsWithShortcuts = 2 * (runsMax - 3);
 
 /** The same text for entities of a type of which the same properties are hidden. */
 export function unreadableOf({ unreadable }: VisibleEntity): string {
@@ -15,6 +22,7 @@ export function unreadableOf({ unreadable }: VisibleEntity): string {
 
 /** Which entities and properties a client may read. It asks about each entity once in each run of an operation. */
 export class VisibleEntities {
+  readonly #reader: MemoReader;
   readonly #rights: ReadRights;
   readonly #authorizer: Authorizer;
   readonly #decisions: RunMemo<EntityId, boolean>;
@@ -25,6 +33,7 @@ export class VisibleEntities {
   readonly #readable: RunMemo<EntityId, VisibleEntity>;
 
   constructor(reader: MemoReader, rights: ReadRights, authorizer: Authorizer) {
+    this.#reader = reader;
     this.#rights = rights;
     this.#authorizer = authorizer;
     this.#decisions = new RunMemo(reader);
@@ -51,12 +60,18 @@ export class VisibleEntities {
 
   /** Records that an entity is in a list whose share is `unless-denied`. */
   allowUnlessDenied(id: EntityId, list: ListRules): void {
-    void this.#granted.set(id, list);
+    this.#remember(this.#granted, id, list);
   }
 
   /** Records that the client may read an entity, because it may read all of a list. */
   allow(id: EntityId, type: EntityType): void {
-    void this.#allowed.set(id, type);
+    this.#remember(this.#allowed, id, type);
+  }
+
+  #remember<Value>(shortcuts: RunMemo<EntityId, Value>, id: EntityId, value: Value): void {
+    if (this.#reader.run <= runsWithShortcuts) void shortcuts.set(id, value);
+    // As the memo does, since this follows a decision about the client.
+    else this.#reader.dropPart();
   }
 
   /** The entity without the properties that the client may not read. */
