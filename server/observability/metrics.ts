@@ -1,6 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { AggregatorRegistry, collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import { errorCodes } from '#server/graph/errors.ts';
+import { BatchedHistogram } from './batched-histogram.ts';
 import { machineShare } from './machine.ts';
 
 type OperationKind = 'query' | 'mutation' | 'subscription';
@@ -117,9 +118,15 @@ function deprecateTotals(registry: Registry): void {
 }
 
 function gatewayMetrics(registry: Registry, queries: Uint32Array) {
-  const seconds = histogram(registry, 'instaface_operation_seconds', 'One GraphQL operation, by kind', 'kind');
+  const seconds = new BatchedHistogram({
+    name: 'instaface_operation_seconds',
+    help: 'One GraphQL operation, by kind',
+    labelNames: ['kind'],
+    buckets: secondsBuckets,
+    registers: [registry],
+  });
   const errors = counter(registry, 'instaface_operation_errors_total', 'Errors in answers, by code', 'code');
-  const runs = new Histogram({
+  const runs = new BatchedHistogram({
     name: 'instaface_operation_runs',
     help: 'Runs of an operation until its answer was at one index',
     buckets: [1, 2, 3, 4, 6, 8],
@@ -131,21 +138,20 @@ function gatewayMetrics(registry: Registry, queries: Uint32Array) {
   const known = new Set<string>(errorCodes);
   // Of the errors, only this one may be worth an alert at its first occurrence.
   beginAtZero(errors, 'code', ['INTERNAL_SERVER_ERROR']);
-  // Looking a label up takes longer than counting.
   const ofKind = {
-    query: seconds.labels('query'),
-    mutation: seconds.labels('mutation'),
-    subscription: seconds.labels('subscription'),
+    query: seconds.observer({ kind: 'query' }),
+    mutation: seconds.observer({ kind: 'mutation' }),
+    subscription: seconds.observer({ kind: 'subscription' }),
   } satisfies Record<OperationKind, unknown>;
   return {
     operation: (kind: OperationKind, ms: number): void => {
-      ofKind[kind].observe(ms / 1_000);
+      ofKind[kind](ms / 1_000);
       if (kind === 'query') Atomics.add(queries, 0, 1);
     },
     /** By the code in the error's extensions; codes that the API does not name count as INTERNAL_SERVER_ERROR. */
     error: (code: string): void => errors.inc({ code: known.has(code) ? code : 'INTERNAL_SERVER_ERROR' }),
     /** How many runs an operation needed until its whole answer belonged to one log index. */
-    runs: (count: number): void => runs.observe(count),
+    runs: runs.observer(),
     subscriptionOpened: (): void => subscriptions.inc(),
     subscriptionClosed: (): void => subscriptions.dec(),
     liveQueryPolled: (): void => polls.inc(),

@@ -31,12 +31,11 @@ export function orElse<Value>(
 
 /** All values, in order: immediately if all of them are available. */
 export function allOf<Value>(values: readonly MaybePromise<Value>[]): MaybePromise<readonly Value[]> {
-  const ready: Value[] = [];
-  for (const value of values) {
-    if (isPromise(value)) return handled(Promise.all(values));
-    ready.push(value);
-  }
-  return ready;
+  return values.every(isReady) ? values : handled(Promise.all(values));
+}
+
+function isReady<Value>(value: MaybePromise<Value>): value is Value {
+  return !isPromise(value);
 }
 
 /**
@@ -53,9 +52,31 @@ export function handled<Value>(promise: Promise<Value>): Promise<Value> {
 export type Waiting<Result> = Generator<Promise<unknown>, Result, unknown>;
 
 /** `yield* waitFor(value)` is the `await` of such a function. */
-export function* waitFor<Value>(value: MaybePromise<Value>): Waiting<Value> {
+export function waitFor<Value>(value: MaybePromise<Value>): Iterable<Promise<unknown>, Value, unknown> {
+  return isPromise(value) ? suspended(value) : new Ready(value);
+}
+
+function* suspended<Value>(promise: Promise<Value>): Waiting<Value> {
   // `perform` sends back the value of the promise that it was given.
-  return isPromise(value) ? ((yield value) as Value) : value;
+  return (yield promise) as Value;
+}
+
+/** An iterator that ends at once with a value. It is its own result, which is several times cheaper than a generator. */
+class Ready<Value> {
+  readonly done = true;
+  readonly value: Value;
+
+  constructor(value: Value) {
+    this.value = value;
+  }
+
+  [Symbol.iterator](): this {
+    return this;
+  }
+
+  next(): this {
+    return this;
+  }
 }
 
 /** The result of such a function. If a promise fails, so does the result: the function cannot catch that. */

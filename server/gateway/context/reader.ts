@@ -16,6 +16,17 @@ const lookupsPerRunMax = 100_000;
 /** Thrown by a look-up in a run that reads only memory. Created once, because creating an error with its stack is expensive. */
 export const missed = new Error('not in memory');
 
+type KeyOf<Kind> = Extract<CacheKey, { readonly kind: Kind }>;
+
+/** A page takes hundreds of look-ups, so none of them creates a closure. */
+const finders = {
+  entity: ({ id }: KeyOf<'entity'>, session: ReadSession) => session.entity(id),
+  unique: ({ type, key }: KeyOf<'unique'>, session: ReadSession) => session.unique(type, key),
+  association: ({ from, type, to }: KeyOf<'association'>, session: ReadSession) => session.association(from, type, to),
+  count: ({ from, type }: KeyOf<'count'>, session: ReadSession) => session.count(from, type),
+  list: ({ from, type, length }: KeyOf<'list'>, session: ReadSession) => session.list(from, type, length),
+};
+
 interface RunOptions {
   /** A miss throws instead of starting a fill. */
   readonly memoryOnly: boolean;
@@ -31,7 +42,8 @@ interface RunOptions {
  */
 export class Reader {
   readonly #session: ReadSession | null;
-  readonly #failures = new Map<string, unknown>();
+  /** Null: no fill has failed. */
+  #failures: Map<string, unknown> | null = null;
   /** Null: everything was in memory so far. */
   #loader: DataLoader<Need, true, string> | null = null;
   #failure: GraphError | null = null;
@@ -115,15 +127,19 @@ export class Reader {
     return this.#dependencies?.all ?? null;
   }
 
-  /** Reads a part of the answer, which is in no other one. Also returns its dependencies. Null: it must not be cached. */
-  readPart<Value>(read: () => Value): { readonly value: Value; readonly dependencies: ReadonlySet<Dependency> | null } {
-    const part: Part = { own: new ReadDependencies(), whole: this.#dependencies, isDropped: false };
+  /** Reads a part of the answer, which may be within another one. */
+  readPart<Value>(read: () => Value): ReadPart<Value> {
+    const outer = this.#part;
+    const whole = outer === null ? this.#dependencies : outer.whole;
+    const part: Part = { own: new ReadDependencies(), whole, isDropped: false };
     this.#enter(part);
     try {
       return { value: read(), dependencies: part.isDropped ? null : part.own.all };
     } finally {
-      this.#leave(part);
-      part.whole?.addAll(part.own.all);
+      if (outer === null) this.#leave(part);
+      else this.#enter(outer);
+      this.noteRead(part.own.all);
+      if (part.isDropped) this.dropPart();
     }
   }
 
@@ -177,30 +193,32 @@ export class Reader {
   }
 
   entity(id: EntityId): MaybePromise<Entity | null> {
-    return this.#look((session) => session.entity(id), { key: { kind: 'entity', id } });
+    return this.#look(finders.entity, { kind: 'entity', id });
   }
 
   unique(type: EntityType, key: string): MaybePromise<EntityId | null> {
-    return this.#look((session) => session.unique(type, key), { key: { kind: 'unique', type, key } });
+    return this.#look(finders.unique, { kind: 'unique', type, key });
   }
 
   association(from: EntityId, type: AssociationType, to: EntityId): MaybePromise<Association | null> {
-    return this.#look((session) => session.association(from, type, to), {
-      key: { kind: 'association', from, type, to },
-    });
+    return this.#look(finders.association, { kind: 'association', from, type, to });
   }
 
   count(from: EntityId, type: AssociationType): MaybePromise<number> {
-    return this.#look((session) => session.count(from, type), { key: { kind: 'count', from, type } });
+    return this.#look(finders.count, { kind: 'count', from, type });
   }
 
   /** At least the newest `length` edges, or all. */
   list(from: EntityId, type: AssociationType, length: number): MaybePromise<ListPrefix> {
-    return this.#look((session) => session.list(from, type, length), { key: { kind: 'list', from, type, length } });
+    return this.#look(finders.list, { kind: 'list', from, type, length });
   }
 
   query(query: StoreQuery): MaybePromise<StoreResult> {
-    return this.#look((session) => session.query(query, this.#onDependencies), { query });
+    const find = (session: ReadSession) => session.query(query, this.#onDependencies);
+    const session = this.#beginLookup();
+    this.#throwIfFailed({ query });
+    const found = find(session);
+    return found === undefined ? this.#load(session, find, { query }) : this.#onFound(found);
   }
 
   /** Undefined: no index in memory has the result now. The database is not asked. See `ReadSession`. */
@@ -214,19 +232,31 @@ export class Reader {
     return this.#dependencies === null ? undefined : (dependencies) => this.noteRead(dependencies);
   }
 
-  #look<Value>(find: (session: ReadSession) => Value | undefined, need: Need): MaybePromise<Value> {
+  #look<Key extends CacheKey, Value>(
+    find: (key: Key, session: ReadSession) => Value | undefined,
+    key: Key,
+  ): MaybePromise<Value> {
+    const session = this.#beginLookup();
+    if (this.#failures !== null) this.#throwIfFailed({ key });
+    this.#dependencies?.add(key);
+    const found = find(key, session);
+    return found === undefined ? this.#load(session, find.bind(null, key), { key }) : this.#onFound(found);
+  }
+
+  #beginLookup(): ReadSession {
     if (this.#failure !== null) throw this.#failure;
-    const session = this.#session;
-    if (session === null)
-      throw new Error(`A look-up of ${needText(need)} in an operation that reads nothing of the graph`);
+    if (this.#session === null) throw new Error('A look-up in an operation that reads nothing of the graph');
     this.#hasLooked = true;
     this.charge(1);
-    if (this.#failures.size > 0 && this.#failures.has(needText(need))) throw this.#failures.get(needText(need));
-    if ('key' in need) this.#dependencies?.add(need.key);
-    const found = find(session);
-    if (found !== undefined) return this.#search === null ? found : this.#search.onFound(found);
-    if (this.#memoryOnly) throw missed;
-    return this.#load(session, find, need);
+    return this.#session;
+  }
+
+  #throwIfFailed(need: Need): void {
+    if (this.#failures?.has(needText(need)) === true) throw this.#failures.get(needText(need));
+  }
+
+  #onFound<Value>(value: Value): MaybePromise<Value> {
+    return this.#search === null ? value : this.#search.onFound(value);
   }
 
   /** Apart from `#look`, where its closures would take memory at every hit. */
@@ -235,6 +265,7 @@ export class Reader {
     find: (session: ReadSession) => Value | undefined,
     need: Need,
   ): MaybePromise<Value> {
+    if (this.#memoryOnly) throw missed;
     this.#onMiss?.(need);
     this.#search?.onMissed();
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
@@ -300,7 +331,7 @@ export class Reader {
       await this.#session?.fetch(keys, queries);
       return needs.map(() => true as const);
     } catch (error) {
-      for (const need of needs) this.#failures.set(needText(need), error);
+      for (const need of needs) (this.#failures ??= new Map()).set(needText(need), error);
       const failed = asError(error);
       return needs.map(() => failed);
     }
@@ -395,6 +426,12 @@ export type Need = { readonly key: CacheKey } | { readonly query: StoreQuery };
  */
 const dependenciesMax = 32_768;
 
+export interface ReadPart<Value> {
+  readonly value: Value;
+  /** Null: it must not be cached. */
+  readonly dependencies: ReadonlySet<Dependency> | null;
+}
+
 interface Part {
   readonly own: ReadDependencies;
   /** Those of the whole answer. */
@@ -427,7 +464,8 @@ class ReadDependencies {
     // An entry that touches an edge also touches its list, so the list is enough. Searches often read a whole list first, and then
     // thousands of its edges.
     const isWithinList =
-      key.kind === 'association' && this.#dependencies.has(dependencyOnKey({ ...key, kind: 'list', length: 0 }));
+      key.kind === 'association' &&
+      this.#dependencies.has(dependencyOnKey({ kind: 'list', from: key.from, type: key.type, length: 0 }));
     if (!isWithinList) this.#dependencies.add(dependencyOnKey(key));
   }
 

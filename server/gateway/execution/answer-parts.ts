@@ -4,10 +4,10 @@ import type { Entity } from '#server/graph/entity.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { missed, type Reader } from '../context/reader.ts';
+import { missed, type Reader, type ReadPart } from '../context/reader.ts';
 import { unreadableOf } from '../rules/visible-entities.ts';
 import { RecordingGraph, type Decision } from '../rules/recording-graph.ts';
-import type { CachedPart, PartKey, ResponseCache } from './response-cache.ts';
+import { wholeAnswer, type CachedPart, type PartKey, type ResponseCache } from './response-cache.ts';
 import { AnswerRun, type CachedParts, type Complete, type ProgramRun } from './program-run.ts';
 
 /** Data that is sent as JSON, and was written as such. */
@@ -59,107 +59,153 @@ export class AnswerParts implements CachedParts {
   readonly #texts: string[] = [];
   /** The parts for whose decisions a run has waited, by selection and entity. Null as a part: the client does not agree. */
   #awaited: Map<string, CachedPart | null> | null = null;
+  /** Whether the part of an entity is being made. */
+  #isInEntity = false;
+  #isUsed = false;
 
   constructor(options: AnswerPartsOptions) {
     this.#options = options;
   }
 
   complete(selection: number, entity: Entity, run: ProgramRun, complete: Complete): unknown {
-    const { responseCache, context, reader, session } = this.#options;
+    const { context, reader } = this.#options;
     if (!context.hasPresentRules) return complete(entity, run);
-    const key = { selection, id: entity.id, unreadable: context.seesAll ? null : unreadableOf(entity) };
+    const key = { selection, id: entity.id, variant: context.seesAll ? null : unreadableOf(entity) };
     const awaited = this.#awaited?.get(this.#nameInRun(key));
     if (awaited !== undefined) {
       // A part around this one would not record that the entity is visible.
       reader.dropPart();
-      return awaited === null ? complete(entity, run) : this.#use(awaited, run);
+      return awaited === null ? complete(entity, run) : this.#mark(this.use(awaited), run);
     }
     // Also within another part: the search for missing values skips every cached part, so the answer must not need what is in one.
-    const cached = responseCache.findPart(key, session);
-    const agrees = cached !== null && this.#agreesWith(entity, cached.decisions);
-    if (cached !== null && agrees === true) return this.#use(cached, run);
+    const cached = this.find(key);
+    const agrees = cached !== null && this.agreesWith(cached.decisions, entity);
+    if (cached !== null && agrees === true) return this.#mark(this.use(cached), run);
     if (!(run instanceof AnswerRun)) return complete(entity, run);
-    if (isPromise(agrees)) return run.wait(this.#whenDecided(key, cached, agrees).then(() => entity));
-    // A part within a part belongs to its text, and is not cached by itself.
-    if (reader.isInPart) return complete(entity, run);
-    const isWanted =
-      cached === null ? responseCache.isPartRequestedAgain(key) : ++cached.disagreements >= disagreementsMax;
-    return isWanted && this.#agreesWith(entity, noDecisions) === true
-      ? this.#make(key, run, () => complete(entity, run))
+    if (isPromise(agrees)) return run.wait(this.#whenDecided(entity, key, cached, agrees));
+    // An entity within the part of another one belongs to its text, and is not cached by itself.
+    return !this.#isInEntity && this.isWanted(key, cached) && this.agreesWith(noDecisions, entity) === true
+      ? this.#makeOfEntity(entity, key, run, complete)
       : complete(entity, run);
   }
 
-  /** Null: the client sees everything. */
+  /** Whether rules hide something from the client. */
+  get isUnderRules(): boolean {
+    return this.#graph !== null;
+  }
+
   get #graph(): RecordingGraph | null {
     const { reader } = this.#options.context;
     return reader instanceof RecordingGraph ? reader : null;
   }
 
-  /** Whether the client may read the entity of a part, and the other decisions have the same outcome for it. */
-  #agreesWith({ id, type }: Entity, decisions: readonly Decision[]): MaybePromise<boolean> {
+  /** A part that is true in this run, for those who agree with its decisions. */
+  find(key: PartKey): CachedPart | null {
+    return this.#options.responseCache.findPart(key, this.#options.session);
+  }
+
+  /** Whether the decisions have the same outcome for the client, and it may read the entity of the part. */
+  agreesWith(decisions: readonly Decision[], entity?: Entity): MaybePromise<boolean> {
     const graph = this.#graph;
     if (graph === null) return decisions.length === 0;
     const { reader } = this.#options;
     const before = reader.lookups;
     // The field that needs a failed decision reports its error.
-    const agrees = orElse(
-      () => andThen(graph.isVisible(id, type), (isVisible) => isVisible && graph.agreesWith(decisions)),
-      disagree,
-    );
+    const agrees = orElse(() => {
+      const isVisible = entity === undefined || graph.isVisible(entity.id, entity.type);
+      return andThen(isVisible, (yes) => yes && graph.agreesWith(decisions));
+    }, disagree);
     // The look-ups are repeated when the part is completed.
     if (agrees !== true) reader.charge(before - reader.lookups);
     return agrees;
   }
 
-  async #whenDecided(key: PartKey, part: CachedPart | null, agrees: Promise<boolean>): Promise<void> {
+  async #whenDecided(entity: Entity, key: PartKey, part: CachedPart | null, agrees: Promise<boolean>): Promise<Entity> {
     const name = this.#nameInRun(key);
     (this.#awaited ??= new Map()).set(name, (await agrees) ? part : null);
+    return entity;
   }
 
-  #nameInRun({ selection, id, unreadable }: PartKey): string {
-    return `${this.#options.reader.run} ${selection} ${id} ${unreadable}`;
+  #nameInRun({ selection, id, variant }: PartKey): string {
+    return `${this.#options.reader.run} ${selection} ${id} ${variant}`;
   }
 
-  #use(part: CachedPart, run: ProgramRun): string | null {
+  /** Returns its JSON. The client must agree with its decisions. */
+  use(part: CachedPart): string {
     part.disagreements = 0;
+    this.#isUsed = true;
     this.#options.reader.noteRead(part.dependencies);
     this.#graph?.adopt(part.decisions);
-    return run instanceof AnswerRun ? this.#mark(part.data, run) : null;
+    return part.data;
   }
 
-  #make({ selection, id, unreadable }: PartKey, run: ProgramRun, complete: () => unknown): unknown {
-    const { responseCache, context, reader, session } = this.#options;
+  /** Counts a miss, and returns whether the part should be cached. `other`: the cached one, with which the client does not agree. */
+  isWanted(key: PartKey, other: CachedPart | null): boolean {
+    if (other === null) return this.#options.responseCache.isPartRequestedAgain(key);
+    return ++other.disagreements >= disagreementsMax;
+  }
+
+  #makeOfEntity(entity: Entity, key: PartKey, run: ProgramRun, complete: Complete): unknown {
     const unfinished = run.unfinished.length;
-    const decisions = this.#graph?.beginPart(id) ?? noDecisions;
-    const { value, dependencies } = reader.readPart(complete);
-    // Errors, and fields that are completed later, have their paths in the whole answer. So does the mark of a field that is cut, which
-    // is set once for all parts.
-    const isWhole = run.unfinished.length === unfinished && context.partial.length === 0;
-    if (dependencies === null || value === null || !isWhole) return value;
+    const read = (): unknown => {
+      // The entity was read before the part began.
+      this.#options.reader.noteRead([dependencyOnKey({ kind: 'entity', id: entity.id })]);
+      this.#graph?.noteVisible(entity.id, entity.type);
+      return complete(entity, run);
+    };
+    this.#isInEntity = true;
+    try {
+      // Errors, and fields that are completed later, have their paths in the whole answer.
+      const { value, text } = this.make(key, read, (made) => (run.unfinished.length === unfinished ? made : null));
+      return text === null ? value : this.#mark(text, run);
+    } finally {
+      this.#isInEntity = false;
+    }
+  }
+
+  /** Reads a part and caches it. `dataOf` returns null if the value is not complete. Null as the text: it was not cached. */
+  make<Value>(
+    { selection, id, variant }: PartKey,
+    read: () => Value,
+    dataOf: (value: Value) => unknown,
+  ): { readonly value: Value; readonly text: string | null } {
+    const { responseCache, context, reader, session } = this.#options;
+    const {
+      value,
+      dependencies,
+      decisions = noDecisions,
+    }: ReadPart<Value> & { decisions?: readonly Decision[] } = this.#graph?.readPart(read, id === wholeAnswer) ??
+    reader.readPart(read);
+    const data = dataOf(value);
+    // The mark of a field that is cut is set once for the whole answer.
+    if (dependencies === null || data === null || context.partial.length > 0 || !context.hasPresentRules)
+      return { value, text: null };
     // V8 keeps a text in the pieces that it was made of, which would have to be joined for each answer.
-    const data = Buffer.from(this.textOf(value)).toString();
+    const text = Buffer.from(this.textOf(data)).toString();
     responseCache.setPart({
       selection,
       id,
-      unreadable,
-      data,
-      // The entity was read before the part began. Copies have no spare capacity.
-      dependencies: [dependencyOnKey({ kind: 'entity', id })].concat([...dependencies]),
+      variant,
+      data: text,
+      // Copies have no spare capacity.
+      dependencies: [...dependencies],
       decisions: decisions.length === 0 ? noDecisions : decisions.slice(),
       madeAt: session.index(),
       trueSince: session.index(),
       disagreements: 0,
     });
-    return this.#mark(data, run);
+    this.#isUsed = true;
+    return { value, text };
   }
 
   /** Whether the answer holds cached parts, so that it can be made again quickly. */
   get isUsed(): boolean {
-    return this.#texts.length > 0;
+    return this.#isUsed;
   }
 
   /** The data as JSON, with the parts instead of their marks. */
   textOf(data: unknown): string {
+    if (data instanceof JsonText) return data.text;
     const text = JSON.stringify(data);
     if (this.#texts.length === 0) return text;
     let [whole, copied] = ['', 0];
@@ -176,7 +222,8 @@ export class AnswerParts implements CachedParts {
     return this.#texts.length === 0 ? data : new JsonText(this.textOf(data)).toJSON();
   }
 
-  #mark(text: string, run: ProgramRun): string {
+  #mark(text: string, run: ProgramRun): string | null {
+    if (!(run instanceof AnswerRun)) return null;
     run.bytes += text.length;
     const position = this.#texts.push(text) - 1;
     return firstMarks[position] ?? `${mark}${position}`;

@@ -21,6 +21,7 @@ import { planOperation, keysFromHeader, type OperationPlan, type OperationReques
 import type { StartedProgram } from './operation-program.ts';
 import { oversized, type ProgramResult } from './program-run.ts';
 import { cachedReportText, reportOf, type ResponseReport } from './response-report.ts';
+import { SharedAnswer } from './shared-answers.ts';
 import { SlowOperations } from './slow-operations.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
 import { cacheKeyFor, type CachedResponse, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
@@ -44,6 +45,7 @@ interface Execution extends Begun {
   readonly context: OperationContext;
   readonly program: StartedProgram;
   readonly parts: AnswerParts | null;
+  readonly shared: SharedAnswer | null;
   runs: number;
   /** Null: everything was in memory so far. */
   misses: FieldMisses | null;
@@ -258,6 +260,7 @@ export class OperationExecutor {
           context,
           program,
           parts,
+          shared: parts && SharedAnswer.of(request, parts),
           runs: 0,
           misses: null,
         };
@@ -322,7 +325,7 @@ export class OperationExecutor {
 
   #runNow(execution: Execution): MaybePromise<ExecutionResult> {
     execution.runs++;
-    const { program, reader } = execution;
+    const { program, reader, shared } = execution;
     reader.beginRun({ memoryOnly: true });
     execution.context.followRules();
     const end = (result: ProgramResult | null): MaybePromise<ExecutionResult> =>
@@ -333,7 +336,8 @@ export class OperationExecutor {
     };
     let result: MaybePromise<ProgramResult | null>;
     try {
-      result = program.run(() => execution.session?.willYield());
+      const run = () => program.run(() => execution.session?.willYield());
+      result = shared === null ? run() : shared.result(execution.runs, run);
     } catch (error) {
       return failed(error);
     }

@@ -44,7 +44,6 @@ import { askingField } from '../context/asking-field.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { missed } from '../context/reader.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
 import { compileArguments, compileVariables, type Inputs, type Variables } from './compiled-inputs.ts';
@@ -52,6 +51,7 @@ import {
   answerBytesMax,
   AnswerRun,
   nulled,
+  nullIfMissed,
   objectsPerClockReading,
   oversized,
   Paused,
@@ -147,15 +147,20 @@ function conditionsIn(document: DocumentNode): readonly string[] {
   return [...names];
 }
 
-/** Numbers the selection sets whose parts are cached. */
 let lastSelection = 0;
+
+/** Numbers the selection sets whose parts are cached. */
+export function newSelection(): number {
+  return ++lastSelection;
+}
+
 /** Parts are not cached if the JSON of their variables is longer. */
 const partVariablesLengthMax = 128;
 
 /** A selection set has one number for each set of values of these variables. Null: its parts are not cached. */
 function selectionsBy(names: readonly string[]): (variables: Inputs) => number | null {
   if (names.length === 0) {
-    const selection = (lastSelection += 1);
+    const selection = newSelection();
     return () => selection;
   }
   const selections = new Map<string, number | null>();
@@ -165,7 +170,7 @@ function selectionsBy(names: readonly string[]): (variables: Inputs) => number |
     const known = selections.get(text);
     if (known === undefined && selections.size === variantsMax) selections.clear();
     // Values that differ in each request, such as the id of the client, get no number.
-    const selection = known === undefined ? null : (known ?? (lastSelection += 1));
+    const selection = known === undefined ? null : (known ?? newSelection());
     selections.set(text, selection);
     return selection;
   });
@@ -212,15 +217,11 @@ export class StartedProgram {
    */
   run(onLate: () => void = () => undefined): MaybePromise<ProgramResult | null> {
     const run = new AnswerRun(this.#parts, onLate);
-    const failed = (error: unknown): null => {
-      if (error !== missed) throw error;
-      return null;
-    };
     try {
       const result = run.result(this.#answer(run));
-      return isPromise(result) ? result.catch(failed) : result;
+      return isPromise(result) ? result.catch(nullIfMissed) : result;
     } catch (error) {
-      return failed(error);
+      return nullIfMissed(error);
     }
   }
 

@@ -119,6 +119,11 @@ export interface ProgramResult {
   readonly errorsLeftOut: number;
 }
 
+export function nullIfMissed(error: unknown): null {
+  if (error !== missed) throw error;
+  return null;
+}
+
 /** Makes the answer from memory, or ends with `missed`. */
 export class AnswerRun extends ProgramRun {
   readonly #onLate: () => void;

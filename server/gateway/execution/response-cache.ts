@@ -92,12 +92,15 @@ export interface CachedResponse extends CachedText {
   readonly benefit: CacheBenefit;
 }
 
+/** In place of the id of a part that is a whole answer (`shared-answers.ts`). No entity has it. */
+export const wholeAnswer = 0 as EntityId;
+
 export interface PartKey {
   /** Identifies the selection set. */
   readonly selection: number;
   readonly id: EntityId;
-  /** The properties of the entity that are hidden from the client. Null: no rules hide anything from it. */
-  readonly unreadable: string | null;
+  /** The properties of the entity that are hidden from the client, or the variables of an answer. Null: no rules hide anything from the client. */
+  readonly variant: string | null;
 }
 
 export interface CachedPart extends CachedText, PartKey {
@@ -110,13 +113,16 @@ export interface CachedPart extends CachedText, PartKey {
 }
 
 /** A number is found much faster than a new text. Parts with the same one replace each other. */
-function hashOfPart({ selection, id, unreadable }: PartKey): number {
-  const seed = mix(selection) ^ (unreadable === null ? 0 : hashOfText(unreadable));
+function hashOfPart({ selection, id, variant }: PartKey): number {
+  const seed = mix(selection) ^ (variant === null ? 0 : hashOfText(variant));
   return mix(mix(seed ^ id) ^ (id / 2 ** 32));
 }
 
 function bytesOf(cached: CachedResponse | CachedPart, key: string | number): number {
-  const more = 'decisions' in cached ? cached.decisions.reduce((sum, { bytes }) => sum + bytes, 0) : String(key).length;
+  const more =
+    'decisions' in cached
+      ? cached.decisions.reduce((sum, { bytes }) => sum + bytes, cached.variant?.length ?? 0)
+      : String(key).length;
   return bytesOfEach + cached.data.length + 8 * cached.dependencies.length + more;
 }
 
@@ -130,7 +136,7 @@ const largestShare = 1 / 64;
  * touches one of its dependencies (`server/graph/dependencies.ts`). So it is the same as if the query were executed now.
  */
 export class ResponseCache {
-  readonly benefitOf = oncePer((_operation: CompiledOperation) => new CacheBenefit());
+  readonly benefitOf = oncePer((_operation: CompiledOperation) => new CacheBenefit(responsesPerHit));
   /** Null: there is no memory for any. */
   readonly #entries: LRUCache<string | number, CachedResponse | CachedPart> | null;
   readonly #seen = new SeenRequests();
@@ -212,7 +218,7 @@ export class ResponseCache {
     const slot = hashOfPart(key);
     const part = this.#entries?.get(slot);
     if (part === undefined || !('decisions' in part)) return null;
-    if (part.id !== key.id || part.selection !== key.selection || part.unreadable !== key.unreadable) return null;
+    if (part.id !== key.id || part.selection !== key.selection || part.variant !== key.variant) return null;
     const index = session.index();
     return index >= part.madeAt && (index <= part.trueSince || this.#isUntouched(slot, part, session)) ? part : null;
   }
@@ -225,7 +231,7 @@ export class ResponseCache {
     if (session !== null) {
       session.beginRun();
       if (!this.#isUntouched(cacheKey, answer, session)) {
-        answer.benefit.onOutdated();
+        answer.benefit.onWasted();
         return false;
       }
     }
@@ -258,15 +264,20 @@ const sampleEvery = 16;
  * Whether it pays to cache the responses of one operation. It does not for a busy page under rules: each person has their own response, which
  * is outdated before they ask again.
  */
-class CacheBenefit {
+export class CacheBenefit {
+  readonly #paidPerHit: number;
   #wasted = 0;
   #skipped = 0;
 
-  onHit(): void {
-    this.#wasted = Math.max(0, this.#wasted - responsesPerHit);
+  constructor(paidPerHit: number) {
+    this.#paidPerHit = paidPerHit;
   }
 
-  onOutdated(): void {
+  onHit(): void {
+    this.#wasted = Math.max(0, this.#wasted - this.#paidPerHit);
+  }
+
+  onWasted(): void {
     this.#wasted = Math.min(2 * wastedMax, this.#wasted + 1);
   }
 

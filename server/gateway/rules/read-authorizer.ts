@@ -9,7 +9,7 @@ import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { changesDuringDeletion, deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { namedIds, not } from '#server/graph/rules/logic.ts';
-import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { allOf, andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
@@ -78,7 +78,7 @@ export class ReadAuthorizer {
 
   /** Met by the entities at which the rule gives the client its right. */
   #conditionsOf(stated: Rule): MaybePromise<Conditions> {
-    return this.#ofRules.get(stated, () => perform(this.#translate(stated)));
+    return this.#ofRules.known(stated) ?? this.#ofRules.set(stated, perform(this.#translate(stated)));
   }
 
   *#translate(stated: Rule): Waiting<Conditions> {
@@ -89,6 +89,12 @@ export class ReadAuthorizer {
   /** Whether the client may read all entities of these types. */
   seesAll(types: string): MaybePromise<boolean> {
     return this.#rights.isOpen(types) || andThen(this.inForce(this.#rights.ruleOf(types)), isOpen);
+  }
+
+  /** Whether the client may read all entities of the type that are granted to everybody. A denial or a deletion under way may hide some. */
+  seesPublic(type: EntityType): MaybePromise<boolean> {
+    const stated = this.#rights.ruleOf(type);
+    return andThen(this.inForce(stated), ({ grants, denials }) => grants === stated.grants && denials.length === 0);
   }
 
   /** False: the client may read no entity of the type, so none needs to be checked. */
@@ -147,7 +153,7 @@ export class ReadAuthorizer {
    */
   inForce(stated: Rule): MaybePromise<Rule> {
     if (stated.denials.length === 0 && !changesDuringDeletion(this.#options.declarations, stated)) return stated;
-    return this.#inForce.get(stated, () => perform(this.#adapt(stated)));
+    return this.#inForce.known(stated) ?? this.#inForce.set(stated, perform(this.#adapt(stated)));
   }
 
   *#adapt(stated: Rule): Waiting<Rule> {
@@ -181,7 +187,7 @@ export class ReadAuthorizer {
 
   /** What the rules mean for this client. */
   conditions(): MaybePromise<RuleConditions> {
-    return this.#conditions.get(null, () => perform(this.#findConditions()));
+    return this.#conditions.known(null) ?? this.#conditions.set(null, perform(this.#findConditions()));
   }
 
   *#findConditions(): Waiting<RuleConditions> {

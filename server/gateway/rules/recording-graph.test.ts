@@ -1,6 +1,7 @@
 // Goal: people share the cached parts of answers, and each still gets exactly their own answer. Method: while rights change at random, people, a
 // visitor and an operator ask the same queries with and without parts. Each query has one kind of decision, so that no other one covers for it.
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { SharedAnswer } from '../execution/shared-answers.ts';
 import { ask, forum, logins, queries, randomHistory } from '../testing/changing-rights.ts';
 import { stopClock } from '../testing/stopped-clock.ts';
 import { RecordingGraph } from './recording-graph.ts';
@@ -23,6 +24,11 @@ async function differing(seed: number, changes: number): Promise<ReadonlySet<str
 }
 
 stopClock();
+// A whole answer would cover for its parts.
+beforeEach(() => {
+  const of = vi.spyOn(SharedAnswer, 'of').mockReturnValue(null);
+  return () => of.mockRestore();
+});
 
 test('shared parts give everybody their own answer, however rights change', async () => {
   expect(await differing(1, 42)).toEqual(new Set());

@@ -6,18 +6,21 @@
  * keeps the part from being cached, since it goes through a `RunMemo`.
  */
 import type { CacheKey, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
+import { isOneOf } from '#server/graph/declarations.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import type { Association } from '#server/graph/entity.ts';
-import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
-import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { Conditions, IndexedQuery } from '#server/graph/query/indexed-query.ts';
+import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
-import type { Reader } from '../context/reader.ts';
+import type { Reader, ReadPart } from '../context/reader.ts';
+import { PublicEntities } from './public-entities.ts';
 import type { AuthorizerOptions, VisibleEntity } from './read-authorizer.ts';
 import { RecordingAuthorizer, type OnVerdicts } from './verdicts.ts';
 import { unreadableOf } from './visible-entities.ts';
-import { VisibleGraph } from './visible-graph.ts';
+import { VisibleGraph, type PagePlan } from './visible-graph.ts';
 
 /** All that may differ between clients about a value. */
 type Outcome = boolean | number | string | readonly number[];
@@ -35,6 +38,14 @@ export interface Decision extends Question<unknown> {
   readonly bytes: number;
 }
 
+interface RecordedPart {
+  readonly decisions: Decision[];
+  /** The entities that the decisions show to be visible, if they have one of these types. */
+  readonly visible: Map<EntityId, string>;
+  /** Only for a whole answer. It may read more than the client's own check, and a part of an entity would miss that in every run. */
+  readonly public: PublicEntities | null;
+}
+
 type EdgeName = Pick<Association, 'from' | 'type' | 'to'>;
 
 /** The memory of a decision with small arguments, without its outcome. */
@@ -50,6 +61,10 @@ const questions = {
   entity: (id: EntityId): Question<VisibleEntity | null> => ({ ask: (graph) => graph.entity(id), outcomeOf: shownOf }),
   isVisible: (id: EntityId, types: string): Question<boolean> => ({
     ask: (graph) => graph.isVisible(id, types),
+    outcomeOf: itself,
+  }),
+  isPublicVisible: (id: EntityId, type: EntityType): Question<boolean> => ({
+    ask: (graph) => graph.isPublicVisible(id, type),
     outcomeOf: itself,
   }),
   sees: (edge: EdgeName): Question<boolean> => ({ ask: (graph) => graph.sees(edge), outcomeOf: itself }),
@@ -70,6 +85,16 @@ const questions = {
     outcomeOf: JSON.stringify,
     bytes: bytesOf(where),
   }),
+  planOf: (query: IndexedQuery | FindQuery): Question<PagePlan> => ({
+    ask: (graph) => graph.planOf(query),
+    outcomeOf: itself,
+    bytes: bytesOf(query),
+  }),
+  withRules: (query: IndexedQuery | FindQuery): Question<StoreResult> => ({
+    ask: (graph) => graph.withRules(query),
+    outcomeOf: JSON.stringify,
+    bytes: bytesOf(query),
+  }),
   query: (query: StoreQuery): Question<StoreResult> => ({
     ask: (graph) => graph.query(query),
     outcomeOf: JSON.stringify,
@@ -81,20 +106,41 @@ const questions = {
 export class RecordingGraph extends VisibleGraph {
   readonly #reader: Reader;
   readonly #rights: ReadRights;
-  #decisions: Decision[] = [];
-  /** The entities that the recorded decisions show to be visible. */
-  #visible: Set<EntityId> | null = null;
+  readonly #options: AuthorizerOptions;
+  #part: RecordedPart | null = null;
 
   constructor(options: AuthorizerOptions<Reader>, onVerdicts?: OnVerdicts) {
     super(options, onVerdicts && new RecordingAuthorizer(options, onVerdicts));
+    this.#options = options;
     this.#reader = options.reader;
     this.#rights = rightsOf(options.declarations);
   }
 
-  /** Call it before the part of an entity that is visible. Returns the list to which its other decisions are added. */
-  beginPart(id: EntityId): readonly Decision[] {
-    this.#visible = new Set<EntityId>().add(id);
-    return (this.#decisions = []);
+  /** As `Reader.readPart`, and also returns the decisions. */
+  readPart<Value>(
+    read: () => Value,
+    isWholeAnswer: boolean,
+  ): ReadPart<Value> & { readonly decisions: readonly Decision[] } {
+    const outer = this.#part;
+    const decisions: Decision[] = [];
+    this.#part = { decisions, visible: new Map(), public: isWholeAnswer ? new PublicEntities(this.#options) : null };
+    try {
+      const { value, dependencies } = this.#reader.readPart(read);
+      return { value, dependencies, decisions };
+    } finally {
+      this.#part = outer;
+      this.adopt(decisions);
+    }
+  }
+
+  /** Everybody who gets the present part may read this entity, if it has one of the types. So that is not recorded again. */
+  noteVisible(id: EntityId, types: string): void {
+    this.#part?.visible.set(id, types);
+  }
+
+  #isKnownVisible(id: EntityId, types: string): boolean {
+    const known = this.#part?.visible.get(id);
+    return (known !== undefined && isOneOf(known, types)) || this.#rights.isOpen(types);
   }
 
   /**
@@ -121,30 +167,34 @@ export class RecordingGraph extends VisibleGraph {
 
   /** The decisions of a cached part are also those of the part around it. */
   adopt(decisions: readonly Decision[]): void {
-    if (this.#reader.isInPart) for (const decision of decisions) this.#decisions.push(decision);
+    if (this.#reader.isInPart) for (const decision of decisions) this.#part?.decisions.push(decision);
   }
 
   override entity(id: EntityId): MaybePromise<VisibleEntity | null> {
     if (!this.#reader.isInPart) return super.entity(id);
     const entity = this.#recorded(questions.entity(id), { kind: 'entity', id });
     if (entity === null || isPromise(entity)) return entity;
-    const isKnown = this.#rights.isOpen(entity.type) || this.#visible?.has(id) === true;
-    if (isKnown && this.#rights.guardedOf(entity.type) === undefined) this.#decisions.pop();
-    this.#visible?.add(id);
+    const isKnown = this.#isKnownVisible(id, entity.type);
+    if (isKnown && this.#rights.guardedOf(entity.type) === undefined) this.#part?.decisions.pop();
+    this.noteVisible(id, entity.type);
     return entity;
   }
 
   override isVisible(id: EntityId, types: string): MaybePromise<boolean> {
     if (!this.#reader.isInPart) return super.isVisible(id, types);
-    if (this.#rights.isOpen(types) || this.#visible?.has(id) === true) return true;
-    const isVisible = this.#recorded(questions.isVisible(id, types));
-    if (isVisible === true) this.#visible?.add(id);
+    if (this.#isKnownVisible(id, types)) return true;
+    const question = this.#part?.public?.has(id, types) === true ? questions.isPublicVisible : questions.isVisible;
+    const isVisible = this.#recorded(question(id, types));
+    if (isVisible === true) this.noteVisible(id, types);
     return isVisible;
   }
 
   override sees(edge: EdgeName): MaybePromise<boolean> {
+    if (!this.#reader.isInPart) return super.sees(edge);
     const { from, type, to } = edge;
-    return this.#reader.isInPart ? this.#recorded(questions.sees({ from, type, to })) : super.sees(edge);
+    const isVisible = this.#recorded(questions.sees({ from, type, to }));
+    if (isVisible === true) this.noteVisible(to, this.#rights.listOf(type).toType);
+    return isVisible;
   }
 
   override allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
@@ -164,8 +214,18 @@ export class RecordingGraph extends VisibleGraph {
     return this.#recorded(questions.list(from, type, length), { kind: 'list', from, type, length });
   }
 
+  /** A page of a type is read within the part, so that the next client repeats only the decisions about its entities. */
   override query(query: StoreQuery): MaybePromise<StoreResult> {
-    return this.#reader.isInPart ? this.#recorded(questions.query(query)) : super.query(query);
+    const isOneDecision = this.#reader.isInPart && !isPageOfType(query);
+    return isOneDecision ? this.#recorded(questions.query(query)) : super.query(query);
+  }
+
+  override planOf(query: IndexedQuery | FindQuery): MaybePromise<PagePlan> {
+    return this.#reader.isInPart ? this.#recorded(questions.planOf(query)) : super.planOf(query);
+  }
+
+  override withRules(query: IndexedQuery | FindQuery): MaybePromise<StoreResult> {
+    return this.#reader.isInPart ? this.#recorded(questions.withRules(query)) : super.withRules(query);
   }
 
   /** Of a list whose entries have no rules, only the owner is decided on. */
@@ -179,13 +239,17 @@ export class RecordingGraph extends VisibleGraph {
     try {
       const value = this.#reader.outsidePart(() => question.ask(this));
       if (isPromise(value)) this.#reader.dropPart();
-      else this.#decisions.push(decisionOf(question, question.outcomeOf(value)));
+      else this.#part?.decisions.push(decisionOf(question, question.outcomeOf(value)));
       return value;
     } catch (error) {
       this.#reader.dropPart();
       throw error;
     }
   }
+}
+
+function isPageOfType(query: StoreQuery): boolean {
+  return query.kind === 'indexed' ? query.within === null : query.kind === 'entities-of-type' || query.kind === 'find';
 }
 
 function decisionOf(question: Question<unknown>, outcome: Outcome): Decision {

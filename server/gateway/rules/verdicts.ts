@@ -77,6 +77,10 @@ export class RecordingAuthorizer implements Authorizer {
     return this.#recorded(`seesAll ${types}`, () => this.#authorizer.seesAll(types));
   }
 
+  seesPublic(type: string): MaybePromise<boolean> {
+    return this.#recorded(`seesPublic ${type}`, () => this.#authorizer.seesPublic(type));
+  }
+
   maySeeSome(types: string): MaybePromise<boolean> {
     return this.#recorded(`maySeeSome ${types}`, () => this.#authorizer.maySeeSome(types));
   }

@@ -47,7 +47,15 @@ export class VisibleEntities {
     return this.#allowed.known(id) === types || this.#decisions.known(id);
   }
 
-  mayRead({ id, type }: Entity): MaybePromise<boolean> {
+  /** The entity as the client sees it. */
+  readonly visible = (entity: Entity | null): MaybePromise<VisibleEntity | null> => {
+    if (entity === null) return null;
+    const mayRead = this.#mayRead(entity);
+    const guarded = this.#rights.guardedOf(entity.type);
+    return mayRead === true && guarded === undefined ? entity : this.#readableIf(mayRead, entity, guarded);
+  };
+
+  #mayRead({ id, type }: Entity): MaybePromise<boolean> {
     const rule = this.#rights.ruleOf(type);
     return isOpen(rule) || (this.known(id, type) ?? this.#decisions.set(id, this.#decide(id, type, rule)));
   }
@@ -74,10 +82,17 @@ export class VisibleEntities {
     else this.#reader.dropPart();
   }
 
+  /** Apart from `visible`, where its closure would take memory for every entity. */
+  #readableIf(
+    mayRead: MaybePromise<boolean>,
+    entity: Entity,
+    guarded: readonly GuardedProperty[] | undefined,
+  ): MaybePromise<VisibleEntity | null> {
+    return andThen(mayRead, (yes) => (yes ? (guarded ? this.#withoutHidden(entity, guarded) : entity) : null));
+  }
+
   /** The entity without the properties that the client may not read. */
-  readable(entity: Entity): MaybePromise<VisibleEntity> {
-    const guarded = this.#rights.guardedOf(entity.type);
-    if (guarded === undefined) return entity;
+  #withoutHidden(entity: Entity, guarded: readonly GuardedProperty[]): MaybePromise<VisibleEntity> {
     return this.#readable.get(entity.id, () =>
       andThen(allOf(guarded.map(({ rule }) => this.#authorizer.allows(rule, entity.id))), (isAllowed) =>
         without(

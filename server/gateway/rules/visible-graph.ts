@@ -16,15 +16,7 @@ import type { FindQuery } from '#server/graph/query/word-search.ts';
 import { isOpen, noRule, type Rule } from '#server/graph/rules/access-rules.ts';
 import { leafConditions } from '#server/graph/rules/logic.ts';
 import { rightsOf, type ReadRights } from '#server/graph/rules/read-rights.ts';
-import {
-  allOf,
-  andThen,
-  isPromise,
-  perform,
-  waitFor,
-  type MaybePromise,
-  type Waiting,
-} from '../context/maybe-promise.ts';
+import { allOf, andThen, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import type { GraphReader } from '../context/reader.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import { checkedMax, firstVisible, longList } from './first-visible.ts';
@@ -53,6 +45,9 @@ const emptyPrefix: ListPrefix = { edges: [], complete: true };
 
 type QueryOf<Kind extends StoreQuery['kind']> = Extract<StoreQuery, { readonly kind: Kind }>;
 type PageQuery = QueryOf<'entities-of-type' | 'search' | 'find' | 'indexed'>;
+
+/** How a page is found: without any check, by checking the head of its list, or with the rules as further conditions. */
+export type PagePlan = 'unchecked' | 'head' | 'with-rules';
 
 /** A list whose owner the client may read. */
 interface List extends IndexedList {
@@ -90,8 +85,7 @@ export class VisibleGraph implements GraphReader {
   }
 
   entity(id: EntityId): MaybePromise<VisibleEntity | null> {
-    const found = this.#reader.entity(id);
-    return isPromise(found) ? andThen(found, (entity) => this.#visible(entity)) : this.#visible(found);
+    return andThen(this.#reader.entity(id), this.#entities.visible);
   }
 
   /** A property that the client may not read finds nothing. */
@@ -349,14 +343,29 @@ export class VisibleGraph implements GraphReader {
    * associations that the rules name. `indexed`: the same query in a form that takes conditions. `list`: the one that it is within.
    */
   *#page(query: PageQuery, indexed: IndexedQuery | FindQuery, list?: List): Waiting<StoreResult> {
+    const plan = yield* waitFor(this.planOf(indexed));
+    if (plan === 'unchecked') return yield* waitFor(this.#reader.query(query));
+    const page = plan === 'head' ? yield* this.#fromHead(query, list) : null;
+    return page ?? (yield* waitFor(this.withRules(indexed)));
+  }
+
+  planOf(query: IndexedQuery | FindQuery): MaybePromise<PagePlan> {
+    return perform(this.#planOf(query));
+  }
+
+  *#planOf(query: IndexedQuery | FindQuery): Waiting<PagePlan> {
     const seesAll = yield* waitFor(this.#authorizer.seesAll(query.type));
-    const isPlain = yield* this.#queries.isPlain(indexed);
-    if (seesAll && isPlain) return yield* waitFor(this.#reader.query(query));
+    const isPlain = yield* this.#queries.isPlain(query);
+    if (seesAll && isPlain) return 'unchecked';
     const maySeeSome = yield* waitFor(this.#authorizer.maySeeSome(query.type));
     // The order of a search for several words would depend on hidden entities.
-    const hasWords = 'text' in indexed && queryWords(indexed.text, indexed).length > 1;
-    const page = maySeeSome && isPlain && !hasWords ? yield* this.#fromHead(query, list) : null;
-    return page ?? (yield* this.#queries.answer(indexed));
+    const hasWords = 'text' in query && queryWords(query.text, query).length > 1;
+    return maySeeSome && isPlain && !hasWords ? 'head' : 'with-rules';
+  }
+
+  /** The result of a query to whose conditions the rules are added. */
+  withRules(query: IndexedQuery | FindQuery): MaybePromise<StoreResult> {
+    return perform(this.#queries.answer(query));
   }
 
   /**
@@ -445,15 +454,17 @@ export class VisibleGraph implements GraphReader {
   /** `types`: there are several if the exact one is unknown. The rules then follow from the entity. */
   isVisible(id: EntityId, types: string): MaybePromise<boolean> {
     if (this.#rights.isOpen(types)) return true;
-    return this.#entities.known(id, types) ?? andThen(this.entity(id), (entity) => entity !== null);
+    return this.#entities.known(id, types) ?? andThen(this.entity(id), exists);
   }
 
-  #visible(entity: Entity | null): MaybePromise<VisibleEntity | null> {
-    if (entity === null) return null;
-    const isVisible = this.#entities.mayRead(entity);
-    if (isPromise(isVisible)) return andThen(isVisible, (yes) => (yes ? this.#entities.readable(entity) : null));
-    return isVisible ? this.#entities.readable(entity) : null;
+  /** The same for an entity that exists, has this type, and is granted to everybody. It is only read if a denial may concern the client. */
+  isPublicVisible(id: EntityId, type: EntityType): MaybePromise<boolean> {
+    return andThen(this.#authorizer.seesPublic(type), (seesAll) => seesAll || this.isVisible(id, type));
   }
+}
+
+function exists(entity: Entity | null): boolean {
+  return entity !== null;
 }
 
 /** About how many look-ups it takes to decide conditions for one entity. A list that is searched counts as ten entries. */

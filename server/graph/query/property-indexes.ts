@@ -40,6 +40,7 @@ const positionDigits = 6;
 /** Stands for a missing value, and sorts before all values. */
 export const absentValue = '0';
 const present = '1';
+const [falseValue, trueValue] = [`${present}0`, `${present}1`];
 /** Sorts after every character that follows in an index value. */
 export const lastCharacter = '\u{10ffff}';
 
@@ -150,7 +151,7 @@ export function indexValue({ kind, defaultValue }: PropertyDeclaration, value: J
   if (stored === null) return absentValue;
   switch (kind) {
     case 'Boolean':
-      return `${present}${stored === true ? 1 : 0}`;
+      return stored === true ? trueValue : falseValue;
     case 'Int':
     case 'Float':
       return numberValue(Number(stored));

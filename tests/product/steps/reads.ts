@@ -201,7 +201,8 @@ async function readAround(
     const result = await run.ask(who, afterList(queryRequest(run.app, query), after, first));
     run.compare(result, who, (view) => view.answer(query));
   };
-  for (const first of [50, 51, 52]) await read(first);
+  // The repeated request is also cached as a whole, for all people.
+  for (const first of [50, 51, 52, 54, 54]) await read(first);
   await change();
   await read(53);
   if (!run.app.hasRules) return;

@@ -1,0 +1,102 @@
+// Goal: people share whole answers, and each still gets exactly their own. Method: while rights change at random, everybody asks a gateway that caches
+// every answer, and one that caches none.
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { PublicEntities } from '../rules/public-entities.ts';
+import { ReadAuthorizer } from '../rules/read-authorizer.ts';
+import { ask, forum, logins, queries as withParts, randomHistory } from '../testing/changing-rights.ts';
+import { stopClock } from '../testing/stopped-clock.ts';
+import type { TestGateway } from '../testing/test-gateway.ts';
+import { CacheBenefit, wholeAnswer } from './response-cache.ts';
+
+const best = '{ notes(orderBy: { stars: DESC }, first: 2) { nodes { id } pageInfo { hasNextPage } } }';
+const queries = [
+  best,
+  '{ notes { nodes { id } } }',
+  '{ notes { totalCount } }',
+  '{ notes(where: { author: { phone: { gte: "0" } } }) { nodes { id } } }',
+  '{ notes(where: { author: { id: { isMe: true } } }) { nodes { id } } }',
+  '{ people(orderBy: { phone: ASC }) { nodes { login } } }',
+  '{ person(login: "bob") { phone } }',
+  '{ person(login: "bob") { news { nodes { stars author { phone } } } } }',
+  '{ clubs { nodes { members(where: { id: { isMe: true } }) { nodes { login } } } } }',
+];
+
+/** The queries to which somebody got a wrong answer. */
+async function differing(asked: readonly string[]): Promise<ReadonlySet<string>> {
+  vi.spyOn(CacheBenefit.prototype, 'admits').mockReturnValue(true);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const graph = await forum();
+  const { any, changeAt } = randomHistory(graph, 3);
+  const found = new Set<string>();
+  for (let step = 0; step < 30; step++) {
+    await changeAt(step);
+    for (const query of [...asked, ...asked, ...asked]) {
+      const subject = any([...logins, null]);
+      const answers = [await ask(graph.alone, subject, query), await ask(graph.shared, subject, query)];
+      if (JSON.stringify(answers[0]) !== JSON.stringify(answers[1])) found.add(query);
+    }
+  }
+  return found;
+}
+
+/** From now on, who gets the answer of somebody else gets `{ isShared: true }`. */
+function markShared({ responseCache }: TestGateway): void {
+  const setPart = responseCache.setPart.bind(responseCache);
+  responseCache.setPart = (part) => setPart(part.id === wholeAnswer ? { ...part, data: '{"isShared":true}' } : part);
+}
+
+stopClock();
+
+test('everybody gets their own answer, however rights change', async () => {
+  expect(await differing([...queries, ...withParts])).toEqual(new Set());
+});
+
+test.each([
+  ['a private entity counts as public', () => vi.spyOn(PublicEntities.prototype, 'has').mockReturnValue(true)],
+  ['denials are skipped', () => vi.spyOn(ReadAuthorizer.prototype, 'seesPublic').mockReturnValue(true)],
+])('the comparison notices if %s', async (_, plant) => {
+  plant();
+  expect(await differing([best])).toEqual(new Set([best]));
+});
+
+test('a public page is shared without reading its entities, until one is blocked or turns private', async () => {
+  const { shared, change, people, clubs } = await forum();
+  const query = '{ notes(where: { stars: { eq: 0 } }) { nodes { stars } } }';
+  markShared(shared);
+  for (let times = 0; times < 3; times++) await ask(shared, 'bob', query);
+  const allows = vi.spyOn(ReadAuthorizer.prototype, 'allows');
+  onTestFinished(() => allows.mockRestore());
+  for (const subject of ['ada', 'cyd', null]) expect(await ask(shared, subject, query)).toEqual({ isShared: true });
+  expect(allows).not.toHaveBeenCalled();
+  expect(await ask(shared, undefined, query)).toEqual({ notes: { nodes: [{ stars: 0 }] } });
+
+  await change({ addAssociation: { from: people[2], type: 'bars', to: people[0] } });
+  expect(await ask(shared, 'cyd', query)).toEqual({ notes: { nodes: [] } });
+  expect(await ask(shared, null, query)).toEqual({ isShared: true });
+  await change({ updateClub: { id: clubs[0], isOpen: false } });
+  expect(await ask(shared, null, query)).toEqual({ notes: { nodes: [] } });
+});
+
+test('only requests with the same variables share an answer', async () => {
+  const { shared } = await forum();
+  const askFor = (login: string) =>
+    Object.assign(shared, { subject: 'ada' }).data('query ($login: String!) { person(login: $login) { login } }', {
+      login,
+    });
+  markShared(shared);
+  for (let times = 0; times < 3; times++) await askFor('bob');
+  expect([await askFor('bob'), await askFor('cyd')]).toEqual([{ isShared: true }, { person: { login: 'cyd' } }]);
+});
+
+test('few answers are cached of a query whose answers nobody uses', async () => {
+  const { shared } = await forum();
+  const setPart = vi.spyOn(shared.responseCache, 'setPart');
+  shared.subject = 'ada';
+  for (let first = 1; first <= 300; first++)
+    for (let times = 0; times < 2; times++)
+      await shared.data('query ($first: Int) { person(login: "ada") { clubs(first: $first) { totalCount } } }', {
+        first,
+      });
+  expect(setPart.mock.calls.length).toBeGreaterThan(50);
+  expect(setPart.mock.calls.length).toBeLessThan(100);
+});
