@@ -1,11 +1,9 @@
 import { bound } from '#server/graph/bound.ts';
-import { isOneOf } from '#server/graph/declarations.ts';
 import type { Dependency, OnDependency } from '#server/graph/dependencies.ts';
-import type { Association, Entity } from '#server/graph/entity.ts';
 import type { EntityId, EntityType, LogIndex } from '#server/graph/identifiers.ts';
 import type { IndexedList } from '#server/graph/query/indexed-query.ts';
-import { listName, OrderedIndex, stepsFor, type IndexDefinition } from './ordered-index.ts';
-import { rangeOfKey, SortedRows } from './sorted-rows.ts';
+import { Memberships } from './memberships.ts';
+import { listName, OrderedIndex, type IndexDefinition } from './ordered-index.ts';
 
 /** Of one type, or of one list. Each makes every change of its entities a few microseconds more expensive. */
 const indexesMax = bound(24, { small: 3 });
@@ -24,11 +22,10 @@ export class CachedIndexes {
   readonly #bytesMax: number;
   /** In the order in which eviction looks at them. */
   readonly #byName = new Map<string, OrderedIndex>();
-  readonly #bySerial = new Map<number, OrderedIndex>();
+  readonly #held = new Set<OrderedIndex>();
   /** By the name of their type or their list. */
   readonly #byOwner = new Map<string, readonly OrderedIndex[]>();
-  /** Which indexes of lists hold an entity: its id is the key, and their serial the id. */
-  #members = new SortedRows<number>(0);
+  #members = new Memberships<OrderedIndex>();
   /** For indexes that are not held: how many of their rows misses have not paid for yet. */
   readonly #costs = new Map<string, number>();
   readonly #dropped = new Set<Dependency>();
@@ -56,7 +53,7 @@ export class CachedIndexes {
   }
 
   holds(index: OrderedIndex): boolean {
-    return this.#bySerial.has(index.serial);
+    return this.#held.has(index);
   }
 
   ofType(type: EntityType): readonly OrderedIndex[] {
@@ -68,13 +65,12 @@ export class CachedIndexes {
   }
 
   /** The indexes of the lists that an entity is in. */
-  listing(id: EntityId): readonly OrderedIndex[] {
-    if (this.#members.size === 0) return none;
-    return [...this.#members.within(rangeOfKey(id))].flatMap((row) => this.#bySerial.get(row.id) ?? []);
+  listing(id: EntityId): Iterable<OrderedIndex> {
+    return this.#members.of(id);
   }
 
   isListed(index: OrderedIndex, id: EntityId): boolean {
-    return this.#members.has({ key: id, id: index.serial });
+    return this.#members.has(id, index);
   }
 
   /**
@@ -100,19 +96,15 @@ export class CachedIndexes {
     }
     const index = new OrderedIndex(definition, ++this.#lastSerial);
     this.#byName.set(definition.name, index);
-    this.#bySerial.set(index.serial, index);
+    this.#held.add(index);
     this.#byOwner.set(owner, [...(this.#byOwner.get(owner) ?? none), index]);
     this.#rowBytes += index.bytes;
     return index;
   }
 
-  /** Gives an index that is being built the present state of an entity, unless an entry has done so. Returns the steps that this took. */
-  put(index: OrderedIndex, id: EntityId, entity: Entity | null, edge: Association | null): number {
-    if (index.changed.has(id)) return 1;
-    const { shape } = index.definition;
-    const after = entity !== null && isOneOf(shape.type, entity.type) ? shape.keysOf(shape.valuesOf(entity, edge)) : [];
-    this.change(index, id, { before: [], after, isListed: true });
-    return stepsFor(entity) + after.length;
+  /** Adds keys of an entity to an index that is being built, unless an entry has changed the entity since the build began. */
+  put(index: OrderedIndex, id: EntityId, keys: readonly string[]): void {
+    if (!index.changed.has(id)) this.change(index, id, { before: [], after: keys, isListed: true });
   }
 
   /** `last`: for a head that more entities follow, its last one. */
@@ -138,8 +130,7 @@ export class CachedIndexes {
     if (!this.holds(index)) return;
     this.#resizing(index, () => index.change(id, before, after, touch));
     if (index.definition.scope.kind === 'list') {
-      if (isListed) this.#members.add({ key: id, id: index.serial });
-      else this.#members.delete({ key: id, id: index.serial });
+      this.#members.set(id, index, isListed);
       if (isListed && after.length === 0) index.rowless.add(id);
       else index.rowless.delete(id);
     }
@@ -148,7 +139,7 @@ export class CachedIndexes {
 
   /** `cost`: in rows, see `admits`. */
   drop(index: OrderedIndex, cost = index.size): void {
-    if (!this.#bySerial.delete(index.serial)) return;
+    if (!this.#held.delete(index)) return;
     const { definition } = index;
     const owner = ownerOf(definition);
     const others = (this.#byOwner.get(owner) ?? none).filter((other) => other !== index);
@@ -159,7 +150,7 @@ export class CachedIndexes {
     this.#dropped.add(index.dependency);
     this.#setCost(definition.name, cost);
     if (definition.scope.kind === 'list')
-      for (const id of [...index.ids(), ...index.rowless]) this.#members.delete({ key: id, id: index.serial });
+      for (const id of [...index.ids(), ...index.rowless]) this.#members.set(id, index, false);
   }
 
   /** Evicts by the clock algorithm: an index that was read gets a second chance. */
@@ -183,8 +174,8 @@ export class CachedIndexes {
   /** For entries that are not applied. Such entries touch every dependency. */
   clear(): void {
     if (this.size === 0) return;
-    for (const map of [this.#byName, this.#bySerial, this.#byOwner, this.#costs]) map.clear();
-    this.#members = new SortedRows<number>(0);
+    for (const map of [this.#byName, this.#held, this.#byOwner, this.#costs]) map.clear();
+    this.#members = new Memberships();
     this.#rowBytes = 0;
   }
 

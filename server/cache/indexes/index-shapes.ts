@@ -1,3 +1,4 @@
+import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association, Entity, JsonValue } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import type { AssociationType } from '#server/graph/identifiers.ts';
@@ -6,7 +7,7 @@ import { declaredIndex, edgeTime, valueForm, valueOfEntity } from '#server/graph
 import type { IndexDeclarations } from '#server/graph/query/property-indexes.ts';
 import { searchedTexts, wordsAndParts, type SearchedType } from '#server/graph/query/word-search.ts';
 import { valueIn } from '#server/graph/schema-names.ts';
-import { sortKey } from './sort-keys.ts';
+import { sortKey, wordKey } from './sort-keys.ts';
 
 export type IndexedValues = readonly (JsonValue | undefined)[];
 
@@ -24,6 +25,11 @@ export interface IndexShape {
   /** All that the keys depend on. Most changes of an entity leave these values as they are. */
   valuesOf(entity: Entity, edge: Association | null): IndexedValues;
   keysOf(values: IndexedValues): readonly string[];
+}
+
+/** None if the entity is gone or of another type. */
+export function keysIn(shape: IndexShape, entity: Entity | null, edge: Association | null): readonly string[] {
+  return entity !== null && isOneOf(shape.type, entity.type) ? shape.keysOf(shape.valuesOf(entity, edge)) : [];
 }
 
 /** Whose properties are meant: those of an entity type, or of the association by which its entities are listed. */
@@ -86,8 +92,7 @@ export function wordsShape(searched: SearchedType): IndexShape {
     valuesOf: (entity) => searchedTexts(searched, entity),
     keysOf: (values) => {
       const texts = values.filter((value) => typeof value === 'string');
-      // As `wordKey`, but always a copy: V8 would keep the whole text for a long word that was cut from it.
-      return wordsAndParts(searched, texts).map((word) => Buffer.from(word).toString('latin1'));
+      return wordsAndParts(searched, texts).map(wordKey);
     },
   };
 }

@@ -57,7 +57,7 @@ export class OrderedIndex {
   trueSince: LogIndex | null = null;
   /** Whether it was read since eviction last looked at it. */
   isUsed = true;
-  readonly #rows = new SortedRows<string>('');
+  readonly #rows = new SortedRows();
   /** It has all rows of this range, and no others. */
   #known: Range;
   #isCut = false;

@@ -39,7 +39,7 @@ export function rangeOfPrefix(prefix: string): Range {
   return { from: { key: prefix, id: -Infinity }, to: { key: prefix + afterAllBytes, id: -Infinity } };
 }
 
-/** A word is a key by itself, so its UTF-8 is enough. */
+/** A word is a key by itself, so its UTF-8 is enough. From 13 characters on it is always copied: V8 would keep the whole text that it was cut from. */
 export function wordKey(word: string): string {
-  return /^[ -~]*$/.test(word) ? word : Buffer.from(word).toString('latin1');
+  return /^[ -~]{0,12}$/.test(word) ? word : Buffer.from(word).toString('latin1');
 }

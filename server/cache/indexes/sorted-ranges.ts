@@ -1,13 +1,12 @@
 /** Turns a query into ranges of an index, and reads these from a type, from lists or from some entities. */
 import { bound } from '#server/graph/bound.ts';
-import { isOneOf } from '#server/graph/declarations.ts';
 import type { Association } from '#server/graph/entity.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import { ordersOf } from '#server/graph/query/indexed-query.ts';
 import type { Condition, Conditions, IndexCondition, IndexedList } from '#server/graph/query/indexed-query.ts';
 import type { IndexedQuery, IndexOrder } from '#server/graph/query/indexed-query.ts';
 import { reasons, type IndexRead } from './index-read.ts';
-import { columnOf, sortedShape, type IndexShape } from './index-shapes.ts';
+import { columnOf, keysIn, sortedShape, type IndexShape } from './index-shapes.ts';
 import { defineIndex, type OrderedIndex } from './ordered-index.ts';
 import { rangeOfPrefix, sortKey } from './sort-keys.ts';
 import { compareRows, isWithin, narrowed, type Range, type Row } from './sorted-rows.ts';
@@ -105,9 +104,8 @@ export class SortedRanges {
 
   #rowOf(id: EntityId, edge: Association | null): Row | null {
     const shape = this.#shape;
-    const entity = this.#read.entity(id);
-    if (!entity || !isOneOf(shape.type, entity.type)) return null;
-    return { key: shape.keysOf(shape.valuesOf(entity, edge))[0] ?? '', id: shape.sign * id };
+    const [key] = keysIn(shape, this.#read.entity(id) ?? null, edge);
+    return key === undefined ? null : { key, id: shape.sign * id };
   }
 
   #ofRows(all: readonly (Row | null)[]): readonly Source[] {

@@ -9,7 +9,8 @@ const drawn = Array.from({ length: 30_000 }, (_, id): Row => ({ key: String((id 
 const idsOf = (rows: Iterable<Row>): string => Array.from(rows, ({ id }) => id).join();
 
 function expectSame(rows: SortedRows, wanted: readonly Row[]): void {
-  expect(idsOf(drawn.filter((row) => rows.has(row)))).toBe(idsOf(wanted));
+  const has = ({ key, id }: Row) => rows.count({ from: { key, id: id - 1 }, to: { key, id: id + 1 } }) === 1;
+  expect(idsOf(drawn.filter(has))).toBe(idsOf(wanted));
   for (const range of [all, some]) {
     const inRange = wanted.filter((row) => isWithin(range, row)).sort(compareRows);
     expect(rows.count(range)).toBe(inRange.length);
@@ -24,7 +25,7 @@ test.each([
   { part: 'its end', from: '5', to: '~' },
   { part: 'all of it', from: '', to: '~' },
 ])('a large set stays sorted when $part is removed and added again', ({ from, to }) => {
-  const rows = new SortedRows<string>('');
+  const rows = new SortedRows();
   const isRemoved = ({ key }: Row): boolean => key >= from && key < to;
   const [removed, kept] = [drawn.filter(isRemoved), drawn.filter((row) => !isRemoved(row))];
   for (const row of drawn) rows.add(row);
@@ -34,8 +35,17 @@ test.each([
   expectSame(rows, drawn);
 });
 
+test('neighbouring rows are found again, also if their chunk was removed in between', () => {
+  const rows = new SortedRows();
+  const sorted = drawn.toSorted(compareRows);
+  for (const row of sorted) rows.add(row);
+  for (const row of sorted.slice(-100)) rows.delete(row);
+  for (const row of sorted.slice(-200).toReversed()) rows.add(row);
+  expectSame(rows, drawn);
+});
+
 test('rows are inserted only into short arrays', () => {
-  const rows = new SortedRows<string>('');
+  const rows = new SortedRows();
   for (const row of drawn) rows.add(row);
   const splice = vi.spyOn(Array.prototype, 'splice');
   onTestFinished(() => splice.mockRestore());

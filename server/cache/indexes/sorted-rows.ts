@@ -2,37 +2,37 @@ import { bound } from '#server/graph/bound.ts';
 import { assert } from '#server/graph/errors.ts';
 
 /** Rows are sorted by key, then by id. */
-export interface Row<Key = string> {
-  readonly key: Key;
+export interface Row {
+  readonly key: string;
   readonly id: number;
 }
 
 /** The rows between two positions. Both are exclusive. */
-export interface Range<Key = string> {
-  readonly from: Row<Key>;
-  readonly to: Row<Key>;
+export interface Range {
+  readonly from: Row;
+  readonly to: Row;
 }
 
 /** A chunk has the rows from its own position up to that of the next chunk. The first one also has all rows before. */
-interface Chunk<Key> extends Row<Key> {
+interface Chunk extends Row {
   readonly serial: number;
-  keys: Key[];
+  keys: string[];
   ids: number[];
-  previous: Chunk<Key> | null;
-  next: Chunk<Key> | null;
+  previous: Chunk | null;
+  next: Chunk | null;
 }
 
 /** Chunks that follow each other. It has the position of the first one. */
-interface Branch<Key> {
-  key: Key;
+interface Branch {
+  key: string;
   id: number;
-  readonly chunks: Chunk<Key>[];
+  readonly chunks: Chunk[];
 }
 
 /** Where a row is or would be. */
-interface Place<Key> {
-  readonly branch: Branch<Key>;
-  readonly chunk: Chunk<Key>;
+interface Place {
+  readonly branch: Branch;
+  readonly chunk: Chunk;
   readonly offset: number;
 }
 
@@ -47,15 +47,17 @@ const branchChunksMax = bound(128, { small: 2 });
 const bytesOf = { row: 22, chunk: 236, string: 24 };
 
 /** A sorted set: a B+ tree of three levels. Neighbours with equal keys share one string, so most rows are no object for the garbage collector. */
-export class SortedRows<Key extends string | number = string> {
-  readonly #branches: Branch<Key>[];
+export class SortedRows {
+  readonly #branches: Branch[];
   #chunkCount = 1;
   #lastSerial = 0;
   #size = 0;
   #keyBytes = 0;
+  /** A build adds neighbouring rows one after the other, which then need no search from the root. Null after a chunk was split or removed. */
+  #lastAdded: Place | null = null;
 
-  constructor(leastKey: Key) {
-    const first = { key: leastKey, id: -Infinity, serial: 0, keys: [], ids: [], previous: null, next: null };
+  constructor() {
+    const first = { key: '', id: -Infinity, serial: 0, keys: [], ids: [], previous: null, next: null };
     this.#branches = [branchOf([first])];
   }
 
@@ -68,13 +70,10 @@ export class SortedRows<Key extends string | number = string> {
     return this.#size * bytesOf.row + this.#chunkCount * bytesOf.chunk + this.#keyBytes;
   }
 
-  has(row: Row<Key>): boolean {
-    const { chunk, offset } = this.#seek(row);
-    return isAt(chunk, offset, row);
-  }
-
-  add(row: Row<Key>, onChange?: OnChange): void {
-    const { branch, chunk, offset } = this.#seek(row);
+  add(row: Row, onChange?: OnChange): void {
+    const last = this.#lastAdded;
+    const place = last !== null && isInChunk(row, last.chunk) ? placeIn(last.branch, last.chunk, row) : this.#seek(row);
+    const { branch, chunk, offset } = place;
     if (isAt(chunk, offset, row)) return;
     const shared = sharedKey(chunk, offset, row.key);
     if (shared === undefined) this.#keyBytes += keyBytes(row.key);
@@ -82,11 +81,12 @@ export class SortedRows<Key extends string | number = string> {
     chunk.ids.splice(offset, 0, row.id);
     this.#size += 1;
     const isFull = chunk.ids.length > chunkRowsMax;
+    this.#lastAdded = isFull ? null : place;
     if (isFull) this.#split(chunk, branch);
     onChange?.(chunk.serial, isFull);
   }
 
-  delete(row: Row<Key>, onChange?: OnChange): void {
+  delete(row: Row, onChange?: OnChange): void {
     const { branch, chunk, offset } = this.#seek(row);
     if (!isAt(chunk, offset, row)) return;
     chunk.keys.splice(offset, 1);
@@ -99,14 +99,14 @@ export class SortedRows<Key extends string | number = string> {
   }
 
   /** Searches all rows. */
-  keysOf(id: number): readonly Key[] {
+  keysOf(id: number): readonly string[] {
     return this.#branches
       .flatMap(({ chunks }) => chunks)
       .flatMap(({ keys, ids }) => (ids.includes(id) ? keys.filter((_, at) => ids[at] === id) : []));
   }
 
   /** The rows must not change meanwhile. `onChunk` gets each chunk in which a change could alter what was yielded so far. */
-  *within(range: Range<Key>, onChunk?: (chunk: number) => void, step: 1 | -1 = 1): Generator<Row<Key>, void> {
+  *within(range: Range, onChunk?: (chunk: number) => void, step: 1 | -1 = 1): Generator<Row, void> {
     const [start, end] = step > 0 ? [range.from, range.to] : [range.to, range.from];
     let { chunk, offset } = this.#seek(start);
     if (step < 0 || isAt(chunk, offset, start)) offset += step;
@@ -124,7 +124,7 @@ export class SortedRows<Key extends string | number = string> {
     }
   }
 
-  count({ from, to }: Range<Key>): number {
+  count({ from, to }: Range): number {
     if (compareRows(from, to) >= 0) return 0;
     const [start, end] = [this.#seek(from), this.#seek(to)];
     let count = end.offset - start.offset - Number(isAt(start.chunk, start.offset, from));
@@ -134,19 +134,12 @@ export class SortedRows<Key extends string | number = string> {
     return count;
   }
 
-  #seek(row: Row<Key>): Place<Key> {
+  #seek(row: Row): Place {
     const branch = holderOf(row, this.#branches);
-    const chunk = holderOf(row, branch.chunks);
-    let offset = 0;
-    for (let end = chunk.ids.length; offset < end;) {
-      const middle = (offset + end) >>> 1;
-      if (compareRows(rowAt(chunk, middle), row) < 0) offset = middle + 1;
-      else end = middle;
-    }
-    return { branch, chunk, offset };
+    return placeIn(branch, holderOf(row, branch.chunks), row);
   }
 
-  #split(chunk: Chunk<Key>, branch: Branch<Key>): void {
+  #split(chunk: Chunk, branch: Branch): void {
     const { keys, ids, next } = chunk;
     const half = ids.length >>> 1;
     const { key, id } = rowAt(chunk, half);
@@ -165,11 +158,12 @@ export class SortedRows<Key extends string | number = string> {
       this.#branches.splice(this.#branches.indexOf(branch) + 1, 0, branchOf(chunks.splice(chunks.length >>> 1)));
   }
 
-  #remove(chunk: Chunk<Key>, branch: Branch<Key>): void {
+  #remove(chunk: Chunk, branch: Branch): void {
     const { previous, next } = chunk;
     if (previous !== null) previous.next = next;
     if (next !== null) next.previous = previous;
     this.#chunkCount -= 1;
+    this.#lastAdded = null;
     const { chunks } = branch;
     chunks.splice(chunks.indexOf(chunk), 1);
     if (chunks.length > 0) Object.assign(branch, branchOf(chunks));
@@ -177,14 +171,28 @@ export class SortedRows<Key extends string | number = string> {
   }
 }
 
-function branchOf<Key>(chunks: Chunk<Key>[]): Branch<Key> {
+function isInChunk(row: Row, chunk: Chunk): boolean {
+  return compareRows(chunk, row) <= 0 && (chunk.next === null || compareRows(row, chunk.next) < 0);
+}
+
+function placeIn(branch: Branch, chunk: Chunk, row: Row): Place {
+  let offset = 0;
+  for (let end = chunk.ids.length; offset < end;) {
+    const middle = (offset + end) >>> 1;
+    if (compareRows(rowAt(chunk, middle), row) < 0) offset = middle + 1;
+    else end = middle;
+  }
+  return { branch, chunk, offset };
+}
+
+function branchOf(chunks: Chunk[]): Branch {
   const [first] = chunks;
   assert(first !== undefined, 'no branch is empty');
   return { key: first.key, id: first.id, chunks };
 }
 
 /** The last branch or chunk whose position is not after the row, or the first one. */
-function holderOf<Key, Holder extends Row<Key>>(row: Row<Key>, holders: readonly Holder[]): Holder {
+function holderOf<Holder extends Row>(row: Row, holders: readonly Holder[]): Holder {
   let nth = 0;
   for (let last = holders.length - 1; nth < last;) {
     const middle = (nth + last + 1) >>> 1;
@@ -196,7 +204,7 @@ function holderOf<Key, Holder extends Row<Key>>(row: Row<Key>, holders: readonly
   return holder;
 }
 
-export function compareRows<Key>(left: Row<Key>, right: Row<Key>): number {
+export function compareRows(left: Row, right: Row): number {
   if (left.key !== right.key) return left.key < right.key ? -1 : 1;
   return left.id === right.id ? 0 : left.id - right.id;
 }
@@ -213,7 +221,7 @@ export function narrowed(range: Range, { from = range.from, to = range.to }: Par
   };
 }
 
-export function rangeOfKey<Key>(key: Key): Range<Key> {
+export function rangeOfKey(key: string): Range {
   return { from: { key, id: -Infinity }, to: { key, id: Infinity } };
 }
 
@@ -242,20 +250,20 @@ export function* merged(sources: readonly Iterator<Row, unknown>[]): Generator<R
   }
 }
 
-function rowAt<Key>(chunk: Chunk<Key>, offset: number): Row<Key> {
+function rowAt(chunk: Chunk, offset: number): Row {
   return { key: chunk.keys[offset] ?? chunk.key, id: chunk.ids[offset] ?? 0 };
 }
 
-function isAt<Key>({ keys, ids }: Chunk<Key>, offset: number, row: Row<Key>): boolean {
+function isAt({ keys, ids }: Chunk, offset: number, row: Row): boolean {
   return offset < ids.length && ids[offset] === row.id && keys[offset] === row.key;
 }
 
 /** The equal key of a row beside this gap. */
-function sharedKey<Key>({ keys }: Chunk<Key>, offset: number, key: Key): Key | undefined {
+function sharedKey({ keys }: Chunk, offset: number, key: string): string | undefined {
   if (offset > 0 && keys[offset - 1] === key) return keys[offset - 1];
   return offset < keys.length && keys[offset] === key ? keys[offset] : undefined;
 }
 
-function keyBytes(key: string | number): number {
-  return typeof key === 'string' ? bytesOf.string + key.length : 0;
+function keyBytes(key: string): number {
+  return bytesOf.string + key.length;
 }

@@ -1,8 +1,9 @@
-import type { IndexDefinition, OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
+import { keysIn } from '#server/cache/indexes/index-shapes.ts';
+import { stepsFor, type IndexDefinition, type OrderedIndex } from '#server/cache/indexes/ordered-index.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { bound } from '#server/graph/bound.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
-import type { Association } from '#server/graph/entity.ts';
+import type { Association, Entity } from '#server/graph/entity.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { EntityId } from '#server/graph/identifiers.ts';
 import type { IndexedList, IndexedQuery } from '#server/graph/query/indexed-query.ts';
@@ -17,6 +18,8 @@ export interface IndexBuildsOptions extends Pick<NodeCore, 'cache' | 'clock' | '
 
 /** The work of all builds in one macrotask. */
 const stepsPerSlice = bound(1_500, { small: 4 });
+/** How many rows one build holds before it adds them. Each takes up to 200 bytes beside the cache. */
+const gathered = { rowsMax: bound(65_536, { small: 3 }), cacheBytesPerRow: 16_384 };
 const entitiesPerFill = 250;
 const buildsMax = 256;
 /** For so long after a build has begun, queries wait for it. Then the database answers them until it is done. */
@@ -91,26 +94,58 @@ export class IndexBuilds {
     let last: EntityId | undefined;
     await this.#nextSlice(index);
     if (scope.kind === 'head') last = await this.#putHead(index, scope.query);
-    else if (scope.kind === 'type') await this.#putCached(index, null);
-    else if (scope.count > edgesHeldMax) await this.#putCached(index, scope.list);
+    else if (scope.kind === 'type') await this.#putType(index);
+    else if (scope.count > edgesHeldMax) await this.#putLongList(index, scope.list);
     else await this.#putList(index, scope.list, scope.count);
     cache.indexes.finish(index, cache.appliedIndex, last);
   }
 
-  /** All entities of the type from a whole cache, or those of a list whose edges all have records of their own. */
-  async #putCached(index: OrderedIndex, list: IndexedList | null): Promise<void> {
+  /** All entities of the type, from a whole cache. Their rows are gathered by key, since neighbouring rows are added several times faster. */
+  async #putType(index: OrderedIndex): Promise<void> {
     const { cache } = this.#options;
     const { type } = index.definition.shape;
-    for (const id of list === null ? cache.idsOfType(type) : cache.endsOfEdges(list.from, list.association)) {
-      const edge = id === null || list === null ? null : cache.association(list.from, list.association, id);
-      if (id !== null && (list === null || edge !== null)) {
-        const entity = cache.entity(id);
-        if (entity === undefined || edge === undefined) throw interrupted();
-        this.#steps += cache.indexes.put(index, id, entity, edge);
-      } else this.#steps += 1;
+    const rowsMax = Math.min(gathered.rowsMax, cache.bytesMax / gathered.cacheBytesPerRow);
+    const rows = new RowsByKey();
+    for (const id of cache.idsOfType(type)) {
+      if (id === null) this.#steps += 1;
+      else for (const key of this.#keysOf(index, cache.entity(id), null)) rows.add(key, id);
+      if (rows.size >= rowsMax) await this.#putGathered(index, rows);
       if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
     }
     if (!cache.coverage.coversType(type)) throw interrupted();
+    await this.#putGathered(index, rows);
+  }
+
+  async #putGathered(index: OrderedIndex, rows: RowsByKey): Promise<void> {
+    for (const [key, ids] of rows.take())
+      for (const id of ids) {
+        this.#options.cache.indexes.put(index, id, [key]);
+        if (++this.#steps >= stepsPerSlice) await this.#nextSlice(index);
+      }
+  }
+
+  /** A list whose edges all have records of their own, from a whole cache. */
+  async #putLongList(index: OrderedIndex, { from, association }: IndexedList): Promise<void> {
+    const { cache } = this.#options;
+    for (const id of cache.endsOfEdges(from, association)) {
+      const edge = id === null ? null : cache.association(from, association, id);
+      if (id === null || edge === null) this.#steps += 1;
+      else cache.indexes.put(index, id, this.#keysOf(index, cache.entity(id), edge));
+      if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
+    }
+    if (!cache.coverage.coversType(index.definition.shape.type)) throw interrupted();
+  }
+
+  /** Counts the steps. Undefined as a value: it was evicted. */
+  #keysOf(
+    index: OrderedIndex,
+    entity: Entity | null | undefined,
+    edge: Association | null | undefined,
+  ): readonly string[] {
+    if (entity === undefined || edge === undefined) throw interrupted();
+    const keys = keysIn(index.definition.shape, entity, edge);
+    this.#steps += stepsFor(entity) + keys.length;
+    return keys;
   }
 
   async #putList(index: OrderedIndex, { from, association: type }: IndexedList, count: number): Promise<void> {
@@ -160,8 +195,10 @@ export class IndexBuilds {
     const missing: Member[] = [];
     for (const member of members) {
       const entity = pinned.entity(member.id);
-      if (entity === undefined) missing.push(member);
-      this.#steps += entity === undefined ? 1 : this.#options.cache.indexes.put(index, member.id, entity, member.edge);
+      if (entity === undefined) {
+        missing.push(member);
+        this.#steps += 1;
+      } else this.#options.cache.indexes.put(index, member.id, this.#keysOf(index, entity, member.edge));
       if (this.#steps >= stepsPerSlice) await this.#nextSlice(index);
     }
     return missing;
@@ -174,6 +211,24 @@ export class IndexBuilds {
     await (this.#lastSlice = this.#lastSlice.then(() => new Promise((resolve) => clock.soon(resolve))));
     this.#steps = 0;
     if (!cache.indexes.holds(index)) throw interrupted();
+  }
+}
+
+class RowsByKey {
+  size = 0;
+  #ids = new Map<string, EntityId[]>();
+
+  add(key: string, id: EntityId): void {
+    const others = this.#ids.get(key);
+    if (others === undefined) this.#ids.set(key, [id]);
+    else others.push(id);
+    this.size += 1;
+  }
+
+  take(): ReadonlyMap<string, readonly EntityId[]> {
+    const taken = this.#ids;
+    [this.#ids, this.size] = [new Map(), 0];
+    return taken;
   }
 }
 
