@@ -59,7 +59,7 @@ export class Coverage {
     this.#unloaded.clear();
   }
 
-  /** Whether the value of this key is known if it has no record: it is absent then, or the length of a complete list. */
+  /** Whether a key without a record has a known value. A count is then the length of its cached list, or 0. Any other value is absent. */
   covers(key: CacheKey): boolean {
     switch (key.kind) {
       case 'entity':

@@ -5,7 +5,7 @@ import { StoreError } from '#server/graph/store-port.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { noProperties, withProperties } from '#server/graph/payload/large-properties.ts';
 import type { Outcome, RecordedMutation } from '#server/graph/payload/log-payload.ts';
-import { statementOf, type SqlTarget, type SqlRow, type SqlValue, type Statement } from './engine.ts';
+import { statementOf, type Engine, type SqlTarget, type SqlRow, type SqlValue, type Statement } from './engine.ts';
 import type { Flavour, Tables } from './tables.ts';
 
 /** The columns that every branch of a read statement has: the branch's number, four whole numbers and four texts. */
@@ -72,11 +72,13 @@ function compileLists(db: Kysely<Tables>, flavour: Flavour) {
   const risingTies = edges.where('time', '=', 0).where('to_id', '>', 0).orderBy('to_id').limit(1);
   // To read a long list from its end, MySQL's planner would sort it, or scan other lists too.
   const byTime = forcingIndex(flavour, 'association', 'association_by_time');
+  // Without it, the planner estimates each list in both indexes.
+  const byKey = forcingIndex(flavour, 'association', 'primary');
   return {
     /** from, type, …to */
     edges: whole(edges.where('to_id', 'in', [0]), [null, 0, '', 0]),
     /** type, …from */
-    wholeLists: whole(ofType.where('from_id', 'in', [0]), [null, '', 0]),
+    wholeLists: byKey(whole(ofType.where('from_id', 'in', [0]), [null, '', 0])),
     /** from, type, length */
     list: checked(limited(db, flavour, newest), [null, 0, '', 1]),
     /** from, type, since, until, length */
@@ -120,6 +122,16 @@ function compileEntities(db: Kysely<Tables>, flavour: Flavour) {
 function forcingIndex(flavour: Flavour, table: keyof Tables, index: string): (text: string) => string {
   const from = `from \`${table}\``;
   return (text) => (flavour === 'sqlite' ? text : text.replace(from, `${from} force index (\`${index}\`)`));
+}
+
+/**
+ * Changes the first select of a statement so that the planner does not count the rows for each value of a long `in` ("index dives"). For short
+ * lists, that takes as long as reading them.
+ */
+export function withoutIndexDives(kind: Engine['kind'], select: string): string {
+  const setting = 'eq_range_index_dive_limit = 8';
+  if (kind === 'mariadb') return `set statement ${setting} for ${select}`;
+  return kind === 'mysql' ? select.replace('select', `select /*+ SET_VAR(${setting}) */`) : select;
 }
 
 function compileCounts(db: Kysely<Tables>, flavour: Flavour) {
@@ -201,22 +213,19 @@ export type AddBranch = (branch: Statement, take: (row: SqlRow) => void) => void
 const valuesPerBranchMax = 500;
 
 /**
- * Adds branches with `in (?)` for many values. The number of values is rounded up to a power of two by repeating the last one. So only a
- * few different texts occur, and the statements prepared for them are used again.
+ * Branches with `in (?)` for many values. For SQLite, the number of values is rounded up to a power of two by repeating the last one. So only a
+ * few different texts occur, and the statements prepared for them are used again. MySQL gets no prepared statements.
  */
-export function addInBranches(
-  template: string,
-  before: readonly SqlValue[],
+export function* inBranches(
+  flavour: Flavour,
+  { sql: template, parameters: before }: Statement,
   values: readonly (string | EntityId)[],
-  add: AddBranch,
-  take: (row: SqlRow) => void,
-): void {
+): Generator<Statement> {
   for (let at = 0; at < values.length; at += valuesPerBranchMax) {
-    const some = values.slice(at, at + valuesPerBranchMax);
-    const padding = 2 ** Math.ceil(Math.log2(some.length)) - some.length;
-    const padded = [...some, ...Array.from({ length: padding }, () => some.at(-1) ?? null)];
-    const placeholders = Array.from(padded, () => '?').join(', ');
-    add({ sql: template.replace('in (?)', `in (${placeholders})`), parameters: [...before, ...padded] }, take);
+    const some: SqlValue[] = values.slice(at, at + valuesPerBranchMax);
+    const length = flavour === 'sqlite' ? 2 ** Math.ceil(Math.log2(some.length)) : some.length;
+    while (some.length < length) some.push(some.at(-1) ?? null);
+    yield { sql: template.replace('in (?)', `in (?${', ?'.repeat(length - 1)})`), parameters: [...before, ...some] };
   }
 }
 

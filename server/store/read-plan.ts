@@ -10,7 +10,7 @@ import type { FindCountQuery, FindPosition, FindQuery } from '#server/graph/quer
 import { timeMsMax, timeMsMin } from '#server/graph/limits.ts';
 import type { Engine, JoinedSelects, SqlRow, SqlValue, Statement } from './engine.ts';
 import {
-  addInBranches,
+  inBranches,
   mutationOf,
   numberAt,
   associationOf,
@@ -19,6 +19,7 @@ import {
   idAt,
   newestFirst,
   textAt,
+  withoutIndexDives,
 } from './branch-templates.ts';
 import type { AddBranch, BranchTemplates } from './branch-templates.ts';
 import type { EntityIndexes, EntitySearch } from './schema-indexes.ts';
@@ -29,7 +30,7 @@ import { countBranches, findBranches, isBounded, searchOf, type Search } from '.
 import { isShortRanking, rankBranch, rankPositionOf } from './rank-branch.ts';
 import { wantTablePage } from './table-pages.ts';
 import { PartlyWritten } from './write-in-parts.ts';
-import { shuffleRange } from './tables.ts';
+import { shuffleRange, type Flavour } from './tables.ts';
 
 /** From some hundred branches on, MySQL takes longer to plan a statement than to read its rows. */
 const branchesPerStatementMax = 300;
@@ -41,15 +42,18 @@ interface Branch extends Statement {
 
 /** One read: builds its selects, and its answer from their rows. */
 export class ReadPlan {
-  readonly #templates: BranchTemplates;
+  readonly #first: Statement;
   readonly #branches: Branch[] = [];
   readonly #values: readonly (() => CacheValue)[];
   readonly #results: readonly (() => StoreResult)[];
   readonly #mutations: readonly (() => RecordedMutation | null)[];
 
   constructor(parts: ReadParts, request: StoreRead) {
-    const { templates } = parts;
-    this.#templates = templates;
+    const { kind, shortLists, templates } = parts;
+    // The plans of queries need the estimates.
+    const hasFixedPlan = shortLists.size > 0 && request.queries.length === 0;
+    const sql = hasFixedPlan ? withoutIndexDives(kind, templates.asOfIndex) : templates.asOfIndex;
+    this.#first = { sql, parameters: [] };
     const add: AddBranch = (branch, take) => this.#branches.push({ ...branch, take });
     const keys = new KeyBranches(parts, add);
     this.#values = request.keys.map((key) => keys.want(key));
@@ -61,7 +65,7 @@ export class ReadPlan {
 
   /** The first one begins with the `asOfIndex`. */
   reads(): readonly JoinedSelects[] {
-    let selects: Statement[] = [{ sql: this.#templates.asOfIndex, parameters: [] }];
+    let selects: Statement[] = [this.#first];
     const reads = [selects];
     let parameters = 0;
     for (const [at, branch] of this.#branches.entries()) {
@@ -111,6 +115,7 @@ interface Shared {
 
 /** The branches for the keys of the cache, and for mutations. Keys of one kind and type share a branch, except for lists that may be long. */
 class KeyBranches {
+  readonly #flavour: Flavour;
   readonly #templates: BranchTemplates;
   readonly #add: AddBranch;
   readonly #shared = new Map<string, Shared>();
@@ -118,7 +123,8 @@ class KeyBranches {
   /** The edges of the lists that are read whole, by type and by the entity at which they begin. */
   readonly #wholeLists = new Map<string, Map<EntityId, Association[]>>();
 
-  constructor({ templates, shortLists }: ReadParts, add: AddBranch) {
+  constructor({ flavour, templates, shortLists }: ReadParts, add: AddBranch) {
+    this.#flavour = flavour;
     this.#templates = templates;
     this.#shortLists = shortLists;
     this.#add = add;
@@ -157,11 +163,15 @@ class KeyBranches {
   /** Adds the shared branches. To be called after the last `want`. */
   finish(): void {
     for (const { template, before, wanted, take } of this.#shared.values())
-      addInBranches(template, before, [...wanted], this.#add, take);
+      this.#addIn({ sql: template, parameters: before }, wanted, take);
     for (const [type, lists] of this.#wholeLists)
-      addInBranches(this.#templates.wholeLists, [type], [...lists.keys()], this.#add, (row) =>
+      this.#addIn({ sql: this.#templates.wholeLists, parameters: [type] }, lists.keys(), (row) =>
         lists.get(idAt(row, at.n1))?.push(associationOf(row)),
       );
+  }
+
+  #addIn(template: Statement, values: Iterable<string | EntityId>, take: Branch['take']): void {
+    for (const branch of inBranches(this.#flavour, template, [...values])) this.#add(branch, take);
   }
 
   /** `column`: where a row has the value that is wanted. */

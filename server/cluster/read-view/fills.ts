@@ -135,6 +135,13 @@ export class Fills {
     return latest as LogIndex;
   }
 
+  /** As `load`, only into the cache. Operations seldom miss these keys meanwhile, so they are not noted one by one for others to join. */
+  async preload(keys: readonly CacheKey[], options: FetchOptions): Promise<LogIndex> {
+    if (keys.length === 0) return 0 as LogIndex;
+    const { asOfIndex } = await this.#retrying(options, () => this.#untilLeaderChanges(this.#fetch(keys, options.min)));
+    return asOfIndex;
+  }
+
   /** Loads values into the cache for later operations. Nobody waits for them, so a failure does no harm. */
   #prefetch(keys: readonly CacheKey[]): void {
     if (keys.length > 0) this.#flights.load(keys, this.#options.cache.horizon).catch(() => undefined);

@@ -52,7 +52,7 @@ class Bench {
       recentKeys: this.recentKeys,
       fills: {
         query: (queries) => late({ asOfIndex: this.#index, results: queries.map((query) => this.#result(query)) }),
-        load: async (_, keys) => {
+        preload: async (keys) => {
           const [asOfIndex, values] = await late([
             this.#index,
             keys.map((key) => [key, this.graph.value(key)] as const),

@@ -15,13 +15,12 @@ import type { RecentKeys } from '../leader/recent-keys.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 import { behind, type Fills } from './fills.ts';
-import { PinnedValues } from './pinned-values.ts';
 
 export interface PreloaderOptions extends Pick<
   NodeCore,
   'cache' | 'clock' | 'log' | 'raftStatus' | 'progress' | 'ended'
 > {
-  readonly fills: Pick<Fills, 'load' | 'query'>;
+  readonly fills: Pick<Fills, 'preload' | 'query'>;
   readonly readIndex: () => Promise<LogIndex>;
   /** The share of the time in which a step may be under way. */
   readonly percent: number;
@@ -196,10 +195,7 @@ export class Preloader {
     const { cache } = this.#options;
     const keys = rows
       .filter(({ count }) => count <= uncountedEdgesMax)
-      .map(
-        ({ id: from, type, count }) =>
-          ({ kind: 'list', from, type, length: count + spareEdges, isShort: true }) as const,
-      )
+      .map(({ id: from, type, count }) => keyOfList({ from, type, count }))
       .filter((key) => !cache.holds(key));
     for (const portion of portionsOf(keys, ({ length }) => length))
       if (this.#hasSpace()) await this.#load(portion, deadline);
@@ -222,11 +218,9 @@ export class Preloader {
       [keys, weight] = [[], 0];
     };
     for (const list of coverage.takeUnloaded()) {
-      const { from, type, count } = list;
-      const isLong = count > edgesHeldMax;
-      const length = isLong ? listLengthMax + 1 : count + spareEdges;
-      const key = { kind: 'list', from, type, length, isShort: !isLong } as const;
-      if (weight + count > fillWeightMax) await load();
+      const key = keyOfList(list);
+      const isLong = !key.isShort;
+      if (weight + list.count > fillWeightMax) await load();
       if (!this.#hasSpace()) return;
       if (isLong) await this.#loadSingleEdges(list);
       if (isLong && this.#options.cache.holds(key)) continue;
@@ -274,7 +268,7 @@ export class Preloader {
 
   async #load(keys: readonly CacheKey[], deadline: number): Promise<void> {
     const { cache, fills, progress } = this.#options;
-    const asOfIndex = await fills.load(new PinnedValues(cache), keys, { min: cache.horizon, deadline });
+    const asOfIndex = await fills.preload(keys, { min: cache.horizon, deadline });
     await progress.whenApplied(asOfIndex, deadline);
     this.#over.signal.throwIfAborted();
     // The cache refuses values that have become older than its tail on their way.
@@ -321,4 +315,10 @@ export class Preloader {
     signal.throwIfAborted();
     return result;
   }
+}
+
+/** Asks for the whole list, or for its first page if it is longer than the cache holds. */
+function keyOfList({ from, type, count }: UnloadedList) {
+  const isShort = count <= edgesHeldMax;
+  return { kind: 'list', from, type, length: isShort ? count + spareEdges : listLengthMax + 1, isShort } as const;
 }
