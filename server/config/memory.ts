@@ -16,6 +16,7 @@ const heap = { baseBytes: 192 * mebibyte, perCacheByte: 2, youngBytes: 48 * mebi
 const answerBytesMax = 256 * mebibyte;
 /** The memory of a gateway thread besides its cache. */
 const threadBytes = 100 * mebibyte;
+const verifiedTokens = { min: 10_000, cacheBytesEach: 16_384 };
 const smallProcessBytes = 512 * mebibyte;
 /** Garbage may fill the memory up to this share. The rest is for what comes during a collection. */
 const plannedShare = 7 / 8;
@@ -57,6 +58,11 @@ export function heapGrowthPercent(now: { readonly memoryBytes: number; readonly 
   const fits = (percent: number): boolean => residentBytes * (1 + percent / 100) <= memoryBytes * plannedShare;
   // The steps are few, because Node keeps compiled code apart for each value.
   return [mostPercent, 100, 50].find(fits) ?? 20;
+}
+
+/** How many verified tokens a gateway remembers, since verifying one takes as long as a page. Each takes about 500 bytes beside the cache. */
+export function verifiedTokensFor(cacheBytes: number): number {
+  return Math.max(verifiedTokens.min, Math.floor(cacheBytes / verifiedTokens.cacheBytesEach));
 }
 
 /**

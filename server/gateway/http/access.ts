@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { unescape } from 'node:querystring';
+import { verifiedTokensFor } from '#server/config/memory.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { Log } from '#server/observability/logger.ts';
 import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
@@ -34,14 +35,20 @@ export class Access {
   /** Null: nobody signs in here. */
   readonly sessions: SessionCheck | null;
   readonly #held = new Set<Held>();
+  readonly #verifiedMax: number;
   #credentials: Credentials;
   #jsonWebTokens: TokenVerifier | null;
 
-  constructor(credentials: Credentials, log: Log, sessions: SessionCheck | null = null) {
+  constructor(
+    config: Credentials & Partial<Pick<GatewayConfig, 'limits'>>,
+    log: Log,
+    sessions: SessionCheck | null = null,
+  ) {
     this.#log = log;
     this.sessions = sessions;
-    this.#credentials = credentials;
-    this.#jsonWebTokens = this.#issuerOf(credentials);
+    this.#verifiedMax = verifiedTokensFor(config.limits?.cacheBytesMax ?? 0);
+    this.#credentials = config;
+    this.#jsonWebTokens = this.#issuerOf(config);
   }
 
   /**
@@ -147,7 +154,7 @@ export class Access {
   }
 
   #issuerOf({ jsonWebTokens }: Credentials): TokenVerifier | null {
-    return jsonWebTokens === null ? null : new TokenVerifier(jsonWebTokens, this.#log);
+    return jsonWebTokens === null ? null : new TokenVerifier(jsonWebTokens, this.#log, this.#verifiedMax);
   }
 
   #withFixedToken(token: string): Client | null {

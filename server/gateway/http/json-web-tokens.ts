@@ -16,8 +16,6 @@ const algorithms = {
   secret: ['HS256', 'HS384', 'HS512'],
   keys: ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'ES512', 'EdDSA', 'Ed25519'],
 };
-/** How many verified tokens are cached, each until it expires: verifying a signature takes longer than a query. */
-const knownMax = 10_000;
 const tokenCharactersMax = 8_192;
 /** By how much the clocks of the issuer and of this node may differ. */
 const clockToleranceSeconds = 5;
@@ -27,9 +25,11 @@ export class TokenVerifier {
   readonly #config: NonNullable<GatewayConfig['jsonWebTokens']>;
   readonly #log: Log;
   readonly #verify: (token: string) => Promise<JWTPayload>;
-  readonly #known = new LRUCache<string, KnownClient>({ max: knownMax });
+  /** The verified tokens, each until it expires. */
+  readonly #known: LRUCache<string, KnownClient>;
 
-  constructor(config: NonNullable<GatewayConfig['jsonWebTokens']>, log: Log) {
+  constructor(config: NonNullable<GatewayConfig['jsonWebTokens']>, log: Log, knownMax: number) {
+    this.#known = new LRUCache({ max: knownMax });
     this.#config = config;
     this.#log = log;
     const { key, issuer } = config;

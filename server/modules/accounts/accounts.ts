@@ -23,6 +23,7 @@ import { Sessions, type SignedIn } from './sessions.ts';
 interface AccountsOptions
   extends PeopleOptions, AccountLimitsOptions, LinkSettings, Pick<PasskeysOptions, 'isAllowedOrigin'> {
   readonly clusterSecret: string;
+  readonly verifiedTokensMax: number;
   readonly openId: OpenIdOptions['openId'];
   readonly log: OpenIdOptions['log'];
 }

@@ -1,3 +1,4 @@
+import { verifiedTokensFor } from '#server/config/memory.ts';
 import type { Module } from '../module.ts';
 import { Accounts } from './accounts.ts';
 import { accountOperations, followAccounts, inSession } from './evaluate-accounts.ts';
@@ -31,6 +32,7 @@ export const accounts: Module = {
       openId,
       siteUrl,
       limits,
+      verifiedTokensMax: verifiedTokensFor(limits.cacheBytesMax),
       isAllowedOrigin,
     });
   },

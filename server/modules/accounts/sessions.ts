@@ -32,13 +32,13 @@ interface SessionToken {
 interface SessionsOptions extends Pick<PeopleOptions, 'service' | 'subject'> {
   readonly people: People;
   readonly tokens: AccountTokens;
+  readonly verifiedTokensMax: number;
   readonly openId: { readonly issuer: string } | undefined;
 }
 
 const tokenSeconds = 10 * 60;
 /** How long a person stays signed in without opening the page. */
 const renewalSeconds = 30 * 24 * 3_600;
-const tokensMax = 10_000;
 
 const operator: KnownClient = {
   name: 'operator',
@@ -53,10 +53,11 @@ export class Sessions implements SessionCheck {
   readonly greeting: object;
   readonly #options: SessionsOptions;
   /** Tokens whose signature was verified, which takes longer than a query. */
-  readonly #known = new LRUCache<string, SessionToken>({ max: tokensMax });
+  readonly #known: LRUCache<string, SessionToken>;
 
   constructor(options: SessionsOptions) {
     this.#options = options;
+    this.#known = new LRUCache({ max: options.verifiedTokensMax });
     this.greeting = { accounts: true, ...(options.openId && { provider: new URL(options.openId.issuer).host }) };
   }
 
