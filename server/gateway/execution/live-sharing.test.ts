@@ -116,3 +116,19 @@ test('a page runs once for all who see it alike, and no longer for somebody who 
   await change({ removeAssociation: { from: clubs[1], type: 'has', to: ids[2] } });
   expect(await whoSees(9)).toEqual(['dan', 'eve']);
 });
+
+test('a page runs once when a public entity enters it, which stays hidden from somebody who has blocked its author', async () => {
+  const { alone, create, change, clubs, people } = await forum();
+  const readers = ['dan', 'eve', 'fay', 'gus'];
+  const ids = await create(readers.map((login) => ({ createPerson: { login } })));
+  await change({ addAssociation: { from: ids[3], type: 'bars', to: people[1] } });
+  const { hold, hits } = liveGateway(alone.node);
+  const all = readers.map((login) => hold(login, '{ notes(orderBy: { stars: DESC }) { nodes { stars } } }'));
+  let before = 0;
+  for (const stars of [7, 8, 9]) {
+    before = hits();
+    await create([{ createNote: { stars, club: clubs[0], author: people[1] } }]);
+    for (const { subject, answer } of all) expect((await answer()).includes(`${stars}`)).toBe(subject !== 'gus');
+  }
+  expect(hits() - before).toBe(2);
+});

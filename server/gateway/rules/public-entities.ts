@@ -1,41 +1,45 @@
-import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
+import { GraphError } from '#server/graph/errors.ts';
+import type { EntityId } from '#server/graph/identifiers.ts';
+import { oncePer } from '#server/graph/once-per.ts';
 import type { Conditions } from '#server/graph/query/indexed-query.ts';
+import type { Rule } from '#server/graph/rules/access-rules.ts';
 import { noCallers } from '#server/graph/rules/callers.ts';
 import { isNever } from '#server/graph/rules/logic.ts';
-import { rightsOf } from '#server/graph/rules/read-rights.ts';
 import { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
+import { orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { AuthorizerOptions } from './read-authorizer.ts';
 import { ScannedReader } from './scanned-reader.ts';
 
-type Options = Omit<AuthorizerOptions, 'actor'>;
-
-/** The entities that a rule grants to everybody, whatever it denies. That depends on no client, so a cached answer can keep it for all of them. */
+/**
+ * An entity is _public_ if its rule grants it to everybody, whatever the rule denies. That depends on no client. So a shared answer depends on it
+ * like on its data, and only clients whom a denial concerns must check such an entity (`ReadAuthorizer.seesPublic`).
+ */
 export class PublicEntities {
-  readonly #options: Options;
   readonly #scanned: ScannedReader;
-  readonly #byType = new Map<EntityType, Conditions>();
+  readonly #conditionsOf: (rule: Rule) => Conditions;
 
-  constructor(options: Options) {
-    this.#options = options;
-    this.#scanned = new ScannedReader(options.reader, options.declarations);
-  }
-
-  /** False also if the entity has another type, or if the check has to wait. */
-  has(id: EntityId, type: EntityType): boolean {
-    let where = this.#byType.get(type);
-    if (where === undefined) this.#byType.set(type, (where = this.#conditionsOf(type)));
-    return !isNever(where) && this.#scanned.holdsFor(id, where) === true;
-  }
-
-  #conditionsOf(type: EntityType): Conditions {
-    const { declarations, history } = this.#options;
-    const { grants } = rightsOf(declarations).ruleOf(type);
+  constructor({ declarations, history, reader }: Omit<AuthorizerOptions, 'actor'>) {
     const ofVisitor = new RuleConditions(declarations, {
       subject: null,
       callers: noCallers,
       isDeleting: false,
-      isPaired: (association) => history.isPaired(association),
+      isPaired: (type) => history.isPaired(type),
     });
-    return [{ kind: 'type', type }, ...ofVisitor.ofRule({ grants, denials: [] })];
+    this.#scanned = new ScannedReader(reader, declarations);
+    this.#conditionsOf = oncePer(({ grants }: Rule) => ofVisitor.ofRule({ grants, denials: [] }));
   }
+
+  mayHaveSome(rule: Rule): boolean {
+    return !isNever(this.#conditionsOf(rule));
+  }
+
+  /** False also if that cannot be decided. The client's own check may still succeed, by another grant. */
+  has(rule: Rule, id: EntityId): MaybePromise<boolean> {
+    return orElse(() => this.#scanned.holdsFor(id, this.#conditionsOf(rule)), falseIfFailed);
+  }
+}
+
+function falseIfFailed(error: unknown): false {
+  if (error instanceof GraphError) return false;
+  throw error;
 }

@@ -9,7 +9,7 @@ import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { changesDuringDeletion, deletionUnderWay, watchesDeletions } from '#server/graph/rules/during-deletion.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { namedIds, not } from '#server/graph/rules/logic.ts';
-import type { AssociationType, EntityId, EntityType } from '#server/graph/identifiers.ts';
+import type { AssociationType, EntityId } from '#server/graph/identifiers.ts';
 import { allOf, andThen, orElse, perform, waitFor, type MaybePromise, type Waiting } from '../context/maybe-promise.ts';
 import { RunMemo } from '../context/run-memo.ts';
 import type { Actor } from './actors.ts';
@@ -91,9 +91,8 @@ export class ReadAuthorizer {
     return this.#rights.isOpen(types) || andThen(this.inForce(this.#rights.ruleOf(types)), isOpen);
   }
 
-  /** Whether the client may read all entities of the type that are granted to everybody. A denial or a deletion under way may hide some. */
-  seesPublic(type: EntityType): MaybePromise<boolean> {
-    const stated = this.#rights.ruleOf(type);
+  /** Whether the rule allows the client all entities that it grants to everybody. A denial or a deletion under way may hide some. */
+  seesPublic(stated: Rule): MaybePromise<boolean> {
     return andThen(this.inForce(stated), ({ grants, denials }) => grants === stated.grants && denials.length === 0);
   }
 

@@ -174,8 +174,12 @@ export class RecordingGraph extends VisibleGraph {
     if (!this.#reader.isInPart) return super.entity(id);
     const entity = this.#recorded(questions.entity(id), { kind: 'entity', id });
     if (entity === null || isPromise(entity)) return entity;
-    const isKnown = this.#isKnownVisible(id, entity.type);
-    if (isKnown && this.#rights.guardedOf(entity.type) === undefined) this.#part?.decisions.pop();
+    if (this.#rights.guardedOf(entity.type) === undefined) {
+      // It is visible as a whole or not at all, which its list often decides without reading it.
+      this.#part?.decisions.pop();
+      if (!this.#isKnownVisible(id, entity.type))
+        this.#part?.decisions.push(decisionOf(questions.isVisible(id, entity.type), true));
+    }
     this.noteVisible(id, entity.type);
     return entity;
   }
@@ -183,10 +187,16 @@ export class RecordingGraph extends VisibleGraph {
   override isVisible(id: EntityId, types: string): MaybePromise<boolean> {
     if (!this.#reader.isInPart) return super.isVisible(id, types);
     if (this.#isKnownVisible(id, types)) return true;
-    const question = this.#part?.public?.has(id, types) === true ? questions.isPublicVisible : questions.isVisible;
+    const question = this.#isPublic(id, types) ? questions.isPublicVisible : questions.isVisible;
     const isVisible = this.#recorded(question(id, types));
     if (isVisible === true) this.noteVisible(id, types);
     return isVisible;
+  }
+
+  /** The part depends on what this reads. */
+  #isPublic(id: EntityId, type: EntityType): boolean {
+    if (this.#part?.public?.has(this.#rights.ruleOf(type), id) !== true) return false;
+    return andThen(this.#reader.entity(id), (entity) => entity?.type === type) === true;
   }
 
   override sees(edge: EdgeName): MaybePromise<boolean> {

@@ -14,6 +14,7 @@ import type { Conditions } from '#server/graph/query/indexed-query.ts';
 import { isOpen, type Rule } from '#server/graph/rules/access-rules.ts';
 import type { RuleConditions } from '#server/graph/rules/rule-conditions.ts';
 import { andThen, type MaybePromise } from '../context/maybe-promise.ts';
+import { PublicEntities } from './public-entities.ts';
 import { ReadAuthorizer, type Authorizer, type AuthorizerOptions, type Share } from './read-authorizer.ts';
 import type { RuleReader } from './scanned-reader.ts';
 
@@ -51,11 +52,13 @@ class RunRecord {
 export class RecordingAuthorizer implements Authorizer {
   readonly #reader: RuleReader;
   readonly #authorizer: Authorizer;
+  readonly #public: PublicEntities;
   #record = new RunRecord();
   #run = -1;
 
   constructor(options: AuthorizerOptions, onVerdicts: OnVerdicts) {
     this.#reader = options.reader;
+    this.#public = new PublicEntities(options);
     this.#authorizer = new ReadAuthorizer({ ...options, reader: new NotingReader(options.reader, () => this.#ofRun) });
     onVerdicts(() => {
       const { verdicts, dependencies, unanswered, isUsable } = this.#ofRun;
@@ -66,7 +69,14 @@ export class RecordingAuthorizer implements Authorizer {
   }
 
   allows(rule: Rule, id: EntityId): MaybePromise<boolean> {
-    return isOpen(rule) || this.#recorded(`${id} ${nameOf(rule)}`, () => this.#authorizer.allows(rule, id));
+    const decide = () => this.#recorded(`${id} ${nameOf(rule)}`, () => this.#authorizer.allows(rule, id));
+    return isOpen(rule) || andThen(this.#allowsAsPublic(rule, id), (isAllowed) => isAllowed || decide());
+  }
+
+  /** All public entities have one verdict. So the verdicts stay the same when such an entity enters the page. */
+  #allowsAsPublic(rule: Rule, id: EntityId): MaybePromise<boolean> {
+    if (!this.#ofRun.isUsable || !this.#public.mayHaveSome(rule)) return false;
+    return andThen(this.#public.has(rule, id), (isPublic) => isPublic && this.seesPublic(rule));
   }
 
   namedBy(rule: Rule): MaybePromise<readonly EntityId[] | null> {
@@ -77,8 +87,8 @@ export class RecordingAuthorizer implements Authorizer {
     return this.#recorded(`seesAll ${types}`, () => this.#authorizer.seesAll(types));
   }
 
-  seesPublic(type: string): MaybePromise<boolean> {
-    return this.#recorded(`seesPublic ${type}`, () => this.#authorizer.seesPublic(type));
+  seesPublic(rule: Rule): MaybePromise<boolean> {
+    return this.#recorded(`seesPublic ${nameOf(rule)}`, () => this.#authorizer.seesPublic(rule));
   }
 
   maySeeSome(types: string): MaybePromise<boolean> {

@@ -457,9 +457,10 @@ export class VisibleGraph implements GraphReader {
     return this.#entities.known(id, types) ?? andThen(this.entity(id), exists);
   }
 
-  /** The same for an entity that exists, has this type, and is granted to everybody. It is only read if a denial may concern the client. */
+  /** The same for an entity that exists, has this type, and is public. It is only read if a denial may concern the client. */
   isPublicVisible(id: EntityId, type: EntityType): MaybePromise<boolean> {
-    return andThen(this.#authorizer.seesPublic(type), (seesAll) => seesAll || this.isVisible(id, type));
+    const seesPublic = this.#authorizer.seesPublic(this.#rights.ruleOf(type));
+    return andThen(seesPublic, (yes) => yes || this.isVisible(id, type));
   }
 }
 
