@@ -128,6 +128,8 @@ function bytesOf(cached: CachedResponse | CachedPart, key: string | number): num
 
 /** The memory of an answer without its texts and dependencies. */
 const bytesOfEach = 300;
+/** The memory of a usual part. */
+const usualBytes = 1_000;
 /** The largest answer, as a share of all. A larger one would displace too many others. */
 const largestShare = 1 / 64;
 
@@ -168,6 +170,7 @@ export class ResponseCache {
   /** It never grows beyond its first size. */
   resize(bytes: number): void {
     this.#bytesAllowed = Math.min(bytes, this.#entries?.maxSize ?? 0);
+    this.#seen.resize(this.#bytesAllowed / usualBytes);
     this.#makeSpace();
   }
 
