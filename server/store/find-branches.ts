@@ -293,10 +293,13 @@ function isFirstText(has: HasWord): Expression {
 /** Whether the entity of the row `v` has a word that meets a condition. */
 type HasWord = (condition: (row: Expression) => Expression) => Expression;
 
-/** An entity has few words, so they are read by its id. Without the hint, planners may read all entities that have the word. */
+/**
+ * An entity has few words, so they are read by its id. Without the hint, planners may read all entities that have the word. With `exists` in place
+ * of the limit, MariaDB may read the whole index for each word.
+ */
 export function hasWord(flavour: Flavour, search: Search): HasWord {
   return (condition) =>
-    sql`exists (select 1 from ${wordRows(search, 'o', flavour)} where o.id = v.id and o.type = ${search.type} and ${condition(sql`o`)})`;
+    sql`((select 1 from ${wordRows(search, 'o', flavour)} where o.id = v.id and o.type = ${search.type} and ${condition(sql`o`)} limit 1) is not null)`;
 }
 
 /** The table with the words of the type. `byId`: the database, if it must read the rows by the ids of their entities. */

@@ -22,6 +22,7 @@ const length = 20;
 const rowsReadMax = 10 * length;
 /** The middle user has so many friends, which the database sorts for a page. */
 const few = 1_000;
+const withSeveralWords = 14_000;
 const tables = ['entity', 'entity_key', 'entity_value', 'entity_word', 'association'];
 const type = 'User';
 const [owner, middle] = [1 as EntityId, (users / 2) as EntityId];
@@ -33,7 +34,8 @@ const value = indexValue(level, 0);
 function effectsOf(id: EntityId): readonly Effect[] {
   // A plan that goes through all users by id reads many others before the first match, in either direction.
   const isMatch = Math.abs(id - middle) < users / 4;
-  const user = { handle: `u${id}`, name: isMatch ? 'ann' : 'bob', level: isMatch ? 0 : 1 };
+  const other = id <= withSeveralWords ? 'cyd dee eve fay' : 'bob';
+  const user = { handle: `u${id}`, name: isMatch ? 'ann' : other, level: isMatch ? 0 : 1 };
   const ofMiddle = id > users - few ? [friendPut(middle, id, 5), friendPut(id, middle, 5)] : [];
   return [userPut(id, user), { kind: 'key-put', type, key: user.handle, id }, friendPut(owner, id, 5), ...ofMiddle];
 }
@@ -151,6 +153,10 @@ describeWithService<DatabaseService>('the rows that a page reads', service ?? mi
     test.each(Object.entries(pages))('%s', async (_what, query) => {
       expect(await rowsReadBy(query)).toBeLessThanOrEqual(rowsReadMax);
     });
+  });
+
+  test('a search for several words reads only the words of its candidates', async () => {
+    expect(await rowsReadBy({ ...found, text: 'cyd dee eve fay' })).toBeLessThanOrEqual(30 * withSeveralWords);
   });
 
   test.each(Object.entries(pagesOfFew))('rules are checked only until the page is full: %s', async (_what, query) => {
