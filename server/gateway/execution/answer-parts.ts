@@ -4,7 +4,7 @@ import type { Entity } from '#server/graph/entity.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
 import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { missed, type Reader, type ReadPart } from '../context/reader.ts';
+import { missed, type Reader } from '../context/reader.ts';
 import { unreadableOf } from '../rules/visible-entities.ts';
 import { RecordingGraph, type Decision } from '../rules/recording-graph.ts';
 import { wholeAnswer, type CachedPart, type PartKey, type ResponseCache } from './response-cache.ts';
@@ -170,12 +170,9 @@ export class AnswerParts implements CachedParts {
     dataOf: (value: Value) => unknown,
   ): { readonly value: Value; readonly text: string | null } {
     const { responseCache, context, reader, session } = this.#options;
-    const {
-      value,
-      dependencies,
-      decisions = noDecisions,
-    }: ReadPart<Value> & { decisions?: readonly Decision[] } = this.#graph?.readPart(read, id === wholeAnswer) ??
-    reader.readPart(read);
+    const recorded = this.#graph?.readPart(read, id === wholeAnswer);
+    const { value, dependencies } = recorded ?? reader.readPart(read);
+    const decisions = recorded?.decisions ?? noDecisions;
     const data = dataOf(value);
     // The mark of a field that is cut is set once for the whole answer.
     if (dependencies === null || data === null || context.partial.length > 0 || !context.hasPresentRules)
