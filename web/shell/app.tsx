@@ -1,4 +1,4 @@
-import { Outlet, useMatches, useRouterState } from '@tanstack/react-router';
+import { Outlet, useMatches } from '@tanstack/react-router';
 import { useEffect, useRef, type ReactNode } from 'react';
 import { arrival } from '../account/arrival.ts';
 import { useClusterFeed } from '../cluster/telemetry/cluster-feed.ts';
@@ -35,13 +35,13 @@ import { TopBar } from './top-bar.tsx';
 /** The frame of every page. From 1,200 px on the cluster can stand beside the graph. */
 export function App(): ReactNode {
   const { via, monitor } = useValidSearch(rootSearchOf);
-  const path = useRouterState({ select: (state) => state.location.pathname });
+  // Of the page that is shown: the address changes before it.
+  const path = useMatches({ select: (matches) => matches.at(-1)?.pathname ?? '/' });
   const isWide = useMedia('(min-width: 1200px)');
   const isClusterPage = path === '/cluster';
   const isPlayground = path === '/playground';
-  // By the page that is shown: the address changes before it.
-  const isData = useMatches({ select: (matches) => matches.at(-1)?.fullPath.startsWith('/data') === true });
-  const isSettings = useMatches({ select: (matches) => matches.at(-1)?.fullPath === '/settings' });
+  const isData = path.startsWith('/data');
+  const isSettings = path === '/settings';
   const showsMonitor = isWide && !isClusterPage && !isPlayground && monitor === 'ring';
   useClusterFeed();
   useOwnEdgeReports();
