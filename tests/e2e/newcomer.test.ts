@@ -67,9 +67,17 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
   });
 
   it('replies with a mention and a picture, and sees no engine', async () => {
+    // The status opens while its like is under way.
+    const opened = Promise.withResolvers<void>();
+    await page.route('**/graphql', async (route) => {
+      if (route.request().postData()?.includes('likeStatus')) await opened.promise;
+      await route.continue();
+    });
     await press('Like, 0 likes');
     await follow('Reply');
     await expectFocus('textarea');
+    opened.resolve();
+    await page.unrouteAll({ behavior: 'wait' });
     await page.keyboard.type('Yes @bo');
     await page.getByRole('option', { name: 'Bob', selected: true }).waitFor();
     await checkEveryLook(page);

@@ -1,6 +1,7 @@
 import { cacheExchange } from '@urql/exchange-graphcache';
 import type { BatchInput } from '../generated/later/graphql.ts';
 import { hasAccounts } from './session.ts';
+import { sendingWithheldQueries } from './withheld-queries.ts';
 import type { Cache, DataField, OptimisticMutationResolver, Variables } from '@urql/exchange-graphcache';
 
 /** Types that are cached as part of the field that contains them, not by id. */
@@ -42,7 +43,7 @@ const EMBEDDED_TYPES = [
  * for it. The optimistic responses below change it there, and so at once everywhere it is shown. If a mutation is refused, only its own
  * change is reverted.
  */
-export const graphCache = cacheExchange({
+const normalised = cacheExchange({
   keys: Object.fromEntries(EMBEDDED_TYPES.map((type) => [type, () => null])),
   resolvers: {
     Query: {
@@ -69,6 +70,8 @@ export const graphCache = cacheExchange({
     updateStatus: updateAnswer('Status', ['text']),
   },
 });
+
+export const graphCache = sendingWithheldQueries(normalised);
 
 /** A block hides statuses in any list, and its end shows them again. So all lists of statuses are read again, and those of the other person. */
 function forgetBlocked(args: Variables, cache: Cache): void {
