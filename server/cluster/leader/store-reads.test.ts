@@ -94,6 +94,27 @@ test('a statement that is too large is the mistake of its query, and raises no a
   expect(bench.alarms).toBe(0);
 });
 
+test.each([
+  ['answers other reads', false, 0],
+  ['hangs', true, 1],
+])('a query times out, and the database %s', async (_what, hangs, expected) => {
+  const bench: Bench = new Bench({
+    read: async ({ queries }) => {
+      if (!hangs && queries.length === 0)
+        return { asOfIndex: 7 as LogIndex, values: [], results: [], mutations: [null] };
+      bench.clock.pause(100);
+      throw new StoreError('unavailable', 'no answer in time');
+    },
+    materialized: () => 7 as LogIndex,
+  });
+  const answers = Promise.allSettled([
+    bench.reads.read({ keys: [], queries: [{ kind: 'count-of-type', type: 'User' }], mutations: [] }),
+  ]);
+  await bench.clock.advance(1);
+  expect(await answers).toMatchObject([{ reason: { code: 'DATABASE_UNAVAILABLE' } }]);
+  expect(bench.alarms).toBe(expected);
+});
+
 test('a query that the database refuses fails alone', async () => {
   const bench = new Bench({
     read: async ({ queries }) => {

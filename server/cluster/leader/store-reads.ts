@@ -37,6 +37,9 @@ export interface Lookups {
   readonly mutations: readonly string[];
 }
 
+/** A read that only shows whether the database answers. */
+const probe: Lookups = { keys: [], queries: [], mutations: ['probe'] };
+
 /** The answers, in the order of the look-ups, all true at `asOfIndex`. */
 interface LookedUp {
   readonly asOfIndex: LogIndex;
@@ -274,15 +277,25 @@ export class StoreReads {
         for (const one of asked) await this.#readFor([one], queue);
         return;
       }
+      const isLate = clock.monotonicMs() - beganMs >= timeoutMs;
       // The database has just answered the short read of these callers, so it is their query that takes too long.
-      const isTooLong = isLong && clock.monotonicMs() - beganMs >= timeoutMs;
-      // The database may be away, or its tables may be gone. A claim finds out, and creates the tables again if nothing is left.
-      if (error instanceof StoreError && this.#state.kind === 'ready' && !isTooLong && !isTooLarge) this.#onDoubt();
+      const isTooLong = isLong && isLate;
+      if (error instanceof StoreError && !isTooLong && !isTooLarge) this.#checkDatabase(queue, isLate);
       const failure = isTooLong ? tooLongRead() : this.#readFailure(error);
       for (const { reject } of asked) reject(failure);
     } finally {
       this.#readsFrom(queue, Number.POSITIVE_INFINITY);
     }
+  }
+
+  /**
+   * After a failed read the database may be away, or its tables may be gone. A claim finds out, and creates the tables again if nothing is left.
+   * But it also ends the reads of all other callers. So after a slow query that timed out, a quick read must fail too.
+   */
+  #checkDatabase(failed: ReadQueue, isLate: boolean): void {
+    if (this.#state.kind !== 'ready') return;
+    if (isLate && failed === this.#queues.slow) this.#enqueue(this.#queues.quick, probe).catch(() => undefined);
+    else this.#onDoubt();
   }
 
   #readsFrom(queue: ReadQueue, index: number): void {
