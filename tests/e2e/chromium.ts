@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import type { RunOptions } from 'axe-core';
-import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
+import { chromium, type Browser, type BrowserContext, type BrowserContextOptions, type Page } from 'playwright-core';
 import { waitFor } from '../support/wait.ts';
 
 /** The headless shell draws pages like the whole browser, and takes less time to start and to open one. */
@@ -106,6 +106,34 @@ export interface WatchedPage {
   readonly close: () => Promise<void>;
 }
 
+const delayMs = Number(process.env['TEST_BROWSER_DELAY_MS'] ?? 0);
+
+/** Delays requests and their answers at random, mostly a little. Delays end at multiples of 50 ms, so answers often arrive together. */
+export async function delayRequests(context: BrowserContext, msMax: number): Promise<void> {
+  await context.addInitScript(`{
+    const [send, after] = [fetch, setTimeout];
+    const delay = () => new Promise((resolve) => {
+      const endMs = performance.now() + Math.random() ** 3 * ${msMax};
+      after(resolve, Math.ceil(endMs / 50) * 50 - performance.now());
+    });
+    // A page that is being closed runs no timers.
+    window.fetch = (url, init) => (init?.keepalive ? send(url, init) : delay().then(() => send(url, init)).finally(delay));
+  }`);
+}
+
+/** Holds back the requests or the answers of an operation until `release` is called. `held` resolves at the first one. */
+export async function holdOperation(page: Page, name: string, part: 'request' | 'answer') {
+  const [held, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  await page.route('**/graphql', async (route) => {
+    if (!route.request().postData()?.includes(` ${name}(`)) return route.fallback();
+    const response = part === 'answer' ? await route.fetch() : null;
+    held.resolve();
+    await released.promise;
+    return response === null ? route.continue() : route.fulfill({ response });
+  });
+  return { held: held.promise, release: released.resolve };
+}
+
 /** Motion is reduced unless a test asks for it. Without a GPU it takes much of a core, and axe would measure colours while they fade in. */
 export async function openPage(browser: Browser, options: BrowserContextOptions = {}): Promise<WatchedPage> {
   const context = await browser.newContext({
@@ -114,6 +142,7 @@ export async function openPage(browser: Browser, options: BrowserContextOptions 
     ...options,
   });
   context.setDefaultTimeout(60_000);
+  if (delayMs > 0) await delayRequests(context, delayMs);
   const page = await context.newPage();
   loadAgainAfter(networkChanged, page);
   const troubles: string[] = [];

@@ -195,7 +195,7 @@ describeWithService('the picture of a person among friends', findChromium(), (ch
       a: one,
       b: other,
     });
-    const pill = page.getByRole('button', { name: '1 new post or like' });
+    const pill = page.getByRole('button', { name: '1 new friend' });
     await pill.click();
     await waitFor('one friendship more', async () => (await count.innerText()) !== before);
     await pill.waitFor({ state: 'detached' });

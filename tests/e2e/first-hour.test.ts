@@ -75,6 +75,8 @@ describeWithService('the first hour', findChromium(), (chromium: ChromiumService
     // See their next post appear.
     await page.getByRole('link', { name: 'Home', exact: true }).click();
     await page.getByRole('link', { name: 'Friends', exact: true }).click();
+    // The list of everyone has both.
+    await cardOf(page, 'Status 17').waitFor({ state: 'detached' });
     await cardOf(page, 'Status 14').waitFor();
     const post =
       'mutation ($author: ID!, $text: String!) { postStatus(input: { author: $author, text: $text }) { status { id } } }';
@@ -108,6 +110,7 @@ describeWithService('the first hour', findChromium(), (chromium: ChromiumService
     await page.keyboard.press('Escape');
 
     // Get a notification of a reply, and answer it.
+    await page.getByText('No replies yet.').waitFor();
     const reply =
       'mutation ($author: ID!, $to: ID!) { postStatus(input: { author: $author, text: "I do.", inReplyTo: $to }) { status { id } } }';
     await askForData(suite.cluster.urls[0] ?? '', reply, { author, to: status });

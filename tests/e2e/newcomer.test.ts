@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 import { connect, sessionFields } from '#server/client/client.ts';
 import { startSteadyCluster } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
-import { chooseFile, findChromium, openPage, type ChromiumService } from './chromium.ts';
+import { chooseFile, findChromium, holdOperation, openPage, type ChromiumService } from './chromium.ts';
 import { checkEveryLook } from './every-look.ts';
 import { serveSuite, startBoundMs } from './served-client.ts';
 
@@ -68,15 +68,12 @@ describeWithService('a newcomer', findChromium(), (chromium: ChromiumService) =>
 
   it('replies with a mention and a picture, and sees no engine', async () => {
     // The status opens while its like is under way.
-    const opened = Promise.withResolvers<void>();
-    await page.route('**/graphql', async (route) => {
-      if (route.request().postData()?.includes('likeStatus')) await opened.promise;
-      await route.continue();
-    });
+    const like = await holdOperation(page, 'LikeStatus', 'request');
     await press('Like, 0 likes');
     await follow('Reply');
     await expectFocus('textarea');
-    opened.resolve();
+    await like.held;
+    like.release();
     await page.unrouteAll({ behavior: 'wait' });
     await page.keyboard.type('Yes @bo');
     await page.getByRole('option', { name: 'Bob', selected: true }).waitFor();

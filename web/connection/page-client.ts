@@ -9,6 +9,7 @@ import {
   type Session,
 } from '#server/client/client.ts';
 import { compareNodeNames } from '../parts/format.ts';
+import { keepExtensions } from './answer-order.ts';
 import { indexInAddress, lastAnswer, readAnswer } from './answers.ts';
 import { hasAccounts, providerHost, sessionStore } from './session.ts';
 import { currentToken, ownRole, waitForToken, type Role } from './token.ts';
@@ -146,6 +147,7 @@ export const urqlClient = new Client({
   url: `${pageRoot}/graphql`,
   preferGetMethod: false,
   exchanges: [
+    keepExtensions,
     mapExchange({
       onResult: (result) => {
         const answer = readAnswer(result.extensions);

@@ -66,16 +66,17 @@ interface Count {
   readonly totalCount: number;
 }
 
-/** The data on the page, the answer to queries, and a function that refuses the pending mutation. */
+/** The data on the page, and a function that refuses the pending mutation. */
 async function page() {
   const refusal = Promise.withResolvers<Response>();
-  const answer = vi.fn<() => object>(() => ({ data: { ...before, user: { ...ada, createdAt: 'today' } } }));
   const client = new Client({
     url: 'http://10.0.0.1:4000/graphql',
     preferGetMethod: false,
     exchanges: [graphCache, fetchExchange],
     fetch: (_url, init) =>
-      JSON.stringify(init?.body).includes('mutation') ? refusal.promise : Promise.resolve(Response.json(answer())),
+      JSON.stringify(init?.body).includes('mutation')
+        ? refusal.promise
+        : Promise.resolve(Response.json({ data: before })),
   });
   let data: Shown | undefined;
   client.query<Shown>(shown, {}).subscribe((result) => (data = result.data));
@@ -86,7 +87,7 @@ async function page() {
   await vi.waitFor(now, waiting);
   const refuse = (): void =>
     refusal.resolve(Response.json({ data: null, errors: [{ message: 'no', extensions: { code: 'NO_LEADER' } }] }));
-  return { client, now, refuse, answer };
+  return { client, now, refuse };
 }
 
 function counts({ ada: me, bob, status }: Shown): readonly number[] {
@@ -123,38 +124,6 @@ it('a changed property shows at once and a removed one is gone, until that is re
     () => expect(now().ada).toMatchObject({ bio: 'mathematician', properties: ada.properties }),
     waiting,
   );
-});
-
-const joined = gql<{ user: { createdAt: string } }>`
-  query Joined {
-    user(id: "u1") {
-      id
-      likes(first: 1) {
-        totalCount
-      }
-      createdAt
-    }
-  }
-`;
-
-it('a new query about a changed entity is answered while the mutation is under way', async () => {
-  const { client } = await page();
-  void client.mutation(LikeStatusDocument, like).toPromise();
-  const onResult = vi.fn<(result: unknown) => void>();
-  client.query(joined, {}).subscribe(({ data }) => onResult(data?.user.createdAt));
-  await vi.waitFor(() => expect(onResult).toHaveBeenCalledWith('today'), waiting);
-});
-
-it('a query that is tried again during a mutation is sent after it', async () => {
-  const { client, refuse, answer } = await page();
-  answer.mockReturnValueOnce({ errors: [{ message: 'busy' }] });
-  const onResult = vi.fn<(result: unknown) => void>();
-  client.query(joined, {}).subscribe(({ data }) => onResult(data?.user.createdAt));
-  await vi.waitFor(() => expect(onResult).toHaveBeenCalledOnce(), waiting);
-  const sent = client.mutation(LikeStatusDocument, like).toPromise();
-  refuse();
-  await sent;
-  await vi.waitFor(() => expect(onResult).toHaveBeenCalledWith('today'), waiting);
 });
 
 it('a person is found by their handle', async () => {

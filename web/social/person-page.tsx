@@ -1,6 +1,5 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
-import { readAnswer } from '../connection/answers.ts';
 import { isNoId } from '../connection/failure.ts';
 import { useHasAccounts } from '../connection/session.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
@@ -37,13 +36,16 @@ import { PagedList } from './lists/paged-list.tsx';
 import { StatusCard } from './lists/status-card.tsx';
 
 const OWN_LISTS = ['friend', 'posted', 'likes'] as const;
-/** The association types that a view shows. Changes of other types are not counted as new there. */
-const TYPES_SHOWN: Record<PersonView, readonly string[]> = {
-  timeline: ['posted', 'likes'],
-  graph: ['friend'],
-  friends: ['friend'],
-  likes: ['likes'],
-  props: [],
+/** The association types whose changes a view counts as new, and what it calls them. */
+const NEWS: Record<
+  PersonView,
+  { readonly types: readonly string[]; readonly one: string; readonly many: string } | null
+> = {
+  timeline: { types: ['posted', 'likes'], one: 'post or like', many: 'posts and likes' },
+  graph: { types: ['friend'], one: 'friend', many: 'friends' },
+  friends: { types: ['friend'], one: 'friend', many: 'friends' },
+  likes: { types: ['likes'], one: 'like', many: 'likes' },
+  props: null,
 };
 
 interface PersonPageProps {
@@ -58,19 +60,19 @@ interface PersonPageProps {
 export function PersonPage({ id, view, list: ofApp, ego }: PersonPageProps): ReactNode {
   const me = useActingPerson();
   const list = useLiveList(view);
+  const news = NEWS[view];
   const [result, readNow] = useSteadyQuery({
     query: PersonDocument,
     variables: { id },
     requestPolicy: 'cache-and-network',
   });
   const person = result.data?.user ?? null;
-  const readAt = readAnswer(result.extensions)?.index ?? null;
   useEdgeChanges({
     from: person === null ? null : id,
     types: OWN_LISTS,
-    after: list.readAt ?? readAt,
+    after: list.readAt,
     onChange: (change) => {
-      if (!TYPES_SHOWN[view].includes(change.type)) return;
+      if (!news?.types.includes(change.type)) return;
       list.onChange({ member: `${change.type} ${change.to}`, kind: change.kind, commitIndex: change.commit.index });
     },
     onLost: list.showNew,
@@ -106,7 +108,7 @@ export function PersonPage({ id, view, list: ofApp, ego }: PersonPageProps): Rea
         {ofApp === undefined ? (
           <section className={`view view-${view}`} aria-label={VIEW_NAMES[view]}>
             {view === 'timeline' && me?.id === id ? <Composer me={me} onPosted={list.showNew} /> : null}
-            {view === 'props' ? null : <NewPill list={list} one="post or like" many="posts and likes" />}
+            {news === null ? null : <NewPill list={list} one={news.one} many={news.many} />}
             <View id={id} person={person} view={view} ego={ego} list={list} />
           </section>
         ) : (

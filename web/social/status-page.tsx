@@ -1,7 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import type { CombinedError } from 'urql';
-import { readAnswer } from '../connection/answers.ts';
 import { isNoId } from '../connection/failure.ts';
 import { useSteadyQuery } from '../connection/steady-query.ts';
 import {
@@ -41,11 +40,10 @@ export function StatusPage(props: { readonly id: string }): ReactNode {
     requestPolicy: 'cache-and-network',
   });
   const status = result.data?.status ?? null;
-  const readAt = readAnswer(result.extensions)?.index ?? null;
   useEdgeChanges({
     from: status === null ? null : id,
     types: OWN_LISTS,
-    after: list.readAt ?? readAt,
+    after: list.readAt,
     onChange: (change) => list.onChange({ member: change.to, kind: change.kind, commitIndex: change.commit.index }),
     onLost: list.showNew,
   });
