@@ -52,9 +52,15 @@ describeWithService('a slow network', findChromium(), (chromium: ChromiumService
     const more = `author: "${kind === 'u' ? id : personId(1)}", inReplyTo: ${kind === 's' ? `"${id}"` : null}`;
     await ask(`mutation { postStatus(input: { text: "${text}", ${more} }) { __typename } }`);
     const card = page.getByRole('article', { name: text });
-    await card.or(page.locator(pill)).first().waitFor(waiting);
-    await clickOne(page, pill, 0);
-    await card.waitFor(waiting);
+    // The button may be about an earlier change, and go before it is clicked. A second click would restart the read.
+    await page.evaluate('window.clicked = null');
+    const isShown = async (): Promise<boolean> => {
+      await page.evaluate(`{
+        const button = document.querySelector('${pill}');
+        if (button !== window.clicked) (window.clicked = button)?.click() }`);
+      return card.isVisible();
+    };
+    await expect.poll(isShown, { ...waiting, message: `"${text}" at ${page.url()}` }).toBe(true);
   }
 
   it('leaves no page unfinished, wrong or deaf to changes', { timeout: rounds * 60_000 }, async () => {

@@ -4,6 +4,7 @@ import { Client, gql, subscriptionExchange, type OperationResult, type TypedDocu
 import { expect, it, vi } from 'vitest';
 import { LikeStatusDocument } from '../generated/graphql.ts';
 import { keepExtensions } from './answer-order.ts';
+import { readAnswer } from './answers.ts';
 import { graphCache } from './urql-cache.ts';
 
 const waiting = { timeout: 10_000, interval: 5 };
@@ -20,7 +21,7 @@ function dataWith(totalCount: number): Record<string, unknown> {
   return { status, likeStatus: { __typename: 'LikePayload', status, user: null, commit: null } };
 }
 
-/** A page that shows a status with five likes. */
+/** A page that shows a status with five likes. Each commit is a like, so their number is the log index. */
 async function page() {
   const sent: { readonly name: string | undefined; readonly answer: (likes: number) => void }[] = [];
   const network = subscriptionExchange({
@@ -29,7 +30,8 @@ async function page() {
       subscribe(sink) {
         sent.push({
           name: operationName,
-          answer: (likes) => sink.next({ data: dataWith(likes), extensions: { readAt: likes } }),
+          answer: (likes) =>
+            sink.next({ data: dataWith(likes), extensions: { instaface: { node: 'n1', index: `${likes}` } } }),
         });
         return { unsubscribe: () => undefined };
       },
@@ -39,14 +41,14 @@ async function page() {
   const show = (query: TypedDocumentNode<Shown>) => {
     let last: OperationResult<Shown> | undefined;
     client.query(query, {}, { requestPolicy: 'cache-and-network' }).subscribe((result) => (last = result));
-    return () => ({ likes: last?.data?.status.likedBy.totalCount, ...last?.extensions });
+    return () => ({ likes: last?.data?.status.likedBy.totalCount, readAt: readAnswer(last?.extensions)?.index });
   };
   const answer = async (name: string, likes: number, nth = 0): Promise<void> =>
     (await vi.waitUntil(() => sent.filter((each) => each.name === name)[nth], waiting)).answer(likes);
   const like = () => client.mutation(LikeStatusDocument, { input: { user: 'u1', status: 's1' } }).toPromise();
   const shownCard = show(card);
   await answer('Card', 5);
-  return { client, show, answer, like, shownCard };
+  return { client, sent, show, answer, like, shownCard };
 }
 
 it('a new query about a changed entity is answered while the mutation is under way', async () => {
@@ -54,7 +56,7 @@ it('a new query about a changed entity is answered while the mutation is under w
   void like();
   const shown = show(head);
   await answer('Head', 6);
-  await expect.poll(shown, waiting).toEqual({ likes: 6, readAt: 6 });
+  await expect.poll(shown, waiting).toEqual({ likes: 6, readAt: '6' });
 });
 
 it('a query that is opened again begins anew', async () => {
@@ -69,30 +71,39 @@ it('a query that is opened again begins anew', async () => {
   void like();
   const shown = show(head);
   await answer('Head', 6);
-  await expect.poll(shown, waiting).toEqual({ likes: 6, readAt: 6 });
+  await expect.poll(shown, waiting).toEqual({ likes: 6, readAt: '6' });
 });
 
-it('a late answer does not hide the mutation that has overtaken it', async () => {
+it('other answers do not cause a new query to be sent again', async () => {
+  const { client, sent, show, answer } = await page();
+  const shown = show(head);
+  client.subscription('subscription Live { status { id likedBy(first: 1) { totalCount } } }', {}).subscribe(vi.fn());
+  show(queryOf('Other'));
+  await answer('Other', 6);
+  for (const likes of [7, 8]) await answer('Live', likes);
+  await answer('Head', 8);
+  show(queryOf('Last'));
+  await answer('Last', 8);
+  expect([shown().likes, sent.filter(({ name }) => name === 'Head').length]).toEqual([8, 1]);
+});
+
+it.each([
+  ['a node that has the commit', 6],
+  ['a node that is cut off', 4],
+])('a query that a mutation has overtaken is answered again by %s', async (_node, likes) => {
   const { show, answer, like } = await page();
   show(queryOf('Slow'));
   const shown = show(queryOf('Late'));
   await Promise.all([like(), answer('LikeStatus', 6)]);
   await answer('Late', 5);
-  await expect.poll(shown, waiting).toEqual({ likes: 6, readAt: 5 });
-});
-
-it('of two answers to one query, that to the later request stays', async () => {
-  const { show, answer, like } = await page();
-  const shown = show(head);
-  await Promise.all([like(), answer('LikeStatus', 6)]);
-  await answer('Head', 6, 1);
-  await answer('Head', 5, 0);
-  expect(shown()).toEqual({ likes: 6, readAt: 6 });
+  expect(shown()).toEqual({ likes: 6 });
+  await answer('Late', likes, 1);
+  expect(shown()).toEqual({ likes, readAt: `${likes}` });
 });
 
 it('a result that another answer has changed keeps the log index of its own', async () => {
   const { show, answer, shownCard } = await page();
   show(head);
   await answer('Head', 7);
-  await expect.poll(shownCard, waiting).toEqual({ likes: 7, readAt: 5 });
+  await expect.poll(shownCard, waiting).toEqual({ likes: 7, readAt: '5' });
 });

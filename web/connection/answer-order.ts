@@ -1,7 +1,8 @@
 /** Exchanges around graphcache. They make what a page shows independent of the order in which answers arrive. */
 import { composeExchanges, makeOperation, mapExchange } from 'urql';
-import type { Exchange, Operation, OperationResult, RequestPolicy } from 'urql';
+import type { Exchange, Operation, OperationResult } from 'urql';
 import { filter, makeSubject, map, merge, pipe, tap } from 'wonka';
+import { readAnswer } from './answers.ts';
 
 /**
  * Sends the new queries that graphcache withholds. It neither answers nor forwards a cache miss that has read an optimistic change. After
@@ -14,7 +15,8 @@ export function sendWithheldQueries(cache: Exchange): Exchange {
     const again = makeSubject<Operation>();
     const queries = activeQueries((query) => {
       queueMicrotask(() => {
-        if (queries.of(query)?.isWithheld === true) again.next(withPolicy(query, 'network-only'));
+        if (queries.of(query)?.isWithheld === true)
+          again.next(makeOperation('query', query, { ...query.context, requestPolicy: 'network-only' }));
       });
       return { isWithheld: true };
     });
@@ -31,40 +33,43 @@ export function sendWithheldQueries(cache: Exchange): Exchange {
 }
 
 /**
- * Reads each answered query again from the cache. While other queries are under way, graphcache returns a late answer without the changes that
- * have overtaken it, and nothing would correct that. If the cache has lost a part of the answer meanwhile, the page keeps what it has.
+ * Keeps a new query from being sent twice. Graphcache runs it again whenever another answer has one of its entities, and urql lets every second
+ * such run through. Only after a mutation is that of use.
  */
-export const rereadAnswers: Exchange = ({ forward }) => {
-  const again = makeSubject<Operation>();
-  const queries = activeQueries(() => ({ isReread: false }));
-  const reread = (operation: Operation): void => {
+export const sendOnce: Exchange = ({ forward }) => {
+  let mutations = 0;
+  const queries = activeQueries((first) => ({ first, mutations, hasResult: false }));
+  const isNeeded = (operation: Operation): boolean => {
     const query = queries.of(operation);
-    if (query === undefined) return;
-    query.isReread = true;
-    again.next(withPolicy(operation, 'cache-only'));
-    query.isReread = false;
+    if (query === undefined || query.hasResult || query.first === operation) return true;
+    return query.mutations < mutations || operation.context.requestPolicy !== 'cache-first';
   };
-  const onResult = ({ operation, extensions, error }: OperationResult): void => {
-    // Only the answers of a node have extensions.
-    if (extensions !== undefined && error === undefined) queueMicrotask(() => reread(operation));
+  const onResult = ({ operation }: OperationResult): void => {
+    const query = queries.of(operation);
+    if (query !== undefined) query.hasResult = true;
+    if (operation.kind === 'mutation') mutations += 1;
   };
-  const isUsable = ({ operation, data }: OperationResult): boolean => data !== null || !queries.of(operation)?.isReread;
-  return (operations) =>
-    pipe(forward(merge([queries.watch(operations), again.source])), filter(isUsable), tap(onResult));
+  return (operations) => pipe(queries.watch(operations), filter(isNeeded), forward, tap(onResult));
 };
 
-/** Graphcache may send a query again while it is under way. This drops the earlier answer if it arrives after the later one. */
-export const dropOvertakenAnswers: Exchange = ({ forward }) => {
-  // The requests whose answers are wanted, the oldest first.
-  const wanted = activeQueries((): Operation[] => []);
-  const onSent = (operation: Operation): void => void wanted.of(operation)?.push(operation);
-  const takeIfWanted = ({ operation }: OperationResult): boolean => {
-    const requests = wanted.of(operation) ?? [operation];
-    const position = requests.indexOf(operation);
-    if (position > 0) requests.splice(0, position);
-    return position >= 0;
+/**
+ * Sends a query again if a mutation has overtaken it, since its answer would hide the reader's own change. Graphcache's layers do not always prevent
+ * that. Each repetition needs another mutation, so a node that is cut off still shows what it has.
+ */
+export const repeatOvertakenQueries: Exchange = ({ forward }) => {
+  /** The log index of the latest answer to a mutation. */
+  let written = 0;
+  const writtenWhenSent = new WeakMap<Operation, number>();
+  const again = makeSubject<Operation>();
+  const onSent = (operation: Operation): void => void writtenWhenSent.set(operation, written);
+  const takeOrRepeat = ({ operation, extensions }: OperationResult): boolean => {
+    const index = Number(readAnswer(extensions)?.index ?? written);
+    if (operation.kind === 'mutation') written = Math.max(written, index);
+    if (operation.kind !== 'query' || index >= written || writtenWhenSent.get(operation) === written) return true;
+    again.next(operation);
+    return false;
   };
-  return (operations) => pipe(wanted.watch(operations), tap(onSent), forward, filter(takeIfWanted));
+  return (operations) => pipe(merge([operations, again.source]), tap(onSent), forward, filter(takeOrRepeat));
 };
 
 /**
@@ -92,8 +97,4 @@ function activeQueries<State>(begin: (query: Operation) => State) {
       else if (kind === 'query' && !states.has(key)) states.set(key, begin(operation));
     }),
   };
-}
-
-function withPolicy(query: Operation, requestPolicy: RequestPolicy): Operation {
-  return makeOperation('query', query, { ...query.context, requestPolicy });
 }
