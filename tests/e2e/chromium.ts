@@ -166,6 +166,14 @@ export async function openPage(browser: Browser, options: BrowserContextOptions 
   return { page, troubles, expectDown, close: () => context.close() };
 }
 
+/** The page acts as this person from its next load on, as if the reader had chosen them at an earlier visit. */
+export async function actAs(page: Page, id: string | undefined): Promise<void> {
+  if (id === undefined) throw new Error('there is no such person');
+  await page.addInitScript(
+    `localStorage.setItem('instaface.acting-person', ${JSON.stringify(JSON.stringify({ id }))})`,
+  );
+}
+
 const axeFile = new URL(import.meta.resolve('axe-core/axe.min.js'));
 
 /**

@@ -3,7 +3,7 @@ import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
-import { findChromium, openPage, type ChromiumService } from './chromium.ts';
+import { actAs, findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
@@ -16,8 +16,7 @@ describeWithService('dialogs', findChromium(), (chromium: ChromiumService) => {
   const openEditor = async () => {
     const watched = await openPage(suite.browser);
     const me = suite.graph.people[0];
-    const value = JSON.stringify(JSON.stringify(me));
-    await watched.page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
+    await actAs(watched.page, me?.id);
     await watched.page.goto(`${suite.cluster.urls[0]}/u/${me?.id}`);
     await watched.page.getByRole('button', { name: 'Edit' }).first().click();
     await watched.page.getByLabel('Text of the status').waitFor();

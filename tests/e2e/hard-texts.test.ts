@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
 import {
+  actAs,
   axeViolations,
   findChromium,
   openPage,
@@ -27,8 +28,7 @@ describeWithService('long, right-to-left and emoji texts', findChromium(), (chro
     const { people, statuses } = suite.graph;
     const [long, , arabic] = people;
     const { page, troubles, close } = await openPage(suite.browser, look);
-    const me = JSON.stringify(JSON.stringify(long));
-    await page.addInitScript(`localStorage.setItem('instaface.acting-person', ${me})`);
+    await actAs(page, long?.id);
     const paths = [
       '/',
       '/?feed=friends',

@@ -4,7 +4,7 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
-import { findChromium, openPage, type ChromiumService } from './chromium.ts';
+import { actAs, findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
@@ -49,8 +49,7 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
   it('finds a friend of a friend, and likes what they wrote', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
     const me = suite.graph.people[5];
-    const value = JSON.stringify(JSON.stringify(me));
-    await page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
+    await actAs(page, me?.id);
     await page.goto(suite.cluster.urls[0] ?? '');
     await tabTo(page, 'combobox', 'Search people');
     await page.keyboard.type('grace');
@@ -121,8 +120,7 @@ describeWithService('the keyboard alone', findChromium(), (chromium: ChromiumSer
   it('leaves Enter to an input method while a word is composed', async () => {
     const { page, troubles, close } = await openPage(suite.browser);
     const me = suite.graph.people[5];
-    const value = JSON.stringify(JSON.stringify(me));
-    await page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
+    await actAs(page, me?.id);
     await page.goto(`${suite.cluster.urls[0]}/u/${me?.id}?view=props`);
     const keyboard = await page.context().newCDPSession(page);
     const compose = async (text: string): Promise<void> => {

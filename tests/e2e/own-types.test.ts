@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { askForData } from '#tests/support/cluster/cluster-process.ts';
 import { describeWithService } from '#tests/support/services/services.ts';
-import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
+import { actAs, axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveClient } from './served-client.ts';
 
 const boundMs = 180_000;
@@ -25,8 +25,7 @@ describeWithService('the client beside types of an app', findChromium(), (chromi
 
     const { page } = await openPage(served.browser);
     // The browser remembers a person of another cluster.
-    const person = JSON.stringify(JSON.stringify({ id: 'VXNlcjox', name: 'Ada' }));
-    await page.addInitScript(`localStorage.setItem('instaface.acting-person', ${person})`);
+    await actAs(page, 'VXNlcjox');
     const refused: string[] = [];
     const check = (text: string): void => {
       if (text.includes('"errors"') || text.includes('"type":"error"')) refused.push(text);

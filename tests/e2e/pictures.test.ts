@@ -8,6 +8,7 @@ import { testFolder } from '#consensus/storage/testing/test-folder.ts';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import {
+  actAs,
   axeViolations,
   chooseFile,
   findChromium,
@@ -80,9 +81,7 @@ describeWithService('pictures', findChromium(), (chromium: ChromiumService) => {
     const [url = '', other = ''] = suite.cluster.urls;
     const me = suite.graph.people[0];
     const { page, troubles, close } = await openPage(suite.browser, { viewport: { width: 390, height: 844 } });
-    await page.addInitScript(
-      `localStorage.setItem('instaface.acting-person', ${JSON.stringify(JSON.stringify({ id: me?.id, name: me?.name }))})`,
-    );
+    await actAs(page, me?.id);
     await page.goto(url);
     const heic = join(folder, 'IMG_0002.HEIC');
     writeFileSync(heic, Buffer.from('\0\0\0\x18ftypheic\0\0\0\0mif1heic', 'latin1'));
@@ -134,8 +133,8 @@ describeWithService('pictures', findChromium(), (chromium: ChromiumService) => {
   it('stay transparent in a browser that writes no WebP, and hide the initials', async () => {
     const me = suite.graph.people[1];
     const { page, close } = await openPage(suite.browser);
+    await actAs(page, me?.id);
     await page.addInitScript(`
-      localStorage.setItem('instaface.acting-person', ${JSON.stringify(JSON.stringify({ id: me?.id, name: me?.name }))});
       const { toBlob } = HTMLCanvasElement.prototype;
       HTMLCanvasElement.prototype.toBlob = function (done, type, quality) {
         toBlob.call(this, done, type === 'image/webp' ? 'image/png' : type, quality);

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { writeBatch } from '../support/load/write-batch.ts';
 import { describeWithService } from '../support/services/services.ts';
-import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
+import { actAs, axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite, untilAllHaveApplied } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
@@ -13,8 +13,7 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
 
   const openAs = async (index: number, path = '/') => {
     const watched = await openPage(suite.browser, { permissions: ['clipboard-read', 'clipboard-write'] });
-    const value = JSON.stringify(JSON.stringify(suite.graph.people[index]));
-    await watched.page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
+    await actAs(watched.page, suite.graph.people[index]?.id);
     await watched.page.goto(`${suite.cluster.urls[index % 3]}${path}`);
     return watched;
   };
@@ -174,9 +173,7 @@ describeWithService('posts', findChromium(), (chromium: ChromiumService) => {
     }));
     const [id = '', friend = ''] = await writeBatch(url, people);
     const { page, close } = await openPage(suite.browser);
-    await page.addInitScript(
-      `localStorage.setItem('instaface.acting-person', ${JSON.stringify(JSON.stringify({ id, name: 'Kim' }))})`,
-    );
+    await actAs(page, id);
     await page.goto(url);
     const graph = (text: string) => page.locator(`.ego-preview [aria-label^="${text}"]`);
     await page.getByRole('heading', { name: 'People to befriend' }).waitFor();

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
-import { axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
+import { actAs, axeViolations, findChromium, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
@@ -13,8 +13,7 @@ describeWithService('properties', findChromium(), (chromium: ChromiumService) =>
 
   const openAs = async (person: { readonly id: string; readonly name: string } | undefined) => {
     const watched = await openPage(suite.browser);
-    const me = JSON.stringify(JSON.stringify(person));
-    await watched.page.addInitScript(`localStorage.setItem('instaface.acting-person', ${me})`);
+    await actAs(watched.page, person?.id);
     return watched;
   };
 

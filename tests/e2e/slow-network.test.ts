@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { seededRandom } from '#consensus/core/testing/network.ts';
 import { askForData } from '../support/cluster/cluster-process.ts';
 import { describeWithService } from '../support/services/services.ts';
-import { delayRequests, findChromium, holdOperation, openPage, type ChromiumService } from './chromium.ts';
+import { actAs, delayRequests, findChromium, holdOperation, openPage, type ChromiumService } from './chromium.ts';
 import { serveSuite } from './served-client.ts';
 import { writeSmallGraph } from './small-graph.ts';
 
@@ -67,7 +67,7 @@ describeWithService('a slow network', findChromium(), (chromium: ChromiumService
     const random = seededRandom(rounds);
     const { page, troubles, close } = await openPage(suite.browser);
     await delayRequests(page.context(), 450);
-    await page.addInitScript(`localStorage.setItem('instaface.acting-person', '{"id":"${personId(0)}"}')`);
+    await actAs(page, personId(0));
     await page.goto(suite.cluster.urls[0] ?? '');
     await page.locator(status).first().waitFor();
     for (let round = 0; round < rounds; round++) {
@@ -84,10 +84,8 @@ describeWithService('a slow network', findChromium(), (chromium: ChromiumService
 
   it('announces a change that came after a list was read, and before its owner was', async () => {
     const { page, close } = await openPage(suite.browser);
-    // A list that is not cached would be sent again when its owner arrives.
-    await page.goto(`${suite.cluster.urls[0]}/u/${personId(2)}`);
+    await page.goto(suite.cluster.urls[0] ?? '');
     await page.locator(status).first().waitFor();
-    await page.getByRole('link', { name: 'Home', exact: true }).click();
     const person = await holdOperation(page, 'Person', 'request');
     const timeline = await holdOperation(page, 'PersonTimeline', 'answer');
     await page
@@ -99,7 +97,8 @@ describeWithService('a slow network', findChromium(), (chromium: ChromiumService
       `mutation { postStatus(input: { text: "Between", author: "${personId(2)}" }) { commit { index } } }`,
     );
     person.release();
-    await page.locator('.cost').getByText(`at #${postStatus.commit.index}`).waitFor();
+    // The footer is hidden while a list loads.
+    await page.locator('.cost').getByText(`at #${postStatus.commit.index}`).waitFor({ state: 'attached' });
     timeline.release();
     await expect.poll(() => page.locator(pill).allTextContents(), waiting).toEqual(['1 new post or like']);
     await close();

@@ -5,6 +5,7 @@ import { askForData, askUntilAnswered } from '../support/cluster/cluster-process
 import { describeWithService } from '../support/services/services.ts';
 import { waitFor } from '../support/wait.ts';
 import {
+  actAs,
   axeViolations,
   findChromium,
   openPage,
@@ -47,11 +48,7 @@ function stepsOf(suite: ServedSuite<SmallGraph>) {
 
   const visit = async (options: { at: string; path: string; actingAs?: number }) => {
     const watched = await openPage(suite.browser);
-    if (options.actingAs !== undefined) {
-      const { id, name } = person(options.actingAs);
-      const value = JSON.stringify(JSON.stringify({ id, name }));
-      await watched.page.addInitScript(`localStorage.setItem('instaface.acting-person', ${value})`);
-    }
+    if (options.actingAs !== undefined) await actAs(watched.page, person(options.actingAs).id);
     await watched.page.goto(`${options.at}${options.path}`);
     return watched;
   };
