@@ -108,9 +108,9 @@ test('a large table reports hardly anything that did not change', () => {
 });
 
 test('the table never grows beyond its bytes', () => {
-  for (const bytes of [1, 56, 1_000, 2 ** 21]) {
+  for (const bytes of [1, 64, 1_000, 2 ** 21]) {
     const touched = new LastTouched(bytes);
-    expect(touched.bytes).toBeLessThanOrEqual(Math.max(56, bytes));
-    expect(touched.bytes).toBeGreaterThan(Math.max(55, bytes / 2 - 1));
+    expect(touched.bytes).toBeLessThanOrEqual(Math.max(64, bytes));
+    expect(touched.bytes).toBeGreaterThan(Math.max(63, bytes / 2 - 1));
   }
 });

@@ -3,8 +3,8 @@ import type { Dependency } from '#server/graph/dependencies.ts';
 
 /** The dependencies that share a bucket of the table. The one that was touched longest ago makes way for a new one. */
 const ways = 4;
-/** For each bucket: four dependencies with their indexes, and the newest index that was forgotten. */
-const bucketBytes = ways * (4 + 8) + 8;
+/** For each bucket: four dependencies with their indexes, the newest index that was forgotten, and the newest of all. */
+const bucketBytes = ways * (4 + 8) + 2 * 8;
 
 /**
  * For each dependency, the last entry that touched it. The table has a fixed size, whatever happens to the graph. It knows the dependencies that
@@ -17,6 +17,8 @@ export class LastTouched {
   /** 0: this part of the bucket is free. Indexes need more than 32 bits. */
   readonly #indexes: Float64Array;
   readonly #forgotten: Float64Array;
+  /** Nearly all checks end here, so they read only an eighth of the table. */
+  readonly #newest: Float64Array;
   /** Everything may have been touched up to this entry. */
   #allTo = 0 as LogIndex;
 
@@ -27,6 +29,7 @@ export class LastTouched {
     this.#dependencies = new Int32Array(buckets * ways);
     this.#indexes = new Float64Array(buckets * ways);
     this.#forgotten = new Float64Array(buckets);
+    this.#newest = new Float64Array(buckets);
   }
 
   get bytes(): number {
@@ -51,6 +54,7 @@ export class LastTouched {
       this.#dependencies[chosen] = dependency;
     }
     this.#indexes[chosen] = index;
+    this.#newest[bucket] = index;
   }
 
   /** For entries that were not looked at, and for gaps in the log: everything may have been touched up to this index. */
@@ -61,7 +65,10 @@ export class LastTouched {
   /** Whether one of the dependencies was touched after this index, or may have been. */
   isTouched(dependencies: ArrayLike<number>, after: LogIndex): boolean {
     if (after < this.#allTo) return true;
-    for (let nth = 0; nth < dependencies.length; nth++) if (this.#lastOf(dependencies[nth] ?? 0) > after) return true;
+    for (let nth = 0; nth < dependencies.length; nth++) {
+      const dependency = dependencies[nth] ?? 0;
+      if ((this.#newest[dependency & this.#mask] ?? 0) > after && this.#lastOf(dependency) > after) return true;
+    }
     return false;
   }
 
