@@ -3,7 +3,7 @@ import type { Association, Entity, ListPosition } from './entity.ts';
 import type { AssociationType, EntityId, EntityType, TimeMs } from './identifiers.ts';
 import type { AnyIndexedQuery, Group } from './query/indexed-query.ts';
 import type { RankPosition, RankQuery } from './query/relevance.ts';
-import type { TablePageQuery, TableRow } from './query/table-page.ts';
+import type { ListsPageQuery, TablePageQuery, TableRow } from './query/table-page.ts';
 import type { FindCountQuery, FindPosition, FindQuery } from './query/word-search.ts';
 
 /** The key of a cached value. `list` asks for the newest `length` edges, or for all if there are fewer. */
@@ -116,6 +116,7 @@ export type StoreQuery =
   | FindCountQuery
   | RankQuery
   | TablePageQuery
+  | ListsPageQuery
   /** Entities whose large deletion is not finished. */
   | { readonly kind: 'deleting'; readonly length: number };
 

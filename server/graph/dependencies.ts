@@ -84,6 +84,7 @@ export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | 
     case 'random':
     case 'deleting':
     case 'table-page':
+    case 'lists-page':
       return null;
   }
 }

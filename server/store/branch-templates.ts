@@ -70,6 +70,9 @@ function compileLists(db: Kysely<Tables>, flavour: Flavour) {
   const oldest = newest.clearOrderBy().orderBy('time').orderBy('to_id');
   const risingWindow = window.clearOrderBy().orderBy('time').orderBy('to_id');
   const risingTies = edges.where('time', '=', 0).where('to_id', '>', 0).orderBy('to_id').limit(1);
+  const descending = all.orderBy('from_id', 'desc').orderBy('type', 'desc').orderBy('to_id', 'desc').limit(1);
+  const ofEarlierEntities = descending.where('from_id', '<', 0);
+  const ofEarlierTypes = descending.where('from_id', '=', 0).where('type', '<', '');
   // To read a long list from its end, MySQL's planner would sort it, or scan other lists too.
   const byTime = forcingIndex(flavour, 'association', 'association_by_time');
   // Without it, the planner estimates each list in both indexes.
@@ -79,6 +82,10 @@ function compileLists(db: Kysely<Tables>, flavour: Flavour) {
     edges: whole(edges.where('to_id', 'in', [0]), [null, 0, '', 0]),
     /** type, …from */
     wholeLists: byKey(whole(ofType.where('from_id', 'in', [0]), [null, '', 0])),
+    /** from (exclusive), length */
+    listsOfEarlierEntities: byKey(checked(limited(db, flavour, ofEarlierEntities), [null, 0, 1])),
+    /** from, type (exclusive), length */
+    listsOfEarlierTypes: byKey(checked(limited(db, flavour, ofEarlierTypes), [null, 0, '', 1])),
     /** from, type, length */
     list: checked(limited(db, flavour, newest), [null, 0, '', 1]),
     /** from, type, since, until, length */

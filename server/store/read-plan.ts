@@ -28,7 +28,7 @@ import type { BoundedBranch, ReadTarget } from './index-branches.ts';
 import type { SplitPage } from './several-orders.ts';
 import { countBranches, findBranches, isBounded, searchOf, type Search } from './find-branches.ts';
 import { isShortRanking, rankBranch, rankPositionOf } from './rank-branch.ts';
-import { wantTablePage } from './table-pages.ts';
+import { wantListsPage, wantTablePage } from './table-pages.ts';
 import { PartlyWritten } from './write-in-parts.ts';
 import { shuffleRange, type Flavour } from './tables.ts';
 
@@ -291,6 +291,8 @@ class QueryBranches {
         return this.#wantIndexed(query);
       case 'table-page':
         return wantTablePage(this.#parts, query, this.#add);
+      case 'lists-page':
+        return wantListsPage(templates, query, this.#add);
       case 'deleting':
         return this.#wantIds(query.length, [{ sql: templates.deleting, parameters: [query.length] }]);
     }

@@ -1,8 +1,10 @@
 import { sql } from 'kysely';
 import type { StoreResult } from '#server/graph/cache-key.ts';
-import type { PagedTable, TablePageQuery, TableRow } from '#server/graph/query/table-page.ts';
-import { asText, at, branchOf, columns, idAt, numberAt, textAt, type AddBranch } from './branch-templates.ts';
-import type { SqlTarget } from './engine.ts';
+import type { Association } from '#server/graph/entity.ts';
+import type { ListsPageQuery, PagedTable, TablePageQuery, TableRow } from '#server/graph/query/table-page.ts';
+import { associationOf, asText, at, branchOf, columns, idAt, numberAt, textAt } from './branch-templates.ts';
+import type { AddBranch, BranchTemplates } from './branch-templates.ts';
+import type { SqlTarget, Statement } from './engine.ts';
 import type { Tables } from './tables.ts';
 
 interface Paged {
@@ -64,6 +66,23 @@ export function wantTablePage(target: SqlTarget, query: TablePageQuery, add: Add
     return rows;
   });
   return () => ({ kind: 'rows', rows: found.flat().slice(0, length) });
+}
+
+/** The same for a page of all lists. */
+export function wantListsPage(templates: BranchTemplates, query: ListsPageQuery, add: AddBranch): () => StoreResult {
+  const { after, length } = query;
+  const read = (branch: Statement): readonly Association[] => {
+    const edges: Association[] = [];
+    add(branch, (row) => edges.push(associationOf(row)));
+    return edges;
+  };
+  const from = after?.from ?? Number.MAX_SAFE_INTEGER;
+  const own = after ? read({ sql: templates.listsOfEarlierTypes, parameters: [from, after.type, length] }) : [];
+  const others = read({ sql: templates.listsOfEarlierEntities, parameters: [from, length] });
+  return () => {
+    const edges = own.concat(others).slice(0, length);
+    return { kind: 'page', edges, complete: edges.length < length };
+  };
 }
 
 /** The rows that are less than this one in the last of these columns, and equal to it in the others. */

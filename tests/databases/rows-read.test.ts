@@ -71,6 +71,9 @@ const pagesIn = (isDescending: boolean): Readonly<Record<string, StoreQuery>> =>
 const otherPages: Readonly<Record<string, StoreQuery>> = {
   'older entities': { kind: 'entities-of-type', type, before: middle, length },
   'random entities': { kind: 'random', type, seed: 0.5, length },
+  'the first page of all lists': { kind: 'lists-page', after: null, length },
+  'a later page of all lists': { kind: 'lists-page', after: { from: middle, type: 'friend' }, length },
+  'a page of all lists that begins within an entity': { kind: 'lists-page', after: { from: owner, type: 'g' }, length },
   'a later page of keys': {
     kind: 'table-page',
     table: 'keys',

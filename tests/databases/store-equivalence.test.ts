@@ -9,7 +9,7 @@ import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { AppliedEntry } from '#server/graph/payload/log-payload.ts';
 import type { GraphStore } from '#server/graph/store-port.ts';
 import { pagedTables, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
-import { tablePage } from '#server/graph/testing/table-rows.ts';
+import { listsPage, tablePage } from '#server/graph/testing/table-rows.ts';
 import type { NaiveGraph } from '#tests/support/graphs/naive-graph.ts';
 import { entriesOf, graphChange, handleOf } from '#tests/support/graphs/random-entries.ts';
 import { claimOf, describeEveryStore, withStore } from '#tests/support/services/test-databases.ts';
@@ -63,6 +63,14 @@ async function check(store: GraphStore, graph: NaiveGraph, last: number): Promis
   for (const key of keys.filter(({ kind }) => kind === 'list').slice(0, 6))
     expect((await store.read({ keys: [key], queries: [], mutations: [] })).values).toEqual([graph.value(key)]);
   for (const table of pagedTables) await checkPages(store, table, graph.rowsOf(table));
+  await checkPagesOfLists(store, graph);
+}
+
+async function checkPagesOfLists(store: GraphStore, graph: NaiveGraph): Promise<void> {
+  const cursors = graph.rowsOf('counts').map(({ id, type }) => ({ from: id, type }));
+  const queries = [null, ...cursors].map((after) => ({ kind: 'lists-page', after, length: 3 }) as const);
+  const { results } = await store.read({ keys: [], queries, mutations: [] });
+  expect(results).toEqual(queries.map((query) => listsPage(graph.associations.values(), query)));
 }
 
 /** The page at the start, and that after every row. */

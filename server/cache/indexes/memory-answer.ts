@@ -61,6 +61,7 @@ export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAn
     case 'random':
     case 'most-connected':
     case 'table-page':
+    case 'lists-page':
     case 'deleting':
       return refused(graph, reasons.kind);
   }

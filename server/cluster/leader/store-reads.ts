@@ -28,7 +28,7 @@ const answerMsMax = 1_000;
 const gatherMsMax = 20;
 
 /** The queries that read one short range of an index. */
-const quickKinds: ReadonlySet<StoreQuery['kind']> = new Set(['page', 'deleting', 'table-page']);
+const quickKinds: ReadonlySet<StoreQuery['kind']> = new Set(['page', 'deleting', 'table-page', 'lists-page']);
 
 /** Keys, queries and idempotency keys to look up in the database. */
 export interface Lookups {
@@ -357,7 +357,8 @@ class ReadQueue {
     for (const { lookups } of this.#waiting) {
       weight += lookups.queries.length + lookups.mutations.length;
       for (const key of lookups.keys) weight += weightOf(key);
-      for (const query of lookups.queries) if (query.kind === 'table-page') weight += query.length;
+      for (const query of lookups.queries)
+        if (query.kind === 'table-page' || query.kind === 'lists-page') weight += query.length;
       if (count > 0 && weight > fillWeightMax) break;
       count += 1;
     }

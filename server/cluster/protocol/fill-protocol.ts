@@ -88,6 +88,7 @@ const isStoreQuery: is.Check<StoreQuery> = is.variants('kind', {
   'count-of-type': { type: is.string },
   deleting: { length: is.count },
   'table-page': { table: is.oneOf(pagedTables), after: is.orNull(isTableRow), length: is.count },
+  'lists-page': { after: is.orNull(is.fields({ from: isEntity, type: is.string })), length: is.count },
   indexed: {
     ...isAsked,
     order: is.orNull(is.either(isOrder, is.listOf(isOrder))),

@@ -5,13 +5,14 @@ import { expect, onTestFinished, test } from 'vitest';
 import { GraphCache, uncountedEdgesMax } from '#server/cache/graph-cache.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
+import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { changedKey, type Effect } from '#server/graph/payload/log-payload.ts';
 import { pictureType } from '#server/modules/pictures/stored-pictures.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
-import { rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
+import { edgesIn, listsPage, rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
 import { systemClock } from '../clock.ts';
 import { RecentKeys } from '../leader/recent-keys.ts';
 import { RaftStatusWatch } from '../raft-status.ts';
@@ -28,6 +29,9 @@ class Bench {
   readonly keys = new Map<string, CacheKey>();
   /** Called after the database has read something, and before its answer arrives. */
   meanwhile: () => void = () => undefined;
+  refusalOf: (query: StoreQuery) => ErrorCode | null = () => null;
+  /** The keys that were loaded one by one. */
+  readonly loaded: CacheKey[] = [];
   #node: { readonly cache: GraphCache; readonly preloader: Preloader } | null = null;
   #index = 0 as LogIndex;
   #made = 0;
@@ -53,6 +57,7 @@ class Bench {
       fills: {
         query: (queries) => late({ asOfIndex: this.#index, results: queries.map((query) => this.#result(query)) }),
         preload: async (keys) => {
+          this.loaded.push(...keys);
           const [asOfIndex, values] = await late([
             this.#index,
             keys.map((key) => [key, this.graph.value(key)] as const),
@@ -131,8 +136,11 @@ class Bench {
 
   #result(query: StoreQuery): StoreResult {
     if (query.kind === 'page') return pageOfList(this.graph.list(query.from, type, Infinity).edges, query);
-    if (query.kind !== 'table-page') throw new Error(`the preloader asks for ${query.kind}`);
     const values = [...this.keys.values()].map((key) => ({ key, value: this.graph.value(key) }));
+    const refusal = this.refusalOf(query);
+    if (refusal !== null) throw new GraphError(refusal, 'the leader has refused the query');
+    if (query.kind === 'lists-page') return listsPage(edgesIn(values), query);
+    if (query.kind !== 'table-page') throw new Error(`the preloader asks for ${query.kind}`);
     return tablePage(rowsOfTable(query.table, values, ['order-1', 'order-2']), query);
   }
 }
@@ -160,6 +168,45 @@ test('a graph that changes while it is loaded is cached as a whole', async () =>
     true,
     false,
   ]);
+});
+
+test('lists come in pages of the table, and only one that fills a page is asked for by itself', async () => {
+  const bench = new Bench();
+  // A page of this cache has 78 edges.
+  const lengths = [...range(30), 77, 78, 79, 200, ...range(20)];
+  const people = lengths.map(() => bench.create());
+  people.forEach((id, nth) => bench.toggle(id, range(lengths[nth] ?? 0)));
+  const cache = await bench.start(160_000);
+  expect(bench.misses(cache)).toEqual([]);
+  expect(bench.loaded.flatMap((key) => (key.kind === 'list' ? key.from : []))).toEqual(people.slice(31, 34).reverse());
+});
+
+test('a list that changes while its page is under way keeps its count', async () => {
+  const bench = new Bench();
+  const [growing, shrinking] = [bench.create(), bench.create()];
+  bench.toggle(growing, range(uncountedEdgesMax));
+  bench.toggle(shrinking, range(uncountedEdgesMax + 1));
+  let reads = 0;
+  bench.meanwhile = () => {
+    // The page of entities and their values come first.
+    if (++reads !== 3) return;
+    bench.toggle(growing, range(edgesHeldMax, 100));
+    bench.toggle(shrinking, range(uncountedEdgesMax + 1));
+  };
+  const cache = await bench.start(8_000_000);
+  cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+  expect(bench.misses(cache)).toEqual([]);
+});
+
+test.each([
+  ['long pages do not fit into a message', 'TOO_LARGE', 30],
+  ['the leader knows no pages of lists', 'SCHEMA_DIFFERS', 0],
+] as const)('all lists are loaded although %s', async (_what, code, lengthMax) => {
+  const bench = new Bench();
+  for (const length of range(10)) bench.toggle(bench.create(), range(length));
+  bench.refusalOf = (query) => (query.kind === 'lists-page' && query.length > lengthMax ? code : null);
+  const cache = await bench.start(160_000);
+  expect([cache.coverage.isWhole, bench.misses(cache)]).toEqual([true, []]);
 });
 
 test('a short list takes one record, whether it was loaded or written', async () => {

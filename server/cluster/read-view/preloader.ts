@@ -5,12 +5,13 @@ import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import type { UnloadedList } from '#server/cache/coverage.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { uncountedEdgesMax } from '#server/cache/graph-cache.ts';
-import { fillWeightMax, portionsOf, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
-import type { ListPosition } from '#server/graph/entity.ts';
+import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
+import type { Association, ListPosition } from '#server/graph/entity.ts';
 import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
 import { listLengthMax } from '#server/graph/limits.ts';
-import { isPreloaded, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
+import { comparePositions } from '#server/graph/opaque-text.ts';
+import { isPreloaded, type ListsPageQuery, type PagedTable, type TableRow } from '#server/graph/query/table-page.ts';
 import type { RecentKeys } from '../leader/recent-keys.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
@@ -28,11 +29,23 @@ export interface PreloaderOptions extends Pick<
   readonly recentKeys: Pick<RecentKeys, 'isWhole' | 'addOlder' | 'setOlderWhole'> | null;
 }
 
+/** A cursor over a table, which begins with the newest entities. */
+interface Pages {
+  readonly isDone: boolean;
+  /** The leader does not know such pages. */
+  readonly isRefused?: boolean;
+  /** The entity at which the last page has ended. */
+  readonly lastId: number;
+  next(): Promise<void>;
+}
+
 /** The share of the cache that is preloaded at most. The rest is left for what is written and read meanwhile. */
 const filledShare = 0.9;
 /** A page has a row for so many bytes of the cache, so that it does not fill a small one. */
 const cacheBytesPerRow = 4_096;
 const pageLength = { min: 2, max: 500 };
+/** Edges take less memory than entities, so their pages are longer. */
+const edgesPerRow = 2;
 /** The memory of an edge with a record of its own. */
 const singleEdgeBytes = 140;
 /** A list may grow while it is loaded. */
@@ -44,8 +57,8 @@ const retryPauses = { firstMs: 100, maxMs: 10_000 };
 const restMsMin = 4;
 
 /**
- * Loads the graph into the cache in the background, the newest entities first, until the cache is whole or nearly full. The database names
- * the keys that exist, page by page, and ordinary fills bring their values. `server/cache/coverage.ts` has the invariant.
+ * Loads the graph into the cache in the background, the newest entities first, until the cache is whole or nearly full. The database sends
+ * its tables page by page. Ordinary fills bring the entities that a page names, and the long lists. `server/cache/coverage.ts` has the invariant.
  *
  * Every page is read at an index between the beginning of the tracking and P. So whatever exists at P is either in a page or was changed by
  * a tracked entry.
@@ -119,23 +132,21 @@ export class Preloader {
     const { cache } = this.#options;
     const { coverage } = cache;
     const entities = this.#pages('entities', (rows, _, deadline) => this.#loadEntities(rows, deadline));
-    const counts = this.#pages('counts', async (rows, asOfIndex, deadline) => {
-      await this.#loadShortLists(rows, deadline);
-      this.#fillCounts(rows, asOfIndex);
-    });
+    let lists = this.#pagesOfLists();
     const keys = this.#pages('keys', (rows, asOfIndex) => {
       for (const { type, key, id } of rows)
         this.#fill({ kind: 'unique', type, key }, { kind: 'unique', id }, asOfIndex);
     });
-    while (!(entities.isDone && counts.isDone) && this.#hasSpace()) {
+    while (!(entities.isDone && lists.isDone) && this.#hasSpace()) {
       // Entities and their lists keep pace, in case only the newest fit.
-      if (!entities.isDone && (counts.isDone || entities.lastId >= counts.lastId)) await entities.next();
-      else await counts.next();
+      if (!entities.isDone && (lists.isDone || entities.lastId >= lists.lastId)) await entities.next();
+      else await lists.next();
+      if (lists.isRefused === true) lists = this.#pagesOfCounts();
       await this.#loadLists();
     }
     // The newest entities were loaded first, and are the most likely to be read.
     cache.reverseEviction();
-    while (entities.isDone && counts.isDone && !keys.isDone && this.#hasSpace()) await keys.next();
+    while (entities.isDone && lists.isDone && !keys.isDone && this.#hasSpace()) await keys.next();
     if (keys.isDone) coverage.setWhole();
     else coverage.end();
   }
@@ -151,11 +162,11 @@ export class Preloader {
     if (filter.hasSpace) recentKeys.setOlderWhole();
   }
 
-  /** A cursor over a table. `take` is called again with the same page, or a newer one, if it fails. */
+  /** `take` is called again with the same page, or a newer one, if it fails. */
   #pages(
     table: PagedTable,
     take: (rows: readonly TableRow[], asOfIndex: LogIndex, deadline: number) => Promise<void> | void,
-  ) {
+  ): Pages {
     const length = this.#length;
     let after: TableRow | null = null;
     const pages = {
@@ -190,23 +201,68 @@ export class Preloader {
     );
   }
 
-  /** They come before their counts, which then need no records. */
-  async #loadShortLists(rows: readonly TableRow[], deadline: number): Promise<void> {
-    const { cache } = this.#options;
-    const keys = rows
-      .filter(({ count }) => count <= uncountedEdgesMax)
-      .map(({ id: from, type, count }) => keyOfList({ from, type, count }))
-      .filter((key) => !cache.holds(key));
-    for (const portion of portionsOf(keys, ({ length }) => length))
-      if (this.#hasSpace()) await this.#load(portion, deadline);
+  /** Reading the lists as ranges of their table takes half the time that asking for each of them does. */
+  #pagesOfLists(): Pages {
+    const lengthMax = edgesPerRow * this.#length;
+    let length = lengthMax;
+    let after: ListsPageQuery['after'] = null;
+    const read = async (deadline: number): Promise<void> => {
+      const { asOfIndex, result } = await this.#query({ kind: 'lists-page', after, length }, this.#since, deadline);
+      assert(result?.kind === 'page', 'a page of lists has edges');
+      const lists = listsIn(result.edges);
+      // The next page begins with a list that may be cut, unless that has filled this one.
+      const cut = result.complete ? undefined : lists.pop();
+      for (const list of lists) this.#fillList(list, asOfIndex);
+      const last = lists.at(-1) ?? cut;
+      if (cut !== undefined && last === cut) await this.#loadCount(cut, deadline);
+      after = last === undefined ? null : { from: last.from, type: last.type };
+      pages.lastId = after?.from ?? 0;
+      pages.isDone = result.complete;
+      length = Math.min(2 * length, lengthMax);
+    };
+    const onFailure = (error: unknown): void => {
+      const code = error instanceof GraphError ? error.code : null;
+      // Edges with large properties may not fit into a message.
+      if (code === 'TOO_LARGE') length = Math.ceil(length / 2);
+      if (code !== 'SCHEMA_DIFFERS') throw error;
+      pages.isRefused = true;
+    };
+    const pages = {
+      isDone: false,
+      isRefused: false,
+      lastId: Infinity,
+      next: () => this.#step((deadline) => read(deadline).catch(onFailure)),
+    };
+    return pages;
   }
 
-  #fillCounts(rows: readonly TableRow[], asOfIndex: LogIndex): void {
+  /** For mixed nodes of 0.3.0: their leader has no pages of lists. Its counts name the lists, which `#loadLists` then asks for. */
+  #pagesOfCounts(): Pages {
     const { coverage } = this.#options.cache;
-    for (const { id: from, type, count } of rows) {
-      this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, asOfIndex);
-      if (coverage.isTracking) coverage.noteList(from, type);
-    }
+    return this.#pages('counts', (rows, asOfIndex) => {
+      for (const { id: from, type, count } of rows) {
+        this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, asOfIndex);
+        if (coverage.isTracking) coverage.noteList(from, type);
+      }
+    });
+  }
+
+  /** If a short list has grown since it was read, the tracking has cached its count. */
+  #fillList({ from, type, edges }: List, asOfIndex: LogIndex): void {
+    const count = edges.length;
+    const prefix = { edges: edges.sort(comparePositions), complete: true };
+    this.#fill({ kind: 'list', from, type, length: count }, { kind: 'list', prefix }, asOfIndex);
+    if (count > uncountedEdgesMax) this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, asOfIndex);
+  }
+
+  /** For a list that is longer than a page. `#loadLists` brings its edges. */
+  async #loadCount({ from, type }: List, deadline: number): Promise<void> {
+    const { cache } = this.#options;
+    const key = { kind: 'count', from, type } as const;
+    await this.#load([key], deadline);
+    if (!cache.coverage.isTracking) return;
+    if (cache.valueAt(key) === undefined) throw behind();
+    cache.coverage.noteList(from, type);
   }
 
   async #loadLists(): Promise<void> {
@@ -315,6 +371,21 @@ export class Preloader {
     signal.throwIfAborted();
     return result;
   }
+}
+
+interface List extends Pick<Association, 'from' | 'type'> {
+  readonly edges: Association[];
+}
+
+/** The edges of each list must follow each other. */
+function listsIn(edges: readonly Association[]): List[] {
+  const lists: List[] = [];
+  for (const edge of edges) {
+    const last = lists.at(-1);
+    if (last?.from === edge.from && last.type === edge.type) last.edges.push(edge);
+    else lists.push({ from: edge.from, type: edge.type, edges: [edge] });
+  }
+  return lists;
 }
 
 /** Asks for the whole list, or for its first page if it is longer than the cache holds. */

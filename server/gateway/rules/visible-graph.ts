@@ -201,6 +201,7 @@ export class VisibleGraph implements GraphReader {
       // Not for clients.
       case 'deleting':
       case 'table-page':
+      case 'lists-page':
         return nothingFor(query);
     }
   }

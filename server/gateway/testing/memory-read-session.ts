@@ -227,6 +227,7 @@ function answer({ graph, declarations }: MemoryState, query: StoreQuery): StoreR
       return { kind: 'number', value: ofType(query.type).length };
     case 'deleting':
     case 'table-page':
+    case 'lists-page':
       return { kind: 'ids', ids: [] };
     case 'rank':
       throw new Error('only a real store orders by relevance');

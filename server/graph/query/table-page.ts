@@ -1,8 +1,8 @@
-/** Reading the keys of a whole table, page by page. Nodes preload their caches by it. */
-import type { EntityId, EntityType } from '../identifiers.ts';
+/** Reading a whole table, page by page. Nodes preload their caches by it. */
+import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import { schemaEntityType } from '../stored-schema.ts';
 
-/** Entities, the counts of lists that are not empty, unique keys, and idempotency keys. */
+/** Entities, unique keys, and idempotency keys. For mixed nodes of 0.3.0: the counts of the lists that are not empty. */
 export const pagedTables = ['entities', 'counts', 'keys', 'mutations'] as const;
 export type PagedTable = (typeof pagedTables)[number];
 
@@ -25,6 +25,16 @@ export interface TablePageQuery {
   readonly kind: 'table-page';
   readonly table: PagedTable;
   readonly after: TableRow | null;
+  readonly length: number;
+}
+
+/**
+ * The associations of the lists after one, in descending order of `from`, `type` and `to`. The result is a `page`, whose last list may be cut. It is
+ * `complete` if it has fewer than `length` edges.
+ */
+export interface ListsPageQuery {
+  readonly kind: 'lists-page';
+  readonly after: { readonly from: EntityId; readonly type: AssociationType } | null;
   readonly length: number;
 }
 

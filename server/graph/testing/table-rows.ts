@@ -1,6 +1,7 @@
 import type { CacheKey, CacheValue, StoreResult } from '../cache-key.ts';
+import type { Association } from '../entity.ts';
 import type { EntityId } from '../identifiers.ts';
-import type { PagedTable, TablePageQuery, TableRow } from '../query/table-page.ts';
+import type { ListsPageQuery, PagedTable, TablePageQuery, TableRow } from '../query/table-page.ts';
 
 const empty: TableRow = { id: 0 as EntityId, type: '', key: '', count: 0 };
 
@@ -23,9 +24,25 @@ export function rowsOfTable(
 }
 
 export function tablePage(rows: readonly TableRow[], { table, after, length }: TablePageQuery): StoreResult {
-  const text = (left: string, right: string): number => Buffer.compare(Buffer.from(left), Buffer.from(right));
   const compare = (left: TableRow, right: TableRow): number =>
     (table === 'keys' ? 0 : left.id - right.id) || text(left.type, right.type) || text(left.key, right.key);
   const rest = rows.filter((row) => after === null || compare(row, after) < 0);
   return { kind: 'rows', rows: rest.sort((left, right) => compare(right, left)).slice(0, length) };
+}
+
+export function listsPage(all: Iterable<Association>, { after, length }: ListsPageQuery): StoreResult {
+  type List = Pick<Association, 'from' | 'type'>;
+  const compare = (left: List, right: List): number => left.from - right.from || text(left.type, right.type);
+  const rest = [...all].filter((edge) => after === null || compare(edge, after) < 0);
+  const edges = rest.sort((left, right) => compare(right, left) || right.to - left.to).slice(0, length);
+  return { kind: 'page', edges, complete: edges.length < length };
+}
+
+/** The associations among these values. */
+export function edgesIn(values: readonly { readonly value: CacheValue }[]): readonly Association[] {
+  return values.flatMap(({ value }) => (value.kind === 'association' && value.association) || []);
+}
+
+function text(left: string, right: string): number {
+  return Buffer.compare(Buffer.from(left), Buffer.from(right));
 }

@@ -5,8 +5,7 @@ import type { AppliedEntry, RecordedMutation } from '#server/graph/payload/log-p
 import { indexedAnswer } from '#server/graph/testing/indexed-answer.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { StoreError, type MaterializedMark } from '#server/graph/store-port.ts';
-import type { PagedTable, TableRow } from '#server/graph/query/table-page.ts';
-import { rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
+import { edgesIn, listsPage, rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
 import { CommittedGraph } from './checkers/committed-graph.ts';
 import type { DatabaseView, DatabaseWrite, Fill } from './checkers/cluster-observation.ts';
 
@@ -191,9 +190,8 @@ export class SimulatedDatabase implements DatabaseView {
       this.#mutations.set(key, { key, hash, index, term, leader, time, outcome });
   }
 
-  #rowsOf(table: PagedTable): readonly TableRow[] {
-    const values = [...this.#graph.keys()].map((key) => ({ key, value: this.#graph.valueAt(key, this.#graph.index) }));
-    return rowsOfTable(table, values, this.#mutations.keys());
+  #values() {
+    return [...this.#graph.keys()].map((key) => ({ key, value: this.#graph.valueAt(key, this.#graph.index) }));
   }
 
   #query(query: StoreQuery): StoreResult {
@@ -204,7 +202,9 @@ export class SimulatedDatabase implements DatabaseView {
       return this.#query({ ...query, kind: 'indexed', within: null, where: [], order: null, after });
     }
     if (query.kind === 'page') return pageOfList(this.#graph.edgesAt(query.from, query.type, this.#graph.index), query);
-    if (query.kind === 'table-page') return tablePage(this.#rowsOf(query.table), query);
+    if (query.kind === 'table-page')
+      return tablePage(rowsOfTable(query.table, this.#values(), this.#mutations.keys()), query);
+    if (query.kind === 'lists-page') return listsPage(edgesIn(this.#values()), query);
     if (query.kind !== 'deleting') throw new Error(`nobody in this simulation asks for ${query.kind}`);
     const ids = [...this.#graph.keys()].flatMap((key) => {
       const entity = key.kind === 'entity' ? this.#graph.entityAt(key.id, this.#graph.index) : null;
