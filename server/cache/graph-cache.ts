@@ -1,7 +1,8 @@
 import { bound } from '#server/graph/bound.ts';
 import { absentValue, isAbsent, type CacheKey, type CacheValue, type ListPrefix } from '#server/graph/cache-key.ts';
-import { changedKey, type Effect, type ScannedEffect, type ScannedPayload } from '#server/graph/payload/log-payload.ts';
-import type { OnDependency } from '#server/graph/dependencies.ts';
+import { changedKey } from '#server/graph/payload/log-payload.ts';
+import type { Effect, ScannedEffect, ScannedPayload, ScannedRecord } from '#server/graph/payload/log-payload.ts';
+import { touchDependencies, type OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
 import { createdIn } from '#server/graph/identifiers.ts';
@@ -9,11 +10,13 @@ import type { AssociationType, EntityId, EntityType, LogIndex } from '#server/gr
 import type { GraphView } from '#server/graph/evaluation/graph-view.ts';
 import type { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import { indexShare } from '#server/graph/limits.ts';
+import { changedNames } from '#server/graph/query/property-indexes.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 import { CacheRecords } from './cache-records.ts';
 import { Coverage } from './coverage.ts';
 import { CachedIndexes } from './indexes/cached-indexes.ts';
 import { IndexChanges } from './indexes/index-changes.ts';
+import { stepsFor } from './indexes/ordered-index.ts';
 import { marks } from './record-table.ts';
 import { PastValues, rollForward, valueInTail, valueOf } from './values-in-tail.ts';
 import { Tail } from './tail.ts';
@@ -29,6 +32,9 @@ export interface CacheStats {
   readonly hits: number;
   readonly misses: number;
 }
+
+/** The most work for finding the properties that one entry changes. Its further updates touch all properties of their types. */
+const comparingStepsMax = bound(1_000, { small: 2 });
 
 const noEdges: ListPrefix = { edges: [], complete: true };
 
@@ -138,7 +144,7 @@ export class GraphCache implements GraphView {
   /**
    * Applies the next committed entry: updates the cached values that it changes, then sets P to its index. Unless the cache tracks the log, most
    * new values are cached only when they are first read. Until then they are only in the tail. Returns what a scan of the entry's bytes finds.
-   * `touch` gets the dependencies of the ranges of indexes that the entry changes.
+   * `touch` gets the dependencies that the entry touches.
    */
   apply(entry: LoggedEntry, touch: OnDependency = () => undefined): ScannedPayload | null {
     const { index } = entry;
@@ -149,6 +155,7 @@ export class GraphCache implements GraphView {
       const before = (key: CacheKey): CacheValue | undefined => this.#valueAtApplied(key);
       if (changes !== null)
         for (const { effects } of scanned.records) for (const { head } of effects) changes.note(head, before);
+      this.#touchValues(scanned.records, index, touch);
       for (const { effects } of scanned.records) this.#past.beforeEntry(index, effects, before);
       for (const { effects } of scanned.records) for (const effect of effects) this.#roll(effect, index);
     }
@@ -383,6 +390,21 @@ export class GraphCache implements GraphView {
         return prefix === undefined ? undefined : { kind: 'list', prefix };
       }
     }
+  }
+
+  /** Call it while the cache is as before the entry. An update of a cached entity touches only the properties that it changes. */
+  #touchValues(records: readonly ScannedRecord[], index: LogIndex, touch: OnDependency): void {
+    let steps = 0;
+    const changedBy = ({ head, offset }: ScannedEffect): readonly string[] | null => {
+      if (head.kind !== 'entity-put' || head.created || steps > comparingStepsMax) return null;
+      const before = this.#entity(head.entity.id);
+      const effect = before && this.tail.effectAt(index, offset);
+      if (!before || effect?.kind !== 'entity-put') return null;
+      steps += Math.max(stepsFor(before), stepsFor(effect.entity));
+      return changedNames(before, effect.entity);
+    };
+    for (const { effects } of records)
+      for (const effect of effects) touchDependencies(effect.head, touch, changedBy(effect));
   }
 
   /** Updates the cached values that an effect changes. The effect is decoded only if there are some. */

@@ -62,7 +62,7 @@ function compare(history: History, options: { readonly bytesMax: number; readonl
     for (const type of ['User', 'Status'])
       check(
         !isDeepStrictEqual(idsOf(then, type), idsOf(last, type)),
-        dependenciesOfQuery({ kind: 'entities-of-type', type, before: null, length: 100 }) ?? [],
+        dependenciesOfQuery({ kind: 'entities-of-type', type, before: null, length: 100 }, socialDeclarations) ?? [],
       );
   }
   return found;

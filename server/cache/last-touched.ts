@@ -62,6 +62,11 @@ export class LastTouched {
     this.#allTo = index;
   }
 
+  /** No later entry has touched one of the dependencies. */
+  lastTouch(dependencies: readonly Dependency[]): LogIndex {
+    return dependencies.reduce<number>((last, each) => Math.max(last, this.#lastOf(each)), this.#allTo) as LogIndex;
+  }
+
   /** Whether one of the dependencies was touched after this index, or may have been. */
   isTouched(dependencies: ArrayLike<number>, after: LogIndex): boolean {
     if (after < this.#allTo) return true;

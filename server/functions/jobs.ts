@@ -4,7 +4,7 @@ import { retry } from '#consensus/collections/retry.ts';
 import type { InstafaceNode } from '#server/cluster/instaface-node.ts';
 import type { MutationAnswer } from '#server/cluster/node-service.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
-import { dependenciesOfQuery } from '#server/graph/dependencies.ts';
+import { dependencyOnType } from '#server/graph/dependencies.ts';
 import type { Log } from '#server/observability/logger.ts';
 import type { FunctionsOfApp } from './functions-of-app.ts';
 import { afterFailure, attemptOf, jobRunKey, type Job } from './job-attempts.ts';
@@ -124,12 +124,7 @@ export class Jobs {
   /** Resolves when a later entry has changed a job, when a job ends, when the term ends, and after `waitMs`. */
   async #untilChanged(after: LogIndex, waitMs: number, woken: AbortController): Promise<void> {
     const { functions, service } = this.#options;
-    const dependencies = dependenciesOfQuery({
-      kind: 'count-indexed',
-      type: functions.jobs.type,
-      within: null,
-      where: [],
-    });
+    const dependencies = [dependencyOnType(functions.jobs.type)];
     if (woken.signal.aborted) return;
     const cancel = processClock.after(waitMs, () => woken.abort());
     await service.untilTouched({ dependencies, after, signal: woken.signal });

@@ -1,7 +1,7 @@
 /**
  * Dependencies connect answers with the entries of the log. A dependency is one thing that an answer was read from: an entity, a list, a count, a
- * single edge, a unique key, a range of an index, or all entities of a type. It does not matter whether the thing exists. An answer stays true until an entry
- * touches one of its dependencies.
+ * single edge, a unique key, a range of an index, or all entities of a type or one of their properties. It does not matter whether the thing exists.
+ * An answer stays true until an entry touches one of its dependencies.
  *
  * A dependency is a number of 32 bits, so that thousands of them can be kept and compared cheaply. Two things may have the same number. So a
  * dependency may seem to be touched when it was not, and never the other way round.
@@ -10,10 +10,12 @@
  * the dependencies that the effects of a log entry touch.
  */
 import type { CacheKey, StoreQuery } from './cache-key.ts';
-import { typesIn } from './declarations.ts';
+import { typesIn, type PropertyDeclaration } from './declarations.ts';
 import type { AssociationType, EntityId, EntityType } from './identifiers.ts';
 import type { AnyIndexedQuery } from './query/indexed-query.ts';
+import { declaredIndex, namesInEntity, type IndexDeclarations } from './query/property-indexes.ts';
 import { touchedBy } from './query/touched-by.ts';
+import { searchedType } from './query/word-search.ts';
 import { hashOfName, hashOfText, mix } from './mix.ts';
 import type { EffectHead, ScannedRecord } from './payload/log-payload.ts';
 
@@ -32,6 +34,8 @@ const seeds = {
   unique: 0x51ed_270b,
   members: 0x1656_67b1,
   contents: 0x27d4_eb2f,
+  property: 0x5bd1_e995,
+  allProperties: 0x6a09_e667,
   edges: 0x165f_5a95,
   removals: 0x7feb_352d,
   rows: 0x4cf5_ad43,
@@ -61,8 +65,13 @@ export function dependencyOnRows(index: number, chunk: number, group: string | n
   return dependencyOf(mix(mix(index ^ seeds.rows) + chunk) ^ (group === null ? 0 : hashOfText(group)));
 }
 
+/** Any change of an entity of the type. */
+export function dependencyOnType(type: EntityType): Dependency {
+  return ofType(type, seeds.contents);
+}
+
 /** The dependencies of a query that the database answers. Null: its result may change without an entry, as that of a random choice. */
-export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | null {
+export function dependenciesOfQuery(query: StoreQuery, declarations: IndexDeclarations): readonly Dependency[] | null {
   switch (query.kind) {
     case 'page':
       return [ofList(query.from, query.type)];
@@ -70,15 +79,18 @@ export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | 
     case 'count-of-type':
       return [ofType(query.type, seeds.members)];
     case 'search':
-      return [ofType(query.type, seeds.contents)];
     case 'find':
     case 'count-found':
-    case 'rank':
-      return dependenciesOfIndexed({ kind: 'count-indexed', type: query.type, within: null, where: query.where ?? [] });
+    case 'rank': {
+      const { type } = query;
+      const where = (query.kind === 'search' ? undefined : query.where) ?? [];
+      const ofWhere = dependenciesOfIndexed({ kind: 'count-indexed', type, within: null, where }, declarations);
+      return [...ofWhere, ...ofProperties(type, searchedType(declarations, type)?.properties)];
+    }
     case 'indexed':
     case 'count-indexed':
     case 'groups':
-      return dependenciesOfIndexed(query);
+      return dependenciesOfIndexed(query, declarations);
     case 'most-connected':
       return [ofType(query.type, seeds.edges), removals];
     case 'random':
@@ -89,32 +101,53 @@ export function dependenciesOfQuery(query: StoreQuery): readonly Dependency[] | 
   }
 }
 
-function dependenciesOfIndexed(query: AnyIndexedQuery): readonly Dependency[] {
+function dependenciesOfIndexed(query: AnyIndexedQuery, declarations: IndexDeclarations): readonly Dependency[] {
   const { type, within } = query;
   const touched = touchedBy(query).flatMap((each): readonly Dependency[] => {
-    if (each.kind === 'deleting') return typesIn(each.type).map((one) => ofType(one, seeds.contents));
+    if (each.kind === 'deleting') return ofProperties(each.type, []);
     // The properties of associations change with their edges.
-    if (each.kind === 'association')
-      return [ofType(each.type, seeds.edges), ...typesIn(each.toType).map((to) => ofType(to, seeds.contents))];
-    return each.isOfAssociation ? [] : [ofType(each.type, seeds.contents)];
+    if (each.kind === 'association') return [ofType(each.type, seeds.edges), ...ofProperties(each.toType, [])];
+    if (each.isOfAssociation) return [];
+    const property = declaredIndex(declarations, each)?.property;
+    return ofProperties(each.type, property && [property]);
   });
-  if (within !== null) return [...new Set([...touched, ofList(within.from, within.association)])];
-  return [...new Set([...touched, ofType(type, seeds.contents)])];
+  const own = within === null ? ofProperties(type, []) : [ofList(within.from, within.association)];
+  return [...new Set([...touched, ...own])];
 }
 
-/** Calls `onDependency` for each dependency that the effect touches: for everything whose value may differ after it. */
-export function touchDependencies(effect: EffectHead, onDependency: OnDependency): void {
+/** Which entities exist or are being deleted, and these properties of them. Undefined: any property. */
+function ofProperties(types: string, properties: readonly PropertyDeclaration[] | undefined): readonly Dependency[] {
+  const names = properties?.flatMap(namesInEntity);
+  return typesIn(types).flatMap((type) =>
+    names === undefined
+      ? dependencyOnType(type)
+      : [ofType(type, seeds.allProperties), ...names.map((name) => ofProperty(type, name))],
+  );
+}
+
+/**
+ * Calls `onDependency` for each dependency that the effect touches: for everything whose value may differ after it. `changed`: for an update
+ * of an entity, its `changedNames`. Null: anything about it may have changed.
+ */
+export function touchDependencies(
+  effect: EffectHead,
+  onDependency: OnDependency,
+  changed: readonly string[] | null = null,
+): void {
   switch (effect.kind) {
     case 'entity-put': {
       const { id, type } = effect.entity;
       onDependency(ofEntity(id));
       onDependency(ofType(type, seeds.contents));
+      if (changed === null) onDependency(ofType(type, seeds.allProperties));
+      else for (const name of changed) onDependency(ofProperty(type, name));
       if (effect.created) onDependency(ofType(type, seeds.members));
       return;
     }
     case 'entity-removed':
       onDependency(ofEntity(effect.id));
       onDependency(ofType(effect.type, seeds.contents));
+      onDependency(ofType(effect.type, seeds.allProperties));
       onDependency(ofType(effect.type, seeds.members));
       return onDependency(removals);
     case 'key-put':
@@ -161,6 +194,10 @@ function ofUnique(type: EntityType, key: string): Dependency {
 
 function ofType(type: string, seed: number): Dependency {
   return dependencyOf(hashOfName(type) ^ seed);
+}
+
+function ofProperty(type: EntityType, name: string): Dependency {
+  return dependencyOf(mix(hashOfName(type) ^ seeds.property) ^ hashOfText(name));
 }
 
 function dependencyOf(hash: number): Dependency {

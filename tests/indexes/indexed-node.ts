@@ -7,7 +7,7 @@ import { IndexBuilds, type IndexBuildsOptions } from '#server/cluster/read-view/
 import { NodeReadSession } from '#server/cluster/read-view/read-session.ts';
 import { readAtOneIndex } from '#server/gateway/context/read-at-one-index.ts';
 import type { StoreQuery } from '#server/graph/cache-key.ts';
-import { touchDependencies, type Dependency } from '#server/graph/dependencies.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 import type { EntityId, LogIndex } from '#server/graph/identifiers.ts';
 import type { AppliedEntry, Effect } from '#server/graph/payload/log-payload.ts';
 import { indexedProperties } from '#server/graph/query/property-indexes.ts';
@@ -21,6 +21,13 @@ import { declarations } from './random-tools.ts';
 
 const zero = 0 as LogIndex;
 const log = { info: () => undefined, warn: (details: object) => expect.soft(details).toBeUndefined() };
+
+interface IndexedNodeOptions {
+  readonly bytesMax: number;
+  readonly isWhole: boolean;
+  /** The database answers every query. */
+  readonly isOff?: boolean;
+}
 
 /** The read path of a node, with SQLite behind it and without a cluster. */
 export class IndexedNode {
@@ -44,9 +51,10 @@ export class IndexedNode {
   readonly #unwritten: AppliedEntry[] = [];
   #lastRead: Promise<unknown> = this.#store.open().then(() => this.#store.claim(claimOf(1)));
   readonly #builds: IndexBuilds;
+  readonly #isOff: boolean;
   readonly #fills: IndexBuildsOptions['fills'] = {
-    query: async (queries) =>
-      queries.length === 0 ? { asOfIndex: zero, results: [] } : this.sql({ queries }).finally(this.meanwhile),
+    query: async (queries, { min }) =>
+      queries.length === 0 ? { asOfIndex: zero, results: [] } : this.sql({ queries }, min).finally(this.meanwhile),
     load: async (pinned, keys) => {
       if (keys.length === 0) return zero;
       const { values, asOfIndex } = await this.sql({ keys }).finally(this.meanwhile);
@@ -59,7 +67,8 @@ export class IndexedNode {
     },
   };
 
-  constructor({ bytesMax, isWhole }: { readonly bytesMax: number; readonly isWhole: boolean }) {
+  constructor({ bytesMax, isWhole, isOff = false }: IndexedNodeOptions) {
+    this.#isOff = isOff;
     const cache = (this.cache = new GraphCache({ bytesMax, horizon: zero }));
     if (isWhole) cache.coverage.track(zero);
     cache.coverage.setWhole();
@@ -69,11 +78,9 @@ export class IndexedNode {
 
   commit(effectsAt: (index: LogIndex) => readonly Effect[]): void {
     const index = (this.cache.appliedIndex + 1) as LogIndex;
-    const effects = effectsAt(index);
-    const entry = entryWith(index, effects);
+    const entry = entryWith(index, effectsAt(index));
     const touch = (dependency: Dependency): void => this.touched.touch(dependency, index);
     this.cache.apply(logged(entry), touch);
-    for (const effect of effects) touchDependencies(effect, touch);
     this.#unwritten.push(entry);
   }
 
@@ -90,10 +97,15 @@ export class IndexedNode {
     }
   }
 
-  /** Reads the database at the applied index of this moment. */
-  sql(read: Partial<StoreRead>) {
-    const entries = this.#unwritten.splice(0);
-    const after = (this.cache.appliedIndex - entries.length) as LogIndex;
+  /** How many applied entries the database lacks. */
+  get lag(): number {
+    return this.#unwritten.length;
+  }
+
+  /** The database gets no more of the log than this read needs. */
+  sql(read: Partial<StoreRead>, min = this.cache.appliedIndex) {
+    const after = (this.cache.appliedIndex - this.lag) as LogIndex;
+    const entries = this.#unwritten.splice(0, Math.max(0, min - after));
     const answer = this.#lastRead.then(async () => {
       if (entries.length > 0) await this.#store.materialize({ ...claimOf(1), after, entries });
       return this.#store.read({ keys: [], queries: [], mutations: [], ...read });
@@ -108,9 +120,16 @@ export class IndexedNode {
   } = {}): NodeReadSession {
     const { cache, touched } = this;
     const isWhole = (type: string): boolean => cache.coverage.coversType(type);
-    const indexes = { declarations, indexes: cache.indexes, builds: { request }, isWhole, wasList: () => false };
+    const indexes = {
+      declarations,
+      indexes: cache.indexes,
+      builds: { request },
+      isWhole,
+      wasList: () => false,
+      isOff: this.#isOff,
+    };
     const parts = { cache, touched, indexes, fills: this.#fills, progress: this.#progress, clock };
-    const read = { floor: zero, isLocal: false, deadline, waitedMs: 0 };
+    const read = { floor: cache.appliedIndex, isLocal: false, deadline, waitedMs: 0 };
     return new NodeReadSession({ ...parts, ...read, willArrive: () => true });
   }
 

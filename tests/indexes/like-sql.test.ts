@@ -1,5 +1,5 @@
 // Goal: indexes in memory answer as SQL does, and an answer stays true until one of its dependencies is touched. Method: random changes and queries
-// with small bounds. The graph also changes while indexes are built. INDEX_SEED repeats a run, and INDEX_RUNS makes it longer.
+// with small bounds. The graph also changes while indexes are built, and the database lags. INDEX_SEED repeats a run, and INDEX_RUNS makes it longer.
 import '#tests/product/small-bounds.ts';
 import { expect, test } from 'vitest';
 import { IndexedNode } from './indexed-node.ts';
@@ -13,10 +13,11 @@ const caches = [
   { name: 'a whole cache', bytesMax: 10_000_000, isWhole: true },
   { name: 'a whole cache that evicts indexes', bytesMax: 40_000, isWhole: true },
   { name: 'a cache that evicts values', bytesMax: 60_000, isWhole: false },
+  { name: 'a cache without indexes', bytesMax: 10_000_000, isWhole: true, isOff: true },
 ];
 
 test.each(caches)('$name answers as the database does', { timeout: runs * 20_000 }, async (options) => {
-  const compared = { inMemory: 0, afterChanges: 0 };
+  const compared = { inMemory: 0, fromLagging: 0, afterChanges: 0 };
   for (let seed = firstSeed; seed < firstSeed + runs; seed++) {
     const [tools, node] = [new RandomTools(seed), new IndexedNode(options)];
     const { cache } = node;
@@ -30,6 +31,7 @@ test.each(caches)('$name answers as the database does', { timeout: runs * 20_000
       const { query, result, reason } = answer;
       compared.afterChanges += held.filter((each) => !each.isTouched()).length;
       compared.inMemory += Number(reason === null);
+      compared.fromLagging += Number(reason !== null && node.lag > 0);
       held = [...held.filter((each) => each.query !== query), answer].filter((each) => !each.isTouched());
       const { results } = await node.sql({ queries: held.map((each) => each.query) });
       for (const [nth, each] of held.entries())
@@ -44,6 +46,6 @@ test.each(caches)('$name answers as the database does', { timeout: runs * 20_000
     }
     node.meanwhile = () => undefined;
   }
-  expect(compared.inMemory).toBeGreaterThan(10 * runs);
+  expect(options.isOff === true ? compared.fromLagging : compared.inMemory).toBeGreaterThan(10 * runs);
   expect(compared.afterChanges).toBeGreaterThan(5 * runs);
 });

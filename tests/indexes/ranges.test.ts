@@ -36,7 +36,7 @@ function put(nth: number, properties: object, version: LogIndex): Effect {
   return { kind: 'entity-put', created: version === 1, entity };
 }
 
-function toolsIn(cache: { readonly bytesMax?: number; readonly isWhole: boolean }) {
+function toolsIn(cache: { readonly bytesMax?: number; readonly isWhole: boolean; readonly isOff?: boolean }) {
   const node = new IndexedNode({ bytesMax: 50_000_000, ...cache });
   node.commit((index) => Array.from({ length: 2_000 }, (_, nth) => put(nth, {}, index)));
   return { node, set: (nth: number, properties: object) => node.commit((index) => [put(nth, properties, index)]) };
@@ -53,6 +53,27 @@ test('a page is touched only by changes of its range', async () => {
   set(900, { price: -1 });
   expect([page.isTouched(), ofNew.isTouched()]).toEqual([true, false]);
   expect(idsIn((await node.ask(cheapest)).result)).toEqual([900, 0, 1].map(idOf));
+});
+
+test('a result of the database depends only on the properties that it reads, and waits for no other change', async () => {
+  const { node, set } = toolsIn({ isWhole: true, isOff: true });
+  const saws = { kind: 'find', type: 'Tool', text: 'saw', isNear: false, after: null, length: 3 } as const;
+  const [page, search] = [await node.ask(cheapest), await node.ask(saws)];
+  set(1, { name: 'Saw' });
+  expect([page.isTouched(), search.isTouched()]).toEqual([false, true]);
+  expect([(await node.ask(cheapest)).result, node.lag]).toEqual([page.result, 1]);
+  const found = await node.ask(saws);
+  expect([idsIn(found.result), node.lag]).toEqual([[idOf(1)], 0]);
+  set(900, { price: -1 });
+  expect([page.isTouched(), found.isTouched()]).toEqual([true, false]);
+});
+
+test('an update touches all properties if its entity is not cached, or its entry is large', async () => {
+  const [cold, whole] = [toolsIn({ isWhole: false, isOff: true }), toolsIn({ isWhole: true, isOff: true })];
+  const pages = [await cold.node.ask(cheapest), await whole.node.ask(cheapest)];
+  cold.set(900, { name: 'Saw' });
+  whole.node.commit((index) => Array.from({ length: 2_000 }, (_, nth) => put(nth, { name: 'Saw' }, index)));
+  expect(pages.map((page) => page.isTouched())).toEqual([true, true]);
 });
 
 test('a cache that is not whole holds the head of a list that is read again and again', async () => {

@@ -1,11 +1,10 @@
 import { idsIn, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
 import { isLongProperty } from '#server/graph/declarations.ts';
-import { oncePer } from '#server/graph/once-per.ts';
 import type { IndexedCountQuery, IndexedQuery } from '#server/graph/query/indexed-query.ts';
-import { declaredIndex, edgeTime, type IndexDeclarations } from '#server/graph/query/property-indexes.ts';
+import { declaredIndex, edgeTime } from '#server/graph/query/property-indexes.ts';
 import type { RankQuery } from '#server/graph/query/relevance.ts';
 import { touchedBy } from '#server/graph/query/touched-by.ts';
-import { foundCountMax, searchedTypes, type FindQuery } from '#server/graph/query/word-search.ts';
+import { foundCountMax, searchedType, type FindQuery } from '#server/graph/query/word-search.ts';
 import { IndexRead, reasons, type IndexedGraph, type Reason } from './index-read.ts';
 import { countOfList, idsOfList, plans } from './list-query.ts';
 import { rankedPositions } from './rank-query.ts';
@@ -21,10 +20,6 @@ export interface MemoryAnswer {
 
 /** The steps of a condition for each entity. `contains` folds a whole text. */
 const weights = { comparison: 1 / 4, contains: 4 };
-
-const searchedByType = oncePer(
-  (declarations: IndexDeclarations) => new Map(searchedTypes(declarations).map((each) => [each.type, each])),
-);
 
 /** Answers a query of the database from the indexes in memory, with the same result. */
 export function answerInMemory(graph: IndexedGraph, query: StoreQuery): MemoryAnswer {
@@ -85,7 +80,7 @@ function answerList(graph: IndexedGraph, query: IndexedQuery | IndexedCountQuery
 
 function answerSearch(graph: IndexedGraph, query: FindQuery | RankQuery): MemoryAnswer {
   const { type, where = [] } = query;
-  const searched = searchedByType(graph.declarations).get(type);
+  const searched = searchedType(graph.declarations, type);
   const weight = weightOf(graph, { kind: 'count-indexed', type, within: null, where });
   if (weight === null || searched === undefined) return refused(graph, reasons.undeclared);
   if (searched.properties.some(isLongProperty)) return refused(graph, reasons.longTexts);

@@ -5,7 +5,7 @@ import type { AppliedEntry, ScannedEntry } from '#server/graph/payload/log-paylo
 import { LoggedEntry } from '#server/graph/payload/decode-payload.ts';
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
-import { touchDependencies, type Dependency } from '#server/graph/dependencies.ts';
+import type { Dependency } from '#server/graph/dependencies.ts';
 import type { Clock } from '../clock.ts';
 import { AppliedProgress } from './applied-progress.ts';
 
@@ -144,8 +144,6 @@ export class Applier {
     const payload = isNoted ? cache.note(applied) : cache.apply(applied, touch);
     if (payload !== null) this.#passTime(index, payload.time);
     if (isNoted) touched.touchAll(index);
-    else if (payload?.kind === 'mutations')
-      for (const { effects } of payload.records) for (const { head } of effects) touchDependencies(head, touch);
     const bytes = { logged: entry.data.length, held: cache.tail.bytes - heldBefore };
     (isNoted ? onNoted : onApplied)(applied, { index, term, payload }, bytes);
     this.progress.advance(index);

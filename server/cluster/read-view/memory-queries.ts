@@ -132,8 +132,15 @@ export class MemoryQueries {
     if (result === undefined) return undefined;
     if (past !== null && (read.trueSince > past || this.#touched.isTouched(read.ofRanges, past)))
       return this.#noteOutdated();
-    if (note !== undefined) noteRead(query, read, note);
+    if (note !== undefined) this.#noteRead(query, read, note);
     return result;
+  }
+
+  #noteRead(query: StoreQuery, { ofRanges, ofValues }: IndexRead, note: OnDependencies): void {
+    if (ofRanges.length + ofValues.length > dependenciesMax)
+      return note(dependenciesOfQuery(query, this.#graph.declarations));
+    note(ofRanges);
+    note(ofValues);
   }
 
   #noteOutdated(): undefined {
@@ -144,10 +151,4 @@ export class MemoryQueries {
 
 export function queryJson(query: StoreQuery): string {
   return JSON.stringify(query);
-}
-
-function noteRead(query: StoreQuery, { ofRanges, ofValues }: IndexRead, note: OnDependencies): void {
-  if (ofRanges.length + ofValues.length > dependenciesMax) return note(dependenciesOfQuery(query));
-  note(ofRanges);
-  note(ofValues);
 }

@@ -5,13 +5,13 @@ import type { LogIndex, AssociationType, EntityId, EntityType } from '#server/gr
 import type { GraphCache } from '#server/cache/graph-cache.ts';
 import type { LastTouched } from '#server/cache/last-touched.ts';
 import type { CacheKey, CacheValue, ListPrefix, StoreQuery, StoreResult } from '#server/graph/cache-key.ts';
-import { dependenciesOfQuery, type OnDependencies } from '#server/graph/dependencies.ts';
+import { dependenciesOfQuery, type Dependency, type OnDependencies } from '#server/graph/dependencies.ts';
 import type { Effect } from '#server/graph/payload/log-payload.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import type { NodeCore } from '../node-core.ts';
 import { withDeadline } from '../clock.ts';
 import type { ReadOptions, ReadSession, ReadCost } from '../node-service.ts';
-import type { FetchCost, Fills } from './fills.ts';
+import type { FetchCost, FetchOptions, Fills } from './fills.ts';
 import { MemoryQueries, queryJson, type NodeIndexes } from './memory-queries.ts';
 import { PinnedValues } from './pinned-values.ts';
 import { ReadIndexRounds } from './read-index-rounds.ts';
@@ -242,7 +242,7 @@ export class NodeReadSession implements ReadSession {
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
     const inMemory = this.#inMemory.answer(query, this.#pastIndex, note);
     if (inMemory !== undefined) return this.#seen(inMemory);
-    note?.(dependenciesOfQuery(query));
+    note?.(this.#dependenciesOf(query));
     const pinned = this.#results?.get(queryJson(query));
     const isUsable =
       pinned !== undefined && pinned.asOfIndex >= this.#floor && pinned.asOfIndex <= this.#options.cache.appliedIndex;
@@ -305,7 +305,7 @@ export class NodeReadSession implements ReadSession {
     const options = { min, deadline, cost: this.#fetches };
     const [asOfIndex, answer] = await Promise.all([
       fills.load(this.#pinned, keys, options),
-      fills.query(queries, options),
+      this.#askDatabase(queries, options),
     ]);
     const results = (this.#results ??= new Map());
     queries.forEach((query, slot) => {
@@ -313,6 +313,25 @@ export class NodeReadSession implements ReadSession {
       if (result !== undefined) results.set(queryJson(query), { query, result, asOfIndex: answer.asOfIndex });
     });
     this.#latestAsOfIndex = Math.max(this.#latestAsOfIndex, asOfIndex, answer.asOfIndex) as LogIndex;
+  }
+
+  /**
+   * The database need not have the entries that touch none of the queries. Waiting for them would cost a transaction for each query, and fail while
+   * the database lags.
+   */
+  async #askDatabase(queries: readonly StoreQuery[], options: FetchOptions): ReturnType<Fills['query']> {
+    const { cache, fills, touched } = this.#options;
+    const lastTouches = queries.map((query) => {
+      const dependencies = this.#dependenciesOf(query);
+      return dependencies === null || options.min > cache.appliedIndex ? Infinity : touched.lastTouch(dependencies);
+    });
+    const min = Math.min(options.min, Math.max(cache.horizon, ...lastTouches)) as LogIndex;
+    const { asOfIndex, results } = await fills.query(queries, { ...options, min });
+    return { asOfIndex: asOfIndex < min ? asOfIndex : later(asOfIndex, options.min), results };
+  }
+
+  #dependenciesOf(query: StoreQuery): readonly Dependency[] | null {
+    return dependenciesOfQuery(query, this.#options.indexes.declarations);
   }
 
   advance(index: LogIndex): Promise<void> | null {
@@ -443,7 +462,7 @@ export class NodeReadSession implements ReadSession {
       return asOfIndex < cache.tail.horizon
         ? undefined
         : rollResult(query, result, effectsBetween(cache, query, asOfIndex, index));
-    const dependencies = dependenciesOfQuery(query);
+    const dependencies = this.#dependenciesOf(query);
     return dependencies === null || this.isTouched(dependencies, asOfIndex) ? undefined : result;
   }
 }

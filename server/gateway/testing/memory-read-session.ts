@@ -78,7 +78,7 @@ export class MemoryReadSession implements ReadSession {
   }
 
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
-    note?.(dependenciesOfQuery(query));
+    note?.(dependenciesOfQuery(query, this.#state.declarations));
     const result = this.#results.get(JSON.stringify(query));
     if (result === undefined) this.#isMissed = true;
     return result;

@@ -1,7 +1,10 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { PropertyDeclaration, PropertyKind } from '../declarations.ts';
-import { indexValue, sortedCharactersMax } from './property-indexes.ts';
+import type { Computation, PropertyDeclaration, PropertyKind } from '../declarations.ts';
+import type { Entity } from '../entity.ts';
+import type { EntityId, LogIndex } from '../identifiers.ts';
+import { changedNames, entityTimes, indexValue, namesInEntity } from './property-indexes.ts';
+import { sortedCharactersMax, valueOfEntity } from './property-indexes.ts';
 
 const propertyOf = (kind: PropertyKind): PropertyDeclaration => ({
   name: 'p',
@@ -50,4 +53,35 @@ test('no value comes before every value, and a default counts as the value', () 
   ] as const)
     expect(orderOf(kind, null, least)).toBe(-1);
   expect(indexValue({ ...propertyOf('Int'), defaultValue: 3 }, undefined)).toBe(indexValue(propertyOf('Int'), 3));
+});
+
+const tool: Entity = {
+  id: 1 as EntityId,
+  type: 'Tool',
+  properties: {},
+  createdAt: 1,
+  updatedAt: 1,
+  version: 1 as LogIndex,
+  deletingKey: null,
+};
+
+test('an update that changes the value of a property changes one of its names', () => {
+  const computed = { kind: 'sum', key: '__tally stars' } as Computation;
+  const plain = propertyOf('Int');
+  const declared = [plain, { ...plain, renamed: 'q' }, { ...plain, computed }, ...Object.values(entityTimes)];
+  const [number, sum] = [fc.nat(1), fc.constantFrom('1', '2')];
+  const properties = fc.record({ p: number, q: number, '__tally stars': fc.tuple(number, sum) }, { requiredKeys: [] });
+  const entities = fc.record({ properties, createdAt: number, updatedAt: number }).map((own) => ({ ...tool, ...own }));
+  const property = fc.property(entities, entities, (before, after) => {
+    const changed = changedNames(before, after);
+    for (const each of declared)
+      if (valueOfEntity(each, before) !== valueOfEntity(each, after))
+        expect(namesInEntity(each).filter((name) => changed?.includes(name))).not.toEqual([]);
+    expect(changedNames(before, structuredClone(before))).toEqual([]);
+  });
+  fc.assert(property, { numRuns: 1_000 });
+});
+
+test('the beginning of a large deletion changes more than properties', () => {
+  expect(changedNames(tool, { ...tool, deletingKey: 'k' })).toBeNull();
 });

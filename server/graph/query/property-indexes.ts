@@ -3,6 +3,7 @@ import type { EntityType } from '../identifiers.ts';
 import { typesIn, type PropertyDeclaration, type Declarations } from '../declarations.ts';
 import { oncePer } from '../once-per.ts';
 import type { Entity, JsonValue } from '../entity.ts';
+import { jsonEqual } from '../json.ts';
 import { valueIn } from '../schema-names.ts';
 import { instantOf } from '../date-time.ts';
 import { sortedText, sortingVersion, foldedForSorting } from './sorted-text.ts';
@@ -64,6 +65,23 @@ export function valueOfEntity(
 ): JsonValue | undefined {
   if (property === entityTimes.createdAt) return entity.createdAt;
   return property === entityTimes.updatedAt ? entity.updatedAt : valueIn(property, entity.properties);
+}
+
+/** The names from which `valueOfEntity` reads a property. */
+export function namesInEntity({ name, renamed, computed }: PropertyDeclaration): readonly string[] {
+  if (computed !== undefined) return [computed.key];
+  return renamed === undefined ? [name] : [name, renamed];
+}
+
+/** The names whose values an update changes. Null: it changes more than values. */
+export function changedNames(before: Entity, after: Entity): readonly string[] | null {
+  if (before.type !== after.type || before.deletingKey !== after.deletingKey) return null;
+  const [old, now] = [before.properties, after.properties];
+  const names = Object.keys(now).filter((name) => !jsonEqual(old[name] ?? null, now[name] ?? null));
+  for (const name of Object.keys(old)) if (!Object.hasOwn(now, name)) names.push(name);
+  if (before.createdAt !== after.createdAt) names.push(entityTimes.createdAt.name);
+  if (before.updatedAt !== after.updatedAt) names.push(entityTimes.updatedAt.name);
+  return names;
 }
 
 export type IndexDeclarations = Pick<Declarations, 'entities'> & Partial<Pick<Declarations, 'associations'>>;

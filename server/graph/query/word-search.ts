@@ -4,6 +4,7 @@ import type { Conditions } from './indexed-query.ts';
 import { GraphError } from '../errors.ts';
 import { decodeIndexCursor, encodeIndexCursor } from '../opaque-text.ts';
 import type { Entity, JsonValue } from '../entity.ts';
+import { oncePer } from '../once-per.ts';
 import { valueIn } from '../schema-names.ts';
 import { indexParts, indexWords } from './search-words.ts';
 import { WordCounts } from './word-counts.ts';
@@ -27,6 +28,15 @@ export function searchedTypes({ entities }: Pick<Declarations, 'entities'>): rea
       ? []
       : [{ type, properties: searched, ...(ofPosts && { ofPosts }), ...(isRanked && { isRanked }) }];
   });
+}
+
+const searchedByType = oncePer(
+  (declarations: Pick<Declarations, 'entities'>) =>
+    new Map(searchedTypes(declarations).map((each) => [each.type, each])),
+);
+
+export function searchedType(declarations: Pick<Declarations, 'entities'>, type: EntityType): SearchedType | undefined {
+  return searchedByType(declarations).get(type);
 }
 
 /** See `SearchedType`. */
