@@ -1,7 +1,9 @@
 // Goal: a query gets its data and its log index, in whatever order answers arrive. Method: the page's own exchanges, over a network that answers each
 // operation when the test says so.
-import { Client, gql, subscriptionExchange, type OperationResult, type TypedDocumentNode } from 'urql';
+import { Client, createRequest, gql, makeOperation, subscriptionExchange } from 'urql';
+import type { OperationResult, TypedDocumentNode } from 'urql';
 import { expect, it, vi } from 'vitest';
+import { pipe, subscribe } from 'wonka';
 import { LikeStatusDocument } from '../generated/graphql.ts';
 import { keepExtensions } from './answer-order.ts';
 import { readAnswer } from './answers.ts';
@@ -99,6 +101,26 @@ it.each([
   expect(shown()).toEqual({ likes: 6 });
   await answer('Late', likes, 1);
   expect(shown()).toEqual({ likes, readAt: `${likes}` });
+});
+
+it.each([
+  ['alone', []],
+  ['beside a slower one', ['Slow']],
+])('a query that a live query has overtaken %s does not bring back an older value', async (_how, others) => {
+  const { client, show, answer } = await page();
+  const [events, answers] = [vi.fn(), vi.fn()];
+  // Only a production build of urql lets `client.subscription` take a query.
+  const live = client.createRequestOperation('query', createRequest(queryOf('Live'), {}));
+  pipe(client.executeRequestOperation(makeOperation('subscription', live, live.context)), subscribe(answers));
+  client.subscription('subscription Events { status { id } }', {}).subscribe(events);
+  await answer('Live', 5);
+  for (const name of others) show(queryOf(name));
+  const shown = show(head);
+  await answer('Live', 7);
+  await answer('Events', 7);
+  await answer('Head', 6);
+  await expect.poll(shown, waiting).toEqual({ likes: 7, readAt: '6' });
+  expect([events.mock.calls.length, answers.mock.calls.length]).toEqual([1, 2]);
 });
 
 it('a result that another answer has changed keeps the log index of its own', async () => {

@@ -1,7 +1,8 @@
 /** Exchanges around graphcache. They make what a page shows independent of the order in which answers arrive. */
+import type { DefinitionNode } from 'graphql';
 import { composeExchanges, makeOperation, mapExchange } from 'urql';
 import type { Exchange, Operation, OperationResult } from 'urql';
-import { filter, makeSubject, map, merge, pipe, tap } from 'wonka';
+import { filter, fromArray, makeSubject, map, merge, mergeMap, pipe, tap } from 'wonka';
 import { readAnswer } from './answers.ts';
 
 /**
@@ -71,6 +72,51 @@ export const repeatOvertakenQueries: Exchange = ({ forward }) => {
   };
   return (operations) => pipe(merge([operations, again.source]), tap(onSent), forward, filter(takeOrRepeat));
 };
+
+/**
+ * Writes the answers of live queries into the cache again after a query that they have overtaken. Its older values would otherwise stay until
+ * they change again. Subscribers do not get these answers twice.
+ */
+export function keepLiveAnswers(cache: Exchange): Exchange {
+  const ofRepeated = {};
+  const repeat: Exchange = ({ forward }) => {
+    const latest = new Map<number, OperationResult>();
+    const forget = ({ kind, key }: Operation): void => void (kind === 'teardown' && latest.delete(key));
+    const withNewer = (result: OperationResult): OperationResult[] => {
+      const { kind, key, query } = result.operation;
+      const isLive = kind === 'subscription' && query.definitions.some(isQuery);
+      if (isLive && result.error === undefined) latest.set(key, result);
+      if (kind !== 'query') return [result];
+      const newer = [...latest.values()].filter((live) => indexOf(live) > indexOf(result));
+      newer.sort((one, other) => indexOf(one) - indexOf(other));
+      return [result, ...newer.map((live) => ({ ...live, extensions: ofRepeated }))];
+    };
+    return (operations) =>
+      pipe(
+        operations,
+        tap(forget),
+        forward,
+        mergeMap((result) => fromArray(withNewer(result))),
+      );
+  };
+  return (input) => {
+    const exchange = composeExchanges([cache, repeat])(input);
+    return (operations) =>
+      pipe(
+        exchange(operations),
+        filter(({ extensions }) => extensions !== ofRepeated),
+      );
+  };
+}
+
+function isQuery(definition: DefinitionNode): boolean {
+  return 'operation' in definition && definition.operation === 'query';
+}
+
+/** NaN if no node has answered. */
+function indexOf({ extensions }: OperationResult): number {
+  return Number(readAnswer(extensions)?.index);
+}
 
 /**
  * Gives results from the cache the extensions of the last answer to their query. React may render only the later of two results, and a list needs

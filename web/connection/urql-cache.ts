@@ -2,7 +2,7 @@ import { cacheExchange } from '@urql/exchange-graphcache';
 import { composeExchanges } from 'urql';
 import type { BatchInput } from '../generated/later/graphql.ts';
 import { hasAccounts } from './session.ts';
-import { repeatOvertakenQueries, sendOnce, sendWithheldQueries } from './answer-order.ts';
+import { keepLiveAnswers, repeatOvertakenQueries, sendOnce, sendWithheldQueries } from './answer-order.ts';
 import type { Cache, DataField, OptimisticMutationResolver, Variables } from '@urql/exchange-graphcache';
 
 /** Types that are cached as part of the field that contains them, not by id. */
@@ -72,7 +72,11 @@ const normalised = cacheExchange({
   },
 });
 
-export const graphCache = composeExchanges([sendOnce, sendWithheldQueries(normalised), repeatOvertakenQueries]);
+export const graphCache = composeExchanges([
+  sendOnce,
+  sendWithheldQueries(keepLiveAnswers(normalised)),
+  repeatOvertakenQueries,
+]);
 
 /** A block hides statuses in any list, and its end shows them again. So all lists of statuses are read again, and those of the other person. */
 function forgetBlocked(args: Variables, cache: Cache): void {
