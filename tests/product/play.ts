@@ -22,7 +22,7 @@ import { pageSteps } from './steps/page-requests.ts';
 import { pathSteps } from './steps/paths.ts';
 import { join, peopleSteps, providerSteps } from './steps/people.ts';
 import { pictureSteps } from './steps/private-pictures.ts';
-import { checkLive, readSteps } from './steps/reads.ts';
+import { aggregateSteps, checkLive, readSteps } from './steps/reads.ts';
 import { olderDataSteps, ruleSteps } from './steps/rules.ts';
 import { NotApplicable, type Step } from './steps/step.ts';
 import { subscriptionSteps } from './steps/subscriptions.ts';
@@ -38,6 +38,7 @@ const closingSteps = {
   ...olderDataSteps,
   ...answerSteps,
   ...pictureSteps,
+  ...aggregateSteps,
 };
 const closingNames = Object.keys(closingSteps);
 const steps = new Map<string, Step>(

@@ -14,5 +14,5 @@ vi.mock('#server/gateway/context/time-slices.ts', async (original) => {
 
 // The seeds of the long form have every kind between them. After a change of the draws, choose others by what a run of new seeds prints.
 testSeeds(
-  shortOrLong({ seeds: [9], haveEveryKind: false }, { seeds: [2, 3, 9, 17, 468, 928, 1004], haveEveryKind: true }),
+  shortOrLong({ seeds: [9], haveEveryKind: false }, { seeds: [2, 3, 9, 17, 468, 928, 1000], haveEveryKind: true }),
 );

@@ -42,7 +42,7 @@ export function withLongText(values: Change['values']): Change['values'] {
   return { ...values, [longText]: `${title}${rest} ${lastWord}` };
 }
 
-interface Wanted {
+export interface Wanted {
   readonly act?: Change['act'];
   readonly type?: string;
 }

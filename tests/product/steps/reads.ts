@@ -2,6 +2,7 @@ import { deepStrictEqual, ok } from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import type { GraphResult } from '#server/client/client.ts';
 import { waitFor } from '#tests/support/wait.ts';
+import type { Wanted } from '../draw/draw-changes.ts';
 import { QueryDraws } from '../draw/draw-queries.ts';
 import type { Draws } from '../draw/draws.ts';
 import { abstractOf, readFieldsOf, typeOf } from '../model/app.ts';
@@ -177,6 +178,20 @@ export const readSteps = {
   },
 } satisfies Steps;
 
+export const aggregateSteps = {
+  // The database answers it, so it depends on single properties of a whole type.
+  'an update changes a watched aggregate': {
+    weight: 1,
+    async play(run, draws) {
+      const summed = run.app.types.filter(({ properties }) => properties.some(({ isSearched }) => isSearched));
+      const { type } = draws.among(summed.flatMap(({ name }) => run.graph.all(name))) ?? {};
+      if (type === undefined) throw new NotApplicable();
+      for (const client of [run.operator, run.drawClient(draws, 0)])
+        await watchChange(run, draws, client, { kind: 'aggregate', type }, { act: 'update', type });
+    },
+  },
+} satisfies Steps;
+
 interface Page {
   readonly nodes: readonly { readonly tag: string }[];
   readonly pageInfo: { readonly endCursor: string | null; readonly hasNextPage: boolean };
@@ -220,9 +235,9 @@ async function watch(run: Run, client: Client, query: Query): Promise<void> {
 }
 
 /** A query is live and its answer is cached. Then a change alters that answer, often only by the rules. */
-async function watchChange(run: Run, draws: Draws, client: Client, query: Query): Promise<void> {
+async function watchChange(run: Run, draws: Draws, client: Client, query: Query, wanted?: Wanted): Promise<void> {
   const answer = answerIn(run.graph, client, query);
-  const change = findChange(run, draws, (after) => !isDeepStrictEqual(answerIn(after, client, query), answer));
+  const change = findChange(run, draws, (after) => !isDeepStrictEqual(answerIn(after, client, query), answer), wanted);
   if (change === undefined || client().isRefused) throw new NotApplicable();
   await watch(run, client, query);
   // Those who see it alike share its runs.
@@ -260,9 +275,14 @@ export async function checkLive(run: Run): Promise<void> {
 }
 
 /** A change by an operator that leads to such a graph. */
-function findChange(run: Run, draws: Draws, isWanted: (after: Graph, change: Change) => boolean): Change | undefined {
+function findChange(
+  run: Run,
+  draws: Draws,
+  isWanted: (after: Graph, change: Change) => boolean,
+  among?: Wanted,
+): Change | undefined {
   for (let tries = 0; tries < 30; tries++) {
-    const change = run.changes(draws, 'operator').one(run.graph);
+    const change = run.changes(draws, 'operator').one(run.graph, among);
     const { after, faults } = write(run.graph, 'operator', [change]);
     if (faults.length === 0 && isWanted(after, change)) return change;
   }
