@@ -5,7 +5,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { GraphCache, uncountedEdgesMax } from '#server/cache/graph-cache.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { cacheKeyText, type CacheKey, type StoreQuery, type StoreResult } from '#server/graph/cache-key.ts';
-import { GraphError, type ErrorCode } from '#server/graph/errors.ts';
 import { idsPerEntryMax, type EntityId, type LogIndex, type NodeId, type Term } from '#server/graph/identifiers.ts';
 import { pageOfList } from '#server/graph/query/page-of-list.ts';
 import { changedKey, type Effect } from '#server/graph/payload/log-payload.ts';
@@ -29,7 +28,7 @@ class Bench {
   readonly keys = new Map<string, CacheKey>();
   /** Called after the database has read something, and before its answer arrives. */
   meanwhile: () => void = () => undefined;
-  refusalOf: (query: StoreQuery) => ErrorCode | null = () => null;
+  readonly #raftStatus = new RaftStatusWatch(systemClock, new RaftDouble().status());
   /** The keys that were loaded one by one. */
   readonly loaded: CacheKey[] = [];
   #node: { readonly cache: GraphCache; readonly preloader: Preloader } | null = null;
@@ -48,7 +47,7 @@ class Bench {
       cache,
       clock,
       log: quiet,
-      raftStatus: new RaftStatusWatch(clock, new RaftDouble().status()),
+      raftStatus: this.#raftStatus,
       progress: new AppliedProgress(clock, Infinity as LogIndex),
       ended: (reason) => expect.unreachable(reason.message),
       readIndex: async () => this.#index,
@@ -72,6 +71,11 @@ class Bench {
     // The cache must be complete at the very moment at which the loading ends.
     while (preloader.isLoading) await nextTick();
     return cache;
+  }
+
+  /** Default: the node leads. */
+  setLeading(isLeading: boolean): void {
+    this.#raftStatus.update({ ...new RaftDouble().status(), role: isLeading ? 'leader' : 'follower' });
   }
 
   write(effects: readonly Effect[]): void {
@@ -137,8 +141,6 @@ class Bench {
   #result(query: StoreQuery): StoreResult {
     if (query.kind === 'page') return pageOfList(this.graph.list(query.from, type, Infinity).edges, query);
     const values = [...this.keys.values()].map((key) => ({ key, value: this.graph.value(key) }));
-    const refusal = this.refusalOf(query);
-    if (refusal !== null) throw new GraphError(refusal, 'the leader has refused the query');
     if (query.kind === 'lists-page') return listsPage(edgesIn(values), query);
     if (query.kind !== 'table-page') throw new Error(`the preloader asks for ${query.kind}`);
     return tablePage(rowsOfTable(query.table, values, ['order-1', 'order-2']), query);
@@ -147,13 +149,18 @@ class Bench {
 
 const range = (length: number, first = 1): number[] => Array.from({ length }, (_, nth) => first + nth);
 
-test('a graph that changes while it is loaded is cached as a whole', async () => {
+test.each([
+  ['a leader', () => true],
+  ['a follower', () => false],
+  ['a node whose role changes', (tick: number) => tick % 3 === 0],
+])('%s caches a graph as a whole that changes while it is loaded', async (_node, leadsAt) => {
   const bench = new Bench();
   const people = range(150).map(() => bench.create());
   people.forEach((id, nth) => nth % 3 > 0 && bench.toggle(id, range(nth % 3)));
   let tick = 0;
   bench.meanwhile = () => {
-    if (++tick > 100) return;
+    bench.setLeading(leadsAt(++tick));
+    if (tick > 100) return;
     for (const id of [bench.create(), ...people.filter((_, nth) => nth % 37 === tick % 37)]) bench.toggle(id, [1]);
   };
   const cache = await bench.start(160_000);
@@ -170,7 +177,7 @@ test('a graph that changes while it is loaded is cached as a whole', async () =>
   ]);
 });
 
-test('lists come in pages of the table, and only one that fills a page is asked for by itself', async () => {
+test('a leader reads lists in pages of the table, and asks only for those that fill a page', async () => {
   const bench = new Bench();
   // A page of this cache has 78 edges.
   const lengths = [...range(30), 77, 78, 79, 200, ...range(20)];
@@ -198,36 +205,38 @@ test('a list that changes while its page is under way keeps its count', async ()
   expect(bench.misses(cache)).toEqual([]);
 });
 
-test.each([
-  ['long pages do not fit into a message', 'TOO_LARGE', 30],
-  ['the leader knows no pages of lists', 'SCHEMA_DIFFERS', 0],
-] as const)('all lists are loaded although %s', async (_what, code, lengthMax) => {
+test('a follower asks for each list, which the leader may have in memory', async () => {
   const bench = new Bench();
-  for (const length of range(10)) bench.toggle(bench.create(), range(length));
-  bench.refusalOf = (query) => (query.kind === 'lists-page' && query.length > lengthMax ? code : null);
-  const cache = await bench.start(160_000);
-  expect([cache.coverage.isWhole, bench.misses(cache)]).toEqual([true, []]);
+  const people = range(60).map(() => bench.create());
+  for (const [nth, id] of people.entries()) bench.toggle(id, range(nth + 1));
+  bench.setLeading(false);
+  expect(bench.misses(await bench.start(160_000))).toEqual([]);
+  expect(new Set(bench.loaded.flatMap((key) => (key.kind === 'list' ? key.from : [])))).toEqual(new Set(people));
 });
 
-test('a short list takes one record, whether it was loaded or written', async () => {
-  const bench = new Bench();
-  const [loaded, written] = [bench.create(), bench.create()];
-  bench.toggle(loaded, range(3));
-  const cache = await bench.start(100_000);
-  const kinds = () => Array.from(cache.cachedValues()).flatMap(({ key }) => ('from' in key ? key.kind : []));
-  const toggleBoth = (ends: readonly number[]): void => {
-    for (const id of [loaded, written]) bench.toggle(id, ends);
-    cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
-    expect(bench.misses(cache)).toEqual([]);
-  };
-  bench.toggle(written, range(3));
-  toggleBoth([4]);
-  expect(kinds()).toEqual(['list', 'list']);
-  toggleBoth(range(uncountedEdgesMax, 5));
-  expect(kinds().sort()).toEqual(['count', 'count', 'list', 'list']);
-  toggleBoth(range(uncountedEdgesMax + 4));
-  expect(kinds()).toEqual([]);
-});
+test.each([true, false])(
+  'a short list takes one record, whether it was loaded or written (leader: %s)',
+  async (isLeading) => {
+    const bench = new Bench();
+    bench.setLeading(isLeading);
+    const [loaded, written] = [bench.create(), bench.create()];
+    bench.toggle(loaded, range(3));
+    const cache = await bench.start(100_000);
+    const kinds = () => Array.from(cache.cachedValues()).flatMap(({ key }) => ('from' in key ? key.kind : []));
+    const toggleBoth = (ends: readonly number[]): void => {
+      for (const id of [loaded, written]) bench.toggle(id, ends);
+      cache.tail.trim({ keepAfter: cache.appliedIndex, bytesMax: 0, entriesMax: 0 });
+      expect(bench.misses(cache)).toEqual([]);
+    };
+    bench.toggle(written, range(3));
+    toggleBoth([4]);
+    expect(kinds()).toEqual(['list', 'list']);
+    toggleBoth(range(uncountedEdgesMax, 5));
+    expect(kinds().sort()).toEqual(['count', 'count', 'list', 'list']);
+    toggleBoth(range(uncountedEdgesMax + 4));
+    expect(kinds()).toEqual([]);
+  },
+);
 
 test.each([
   { list: 'a prefix', length: 1, ahead: 0 },

@@ -5,7 +5,7 @@ import { ReadIndexFailed } from '#consensus/driver/raft-node.ts';
 import type { UnloadedList } from '#server/cache/coverage.ts';
 import { edgesHeldMax } from '#server/cache/edge-lists.ts';
 import { uncountedEdgesMax } from '#server/cache/graph-cache.ts';
-import { fillWeightMax, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
+import { fillWeightMax, portionsOf, type CacheKey, type CacheValue, type StoreQuery } from '#server/graph/cache-key.ts';
 import type { Association, ListPosition } from '#server/graph/entity.ts';
 import { assert, AssertionFailed, GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
@@ -32,11 +32,14 @@ export interface PreloaderOptions extends Pick<
 /** A cursor over a table, which begins with the newest entities. */
 interface Pages {
   readonly isDone: boolean;
-  /** The leader does not know such pages. */
-  readonly isRefused?: boolean;
   /** The entity at which the last page has ended. */
   readonly lastId: number;
   next(): Promise<void>;
+}
+
+interface PageOfLists {
+  readonly last: Pick<Association, 'from' | 'type'> | undefined;
+  readonly isDone: boolean;
 }
 
 /** The share of the cache that is preloaded at most. The rest is left for what is written and read meanwhile. */
@@ -57,8 +60,8 @@ const retryPauses = { firstMs: 100, maxMs: 10_000 };
 const restMsMin = 4;
 
 /**
- * Loads the graph into the cache in the background, the newest entities first, until the cache is whole or nearly full. The database sends
- * its tables page by page. Ordinary fills bring the entities that a page names, and the long lists. `server/cache/coverage.ts` has the invariant.
+ * Loads the graph into the cache in the background, the newest entities first, until the cache is whole or nearly full. The database names
+ * the keys that exist, page by page, and ordinary fills bring their values. `server/cache/coverage.ts` has the invariant.
  *
  * Every page is read at an index between the beginning of the tracking and P. So whatever exists at P is either in a page or was changed by
  * a tracked entry.
@@ -132,7 +135,7 @@ export class Preloader {
     const { cache } = this.#options;
     const { coverage } = cache;
     const entities = this.#pages('entities', (rows, _, deadline) => this.#loadEntities(rows, deadline));
-    let lists = this.#pagesOfLists();
+    const lists = this.#pagesOfLists();
     const keys = this.#pages('keys', (rows, asOfIndex) => {
       for (const { type, key, id } of rows)
         this.#fill({ kind: 'unique', type, key }, { kind: 'unique', id }, asOfIndex);
@@ -141,7 +144,6 @@ export class Preloader {
       // Entities and their lists keep pace, in case only the newest fit.
       if (!entities.isDone && (lists.isDone || entities.lastId >= lists.lastId)) await entities.next();
       else await lists.next();
-      if (lists.isRefused === true) lists = this.#pagesOfCounts();
       await this.#loadLists();
     }
     // The newest entities were loaded first, and are the most likely to be read.
@@ -167,26 +169,27 @@ export class Preloader {
     table: PagedTable,
     take: (rows: readonly TableRow[], asOfIndex: LogIndex, deadline: number) => Promise<void> | void,
   ): Pages {
-    const length = this.#length;
     let after: TableRow | null = null;
     const pages = {
       isDone: false,
       lastId: Infinity,
       next: () =>
         this.#step(async (deadline) => {
-          const { asOfIndex, result } = await this.#query(
-            { kind: 'table-page', table, after, length },
-            this.#since,
-            deadline,
-          );
-          assert(result?.kind === 'rows', 'a page of a table has rows');
-          await take(result.rows, asOfIndex, deadline);
-          after = result.rows.at(-1) ?? after;
+          const { asOfIndex, rows } = await this.#rows(table, after, deadline);
+          await take(rows, asOfIndex, deadline);
+          after = rows.at(-1) ?? after;
           pages.lastId = after?.id ?? 0;
-          pages.isDone = result.rows.length < length;
+          pages.isDone = rows.length < this.#length;
         }),
     };
     return pages;
+  }
+
+  async #rows(table: PagedTable, after: TableRow | null, deadline: number) {
+    const query = { kind: 'table-page', table, after, length: this.#length } as const;
+    const { asOfIndex, result } = await this.#query(query, this.#since, deadline);
+    assert(result?.kind === 'rows', 'a page of a table has rows');
+    return { asOfIndex, rows: result.rows };
   }
 
   #loadEntities(rows: readonly TableRow[], deadline: number): Promise<void> {
@@ -201,50 +204,56 @@ export class Preloader {
     );
   }
 
-  /** Reading the lists as ranges of their table takes half the time that asking for each of them does. */
+  /** The leader scans the table of associations. Other nodes ask it for the lists, most of which it then has in memory. */
   #pagesOfLists(): Pages {
-    const lengthMax = edgesPerRow * this.#length;
-    let length = lengthMax;
     let after: ListsPageQuery['after'] = null;
-    const read = async (deadline: number): Promise<void> => {
-      const { asOfIndex, result } = await this.#query({ kind: 'lists-page', after, length }, this.#since, deadline);
-      assert(result?.kind === 'page', 'a page of lists has edges');
-      const lists = listsIn(result.edges);
-      // The next page begins with a list that may be cut, unless that has filled this one.
-      const cut = result.complete ? undefined : lists.pop();
-      for (const list of lists) this.#fillList(list, asOfIndex);
-      const last = lists.at(-1) ?? cut;
-      if (cut !== undefined && last === cut) await this.#loadCount(cut, deadline);
-      after = last === undefined ? null : { from: last.from, type: last.type };
-      pages.lastId = after?.from ?? 0;
-      pages.isDone = result.complete;
-      length = Math.min(2 * length, lengthMax);
-    };
-    const onFailure = (error: unknown): void => {
-      const code = error instanceof GraphError ? error.code : null;
-      // Edges with large properties may not fit into a message.
-      if (code === 'TOO_LARGE') length = Math.ceil(length / 2);
-      if (code !== 'SCHEMA_DIFFERS') throw error;
-      pages.isRefused = true;
-    };
     const pages = {
       isDone: false,
-      isRefused: false,
       lastId: Infinity,
-      next: () => this.#step((deadline) => read(deadline).catch(onFailure)),
+      next: () =>
+        this.#step(async (deadline) => {
+          const isLeader = this.#options.raftStatus.now.role === 'leader';
+          const { last, isDone } = await (isLeader
+            ? this.#scanLists(after, deadline)
+            : this.#askForLists(after, deadline));
+          after = last === undefined ? null : { from: last.from, type: last.type };
+          pages.lastId = after?.from ?? 0;
+          pages.isDone = isDone;
+        }),
     };
     return pages;
   }
 
-  /** For mixed nodes of 0.3.0: their leader has no pages of lists. Its counts name the lists, which `#loadLists` then asks for. */
-  #pagesOfCounts(): Pages {
-    const { coverage } = this.#options.cache;
-    return this.#pages('counts', (rows, asOfIndex) => {
-      for (const { id: from, type, count } of rows) {
-        this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, asOfIndex);
-        if (coverage.isTracking) coverage.noteList(from, type);
-      }
-    });
+  /** This takes the database half the time that asking for each list does. */
+  async #scanLists(after: ListsPageQuery['after'], deadline: number): Promise<PageOfLists> {
+    const query = { kind: 'lists-page', after, length: edgesPerRow * this.#length } as const;
+    const { asOfIndex, result } = await this.#query(query, this.#since, deadline);
+    assert(result?.kind === 'page', 'a page of lists has edges');
+    const lists = listsIn(result.edges);
+    // The next page begins with a list that may be cut, unless that has filled this one.
+    const cut = result.complete ? undefined : lists.pop();
+    for (const list of lists) this.#fillList(list, asOfIndex);
+    if (cut !== undefined && lists.length === 0) await this.#loadCount(cut, deadline);
+    return { last: lists.at(-1) ?? cut, isDone: result.complete };
+  }
+
+  /** The counts name the lists. Short ones come before their counts, which then need no records. `#loadLists` brings the others. */
+  async #askForLists(after: ListsPageQuery['after'], deadline: number): Promise<PageOfLists> {
+    const { cache } = this.#options;
+    const row = after && { id: after.from, type: after.type, key: '', count: 0 };
+    const { asOfIndex, rows } = await this.#rows('counts', row, deadline);
+    const lists = rows.map(({ id: from, type, count }) => ({ from, type, count }));
+    const short = lists.filter(({ count }) => count <= uncountedEdgesMax).map(keyOfList);
+    for (const portion of portionsOf(
+      short.filter((key) => !cache.holds(key)),
+      ({ length }) => length,
+    ))
+      if (this.#hasSpace()) await this.#load(portion, deadline);
+    for (const { from, type, count } of lists) {
+      this.#fill({ kind: 'count', from, type }, { kind: 'count', count }, asOfIndex);
+      if (cache.coverage.isTracking) cache.coverage.noteList(from, type);
+    }
+    return { last: lists.at(-1), isDone: rows.length < this.#length };
   }
 
   /** If a short list has grown since it was read, the tracking has cached its count. */

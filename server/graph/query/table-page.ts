@@ -2,7 +2,7 @@
 import type { AssociationType, EntityId, EntityType } from '../identifiers.ts';
 import { schemaEntityType } from '../stored-schema.ts';
 
-/** Entities, unique keys, and idempotency keys. For mixed nodes of 0.3.0: the counts of the lists that are not empty. */
+/** Entities, the counts of lists that are not empty, unique keys, and idempotency keys. */
 export const pagedTables = ['entities', 'counts', 'keys', 'mutations'] as const;
 export type PagedTable = (typeof pagedTables)[number];
 
