@@ -110,7 +110,7 @@ it.each([
   const { client, show, answer } = await page();
   const [events, answers] = [vi.fn(), vi.fn()];
   // Only a production build of urql lets `client.subscription` take a query.
-  const live = client.createRequestOperation('query', createRequest(queryOf('Live'), {}));
+  const live = client.createRequestOperation('query', createRequest(queryOf('Live @live'), {}));
   pipe(client.executeRequestOperation(makeOperation('subscription', live, live.context)), subscribe(answers));
   client.subscription('subscription Events { status { id } }', {}).subscribe(events);
   await answer('Live', 5);

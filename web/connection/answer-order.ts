@@ -84,7 +84,7 @@ export function keepLiveAnswers(cache: Exchange): Exchange {
     const forget = ({ kind, key }: Operation): void => void (kind === 'teardown' && latest.delete(key));
     const withNewer = (result: OperationResult): OperationResult[] => {
       const { kind, key, query } = result.operation;
-      const isLive = kind === 'subscription' && query.definitions.some(isQuery);
+      const isLive = kind === 'subscription' && query.definitions.some(hasLiveDirective);
       if (isLive && result.error === undefined) latest.set(key, result);
       if (kind !== 'query') return [result];
       const newer = [...latest.values()].filter((live) => indexOf(live) > indexOf(result));
@@ -109,8 +109,8 @@ export function keepLiveAnswers(cache: Exchange): Exchange {
   };
 }
 
-function isQuery(definition: DefinitionNode): boolean {
-  return 'operation' in definition && definition.operation === 'query';
+function hasLiveDirective(definition: DefinitionNode): boolean {
+  return definition.directives?.some(({ name }) => name.value === 'live') ?? false;
 }
 
 /** NaN if no node has answered. */
