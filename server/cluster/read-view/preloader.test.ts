@@ -11,6 +11,7 @@ import { changedKey, type Effect } from '#server/graph/payload/log-payload.ts';
 import { pictureType } from '#server/modules/pictures/stored-pictures.ts';
 import { logged } from '#server/graph/testing/logged.ts';
 import { ReplayedGraph } from '#server/graph/testing/replayed-graph.ts';
+import { socialDeclarations } from '#server/graph/testing/social-declarations.ts';
 import { edgesIn, listsPage, rowsOfTable, tablePage } from '#server/graph/testing/table-rows.ts';
 import { systemClock } from '../clock.ts';
 import { RecentKeys } from '../leader/recent-keys.ts';
@@ -20,7 +21,7 @@ import { AppliedProgress } from './applied-progress.ts';
 import { Preloader } from './preloader.ts';
 
 const quiet = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
-const type = 'fan';
+const type = 'follows';
 
 class Bench {
   readonly graph = new ReplayedGraph();
@@ -46,6 +47,7 @@ class Bench {
     const preloader = new Preloader({
       cache,
       clock,
+      declarations: socialDeclarations,
       log: quiet,
       raftStatus: this.#raftStatus,
       progress: new AppliedProgress(clock, Infinity as LogIndex),
@@ -90,13 +92,13 @@ class Bench {
   }
 
   /** Writes an entity. */
-  create(entityType = 'User', text = ''): EntityId {
+  create(entityType = 'User', text = '', hasHandle = false): EntityId {
     const version = (this.#index + 1) as LogIndex;
     const id = (version * idsPerEntryMax + this.#made++) as EntityId;
     const entity = {
       id,
       type: entityType,
-      properties: { text },
+      properties: hasHandle ? { handle: `${id}` } : { text },
       createdAt: 1,
       updatedAt: 1,
       version,
@@ -140,6 +142,11 @@ class Bench {
 
   #result(query: StoreQuery): StoreResult {
     if (query.kind === 'page') return pageOfList(this.graph.list(query.from, type, Infinity).edges, query);
+    if (query.kind === 'entities-of-type') {
+      const ofType = [...this.graph.entities.values()].filter((entity) => entity.type === query.type);
+      const ids = ofType.map(({ id }) => id).filter((id) => id < (query.before ?? Infinity));
+      return { kind: 'ids', ids: ids.reverse().slice(0, query.length) };
+    }
     const values = [...this.keys.values()].map((key) => ({ key, value: this.graph.value(key) }));
     if (query.kind === 'lists-page') return listsPage(edgesIn(values), query);
     if (query.kind !== 'table-page') throw new Error(`the preloader asks for ${query.kind}`);
@@ -329,4 +336,24 @@ test.each([
   }
   expect(held()).toEqual(people.slice(-held().length));
   cache.assertInvariants();
+});
+
+test('of a graph that is larger than the cache, a small type is loaded as a whole, and the others alike', async () => {
+  const bench = new Bench();
+  const people = range(40).map(() => bench.create('User', '', true));
+  for (const [nth, id] of people.entries()) bench.toggle(id, range(nth % 8 === 0 ? 50 : 2));
+  const [photos = [], statuses = []] = ['Photo', 'Status'].map((each) => range(1_000).map(() => bench.create(each)));
+  const cache = await bench.start(100_000);
+  const keysOf = (id: EntityId): CacheKey[] => [
+    { kind: 'entity', id },
+    { kind: 'unique', type: 'User', key: `${id}` },
+    { kind: 'list', from: id, type, length: 100 },
+    { kind: 'list', from: id, type: 'likes', length: 100 },
+  ];
+  expect(people.flatMap(keysOf).filter((key) => cache.valueAt(key) === undefined)).toEqual([]);
+  const held = (ids: readonly EntityId[]): EntityId[] => ids.filter((id) => cache.holds({ kind: 'entity', id }));
+  for (const ids of [photos, statuses]) expect(held(ids)).toEqual(ids.slice(-held(ids).length));
+  expect(held(photos).length).toBeGreaterThan(150);
+  expect(Math.abs(held(photos).length - held(statuses).length)).toBeLessThan(60);
+  bench.misses(cache);
 });

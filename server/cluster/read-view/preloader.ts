@@ -16,10 +16,11 @@ import type { RecentKeys } from '../leader/recent-keys.ts';
 import type { NodeCore } from '../node-core.ts';
 import { Signal } from '../signal.ts';
 import { behind, type Fills } from './fills.ts';
+import { preloadTypes } from './preload-types.ts';
 
 export interface PreloaderOptions extends Pick<
   NodeCore,
-  'cache' | 'clock' | 'log' | 'raftStatus' | 'progress' | 'ended'
+  'cache' | 'clock' | 'declarations' | 'log' | 'raftStatus' | 'progress' | 'ended'
 > {
   readonly fills: Pick<Fills, 'preload' | 'query'>;
   readonly readIndex: () => Promise<LogIndex>;
@@ -117,9 +118,10 @@ export class Preloader {
     const { isWhole } = cache.coverage;
     log.info(
       { isWhole, ms: Math.round(clock.monotonicMs() - beganMs), bytes: cache.stats().bytes },
-      isWhole ? 'the cache holds the whole graph' : 'the graph is larger than the cache, which holds its newest part',
+      isWhole ? 'the cache holds the whole graph' : 'the graph is larger than the cache, which holds a part of it',
     );
     await this.#loadIdempotencyKeys();
+    if (!isWhole) await this.#loadTypes();
     // A list that has grown too much on its way must be loaded again.
     for (let round = 0; round < lastListRoundsMax && cache.coverage.hasUnloaded; round++) await this.#loadLists();
     this.#isLoading = false;
@@ -151,6 +153,26 @@ export class Preloader {
     while (entities.isDone && lists.isDone && !keys.isDone && this.#hasSpace()) await keys.next();
     if (keys.isDone) coverage.setWhole();
     else coverage.end();
+  }
+
+  #loadTypes(): Promise<void> {
+    const { cache, declarations } = this.#options;
+    return preloadTypes({
+      cache,
+      declarations,
+      roundLength: this.#length,
+      newestIds: (type, before, length) =>
+        this.#step(async (deadline) => {
+          const { result } = await this.#query(
+            { kind: 'entities-of-type', type, before, length },
+            this.#since,
+            deadline,
+          );
+          assert(result?.kind === 'ids', 'a page of a type has ids');
+          return result.ids;
+        }),
+      load: (keys) => this.#step((deadline) => this.#load(keys, deadline)),
+    });
   }
 
   async #loadIdempotencyKeys(): Promise<void> {

@@ -1,0 +1,72 @@
+/**
+ * Preloads a cache that the graph does not fit into. Its newest entities may all be comments, while every page shows people. So each type gets the
+ * same number of its newest entities, and a small type is cached as a whole.
+ */
+import type { GraphCache } from '#server/cache/graph-cache.ts';
+import { bound } from '#server/graph/bound.ts';
+import { portionsOf, weightOf, type CacheKey } from '#server/graph/cache-key.ts';
+import { associationsFrom, type Declarations } from '#server/graph/declarations.ts';
+import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
+import { isPreloaded } from '#server/graph/query/table-page.ts';
+
+interface PreloadTypesOptions {
+  readonly cache: GraphCache;
+  readonly declarations: Declarations;
+  /** The most entities in one round, of all types together. */
+  readonly roundLength: number;
+  readonly newestIds: (type: EntityType, before: EntityId | null, length: number) => Promise<readonly EntityId[]>;
+  readonly load: (keys: readonly CacheKey[]) => Promise<void>;
+}
+
+interface Page {
+  readonly type: EntityType;
+  readonly ids: readonly EntityId[];
+}
+
+/** A fill is limited by the edges that it asks for, and most lists are short. So these lengths are tried in turn. */
+const listLengths = [bound(4, { small: 1 }), bound(32, { small: 2 }), bound(128, { small: 3 })];
+
+/**
+ * Call it when the cache is full of the newest entities, and evicts the oldest of them first. Each round loads the next page of every type. That ends
+ * when none of these pages is cached already: then no type has more in the cache than the others.
+ */
+export async function preloadTypes(options: PreloadTypesOptions): Promise<void> {
+  const { cache, declarations, roundLength, newestIds } = options;
+  const isCached = ({ ids }: Page): boolean => ids.length > 0 && ids.every((id) => cache.holds({ kind: 'entity', id }));
+  const skipped: Page[] = [];
+  const loadedTypes = new Set<EntityType>();
+  let open = [...declarations.entities.keys()].filter(isPreloaded).map((type): Page => ({ type, ids: [] }));
+  while (open.length > 0) {
+    const length = Math.ceil(roundLength / open.length);
+    const pages: Page[] = [];
+    for (const { type, ids } of open) pages.push({ type, ids: await newestIds(type, ids.at(-1) ?? null, length) });
+    const lacking = pages.filter((page) => !isCached(page));
+    if (lacking.length === pages.length) break;
+    skipped.push(...pages.filter((page) => !lacking.includes(page)));
+    for (const page of lacking) {
+      loadedTypes.add(page.type);
+      await loadPage(options, page);
+    }
+    open = pages.filter(({ ids }) => ids.length === length);
+  }
+  // The newest entities of a type that had few in the cache may have been among the oldest there.
+  for (const page of skipped) if (loadedTypes.has(page.type) && !isCached(page)) await loadPage(options, page);
+}
+
+/** The entities, their keys, and the heads of their lists. */
+async function loadPage({ cache, declarations, load }: PreloadTypesOptions, { type, ids }: Page): Promise<void> {
+  const loadMissing = async <Key extends CacheKey>(keys: readonly Key[]): Promise<Key[]> => {
+    const missing = keys.filter((key) => cache.valueAt(key) === undefined);
+    for (const portion of portionsOf(missing, weightOf)) await load(portion);
+    return missing;
+  };
+  await loadMissing(ids.map((id) => ({ kind: 'entity', id })));
+  const property = declarations.entities.get(type)?.key ?? null;
+  const texts = property === null ? [] : ids.map((id) => cache.entity(id)?.properties[property]);
+  await loadMissing(texts.filter((key) => typeof key === 'string').map((key) => ({ kind: 'unique', type, key })));
+  for (const association of associationsFrom(declarations, type)) {
+    // Each look-up counts as a use, so a list is not asked for again once it is complete.
+    let lists = ids.map((from) => ({ kind: 'list' as const, from, type: association.type }));
+    for (const length of listLengths) lists = await loadMissing(lists.map((list) => ({ ...list, length })));
+  }
+}
