@@ -150,8 +150,10 @@ export class PastValues {
   /** Undoes the changes of single edges in the present list. */
   #listAt(key: ListKey, index: LogIndex, current: Current): CacheValue | undefined {
     const { from, type, length } = key;
+    const effects = this.#tail.touched(key, index);
+    if (effects.length === 0) return current(key);
     const first = new Map<EntityId, Effect>();
-    for (const effect of this.#tail.touched(key, index)) {
+    for (const effect of effects) {
       const to = endOf(effect);
       if (to !== null && !first.has(to)) first.set(to, effect);
     }

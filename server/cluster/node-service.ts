@@ -68,8 +68,8 @@ export interface ReadCost {
  * The reads of one GraphQL operation. Look-ups are synchronous and answer what is known at the index of the run: a value, null for known
  * absence, undefined for a miss. Misses are fetched many at a time; what was fetched stays with the session, rolled forward with the log.
  *
- * A run of the operation without a miss is an answer at exactly one index. Any other run must be repeated: `beginRun`, execute, `endRun`
- * until it returns true.
+ * A run of the operation is an answer at exactly one index, unless it has left that index. It must then be repeated: `beginRun`, execute,
+ * `endRun` until that returns true.
  */
 export interface ReadSession {
   entity(id: EntityId): Entity | null | undefined;
@@ -93,7 +93,11 @@ export interface ReadSession {
    * applied already.
    */
   advance(index: LogIndex): Promise<void> | null;
-  beginRun(): void;
+  /** A miss makes the run leave its index. `isLoading`: it does not, since the run fetches the value and looks it up again. */
+  beginRun(isLoading?: boolean): void;
+  /** For a run that cannot read a fetched value at its index. Its look-ups go on at the applied index, to find what else is missing. */
+  leaveIndex(): void;
+  hasLeftIndex(): boolean;
   /** The run goes on in later macrotasks. It still reads everything as it is at `index()`, or misses it. */
   willYield(): void;
   /**

@@ -87,6 +87,8 @@ export class RandomTools {
     if (kind === 'indexed') return this.#list();
     if (kind === 'count-indexed') {
       const { type, within, where } = this.#list();
+      const by = this.#some(0, 1, () => valueForm(this.pick([name, state])).key);
+      if (this.random() < 0.4) return { kind: 'groups', type, within, where, by, of: price.name, length: 20 };
       return where.length === 0 ? { kind: 'count-of-type', type } : { kind, type, within, where };
     }
     const type = kind === 'rank' ? 'Manual' : this.pick(['Tool', 'Person', 'Manual']);

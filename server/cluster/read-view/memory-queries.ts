@@ -50,11 +50,11 @@ export class MemoryQueries {
     this.#steps = 0;
   }
 
-  /** `past`: the index of the run, if that is before P. */
-  answer(query: StoreQuery, past: LogIndex | null, note?: OnDependencies): StoreResult | undefined {
+  /** `past`: the index of the run, if that is before P. `isLoading`: the run loads what is missing at that index. */
+  answer(query: StoreQuery, past: LogIndex | null, note?: OnDependencies, isLoading = false): StoreResult | undefined {
     const answer = this.#attempt(query);
-    // What is missing at an earlier index may be known at P, so loading would not help.
-    if (answer !== null && past !== null && answer.result === undefined) this.#noteOutdated();
+    // What is missing at an earlier index may be known at P, so loading it after the run would not help.
+    if (answer !== null && past !== null && answer.result === undefined && !isLoading) this.#noteOutdated();
     return answer === null ? undefined : this.#resultOf(query, answer, past, note);
   }
 

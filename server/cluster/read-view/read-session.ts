@@ -194,9 +194,11 @@ export class NodeReadSession implements ReadSession {
   /** The latest `asOfIndex` of the fetched values. They can be used once P has reached it. */
   #latestAsOfIndex = 0 as LogIndex;
   #runIndex: LogIndex;
-  /** A run with a miss is never the answer. Its look-ups return what is true at P, to find out what else is missing. */
-  #missedInRun = false;
-  /** The run was at an earlier index than P when it missed something. */
+  /** Whether the run stays at its index after a miss. */
+  #keepsIndex = false;
+  /** Such a run is not the answer. Its look-ups return what is true at P, to find out what else is missing. */
+  #hasLeftIndex = false;
+  /** The run was at an earlier index than P when it left that. */
   #missedInPast = false;
   /** A pinned result belongs to another index than the run. All results are then asked again together, so that they have the same one. */
   #isTorn = false;
@@ -240,16 +242,16 @@ export class NodeReadSession implements ReadSession {
   }
 
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
-    const inMemory = this.#inMemory.answer(query, this.#pastIndex, note);
+    const inMemory = this.#inMemory.answer(query, this.#pastIndex, note, this.#keepsIndex);
     if (inMemory !== undefined) return this.#seen(inMemory);
-    note?.(this.#dependenciesOf(query));
     const pinned = this.#results?.get(queryJson(query));
     const isUsable =
       pinned !== undefined && pinned.asOfIndex >= this.#floor && pinned.asOfIndex <= this.#options.cache.appliedIndex;
     if (!isUsable) return this.#seen<StoreResult>(undefined);
-    if (this.#missedInRun) return this.#seen(pinned.result);
+    note?.(this.#dependenciesOf(query));
+    if (this.#hasLeftIndex) return this.#seen(pinned.result);
     const result = this.#resultAt(pinned, this.#runIndex);
-    this.#isTorn ||= result === undefined;
+    this.#isTorn ||= result === undefined && !this.#keepsIndex;
     return this.#seen(result);
   }
 
@@ -279,6 +281,8 @@ export class NodeReadSession implements ReadSession {
     } finally {
       this.#fetchMs += clock.monotonicMs() - started;
     }
+    // A follower may be behind the values that it has got. If it does not catch up, `endRun` fails.
+    await this.#waitFor(this.#latestAsOfIndex).catch(() => undefined);
   }
 
   get #inMemory(): MemoryQueries {
@@ -287,12 +291,13 @@ export class NodeReadSession implements ReadSession {
 
   /** The index at which look-ups answer. Null: P. */
   get #pastIndex(): LogIndex | null {
-    return !this.#missedInRun && this.#runIndex < this.#options.cache.appliedIndex ? this.#runIndex : null;
+    return !this.#hasLeftIndex && this.#runIndex < this.#options.cache.appliedIndex ? this.#runIndex : null;
   }
 
   async #fetch(missing: readonly CacheKey[], unanswered: readonly StoreQuery[]): Promise<void> {
     const { cache, fills, isLocal } = this.#options;
     const deadline = this.#deadline;
+    if (this.#pastIndex !== null && missing.some((key) => this.#isOnlyKnownNow(key))) this.leaveIndex();
     const keys = this.#missedInPast ? this.#unknownNow(missing) : missing;
     // The other values are known, but no longer what they were at the index of the results. So the results must be newer.
     const isTooOld = keys.length < missing.length;
@@ -341,12 +346,26 @@ export class NodeReadSession implements ReadSession {
     return index <= this.#options.progress.applied ? null : this.#waitFor(index);
   }
 
-  beginRun(): void {
+  beginRun(isLoading = false): void {
     this.#runIndex = this.#indexForRun();
+    // A miss at the index of older results must lead to newer ones.
+    this.#keepsIndex = isLoading && this.#runIndex === this.#options.cache.appliedIndex;
     this.#pinned.readAt(this.#runIndex);
     this.#memoryQueries?.beginRun();
-    this.#missedInRun = false;
+    this.#hasLeftIndex = false;
     this.#missedInPast = false;
+  }
+
+  leaveIndex(): void {
+    if (this.#hasLeftIndex) return;
+    this.#missedInPast = this.#pastIndex !== null;
+    this.#hasLeftIndex = true;
+    this.#keepsIndex = false;
+    this.#pinned.readAt(null);
+  }
+
+  hasLeftIndex(): boolean {
+    return this.#hasLeftIndex;
   }
 
   willYield(): void {
@@ -354,7 +373,7 @@ export class NodeReadSession implements ReadSession {
   }
 
   endRun(): Promise<boolean> | boolean {
-    if (!this.#missedInRun && this.#runIndex >= this.#floor) return true;
+    if (!this.#hasLeftIndex && this.#runIndex >= this.#floor) return true;
     const wanted = Math.max(this.#latestAsOfIndex, this.#floor) as LogIndex;
     return this.#waitFor(wanted).then(() => false);
   }
@@ -410,16 +429,10 @@ export class NodeReadSession implements ReadSession {
   #seen<Value>(value: Value | undefined): Value | undefined {
     if (value === undefined) {
       this.#misses += 1;
-      this.#onMissed();
+      if (this.#keepsIndex) this.willYield();
+      else this.leaveIndex();
     } else this.#hits += 1;
     return value;
-  }
-
-  #onMissed(): void {
-    if (this.#missedInRun) return;
-    this.#missedInRun = true;
-    this.#missedInPast = this.#runIndex < this.#options.cache.appliedIndex;
-    this.#pinned.readAt(null);
   }
 
   /** P, or the latest index of a pinned result if one of them is no longer true at P. */
@@ -431,6 +444,11 @@ export class NodeReadSession implements ReadSession {
     );
     if (usable.every((pinned) => this.#resultAt(pinned, appliedIndex) !== undefined)) return appliedIndex;
     return Math.max(...usable.map(({ asOfIndex }) => asOfIndex)) as LogIndex;
+  }
+
+  /** No fill would bring what the value was at the index of the run. */
+  #isOnlyKnownNow(key: CacheKey): boolean {
+    return this.#options.cache.valueAt(key) !== undefined && this.#pinned.valueOf(key) === undefined;
   }
 
   #unknownNow(keys: readonly CacheKey[]): readonly CacheKey[] {

@@ -18,7 +18,7 @@ export function readAtOneIndex<Value>(
   const run = (runs: number): MaybePromise<Value> => {
     if (runs === runsMax)
       throw new GraphError('BUSY', `the graph changed each of the ${runsMax} times that it was read: try again`);
-    reader.beginRun({ memoryOnly: false });
+    reader.beginRun();
     const outcome = orElse(() => andThen(read(reader), (value): { value: Value } | null => ({ value })), nullIfBusy);
     return andThen(outcome, (made) =>
       andThen(session.endRun(), (isWhole) => (isWhole && made !== null ? made.value : runAgain(runs + 1))),

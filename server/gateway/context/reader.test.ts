@@ -9,7 +9,7 @@ test('a run records three dependencies for each of the 10,000 entities that a pa
   const reader = new Reader(node.openRead({ consistency: 'LOCAL', atLeast: node.state.appliedIndex }));
   reader.noteDependencies();
   const dependenciesOf = async (entities: number): Promise<number | undefined> => {
-    reader.beginRun({ memoryOnly: false });
+    reader.beginRun();
     const ids = Array.from({ length: entities }, (_, nth) => (nth + 1) as EntityId);
     for (const id of ids) {
       await reader.entity(id);

@@ -13,8 +13,8 @@ import { inLaterSlice } from './time-slices.ts';
 /** Look-ups in one run. Beyond this number the operation fails with LIMIT_EXCEEDED, since it would block the node for everyone else. */
 const lookupsPerRunMax = 100_000;
 
-/** Thrown by a look-up in a run that reads only memory. Created once, because creating an error with its stack is expensive. */
-export const missed = new Error('not in memory');
+/** Fields that wait for the same value repeat look-ups which a warm cache would spare. So many runs may exceed the limit while they load values. */
+const excusedRunsMax = 3;
 
 type KeyOf<Kind> = Extract<CacheKey, { readonly kind: Kind }>;
 
@@ -28,8 +28,6 @@ const finders = {
 };
 
 interface RunOptions {
-  /** A miss throws instead of starting a fill. */
-  readonly memoryOnly: boolean;
   /** A small fill waits while this holds, to take further misses along. */
   readonly isFindingMore?: () => boolean;
   /** Called for each look-up that goes to a fill. */
@@ -47,17 +45,16 @@ export class Reader {
   /** Null: everything was in memory so far. */
   #loader: DataLoader<Need, true, string> | null = null;
   #failure: GraphError | null = null;
-  #memoryOnly = false;
+  /** The failure ends only the present run. */
+  #isExcused = false;
   #isFindingMore: (() => boolean) | undefined;
   #onMiss: RunOptions['onMiss'];
   /** The look-ups that wait for the next fill to begin. */
   #unsent = 0;
-  /** The last look-up that went to a fill. */
+  /** The last look-up of this run that went to a fill. */
   #loading: Promise<unknown> | null = null;
   #lookups = 0;
   #hasLooked = false;
-  /** Null: the present run goes on to its end. */
-  #search: MissSearch | null = null;
   #run = 0;
   /** Null: dependencies are not recorded (`noteDependencies`). */
   #dependencies: ReadDependencies | null = null;
@@ -71,24 +68,19 @@ export class Reader {
     this.#session = session;
   }
 
-  beginRun({ memoryOnly, isFindingMore, onMiss }: RunOptions): void {
+  beginRun({ isFindingMore, onMiss }: RunOptions = {}): void {
     this.#onMiss = onMiss;
-    this.#memoryOnly = memoryOnly;
+    this.#loading = null;
+    if (this.#isExcused) this.#failure = null;
+    this.#isExcused = false;
     this.#isFindingMore = isFindingMore;
     this.#lookups = 0;
     this.#hasLooked = false;
-    this.#search = null;
     this.#run++;
     this.#work?.drop();
     this.#dependencies?.clear();
     this.#loader?.clearAll();
-    this.#session?.beginRun();
-  }
-
-  /** Allows that the run, which has just begun, is given up after a miss. Resolves if it is. */
-  untilGivenUp(): Promise<void> {
-    this.#search = new MissSearch();
-    return this.#search.givenUp;
+    this.#session?.beginRun(true);
   }
 
   /** Counts the runs. Each sees the graph at its own log index. */
@@ -187,6 +179,7 @@ export class Reader {
   /** From now on every look-up fails with this error. Fields that need no look-up are still answered. */
   fail(error: GraphError): void {
     this.#failure = error;
+    this.#isExcused = false;
     // Nothing may wait for the unfinished work of the last run.
     this.#run++;
     this.#work?.drop();
@@ -218,7 +211,7 @@ export class Reader {
     const session = this.#beginLookup();
     this.#throwIfFailed({ query });
     const found = find(session);
-    return found === undefined ? this.#load(session, find, { query }) : this.#onFound(found);
+    return found === undefined ? this.#load(session, find, { query }) : found;
   }
 
   /** Undefined: no index in memory has the result now. The database is not asked. See `ReadSession`. */
@@ -240,7 +233,7 @@ export class Reader {
     if (this.#failures !== null) this.#throwIfFailed({ key });
     this.#dependencies?.add(key);
     const found = find(key, session);
-    return found === undefined ? this.#load(session, find.bind(null, key), { key }) : this.#onFound(found);
+    return found === undefined ? this.#load(session, find.bind(null, key), { key }) : found;
   }
 
   #beginLookup(): ReadSession {
@@ -255,19 +248,13 @@ export class Reader {
     if (this.#failures?.has(needText(need)) === true) throw this.#failures.get(needText(need));
   }
 
-  #onFound<Value>(value: Value): MaybePromise<Value> {
-    return this.#search === null ? value : this.#search.onFound(value);
-  }
-
   /** Apart from `#look`, where its closures would take memory at every hit. */
   #load<Value>(
     session: ReadSession,
     find: (session: ReadSession) => Value | undefined,
     need: Need,
   ): MaybePromise<Value> {
-    if (this.#memoryOnly) throw missed;
     this.#onMiss?.(need);
-    this.#search?.onMissed();
     this.#loader ??= new DataLoader((needs: readonly Need[]) => this.#fill(needs), {
       cacheKeyFn: needText,
       // After the promises that are settled now, as DataLoader does by default.
@@ -278,14 +265,15 @@ export class Reader {
     this.#loading = loading;
     const run = this.#run;
     return andThen(loading, () => {
-      // Its run was given up, and another one has begun.
+      // Its run has ended, and another one has begun.
       if (run !== this.#run) return endless();
-      this.#search?.onLoaded();
       const filled = find(session);
-      // A loaded value that cannot be read in this run can be read in the next one. Another run follows, since a run with a miss is never
-      // the answer.
-      if (filled === undefined) throw new GraphError('BUSY', 'the graph changed while the answer was read');
-      return filled;
+      if (filled !== undefined) return filled;
+      // The value has changed since the index of the run. The next run can read it.
+      session.leaveIndex();
+      const latest = find(session);
+      if (latest === undefined) throw new GraphError('BUSY', 'the graph changed while the answer was read');
+      return latest;
     });
   }
 
@@ -303,12 +291,13 @@ export class Reader {
 
   /** Makes all further look-ups fail immediately, so that the run ends soon. The result of a query is then this one error. */
   #tooMany(): GraphError {
+    this.#session?.leaveIndex();
     const error = new GraphError(
       'LIMIT_EXCEEDED',
       `the query needs more than ${lookupsPerRunMax} look-ups: ask for less at once`,
     );
-    this.#failure = error;
-    return error;
+    if (this.#failure === null) this.#isExcused = this.hasMissed && this.#run <= excusedRunsMax;
+    return (this.#failure ??= error);
   }
 
   /** Whether the run has looked anything up. A run without look-ups is correct at any log index. */
@@ -316,8 +305,13 @@ export class Reader {
     return this.#hasLooked;
   }
 
+  get hasMissed(): boolean {
+    return this.#loading !== null;
+  }
+
+  /** Null also if the next run may succeed. */
   get failure(): GraphError | null {
-    return this.#failure;
+    return this.#isExcused ? null : this.#failure;
   }
 
   async #fill(needs: readonly Need[]): Promise<readonly (true | Error)[]> {
@@ -371,46 +365,6 @@ function needText(need: Need): string {
 
 /** All ways in which resolvers read the graph. `context.reader` shows them only data that the client may read. */
 export type GraphReader = Pick<Reader, 'entity' | 'unique' | 'association' | 'count' | 'list' | 'query'>;
-
-/** After so many look-ups in a row that found their value, little else is missing. */
-const foundInRowMax = 20;
-
-/**
- * Ends a run of a query that has missed something. Such a run is never the answer: it only goes on to find what else is missing, so that all
- * of it is loaded at once. It is given up after 20 values in a row that were not missing: loading what is known to be missing and starting again
- * is then faster.
- */
-class MissSearch {
-  /** Resolves when the run is given up. */
-  readonly givenUp: Promise<void>;
-  readonly #giveUp: () => void;
-  /** Null: nothing was loaded yet, or something is being loaded. */
-  #foundInRow: number | null = null;
-  #isGivenUp = false;
-
-  constructor() {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.givenUp = promise;
-    this.#giveUp = resolve;
-  }
-
-  onMissed(): void {
-    this.#foundInRow = null;
-  }
-
-  onLoaded(): void {
-    this.#foundInRow ??= 0;
-  }
-
-  /** Returns the value of a look-up, or a promise that never ends: the run is given up. */
-  onFound<Value>(value: Value): Value | Promise<never> {
-    if (this.#foundInRow !== null && ++this.#foundInRow > foundInRowMax) {
-      this.#isGivenUp = true;
-      this.#giveUp();
-    }
-    return this.#isGivenUp ? endless() : value;
-  }
-}
 
 /** A new promise each time, because a single one would keep everything that ever waited for it. */
 function endless(): Promise<never> {

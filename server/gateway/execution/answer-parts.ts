@@ -2,13 +2,13 @@ import { randomBytes } from 'node:crypto';
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import { dependencyOnKey } from '#server/graph/dependencies.ts';
-import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
+import { isPromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { missed, type Reader } from '../context/reader.ts';
+import type { Reader } from '../context/reader.ts';
 import { unreadableOf } from '../rules/visible-entities.ts';
 import { RecordingGraph, type Decision } from '../rules/recording-graph.ts';
 import { wholeAnswer, type CachedPart, type PartKey, type ResponseCache } from './response-cache.ts';
-import { AnswerRun, type CachedParts, type Complete, type ProgramRun } from './program-run.ts';
+import type { CachedParts, Complete, ProgramRun } from './program-run.ts';
 
 /** Data that is sent as JSON, and was written as such. */
 export class JsonText {
@@ -57,32 +57,23 @@ interface AnswerPartsOptions {
 export class AnswerParts implements CachedParts {
   readonly #options: AnswerPartsOptions;
   readonly #texts: string[] = [];
-  /** The parts for whose decisions a run has waited, by selection and entity. Null as a part: the client does not agree. */
-  #awaited: Map<string, CachedPart | null> | null = null;
   /** Whether the part of an entity is being made. */
   #isInEntity = false;
   #isUsed = false;
+  #hasUnfinished = false;
 
   constructor(options: AnswerPartsOptions) {
     this.#options = options;
   }
 
   complete(selection: number, entity: Entity, run: ProgramRun, complete: Complete): unknown {
-    const { context, reader } = this.#options;
+    const { context } = this.#options;
     if (!context.hasPresentRules) return complete(entity, run);
     const key = { selection, id: entity.id, variant: context.seesAll ? null : unreadableOf(entity) };
-    const awaited = this.#awaited?.get(this.#nameInRun(key));
-    if (awaited !== undefined) {
-      // A part around this one would not record that the entity is visible.
-      reader.dropPart();
-      return awaited === null ? complete(entity, run) : this.#mark(this.use(awaited), run);
-    }
-    // Also within another part: the search for missing values skips every cached part, so the answer must not need what is in one.
     const cached = this.find(key);
     const agrees = cached !== null && this.agreesWith(cached.decisions, entity);
     if (cached !== null && agrees === true) return this.#mark(this.use(cached), run);
-    if (!(run instanceof AnswerRun)) return complete(entity, run);
-    if (isPromise(agrees)) return run.wait(this.#whenDecided(entity, key, cached, agrees));
+    if (agrees === undefined) return complete(entity, run);
     // An entity within the part of another one belongs to its text, and is not cached by itself.
     return !this.#isInEntity && this.isWanted(key, cached) && this.agreesWith(noDecisions, entity) === true
       ? this.#makeOfEntity(entity, key, run, complete)
@@ -104,30 +95,22 @@ export class AnswerParts implements CachedParts {
     return this.#options.responseCache.findPart(key, this.#options.session);
   }
 
-  /** Whether the decisions have the same outcome for the client, and it may read the entity of the part. */
-  agreesWith(decisions: readonly Decision[], entity?: Entity): MaybePromise<boolean> {
+  /** Whether the decisions have the same outcome for the client, and it may read the entity of the part. Undefined: that is not known at once. */
+  agreesWith(decisions: readonly Decision[], entity?: Entity): boolean | undefined {
     const graph = this.#graph;
     if (graph === null) return decisions.length === 0;
     const { reader } = this.#options;
     const before = reader.lookups;
-    // The field that needs a failed decision reports its error.
-    const agrees = orElse(() => {
+    let agrees: boolean | undefined = false;
+    try {
       const isVisible = entity === undefined || graph.isVisible(entity.id, entity.type);
-      return andThen(isVisible, (yes) => yes && graph.agreesWith(decisions));
-    }, disagree);
+      agrees = isPromise(isVisible) ? undefined : isVisible && graph.agreesWith(decisions);
+    } catch {
+      // The field that needs the decision reports its error.
+    }
     // The look-ups are repeated when the part is completed.
     if (agrees !== true) reader.charge(before - reader.lookups);
     return agrees;
-  }
-
-  async #whenDecided(entity: Entity, key: PartKey, part: CachedPart | null, agrees: Promise<boolean>): Promise<Entity> {
-    const name = this.#nameInRun(key);
-    (this.#awaited ??= new Map()).set(name, (await agrees) ? part : null);
-    return entity;
-  }
-
-  #nameInRun({ selection, id, variant }: PartKey): string {
-    return `${this.#options.reader.run} ${selection} ${id} ${variant}`;
   }
 
   /** Returns its JSON. The client must agree with its decisions. */
@@ -174,9 +157,11 @@ export class AnswerParts implements CachedParts {
     const { value, dependencies } = recorded ?? reader.readPart(read);
     const decisions = recorded?.decisions ?? noDecisions;
     const data = dataOf(value);
+    this.#hasUnfinished ||= data === null;
     // The mark of a field that is cut is set once for the whole answer.
     if (dependencies === null || data === null || context.partial.length > 0 || !context.hasPresentRules)
       return { value, text: null };
+    if (session.hasLeftIndex()) return { value, text: null };
     // V8 keeps a text in the pieces that it was made of, which would have to be joined for each answer.
     const text = Buffer.from(this.textOf(data)).toString();
     responseCache.setPart({
@@ -200,6 +185,11 @@ export class AnswerParts implements CachedParts {
     return this.#isUsed;
   }
 
+  /** Whether a part was wanted, but not complete at once. */
+  get hasUnfinished(): boolean {
+    return this.#hasUnfinished;
+  }
+
   /** The data as JSON, with the parts instead of their marks. */
   textOf(data: unknown): string {
     if (data instanceof JsonText) return data.text;
@@ -219,15 +209,9 @@ export class AnswerParts implements CachedParts {
     return this.#texts.length === 0 ? data : new JsonText(this.textOf(data)).toJSON();
   }
 
-  #mark(text: string, run: ProgramRun): string | null {
-    if (!(run instanceof AnswerRun)) return null;
+  #mark(text: string, run: ProgramRun): string {
     run.bytes += text.length;
     const position = this.#texts.push(text) - 1;
     return firstMarks[position] ?? `${mark}${position}`;
   }
-}
-
-function disagree(error: unknown): false {
-  if (error === missed) throw error;
-  return false;
 }

@@ -1,7 +1,6 @@
 import { Kind, type DocumentNode, type FieldNode, type SelectionSetNode } from 'graphql';
 import type { NodeRole, ReadSession } from '#server/cluster/node-service.ts';
 import type { CacheKey } from '#server/graph/cache-key.ts';
-import { askingField } from '../context/asking-field.ts';
 import type { Need } from '../context/reader.ts';
 
 /** Look-ups of one field that memory could not answer, for one reason. It holds names of the schema, but no arguments, aliases or ids. */
@@ -33,13 +32,11 @@ export class FieldMisses {
   /** Bounded by the look-ups of the operation. Why a query was missed is only known after its fill. */
   readonly #needs = new Map<FieldNode, Need[]>();
 
-  readonly note = (need: Need): void => {
-    const node = askingField.getStore();
-    if (node === undefined) return;
+  note(node: FieldNode, need: Need): void {
     const needs = this.#needs.get(node);
     if (needs !== undefined) needs.push(need);
     else if (this.#needs.size < fieldMissesMax) this.#needs.set(node, [need]);
-  };
+  }
 
   /** In the order of the first miss of each field. `role`: that of this node. */
   list(document: DocumentNode, session: ReadSession, role: NodeRole): readonly FieldMiss[] {

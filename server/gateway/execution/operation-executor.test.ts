@@ -41,7 +41,7 @@ describe('what a query costs', () => {
       [100, 0],
       [100, 0],
     ]);
-    expect(result.extensions?.['instaface']).toMatchObject({ leaderFetches: 6, runs: 2, index: '141' });
+    expect(result.extensions?.['instaface']).toMatchObject({ leaderFetches: 6, runs: 1, index: '141' });
     expect(
       at(
         JSON.parse(JSON.stringify(result.data)),
@@ -185,7 +185,7 @@ describe('other work of the node goes on', () => {
     expect(await mostAtOnce(gateway, askAll, 0.1)).toBeLessThan(400);
   });
 
-  test('a search that takes several time slices still needs one fill for each level', async () => {
+  test('a cold query that takes several time slices still needs one fill for each level', async () => {
     const { gateway, ada } = await circle(20, 5);
     const fillsWith = async (entityMs: number): Promise<number> => {
       gateway.node.forget();
@@ -216,6 +216,7 @@ describe('one query, one index', () => {
     let moves = 0;
     gateway.node.state.beforeFill = async () => {
       gateway.node.forget();
+      gateway.node.state.appliedIndex++;
       moves++;
     };
     gateway.node.forget();

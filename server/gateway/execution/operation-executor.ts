@@ -1,4 +1,4 @@
-import { createSourceEventStream, GraphQLError, OperationTypeNode, type ExecutionResult } from 'graphql';
+import { createSourceEventStream, OperationTypeNode, type ExecutionResult, type GraphQLError } from 'graphql';
 import type { Declarations } from '#server/graph/declarations.ts';
 import { GraphError } from '#server/graph/errors.ts';
 import type { LogIndex } from '#server/graph/identifiers.ts';
@@ -10,7 +10,7 @@ import type { GatewayCounters } from '../gateway-options.ts';
 import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import { OperationContext } from '../context/operation-context.ts';
 import { runsMax } from '../context/read-at-one-index.ts';
-import { Reader } from '../context/reader.ts';
+import { Reader, type Need } from '../context/reader.ts';
 import { RulesInForce } from '../context/rules-in-force.ts';
 import { inSlice } from '../context/time-slices.ts';
 import type { StreamEvent } from '../resolvers/resolver.ts';
@@ -26,8 +26,6 @@ import { SlowOperations } from './slow-operations.ts';
 import { endedWith, ResultStream } from './result-stream.ts';
 import { cacheKeyFor, type CachedResponse, type ResponseCache, type ResponseCacheKey } from './response-cache.ts';
 
-/** How many runs of a query may be given up. Each may find only some of what is missing, so the later runs go on to their end. */
-const givenUpRunsMax = 3;
 /** The log index of an answer that was made without a read session. */
 const none = 0 as LogIndex;
 
@@ -325,43 +323,34 @@ export class OperationExecutor {
 
   #runNow(execution: Execution): MaybePromise<ExecutionResult> {
     execution.runs++;
-    const { program, reader, shared } = execution;
-    reader.beginRun({ memoryOnly: true });
+    const { program, reader, session, shared } = execution;
+    reader.beginRun({ isFindingMore: () => program.isFindingMore, onMiss: (need) => noteMiss(execution, need) });
     execution.context.followRules();
-    const end = (result: ProgramResult | null): MaybePromise<ExecutionResult> =>
-      result === null ? this.#load(execution) : this.#endRun(execution, result);
     const failed = (error: unknown): MaybePromise<ExecutionResult> => {
       if (error === oversized) return this.#giveUp(execution, oversized);
       throw error;
     };
-    let result: MaybePromise<ProgramResult | null>;
+    let result: MaybePromise<ProgramResult>;
     try {
-      const run = () => program.run(() => execution.session?.willYield());
+      const run = () => program.run(() => session?.willYield());
       result = shared === null ? run() : shared.result(execution.runs, run);
     } catch (error) {
       return failed(error);
     }
+    if (!isPromise(result)) return this.#endRun(execution, result);
     // Writing a long answer as JSON takes a time slice too.
-    return isPromise(result) ? result.then((made) => inSlice(() => end(made)), failed) : end(result);
+    return result.then((made) => inSlice(() => this.#endRun(execution, made)), failed);
   }
 
-  /** Loads what is missing in memory, and runs the operation again. */
-  async #load(execution: Execution): Promise<ExecutionResult> {
-    const { program, reader } = execution;
-    const { note: onMiss } = (execution.misses ??= new FieldMisses());
-    reader.beginRun({ memoryOnly: false, isFindingMore: () => program.isFindingMore, onMiss });
-    await program.search(mayGiveUp(execution) ? reader.untilGivenUp() : null);
-    return this.#endRun(execution, null);
-  }
-
-  /** Finishes the operation if the run read everything at one log index. Otherwise runs it again. `result`: null if something was missing. */
-  #endRun(execution: Execution, result: ProgramResult | null): MaybePromise<ExecutionResult> {
+  /** Finishes the operation if the run read everything at one log index. Otherwise runs it again. */
+  #endRun(execution: Execution, result: ProgramResult): MaybePromise<ExecutionResult> {
     const { session, reader, request } = execution;
-    const { failure, hasLooked } = reader;
-    if (result !== null && (failure !== null || !hasLooked)) return this.#finish(execution, result);
-    if (failure !== null) return this.#giveUp(execution, failure);
-    const decide = (isAnswer: boolean): MaybePromise<ExecutionResult> => {
-      if (isAnswer && result !== null) return this.#finish(execution, result);
+    const { failure, hasLooked, hasMissed } = reader;
+    if (failure !== null && hasMissed) return this.#giveUp(execution, failure);
+    if (failure !== null || !hasLooked) return this.#finish(execution, result);
+    const isFinal = !hasMissed || !needsWarmRun(execution, result);
+    const decide = (isAtOneIndex: boolean): MaybePromise<ExecutionResult> => {
+      if (isAtOneIndex && isFinal) return this.#finish(execution, result);
       if (request.signal.aborted)
         return this.#giveUp(execution, new GraphError('DEADLINE_EXCEEDED', 'the client no longer waits'));
       if (execution.runs < runsMax) return reader.untilFilled().then(() => this.#run(execution));
@@ -386,13 +375,8 @@ export class OperationExecutor {
   #giveUp(execution: Execution, error: GraphError): MaybePromise<ExecutionResult> {
     const { program, reader } = execution;
     reader.fail(error);
-    const nothing: ProgramResult = {
-      data: null,
-      errors: [new GraphQLError(error.message, { originalError: error })],
-      errorsLeftOut: 0,
-    };
-    if (isTooLarge(execution)) return this.#finish(execution, nothing);
-    return andThen(program.run(), (made) => this.#finish(execution, made ?? nothing));
+    if (!isTooLarge(execution)) return andThen(program.run(), (made) => this.#finish(execution, made));
+    return this.#finish(execution, { data: null, errors: [], errorsLeftOut: 0 });
   }
 
   #finish(execution: Execution, result: ProgramResult): ExecutionResult {
@@ -504,6 +488,16 @@ function closedAfter(
   );
 }
 
+/** Which errors a run meets depends on the order in which values arrive. And a part can be cached only if it has not waited, as for the database. */
+function needsWarmRun({ parts, runs }: Execution, { errors }: ProgramResult): boolean {
+  return errors.length > 0 || (runs === 1 && parts?.hasUnfinished === true);
+}
+
+function noteMiss(execution: Execution, need: Need): void {
+  const field = execution.program.askingField;
+  if (field !== undefined) (execution.misses ??= new FieldMisses()).note(field, need);
+}
+
 function withMisses(report: ResponseReport, { misses, request, session }: Execution): ResponseReport {
   const listed = session && misses?.list(request.operation.document.node, session, report.role);
   return listed?.length ? { ...report, misses: listed } : report;
@@ -512,10 +506,6 @@ function withMisses(report: ResponseReport, { misses, request, session }: Execut
 /** Whether a query exceeds a limit. It then gets this one error. A mutation still tells of its commits. */
 function isTooLarge({ request, reader }: Execution): boolean {
   return reader.failure?.code === 'LIMIT_EXCEEDED' && request.operation.type === OperationTypeNode.QUERY;
-}
-
-function mayGiveUp({ request, runs }: Execution): boolean {
-  return request.operation.type === OperationTypeNode.QUERY && request.settled === undefined && runs <= givenUpRunsMax;
 }
 
 interface Opened {

@@ -37,15 +37,15 @@ interface Answer {
   readonly errors: readonly { readonly message: string }[];
 }
 
-/** The answers of both. That of the program is null if something is missing in memory. */
+/** The answers of both. */
 async function bothWays(text: string, variableValues: Readonly<Record<string, unknown>> = {}) {
   const document = parse(text);
   const operation = getOperationAST(document) as OperationDefinitionNode;
-  const contextWith = (memoryOnly: boolean) => {
+  const newContext = () => {
     const session = gateway.node.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex });
     if (session instanceof Promise) throw new Error('a session of a node in memory is there at once');
     const reader = new Reader(session);
-    reader.beginRun({ memoryOnly });
+    reader.beginRun();
     const { signal } = new AbortController();
     const botControl = new BotControl();
     const context = new OperationContext({
@@ -60,22 +60,22 @@ async function bothWays(text: string, variableValues: Readonly<Record<string, un
   };
   const started = compileOperation(schema, document, operation).start({
     rootValue: undefined,
-    ...contextWith(true),
+    ...newContext(),
     variableValues,
   });
-  const answer = async (): Promise<Partial<ProgramResult> | null> => {
+  const answer = async (): Promise<Partial<ProgramResult>> => {
     if (!(started instanceof StartedProgram)) return { errors: started };
     if (operation.operation === OperationTypeNode.MUTATION) await started.act();
     return started.run();
   };
   const fast = await answer();
-  const slow = await execute({ schema, document, contextValue: contextWith(false).context, variableValues });
+  const slow = await execute({ schema, document, contextValue: newContext().context, variableValues });
   const plain = ({ data, errors = [] }: Partial<ProgramResult> | ExecutionResult): Answer =>
     JSON.parse(JSON.stringify({ data, errors })) as Answer;
   return {
-    fast: fast && plain(fast),
+    fast: plain(fast),
     slow: plain(slow),
-    inOrder: JSON.stringify(fast?.data) === JSON.stringify(slow.data),
+    inOrder: JSON.stringify(fast.data) === JSON.stringify(slow.data),
   };
 }
 
@@ -190,10 +190,11 @@ describe('a program', () => {
     expect(read).toEqual({ user: { statuses: { nodes: [{ text: 'after' }, { text: 'before' }] } } });
   });
 
-  test('has no answer while something is missing in memory', async () => {
+  test('waits for what is missing in memory', async () => {
     gateway.node.forget();
-    const { fast, slow } = await bothWays('{ user(handle: "ada") { name } }');
-    expect(fast).toBeNull();
-    expect(slow.data).toEqual({ user: { name: 'ada' } });
+    const { data } = await expectSame(
+      '{ user(handle: "ada") { name friends { nodes { name statuses { totalCount } } } } }',
+    );
+    expect(data).toMatchObject({ user: { name: 'ada' } });
   });
 });

@@ -2,9 +2,6 @@
  * An operation compiled once. For each selection set, a program holds the steps of its fields, with arguments, response names and the
  * completion of their types prepared in advance. So it answers from memory in a fraction of the time that graphql-js takes, and with the
  * same result, errors included. A selection set is compiled for an object type when the first object of that type is read.
- *
- * A program waits only for resolvers whose work takes several time slices, never for a look-up. If a value is missing in memory, `run` has no answer, and `search` finds and loads all that is
- * missing.
  */
 import {
   getArgumentValues,
@@ -40,24 +37,14 @@ import {
 import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import { heapBytes } from '#server/graph/heap-bytes.ts';
 import { oncePer } from '#server/graph/once-per.ts';
-import { askingField } from '../context/asking-field.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
 import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
 import { compileArguments, compileVariables, type Inputs, type Variables } from './compiled-inputs.ts';
-import {
-  answerBytesMax,
-  AnswerRun,
-  nulled,
-  nullIfMissed,
-  objectsPerClockReading,
-  oversized,
-  Paused,
-  SearchRun,
-} from './program-run.ts';
-import type { CachedParts, Complete, ProgramResult, ProgramRun, RunParts } from './program-run.ts';
+import { answerBytesMax, nulled, objectsPerClockReading, oversized, paused, ProgramRun } from './program-run.ts';
+import type { CachedParts, Complete, ProgramResult, Readable, RunParts } from './program-run.ts';
 
 export interface OperationProgram {
   /** Checks their size before anything else. */
@@ -73,10 +60,8 @@ export interface ProgramInput {
   readonly parts: CachedParts | null;
 }
 
-interface Step {
+interface Step extends Readable {
   readonly responseName: string;
-  readonly nodes: readonly FieldNode[];
-  readonly read: (source: unknown, run: ProgramRun) => unknown;
   readonly complete: Complete;
   /** If the field fails, the object around it becomes null, too. */
   readonly isRequired: boolean;
@@ -183,7 +168,7 @@ export class StartedProgram {
   readonly #selected: Selected;
   readonly #source: unknown;
   readonly #parts: RunParts;
-  #search: SearchRun | null = null;
+  #run: ProgramRun | null = null;
 
   constructor(selected: Selected, source: unknown, parts: RunParts) {
     this.#selected = selected;
@@ -193,7 +178,7 @@ export class StartedProgram {
 
   /** Executes the root fields of a mutation, one after the other. `run` reads their results. Never rejects. */
   async act(): Promise<void> {
-    const run = new AnswerRun(this.#parts, () => undefined);
+    const run = new ProgramRun(this.#parts);
     for (const { read, isRequired } of this.#selected.steps) {
       try {
         await read(this.#source, run);
@@ -206,27 +191,19 @@ export class StartedProgram {
 
   /** Executes these root fields of a query, all at once. `run` reads their results and failures. */
   async actTogether(responseNames: ReadonlySet<string>): Promise<void> {
-    const run = new AnswerRun(this.#parts, () => undefined);
+    const run = new ProgramRun(this.#parts);
     const steps = this.#selected.steps.filter(({ responseName }) => responseNames.has(responseName));
     await Promise.allSettled(steps.map(async ({ read }) => read(this.#source, run)));
   }
 
-  /**
-   * Null: something is missing in memory. Throws or rejects with `oversized` if the answer would be too large. `onLate`: called if the answer
-   * is so long that it is made in several time slices.
-   */
-  run(onLate: () => void = () => undefined): MaybePromise<ProgramResult | null> {
-    const run = new AnswerRun(this.#parts, onLate);
-    try {
-      const result = run.result(this.#answer(run));
-      return isPromise(result) ? result.catch(nullIfMissed) : result;
-    } catch (error) {
-      return nullIfMissed(error);
-    }
+  /** Throws or rejects with `oversized` if the answer would be too large. `onLate`: called if the run goes on in later macrotasks. */
+  run(onLate?: () => void): MaybePromise<ProgramResult> {
+    const run = (this.#run = new ProgramRun(this.#parts, onLate));
+    return run.result(this.#answer(run));
   }
 
   /** Null: a field has failed that must not be null. */
-  #answer(run: AnswerRun): ProgramResult['data'] {
+  #answer(run: ProgramRun): ProgramResult['data'] {
     try {
       return answerOf(this.#selected, this.#source, run);
     } catch (error) {
@@ -235,30 +212,19 @@ export class StartedProgram {
     }
   }
 
-  /** Whether the search waits for a time slice, in which it may find more that is missing. */
+  /** Whether the last run waits for a time slice, in which it may find more that is missing. */
   get isFindingMore(): boolean {
-    return this.#search?.hasTasks ?? false;
+    return this.#run?.hasWork ?? false;
   }
 
-  /** Loads what is missing in memory, until nothing is or `givenUp` resolves. Never rejects. */
-  search(givenUp: Promise<void> | null): Promise<void> {
-    const search = (this.#search = new SearchRun(this.#parts));
-    void givenUp?.then(() => search.end());
-    return search.begin(() => answerOf(this.#selected, this.#source, search));
+  /** The field for which the last run looks something up now. */
+  get askingField(): FieldNode | undefined {
+    return this.#run?.askingField;
   }
 }
 
-/** The same steps, with which each miss can be traced to its field. */
-const tracedSteps = oncePer(({ steps }: Selected) =>
-  steps.map((step): Step => ({
-    ...step,
-    read: (source, run) => askingField.run(step.nodes[0], step.read, source, run),
-  })),
-);
-
 function answerOf(selected: Selected, source: unknown, run: ProgramRun): Readonly<Record<string, unknown>> {
-  const { bytes, hasProto } = selected;
-  const steps = run instanceof SearchRun ? tracedSteps(selected) : selected.steps;
+  const { steps, bytes, hasProto } = selected;
   const answer = (hasProto ? Object.create(null) : {}) as Record<string, unknown>;
   const { unfinished } = run;
   if ((run.bytes += bytes) > answerBytesMax) throw oversized;
@@ -268,9 +234,9 @@ function answerOf(selected: Selected, source: unknown, run: ProgramRun): Readonl
     try {
       for (; at < steps.length; at++) {
         const step = steps[at] as Step;
-        const { responseName, read, complete, weight } = step;
+        const { responseName, complete, weight } = step;
         if (weight === 0) {
-          answer[responseName] = complete(read(source, run), run);
+          answer[responseName] = complete(run.read(step, source), run);
           continue;
         }
         if (run.isLate(weight)) {
@@ -279,10 +245,10 @@ function answerOf(selected: Selected, source: unknown, run: ProgramRun): Readonl
           postpone(
             run,
             step,
-            () => read(source, run),
+            () => run.read(step, source),
             (value) => (answer[responseName] = complete(value, run)),
           );
-        } else answer[responseName] = complete(read(source, run), run);
+        } else answer[responseName] = complete(run.read(step, source), run);
         if (unfinished.length === before) continue;
         run.locate(before, [responseName], Number(step.isRequired));
         before = unfinished.length;
@@ -303,24 +269,27 @@ type Slot = Pick<Step, 'nodes' | 'isRequired'>;
 /** Completes the value of a field or an item, and puts it into its slot, which is null until then. */
 type Put = (value: unknown) => void;
 
-function postpone(run: ProgramRun, slot: Slot, read: () => unknown, put: Put, after?: Promise<void>): void {
-  run.postpone(() => {
-    try {
-      put(read());
-    } catch (error) {
-      if (onThrown(run, slot, error, put) && slot.isRequired) throw nulled;
-    }
-  }, after);
+function postpone(run: ProgramRun, slot: Slot, read: () => unknown, put: Put, ended?: Promise<void>): void {
+  run.postpone(
+    () => {
+      try {
+        put(read());
+      } catch (error) {
+        if (onThrown(run, slot, error, put) && slot.isRequired) throw nulled;
+      }
+    },
+    ended && { field: slot.nodes[0], ended },
+  );
 }
 
 /** Records the error of a field or an item. False: it has not failed, and is completed when its resolver has ended. */
 function onThrown(run: ProgramRun, slot: Slot, thrown: unknown, put: Put): boolean {
-  if (!(thrown instanceof Paused)) {
+  if (thrown !== paused) {
     run.fail(thrown, slot.nodes);
     return true;
   }
   let read = (): unknown => null;
-  const settled = thrown.value.then(
+  const settled = run.awaited.then(
     (value) => void (read = () => value),
     (error: unknown) => {
       read = () => {
@@ -566,13 +535,10 @@ function holdsVariable(value: NonNullable<FieldNode['arguments']>[number]['value
 
 /** For values that may be errors, or not there yet. */
 function checked(complete: Complete): Complete {
-  const whenThere = (value: unknown, run: ProgramRun): unknown => {
+  return (value, run) => {
     if (value instanceof Error) throw value;
-    if (isPromise(value))
-      return run.wait(value, (ready) => (ready === null || ready === undefined ? null : whenThere(ready, run)));
-    return complete(value, run);
+    return isPromise(value) ? run.wait(value) : complete(value, run);
   };
-  return whenThere;
 }
 
 function listCompleter(complete: Complete, item: Pick<Step, 'isRequired' | 'nodes' | 'weight'>): Complete {

@@ -1,8 +1,8 @@
 import { GraphQLError, locatedError, type FieldNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
+import { askingField } from '../context/asking-field.ts';
 import type { MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
-import { missed } from '../context/reader.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from '../context/time-slices.ts';
 import type { Entity } from '#server/graph/entity.ts';
 import type { Inputs } from './compiled-inputs.ts';
@@ -22,15 +22,10 @@ export const oversized = new GraphError(
 /** Thrown when the error of a field is recorded, and the object around it becomes null, too. */
 export const nulled = new Error('a field that must not be null has failed');
 
-/** Thrown in place of the value of a field or an item whose resolver goes on in a later time slice. */
-export class Paused extends Error {
-  readonly value: Promise<unknown>;
+/** Thrown in place of the value of a field or an item whose resolver waits. `ProgramRun.awaited` has its promise. */
+export const paused = new Error('the resolver has not ended yet');
 
-  constructor(value: Promise<unknown>) {
-    super('the resolver has not ended yet');
-    this.value = value;
-  }
-}
+const noValue = Promise.resolve(null);
 
 type Path = (string | number)[];
 
@@ -66,52 +61,6 @@ export interface RunParts {
   readonly parts: CachedParts | null;
 }
 
-export abstract class ProgramRun {
-  readonly context: OperationContext;
-  readonly variables: Inputs;
-  readonly args: (Inputs | undefined)[];
-  readonly parts: CachedParts | null;
-  readonly unfinished: Unfinished[] = [];
-  /** An estimate of the memory that the data takes. */
-  bytes = 0;
-  /** The weight of what was completed since the clock was last read. */
-  #weight = 0;
-
-  constructor({ context, variables, args, parts }: RunParts) {
-    this.context = context;
-    this.variables = variables;
-    this.args = args;
-    this.parts = parts;
-  }
-
-  /** Whether the next field or item should be postponed. `weight`: how long it may take, in objects. */
-  isLate(weight: number): boolean {
-    if ((this.#weight += weight) < objectsPerClockReading) return false;
-    if (this.isTimeUp()) return true;
-    this.#weight = 0;
-    return false;
-  }
-
-  protected isTimeUp(): boolean {
-    return isSliceOver();
-  }
-
-  /** Completes a field or an item in a later time slice. `after`: not before this resolves. */
-  abstract postpone(complete: () => void, after?: Promise<void>): void;
-  /** For a value that is not there yet. Returns what stands for it, or throws. */
-  abstract wait(value: Promise<unknown>, complete: (value: unknown) => unknown): unknown;
-  /** For a field or an item that has failed. Throws if the run ends. */
-  abstract fail(error: unknown, nodes: readonly FieldNode[]): void;
-
-  /** Adds the key of a field or an item to the paths of what is unfinished within it. `before`: how many were unfinished before. */
-  locate(before: number, keys: Path, required: number): void {
-    for (const unfinished of this.unfinished.slice(before)) {
-      if (unfinished.required === unfinished.path.length) unfinished.required += required;
-      unfinished.path.push(...keys);
-    }
-  }
-}
-
 export interface ProgramResult {
   readonly data: Readonly<Record<string, unknown>> | null;
   readonly errors: readonly GraphQLError[];
@@ -119,13 +68,31 @@ export interface ProgramResult {
   readonly errorsLeftOut: number;
 }
 
-export function nullIfMissed(error: unknown): null {
-  if (error !== missed) throw error;
-  return null;
+/** A field, as far as it is needed to read its value. */
+export interface Readable {
+  readonly nodes: readonly FieldNode[];
+  readonly read: (source: unknown, run: ProgramRun) => unknown;
 }
 
-/** Makes the answer from memory, or ends with `missed`. */
-export class AnswerRun extends ProgramRun {
+/** Makes the answer once. A field that has to wait is postponed, and the others go on meanwhile. */
+export class ProgramRun {
+  readonly context: OperationContext;
+  readonly variables: Inputs;
+  readonly args: (Inputs | undefined)[];
+  readonly parts: CachedParts | null;
+  readonly unfinished: Unfinished[] = [];
+  /** An estimate of the memory that the data takes. */
+  bytes = 0;
+  /** The value for which `paused` was thrown last. */
+  awaited: Promise<unknown> = noValue;
+  /** The weight of what was completed since the clock was last read. */
+  #weight = 0;
+  /** The field whose resolver was called last. Null: it has returned. */
+  #reading: Readable | null = null;
+  /** Whether the run itself is at work, and not a resolver that has waited. */
+  #isCompleting = true;
+  /** It began before `askingField` was set. */
+  #firstWaiting: FieldNode | undefined;
   readonly #onLate: () => void;
   /** Monotonic milliseconds. Null: the time slice was not over so far. */
   #shortUntilMs: number | null = null;
@@ -139,36 +106,85 @@ export class AnswerRun extends ProgramRun {
   #errors = 0;
 
   /** `onLate`: called when the run begins to postpone fields. */
-  constructor(parts: RunParts, onLate: () => void) {
-    super(parts);
+  constructor({ context, variables, args, parts }: RunParts, onLate: () => void = () => undefined) {
+    this.context = context;
+    this.variables = variables;
+    this.args = args;
+    this.parts = parts;
     this.#onLate = onLate;
   }
 
-  protected override isTimeUp(): boolean {
+  read(field: Readable, source: unknown): unknown {
+    this.#reading = field;
+    const value =
+      this.#firstWaiting === undefined
+        ? field.read(source, this)
+        : askingField.run({ run: this, field: field.nodes[0] }, field.read, source, this);
+    this.#reading = null;
+    return value;
+  }
+
+  /** The field for which something is looked up now. */
+  get askingField(): FieldNode | undefined {
+    if (this.#isCompleting) return this.#reading?.nodes[0];
+    const asking = askingField.getStore();
+    return asking?.run === this ? asking.field : this.#firstWaiting;
+  }
+
+  /** Whether there is more to read before anything has to be loaded. */
+  get hasWork(): boolean {
+    return this.#postponed.length > 0;
+  }
+
+  /** Whether the next field or item should be postponed. `weight`: how long it may take, in objects. */
+  isLate(weight: number): boolean {
+    if ((this.#weight += weight) < objectsPerClockReading) return false;
+    if (this.#isTimeUp()) return true;
+    this.#weight = 0;
+    return false;
+  }
+
+  #isTimeUp(): boolean {
     if (!isSliceOver()) return false;
     const nowMs = performance.now();
     return nowMs >= (this.#shortUntilMs ??= nowMs + shortWorkMs);
   }
 
-  postpone(complete: () => void, after?: Promise<void>): void {
+  /** Completes a field or an item in a later time slice. `waiting`: not before its resolver has ended. */
+  postpone(
+    complete: () => void,
+    waiting?: { readonly field: FieldNode | undefined; readonly ended: Promise<void> },
+  ): void {
     if (this.#postponed.length === 0) this.#onLate();
     const postponed = { complete, path: [], required: 0, failure: null };
     this.unfinished.push(postponed);
-    if (after === undefined) return void this.#postponed.push(postponed);
+    if (waiting === undefined) return void this.#postponed.push(postponed);
     this.#paused += 1;
-    void after.then(() => {
+    this.#firstWaiting ??= waiting.field;
+    void waiting.ended.then(() => {
       this.#paused -= 1;
       this.#postponed.push(postponed);
       this.#onResumed?.();
     });
   }
 
+  /** For a value that is not there yet. */
   wait(value: Promise<unknown>): never {
-    throw new Paused(value);
+    this.awaited = value;
+    throw paused;
   }
 
+  /** Adds the key of a field or an item to the paths of what is unfinished within it. `before`: how many were unfinished before. */
+  locate(before: number, keys: Path, required: number): void {
+    for (const unfinished of this.unfinished.slice(before)) {
+      if (unfinished.required === unfinished.path.length) unfinished.required += required;
+      unfinished.path.push(...keys);
+    }
+  }
+
+  /** For a field or an item that has failed. Throws if the run ends. */
   fail(error: unknown, nodes: readonly FieldNode[]): void {
-    if (error === missed || error === oversized) throw error;
+    if (error === oversized) throw error;
     if (error === nulled) return;
     this.#errors += 1;
     const code = codeOf(error);
@@ -180,6 +196,7 @@ export class AnswerRun extends ProgramRun {
 
   /** The answer, when nothing is postponed any more. */
   result(data: ProgramResult['data']): MaybePromise<ProgramResult> {
+    this.#isCompleting = false;
     if (data === null || this.#postponed.length + this.#paused === 0) return this.#whole(data);
     return this.#completeAll(data).then((completed) => this.#whole(completed));
   }
@@ -188,6 +205,7 @@ export class AnswerRun extends ProgramRun {
   async #completeAll(data: NonNullable<ProgramResult['data']>): Promise<ProgramResult['data']> {
     const failed: Postponed[] = [];
     const completeSome = (): void => {
+      this.#isCompleting = true;
       // The last first, so that what these postpone in turn does not pile up.
       for (
         let next = this.#postponed.pop();
@@ -203,6 +221,7 @@ export class AnswerRun extends ProgramRun {
         }
         this.locate(before, next.path, next.required);
       }
+      this.#isCompleting = false;
     };
     while (this.#postponed.length + this.#paused > 0) {
       if (this.#postponed.length === 0) await new Promise<void>((resolve) => (this.#onResumed = resolve));
@@ -242,80 +261,4 @@ function errorAt(thrown: unknown, nodes: readonly FieldNode[], path: Path): Grap
 function codeOf(error: unknown): unknown {
   if (error instanceof GraphError) return error.code;
   return error instanceof GraphQLError ? error.extensions['code'] : null;
-}
-
-/**
- * Reads all that the answer needs, so that what is missing in memory is loaded. What it makes is dropped: the values may be of different log
- * indexes. So it can do its work in time slices, and let other work of the node through.
- */
-export class SearchRun extends ProgramRun {
-  #tasks: (() => void)[] = [];
-  /** How many values are being loaded. */
-  #waiting = 0;
-  #isPlanned = false;
-  readonly #ended = Promise.withResolvers<void>();
-
-  /** Whether there is more to read before anything has to be loaded. */
-  get hasTasks(): boolean {
-    return this.#tasks.length > 0;
-  }
-
-  /** Resolves when nothing is left to read. Never rejects. */
-  begin(work: () => void): Promise<void> {
-    this.postpone(work);
-    return this.#ended.promise;
-  }
-
-  /** Drops the rest of the work. */
-  end(): void {
-    this.#tasks = [];
-    this.#ended.resolve();
-  }
-
-  postpone(complete: () => void): void {
-    this.#tasks.push(complete);
-    this.#plan();
-  }
-
-  wait(value: Promise<unknown>, complete: (value: unknown) => unknown): null {
-    this.#waiting += 1;
-    value.then(
-      (ready) => {
-        this.#waiting -= 1;
-        this.postpone(() => complete(ready));
-      },
-      () => {
-        this.#waiting -= 1;
-        this.#plan();
-      },
-    );
-    return null;
-  }
-
-  /** The answer will report it. */
-  fail(): void {}
-
-  #plan(): void {
-    if (this.#isPlanned) return;
-    this.#isPlanned = true;
-    // After all values that arrived together, so that what they lead to is loaded together as well.
-    process.nextTick(() => this.#take());
-  }
-
-  #take(): void {
-    const tasks = this.#tasks;
-    this.#tasks = [];
-    let taken = 0;
-    for (; taken < tasks.length && !this.isLate(1); taken++) {
-      try {
-        tasks[taken]?.();
-      } catch {
-        // The answer will report it.
-      }
-    }
-    this.#tasks = taken < tasks.length ? [...tasks.slice(taken), ...this.#tasks] : this.#tasks;
-    this.#isPlanned = this.#tasks.length > 0;
-    if (this.#isPlanned) void inLaterSlice(() => this.#take());
-    else if (this.#waiting === 0) this.#ended.resolve();
-  }
 }

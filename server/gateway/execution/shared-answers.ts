@@ -3,16 +3,15 @@
  * So the whole answer is also cached as one part, which they get if they agree with its decisions.
  */
 import { oncePer } from '#server/graph/once-per.ts';
-import { andThen, isPromise, orElse, type MaybePromise } from '../context/maybe-promise.ts';
+import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { CompiledOperation } from '../documents/compiled-document.ts';
 import { JsonText, type AnswerParts } from './answer-parts.ts';
 import type { OperationRequest } from './operation-plan.ts';
 import { newSelection } from './operation-program.ts';
-import { nullIfMissed, type ProgramResult } from './program-run.ts';
+import type { ProgramResult } from './program-run.ts';
 import { CacheBenefit, wholeAnswer, type PartKey } from './response-cache.ts';
 
-/** Null: something is missing in memory. */
-type Result = MaybePromise<ProgramResult | null>;
+type Result = MaybePromise<ProgramResult>;
 
 /** An answer is not shared if the JSON of its variables is longer. */
 const variablesLengthMax = 512;
@@ -50,7 +49,7 @@ export class SharedAnswer {
     this.#benefit = benefit;
   }
 
-  /** The result of the nth run. Sharing may miss values that the search does not load, so from the third run on the answer is only the client's own. */
+  /** The result of the nth run. Sharing reads more values, each of which may make a run fail. So from the third run on the answer is only the client's own. */
   result(nth: number, run: () => Result): Result {
     if (nth > 2 || !this.#parts.isUnderRules) return run();
     return nth === 1 ? this.#findOrMake(run) : this.#make(run);
@@ -59,18 +58,15 @@ export class SharedAnswer {
   #findOrMake(run: () => Result): Result {
     const [parts, benefit] = [this.#parts, this.#benefit];
     const cached = parts.find(this.#key);
-    const agrees = cached !== null && orElse<boolean | null>(() => parts.agreesWith(cached.decisions), nullIfMissed);
-    return andThen(agrees, (isAgreed) => {
-      if (isAgreed === null) return null;
-      if (cached !== null && isAgreed) {
-        benefit.onHit();
-        return resultOf(parts.use(cached));
-      }
-      this.#isWanted = parts.isWanted(this.#key, cached) && benefit.admits();
-      // It counts as wasted until hits pay for it.
-      if (this.#isWanted) benefit.onWasted();
-      return this.#make(run);
-    });
+    const agrees = cached !== null && parts.agreesWith(cached.decisions);
+    if (cached !== null && agrees === true) {
+      benefit.onHit();
+      return resultOf(parts.use(cached));
+    }
+    this.#isWanted = agrees === false && parts.isWanted(this.#key, cached) && benefit.admits();
+    // It counts as wasted until hits pay for it.
+    if (this.#isWanted) benefit.onWasted();
+    return this.#make(run);
   }
 
   #make(run: () => Result): Result {
@@ -81,7 +77,7 @@ export class SharedAnswer {
 }
 
 function completeData(result: Result): ProgramResult['data'] {
-  return result === null || isPromise(result) || result.errors.length > 0 ? null : result.data;
+  return isPromise(result) || result.errors.length > 0 ? null : result.data;
 }
 
 function resultOf(text: string): ProgramResult {

@@ -34,13 +34,13 @@ test('shared parts give everybody their own answer, however rights change', asyn
   expect(await differing(1, 42)).toEqual(new Set());
 });
 
-test('that is also so if decisions go on in later time slices', async () => {
+test('that is also so if decisions have to wait for later time slices', async () => {
   let nowMs = performance.now();
   performance.now = () => (nowMs += 0.4);
   const agreesWith = vi.spyOn(RecordingGraph.prototype, 'agreesWith');
   onTestFinished(() => agreesWith.mockRestore());
   expect(await differing(2, 18)).toEqual(new Set());
-  expect(agreesWith).toHaveReturnedWith(expect.any(Promise));
+  expect(agreesWith).toHaveReturnedWith(undefined);
 });
 
 test('the comparison notices each kind of decision that is not made again', async () => {

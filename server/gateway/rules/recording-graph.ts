@@ -145,24 +145,16 @@ export class RecordingGraph extends VisibleGraph {
 
   /**
    * Whether all decisions have the same outcome for this client. It stops at the first that differs, so it reads nothing that the client's own
-   * answer would not read.
+   * answer would not read. Undefined: one has to wait. The own answer is then faster, since it loads all that is missing together.
    */
-  agreesWith(decisions: readonly Decision[], start = 0): MaybePromise<boolean> {
+  agreesWith(decisions: readonly Decision[]): boolean | undefined {
     if (this.#reader.isInPart) return this.#reader.outsidePart(() => this.agreesWith(decisions));
-    for (let at = start, decision; (decision = decisions[at]) !== undefined; at++) {
+    for (const decision of decisions) {
       const value = decision.ask(this);
-      if (isPromise(value)) return this.#agreesLater(value, decisions, at);
+      if (isPromise(value)) return undefined;
       if (!hasOutcome(decision, value)) return false;
     }
     return true;
-  }
-
-  #agreesLater(value: Promise<unknown>, decisions: readonly Decision[], at: number): MaybePromise<boolean> {
-    const decision = decisions[at];
-    return andThen(
-      value,
-      (ready) => decision !== undefined && hasOutcome(decision, ready) && this.agreesWith(decisions, at + 1),
-    );
   }
 
   /** The decisions of a cached part are also those of the part around it. */

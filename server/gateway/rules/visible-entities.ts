@@ -10,10 +10,10 @@ import { RunMemo, type MemoReader } from '../context/run-memo.ts';
 import type { Authorizer, VisibleEntity } from './read-authorizer.ts';
 
 /**
- * Whether a list spares an entity its own check depends on which is read first. The search for missing values reads in another order than the answer,
- * so it may skip a few values again and again. The last attempts of an operation therefore check every entity. Each attempt has a run and a search.
+ * Whether a list spares an entity its own check depends on which is read first, and so on what is in memory. A run that cannot wait for values may
+ * thus miss others than the run before. The last runs of an operation therefore check every entity.
  */
-const runsWithShortcuts = 2 * (runsMax - 3);
+const runsWithShortcuts = runsMax - 3;
 
 /** The same text for entities of a type of which the same properties are hidden. */
 export function unreadableOf({ unreadable }: VisibleEntity): string {

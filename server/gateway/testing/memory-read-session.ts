@@ -38,7 +38,8 @@ export class MemoryReadSession implements ReadSession {
   #hits = 0;
   #misses = 0;
   #fetches = 0;
-  #isMissed = false;
+  #isLoading = false;
+  #hasLeftIndex = false;
   #runIndex: LogIndex;
   closed = false;
   advanceError: GraphError | null = null;
@@ -80,7 +81,7 @@ export class MemoryReadSession implements ReadSession {
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
     note?.(dependenciesOfQuery(query, this.#state.declarations));
     const result = this.#results.get(JSON.stringify(query));
-    if (result === undefined) this.#isMissed = true;
+    if (result === undefined && !this.#isLoading) this.leaveIndex();
     return result;
   }
 
@@ -102,13 +103,22 @@ export class MemoryReadSession implements ReadSession {
   /** A run is the answer only if the graph has not changed during it. */
   willYield(): void {}
 
-  beginRun(): void {
-    this.#isMissed = false;
+  leaveIndex(): void {
+    this.#hasLeftIndex = true;
+  }
+
+  hasLeftIndex(): boolean {
+    return this.#hasLeftIndex || this.#runIndex < this.#state.appliedIndex;
+  }
+
+  beginRun(isLoading = false): void {
+    this.#isLoading = isLoading;
+    this.#hasLeftIndex = false;
     this.#runIndex = this.#state.appliedIndex;
   }
 
   endRun(): Promise<boolean> | boolean {
-    if (!this.#isMissed && this.#runIndex === this.#state.appliedIndex) return true;
+    if (!this.#hasLeftIndex && this.#runIndex === this.#state.appliedIndex) return true;
     return Promise.resolve(false);
   }
 
@@ -157,7 +167,7 @@ export class MemoryReadSession implements ReadSession {
     const { known } = this.#state;
     if (known !== null && (known.get(text) ?? 0) < length) {
       this.#misses++;
-      this.#isMissed = true;
+      if (!this.#isLoading) this.leaveIndex();
       return undefined;
     }
     this.#hits++;
