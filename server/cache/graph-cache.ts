@@ -1,7 +1,7 @@
 import { bound } from '#server/graph/bound.ts';
 import { absentValue, isAbsent, type CacheKey, type CacheValue, type ListPrefix } from '#server/graph/cache-key.ts';
 import { changedKey } from '#server/graph/payload/log-payload.ts';
-import type { Effect, ScannedEffect, ScannedPayload, ScannedRecord } from '#server/graph/payload/log-payload.ts';
+import type { Effect, ScannedEffect, ScannedPayload } from '#server/graph/payload/log-payload.ts';
 import { touchDependencies, type OnDependency } from '#server/graph/dependencies.ts';
 import type { Association, Entity } from '#server/graph/entity.ts';
 import { assert } from '#server/graph/errors.ts';
@@ -31,6 +31,11 @@ export interface CacheStats {
   readonly bytes: number;
   readonly hits: number;
   readonly misses: number;
+}
+
+/** An effect that is decoded when it is first needed. */
+interface LazyEffect extends Pick<ScannedEffect, 'head'> {
+  readonly decode: () => Effect;
 }
 
 /** The most work for finding the properties that one entry changes. Its further updates touch all properties of their types. */
@@ -155,9 +160,11 @@ export class GraphCache implements GraphView {
       const before = (key: CacheKey): CacheValue | undefined => this.#valueAtApplied(key);
       if (changes !== null)
         for (const { effects } of scanned.records) for (const { head } of effects) changes.note(head, before);
-      this.#touchValues(scanned.records, index, touch);
+      const all: LazyEffect[] = [];
+      for (const { effects } of scanned.records) for (const effect of effects) all.push(this.#lazy(effect, index));
+      this.#touchValues(all, touch);
       for (const { effects } of scanned.records) this.#past.beforeEntry(index, effects, before);
-      for (const { effects } of scanned.records) for (const effect of effects) this.#roll(effect, index);
+      for (const effect of all) this.#roll(effect, index);
     }
     this.#appliedIndex = index;
     this.#reachAsOfIndexes();
@@ -392,24 +399,27 @@ export class GraphCache implements GraphView {
     }
   }
 
+  #lazy({ head, offset }: ScannedEffect, index: LogIndex): LazyEffect {
+    let effect: Effect | undefined;
+    return { head, decode: () => (effect ??= this.tail.effectAt(index, offset)) };
+  }
+
   /** Call it while the cache is as before the entry. An update of a cached entity touches only the properties that it changes. */
-  #touchValues(records: readonly ScannedRecord[], index: LogIndex, touch: OnDependency): void {
+  #touchValues(effects: readonly LazyEffect[], touch: OnDependency): void {
     let steps = 0;
-    const changedBy = ({ head, offset }: ScannedEffect): readonly string[] | null => {
+    const changedBy = ({ head, decode }: LazyEffect): readonly string[] | null => {
       if (head.kind !== 'entity-put' || head.created || steps > comparingStepsMax) return null;
       const before = this.#entity(head.entity.id);
-      const effect = before && this.tail.effectAt(index, offset);
+      const effect = before && decode();
       if (!before || effect?.kind !== 'entity-put') return null;
       steps += Math.max(stepsFor(before), stepsFor(effect.entity));
       return changedNames(before, effect.entity);
     };
-    for (const { effects } of records)
-      for (const effect of effects) touchDependencies(effect.head, touch, changedBy(effect));
+    for (const effect of effects) touchDependencies(effect.head, touch, changedBy(effect));
   }
 
   /** Updates the cached values that an effect changes. The effect is decoded only if there are some. */
-  #roll({ head, offset }: ScannedEffect, index: LogIndex): void {
-    const decode = (): Effect => this.tail.effectAt(index, offset);
+  #roll({ head, decode }: LazyEffect, index: LogIndex): void {
     const key = changedKey(head);
     const { isTracking } = this.coverage;
     if (key.kind === 'association') this.#rollEdge(key, decode, head.kind === 'association-put');
@@ -440,9 +450,8 @@ export class GraphCache implements GraphView {
   #trackCount(key: Extract<CacheKey, { kind: 'count' }>, decode: () => Effect): void {
     const { from, type } = key;
     const list = this.#listToChange(from, type);
-    const effect = decode();
-    const count = valueOf(effect);
-    this.#rollValue(key, () => effect, !this.#tellsCount(list, count));
+    const count = valueOf(decode());
+    this.#rollValue(key, decode, !this.#tellsCount(list, count));
     if (this.#records.countRecord(from, type) >= 0) this.coverage.noteList(from, type);
     else if (list >= 0 && isAbsent(count) && this.coverage.coversCounts(from)) this.#records.drop(list);
   }
