@@ -54,6 +54,7 @@ class Bench {
       storeReads: this.storeReads,
       clock,
       electionMsMax: 1_000,
+      isSingle: () => false,
     });
     const entity: Entity = {
       id: ada,
@@ -187,6 +188,7 @@ function withFriends(count: number) {
     storeReads,
     clock,
     electionMsMax: 1_000,
+    isSingle: (type) => type === 'spouse',
   });
   const load = async (key: CacheKey): Promise<PinnedValues> => {
     const pinned = new PinnedValues(cache);
@@ -208,6 +210,12 @@ test('a prefix is long enough although the database still has edges that the log
   const pinned = await load({ kind: 'list', from: ada, type: 'friend', length: 21 });
   expect(pinned.list(ada, 'friend', 21)?.edges.slice(0, 21)).toEqual(friends.slice(3, 24));
   expect(reads).toHaveLength(1);
+});
+
+test('the database learns which lists have at most one edge', async () => {
+  const { reads, load } = withFriends(1);
+  for (const type of ['spouse', 'friend']) await load({ kind: 'list', from: ada, type, length: 1 });
+  expect(reads.flat().map((key) => key.kind === 'list' && key.isShort)).toEqual([true, undefined]);
 });
 
 test('operations that ask for all of a short list share one read', async () => {

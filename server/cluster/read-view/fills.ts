@@ -13,7 +13,7 @@ import {
   type StoreResult,
 } from '#server/graph/cache-key.ts';
 import { assert, GraphError } from '#server/graph/errors.ts';
-import type { LogIndex, NodeId } from '#server/graph/identifiers.ts';
+import type { AssociationType, LogIndex, NodeId } from '#server/graph/identifiers.ts';
 import type { NodeCore } from '../node-core.ts';
 import { answeredError } from '../protocol/forward-protocol.ts';
 import { withDeadline } from '../clock.ts';
@@ -52,6 +52,8 @@ interface FillsOptions extends Pick<NodeCore, 'self' | 'cache' | 'clock' | 'raft
   readonly storeReads: Pick<StoreReads, 'read' | 'reached' | 'isUnavailable' | 'materialized' | 'statements'>;
   /** The longest that an election takes, if there is a majority. */
   readonly electionMsMax: number;
+  /** Whether no list of this type has more than one edge. The database reads many such lists in one select. */
+  readonly isSingle: (type: AssociationType) => boolean;
 }
 
 interface Fetched {
@@ -233,7 +235,7 @@ export class Fills {
   }
 
   async #fetch(keys: readonly CacheKey[], min: LogIndex): Promise<Fetched> {
-    const { cache, clock, raftStatus, storeReads } = this.#options;
+    const { cache, clock, isSingle, raftStatus, storeReads } = this.#options;
     const cost = this.#paying;
     if (raftStatus.now.role === 'leader') {
       const remembered = storeReads.isUnavailable ? valuesOfWholeLog(cache, keys) : null;
@@ -242,7 +244,11 @@ export class Fills {
         this.#remember(keys, answer);
         return answer;
       }
-      const wanted = keys.map((key) => withSpareEdges(key, cache.tail, storeReads.materialized));
+      const wanted = keys.map((key) =>
+        key.kind === 'list' && isSingle(key.type)
+          ? { ...key, isShort: true }
+          : withSpareEdges(key, cache.tail, storeReads.materialized),
+      );
       const answer = await storeReads.read({ keys: wanted, queries: [], mutations: [] });
       this.#pay(cost, { leaderFetches: 0, databaseFetches: answer.statements });
       if (answer.asOfIndex < cache.tail.horizon) throw behind();

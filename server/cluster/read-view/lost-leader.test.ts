@@ -46,6 +46,7 @@ class Follower {
       storeReads: {} as StoreReads,
       clock,
       electionMsMax,
+      isSingle: () => false,
     });
   }
 

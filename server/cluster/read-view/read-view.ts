@@ -127,7 +127,9 @@ export class ReadView implements Pick<NodeService, ClientCalls> {
     // Followers notice the loss of the leader after up to two timeouts, if it has paused before. Then the timer of a candidate must run out.
     // A second round is seldom needed.
     const electionMsMax = 4 * timings.electionTimeoutTicks * timings.tickMs;
-    const fills = new Fills({ ...core, links, storeReads, electionMsMax });
+    const isSingle = (type: string): boolean =>
+      declarations.associations.get(type)?.single === true && !this.wasList(type);
+    const fills = new Fills({ ...core, links, storeReads, electionMsMax, isSingle });
     this.fills = fills;
     const isInCluster = (): boolean => isMember(raft.status().configuration, nodeId);
     this.reads = new ReadGate({
