@@ -5,8 +5,11 @@ import { SignJWT, UnsecuredJWT, type JWTPayload } from 'jose';
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createClient } from 'graphql-ws';
 import { WebSocket } from 'ws';
+import { verifiedTokensFor } from '#server/config/memory.ts';
+import { isPromise } from '../context/maybe-promise.ts';
 import type { GatewayConfig } from '../gateway-config.ts';
 import { serveGateway, type ServedGateway } from '../testing/served-gateway.ts';
+import { TokenVerifier } from './json-web-tokens.ts';
 
 const issuer = 'https://issuer.example';
 const audience = 'instaface';
@@ -265,3 +268,18 @@ function confused(key: string): string {
   const signed = `${part({ alg: 'HS256', kid: 'rsa' })}.${part(claims)}`;
   return `${signed}.${createHmac('sha256', key).update(signed).digest('base64url')}`;
 }
+
+test('the tokens that were used last are not verified again, and a large cache has more of them', async () => {
+  const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
+  const verifier = new TokenVerifier({ key: bySecret, issuer, audience, roleClaim: 'roles', rolePrefix: '' }, log, 2);
+  const tokenOf = (sub: string) => sign(Buffer.from(secret), { claims: { ...right, sub }, alg: 'HS256' });
+  const [ada, bob, cyd] = [await tokenOf('ada'), await tokenOf('bob'), await tokenOf('cyd')];
+  const areVerified: boolean[] = [];
+  for (const token of [ada, bob, ada, cyd, ada, bob]) {
+    const client = verifier.clientOf(token);
+    areVerified.push(isPromise(client));
+    expect(await client).toMatchObject({ role: 'write' });
+  }
+  expect(areVerified).toEqual([true, true, false, true, false, true]);
+  expect([2 ** 27, 2 ** 30].map(verifiedTokensFor)).toEqual([10_000, 65_536]);
+});
