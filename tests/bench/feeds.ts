@@ -56,9 +56,11 @@ const blocksReaders = (author: number): boolean => author % 10 === 3;
 /** Posts have numbers, oldest first. In each round every author posts once, in a mixed order. */
 const authorOf = (post: number): number => (post * 1_237 + Math.floor(post / authors) * 611) % authors;
 
-/** Because of the variable among its fields, no post is cached as a part of answers. */
-const feedQuery = `query ($login: String!, $withAuthor: Boolean = true, $isLive: Boolean = false) @live(if: $isLive) {
-  person(login: $login) { home(first: 20) { isCut nodes { text author @include(if: $withAuthor) { login } } } }
+/** `$request` differs in each request. It stands among the fields of a post, so no post is cached as a part of answers. */
+const feedQuery = `query ($login: String!, $request: Int = 0, $isLive: Boolean = false) @live(if: $isLive) {
+  person(login: $login) { home(first: 20) { isCut nodes {
+    text author { login posts @skip(if: true) { countBefore(max: $request) } }
+  } } }
 }`;
 const postMutation =
   'mutation ($author: ID!, $text: String!) { createPost(input: { author: $author, text: $text }) { commit { index } } }';
@@ -162,10 +164,12 @@ async function fetchesOf(url: string): Promise<number> {
   );
 }
 
+let asked = 0;
+
 /** The feed of a reader, as that reader sees it, or as an operator does. */
 async function feedOf(url: string, count: number, login: string | null): Promise<Feed['person']['home']> {
   const options = { headers: headersOf(login), timeoutMs: boundMs };
-  return (await askForData<Feed>(url, feedQuery, { login: readerOf(count) }, options)).person.home;
+  return (await askForData<Feed>(url, feedQuery, { login: readerOf(count), request: -++asked }, options)).person.home;
 }
 
 async function checkPage(url: string, count: number, login: string | null): Promise<void> {
