@@ -104,9 +104,9 @@ test('a query runs its function once for each request, and is neither cached nor
   const found = `found(code: "return [{ id: 1, version: globalThis.runs = (globalThis.runs ?? 0) + 1 }]") { version note { id } }`;
   const client = connect([graph.url], { timeoutMs: 60_000 });
   for (let version = 1; version <= 4; version++) {
-    // The database answers the count, so the query is run again.
+    // A query that has waited for the database is run again if it has errors.
     const { data, extensions } = await client.ask({
-      query: `{ ${found} users(where: { isBanned: { eq: true } }) { totalCount } }`,
+      query: `{ ${found} users(where: { isBanned: { eq: true } }) { totalCount } user(id: "none") { id } }`,
     });
     expect(data).toMatchObject({ found: [{ version }] });
     expect(extensions).not.toMatchObject({ instaface: { runs: 1 } });

@@ -113,7 +113,8 @@ describe.each([
     const answered = (ways[nth % ways.length] ?? expect.fail())(text, Object.fromEntries(given));
     expect(await longestWaitMs(answered)).toBeLessThan(healthMsMax);
     const parts = await answered;
-    const errors = parts.flatMap(({ errors: own = [], incremental = [] }) => [own, incremental]);
+    const pieces = parts.flatMap((part) => [part, ...(Array.isArray(part['incremental']) ? part['incremental'] : [])]);
+    const errors = pieces.map(({ errors: own = [] }: Result) => own);
     expect(JSON.stringify(errors).length).toBeLessThan(errorBytesMax);
     expect(parts.some(({ data }) => data !== undefined)).toBe(true);
   });

@@ -1,4 +1,5 @@
 /** Goal: a program gives the same answer as graphql-js, errors included. Method: operations over a small graph, executed both ways. */
+import { setImmediate } from 'node:timers/promises';
 import { assert, asyncProperty, constantFrom, infiniteStream, nat } from 'fast-check';
 import { execute, getIntrospectionQuery, getOperationAST, OperationTypeNode, parse } from 'graphql';
 import type { ExecutionResult, OperationDefinitionNode } from 'graphql';
@@ -37,39 +38,33 @@ interface Answer {
   readonly errors: readonly { readonly message: string }[];
 }
 
+function newContext(): OperationContext {
+  const session = gateway.node.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex });
+  if (session instanceof Promise) throw new Error('a session of a node in memory is there at once');
+  const reader = new Reader(session);
+  reader.beginRun();
+  const request = { requestId: 'r', signal: new AbortController().signal };
+  const moduleServices = [new BotControl()];
+  return new OperationContext({ service: gateway.node, declarations, reader, session, moduleServices, request });
+}
+
+function start(text: string, variableValues: Readonly<Record<string, unknown>> = {}) {
+  const [document, context] = [parse(text), newContext()];
+  const operation = getOperationAST(document) as OperationDefinitionNode;
+  const input = { rootValue: undefined, context, variableValues, parts: null };
+  return { document, operation, context, started: compileOperation(schema, document, operation).start(input) };
+}
+
 /** The answers of both. */
 async function bothWays(text: string, variableValues: Readonly<Record<string, unknown>> = {}) {
-  const document = parse(text);
-  const operation = getOperationAST(document) as OperationDefinitionNode;
-  const newContext = () => {
-    const session = gateway.node.openRead({ consistency: 'LOCAL', atLeast: 0 as LogIndex });
-    if (session instanceof Promise) throw new Error('a session of a node in memory is there at once');
-    const reader = new Reader(session);
-    reader.beginRun();
-    const { signal } = new AbortController();
-    const botControl = new BotControl();
-    const context = new OperationContext({
-      service: gateway.node,
-      declarations,
-      reader,
-      session,
-      moduleServices: [botControl],
-      request: { requestId: 'r', signal },
-    });
-    return { parts: null, context };
-  };
-  const started = compileOperation(schema, document, operation).start({
-    rootValue: undefined,
-    ...newContext(),
-    variableValues,
-  });
+  const { document, operation, started } = start(text, variableValues);
   const answer = async (): Promise<Partial<ProgramResult>> => {
     if (!(started instanceof StartedProgram)) return { errors: started };
     if (operation.operation === OperationTypeNode.MUTATION) await started.act();
     return started.run();
   };
   const fast = await answer();
-  const slow = await execute({ schema, document, contextValue: newContext().context, variableValues });
+  const slow = await execute({ schema, document, contextValue: newContext(), variableValues });
   const plain = ({ data, errors = [] }: Partial<ProgramResult> | ExecutionResult): Answer =>
     JSON.parse(JSON.stringify({ data, errors })) as Answer;
   return {
@@ -188,6 +183,18 @@ describe('a program', () => {
     expect(data).toMatchObject({ postStatus: { commit: { replayed: false } }, after: { commit: { replayed: false } } });
     const { data: read } = await gateway.execute('{ user(handle: "dan") { statuses(first: 2) { nodes { text } } } }');
     expect(read).toEqual({ user: { statuses: { nodes: [{ text: 'after' }, { text: 'before' }] } } });
+  });
+
+  test('that has failed finds nothing more, so no fill waits for it', async () => {
+    gateway.node.forget();
+    const { started, context } = start('{ user(handle: "ada") { name } randomUsers(count: 5001) { id } }');
+    if (!(started instanceof StartedProgram)) return expect.unreachable();
+    expect(await started.run()).toMatchObject({ data: null });
+    // The first field gets its value in the same way.
+    const ada = await context.reader.unique('User', 'ada');
+    await context.reader.entity(ada ?? expect.unreachable());
+    await setImmediate();
+    expect(started.isFindingMore).toBe(false);
   });
 
   test('waits for what is missing in memory', async () => {

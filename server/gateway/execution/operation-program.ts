@@ -168,6 +168,7 @@ export class StartedProgram {
   readonly #selected: Selected;
   readonly #source: unknown;
   readonly #parts: RunParts;
+  /** Null: none is under way. One that ends early leaves postponed fields, for which no fill may wait. */
   #run: ProgramRun | null = null;
 
   constructor(selected: Selected, source: unknown, parts: RunParts) {
@@ -199,7 +200,14 @@ export class StartedProgram {
   /** Throws or rejects with `oversized` if the answer would be too large. `onLate`: called if the run goes on in later macrotasks. */
   run(onLate?: () => void): MaybePromise<ProgramResult> {
     const run = (this.#run = new ProgramRun(this.#parts, onLate));
-    return run.result(this.#answer(run));
+    const end = (): void => void (this.#run = null);
+    let result: MaybePromise<ProgramResult> | undefined;
+    try {
+      result = run.result(this.#answer(run));
+      return isPromise(result) ? result.finally(end) : result;
+    } finally {
+      if (!isPromise(result)) end();
+    }
   }
 
   /** Null: a field has failed that must not be null. */
@@ -212,12 +220,12 @@ export class StartedProgram {
     }
   }
 
-  /** Whether the last run waits for a time slice, in which it may find more that is missing. */
+  /** Whether the run waits for a time slice, in which it may find more that is missing. */
   get isFindingMore(): boolean {
     return this.#run?.hasWork ?? false;
   }
 
-  /** The field for which the last run looks something up now. */
+  /** The field for which the run looks something up now. */
   get askingField(): FieldNode | undefined {
     return this.#run?.askingField;
   }

@@ -27,6 +27,8 @@ export const paused = new Error('the resolver has not ended yet');
 
 const noValue = Promise.resolve(null);
 
+let lastRun = 0;
+
 type Path = (string | number)[];
 
 /** A field or an item that has failed, or is completed in a later time slice. */
@@ -87,6 +89,7 @@ export class ProgramRun {
   awaited: Promise<unknown> = noValue;
   /** The weight of what was completed since the clock was last read. */
   #weight = 0;
+  readonly #number = ++lastRun;
   /** The field whose resolver was called last. Null: it has returned. */
   #reading: Readable | null = null;
   /** Whether the run itself is at work, and not a resolver that has waited. */
@@ -119,7 +122,7 @@ export class ProgramRun {
     const value =
       this.#firstWaiting === undefined
         ? field.read(source, this)
-        : askingField.run({ run: this, field: field.nodes[0] }, field.read, source, this);
+        : askingField.run({ run: this.#number, field: field.nodes[0] }, field.read, source, this);
     this.#reading = null;
     return value;
   }
@@ -128,7 +131,7 @@ export class ProgramRun {
   get askingField(): FieldNode | undefined {
     if (this.#isCompleting) return this.#reading?.nodes[0];
     const asking = askingField.getStore();
-    return asking?.run === this ? asking.field : this.#firstWaiting;
+    return asking?.run === this.#number ? asking.field : this.#firstWaiting;
   }
 
   /** Whether there is more to read before anything has to be loaded. */

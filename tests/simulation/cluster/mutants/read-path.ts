@@ -141,9 +141,9 @@ export const readPathMutants: readonly Mutant[] = [
     edits: [
       {
         file: cache,
-        find: 'for (const { effects } of scanned.records) for (const effect of effects) this.#roll(effect, index);',
+        find: 'for (const effect of all) this.#roll(effect, index);',
         replace:
-          '{ const { records } = scanned; let later = Promise.resolve(); for (let turn = 0; turn < 20; turn++) later = later.then(() => undefined); void later.then(() => { for (const { effects } of records) for (const effect of effects) this.#roll(effect, index); }); }',
+          '{ let later = Promise.resolve(); for (let turn = 0; turn < 20; turn++) later = later.then(() => undefined); void later.then(() => { for (const effect of all) this.#roll(effect, index); }); }',
       },
     ],
   },
