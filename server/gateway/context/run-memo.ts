@@ -1,11 +1,11 @@
-import type { MaybePromise } from './maybe-promise.ts';
+import { andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import type { Reader } from './reader.ts';
 
 export type MemoReader = Pick<Reader, 'run' | 'dropPart'>;
 
 /**
- * Values that are computed once in each run of an operation, such as the decisions of rules. A promise stays one. A part of the answer that uses
- * such a value is not cached, since it does not learn what the value depends on.
+ * Values that are computed once in each run of an operation, such as the decisions of rules. A part of the answer that uses such a
+ * value is not cached, since it does not learn what the value depends on.
  */
 export class RunMemo<Key, Value> {
   readonly #reader: MemoReader;
@@ -21,9 +21,11 @@ export class RunMemo<Key, Value> {
     return this.#ofRun()?.get(key);
   }
 
-  /** Returns the value. */
+  /** Returns the value. A promise is replaced by its result, so that the rest of the run need not wait. */
   set(key: Key, value: MaybePromise<Value>): MaybePromise<Value> {
-    this.#values = (this.#ofRun() ?? new Map()).set(key, value);
+    const values = (this.#values = this.#ofRun() ?? new Map<Key, MaybePromise<Value>>());
+    values.set(key, value);
+    if (isPromise(value)) void andThen(value, (ready) => values.set(key, ready));
     return value;
   }
 
