@@ -62,7 +62,8 @@ const restMsMin = 4;
 
 /**
  * Loads the graph into the cache in the background, the newest entities first, until the cache is whole or nearly full. The database names
- * the keys that exist, page by page, and ordinary fills bring their values. `server/cache/coverage.ts` has the invariant.
+ * the keys that exist, page by page, and ordinary fills bring their values. `server/cache/coverage.ts` has the invariant. If the graph does not
+ * fit, `preload-types.ts` goes on.
  *
  * Every page is read at an index between the beginning of the tracking and P. So whatever exists at P is either in a page or was changed by
  * a tracked entry.
