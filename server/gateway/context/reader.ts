@@ -13,7 +13,7 @@ import { inLaterSlice } from './time-slices.ts';
 /** Look-ups in one run. Beyond this number the operation fails with LIMIT_EXCEEDED, since it would block the node for everyone else. */
 const lookupsPerRunMax = 100_000;
 
-/** Fields that wait for the same value repeat look-ups which a warm cache would spare. So many runs may exceed the limit while they load values. */
+/** A cold cache takes more look-ups than a warm one. So one of the first three runs that exceeds the limit while it loads values is repeated. */
 const excusedRunsMax = 3;
 
 type KeyOf<Kind> = Extract<CacheKey, { readonly kind: Kind }>;

@@ -159,9 +159,8 @@ export class AnswerParts implements CachedParts {
     const data = dataOf(value);
     this.#hasUnfinished ||= data === null;
     // The mark of a field that is cut is set once for the whole answer.
-    if (dependencies === null || data === null || context.partial.length > 0 || !context.hasPresentRules)
-      return { value, text: null };
-    if (session.hasLeftIndex()) return { value, text: null };
+    const isCacheable = context.partial.length === 0 && context.hasPresentRules && !session.hasLeftIndex();
+    if (dependencies === null || data === null || !isCacheable) return { value, text: null };
     // V8 keeps a text in the pieces that it was made of, which would have to be joined for each answer.
     const text = Buffer.from(this.textOf(data)).toString();
     responseCache.setPart({

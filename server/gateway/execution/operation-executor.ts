@@ -488,7 +488,7 @@ function closedAfter(
   );
 }
 
-/** Which errors a run meets depends on the order in which values arrive. And a part can be cached only if it has not waited, as for the database. */
+/** For a run that has waited. Its errors depend on the order in which values arrived, and it could not cache the parts that had to wait. */
 function needsWarmRun({ parts, runs }: Execution, { errors }: ProgramResult): boolean {
   return errors.length > 0 || (runs === 1 && parts?.hasUnfinished === true);
 }

@@ -76,7 +76,7 @@ export interface Readable {
   readonly read: (source: unknown, run: ProgramRun) => unknown;
 }
 
-/** Makes the answer once. A field that has to wait is postponed, and the others go on meanwhile. */
+/** One attempt at the answer. It postpones a field that has to wait, and completes the other fields first. */
 export class ProgramRun {
   readonly context: OperationContext;
   readonly variables: Inputs;
