@@ -93,8 +93,8 @@ export interface ReadSession {
    * applied already.
    */
   advance(index: LogIndex): Promise<void> | null;
-  /** A miss makes the run leave its index. `isLoading`: it does not, since the run fetches the value and looks it up again. */
-  beginRun(isLoading?: boolean): void;
+  /** After a miss, the run must fetch the value and look it up again, or call `leaveIndex`. */
+  beginRun(): void;
   /** For a run that cannot read a fetched value at its index. Its look-ups go on at the applied index, to find what else is missing. */
   leaveIndex(): void;
   hasLeftIndex(): boolean;

@@ -6,6 +6,7 @@ import type { GraphCache } from '#server/cache/graph-cache.ts';
 import { bound } from '#server/graph/bound.ts';
 import { portionsOf, weightOf, type CacheKey } from '#server/graph/cache-key.ts';
 import { associationsFrom, type Declarations } from '#server/graph/declarations.ts';
+import { heldKeys } from '#server/graph/evaluation/unique-keys.ts';
 import type { EntityId, EntityType } from '#server/graph/identifiers.ts';
 import { isPreloaded } from '#server/graph/query/table-page.ts';
 
@@ -61,9 +62,9 @@ async function loadPage({ cache, declarations, load }: PreloadTypesOptions, { ty
     return missing;
   };
   await loadMissing(ids.map((id) => ({ kind: 'entity', id })));
-  const property = declarations.entities.get(type)?.key ?? null;
-  const texts = property === null ? [] : ids.map((id) => cache.entity(id)?.properties[property]);
-  await loadMissing(texts.filter((key) => typeof key === 'string').map((key) => ({ kind: 'unique', type, key })));
+  const declaration = declarations.entities.get(type);
+  const entities = ids.flatMap((id) => cache.entity(id) ?? []);
+  if (declaration !== undefined) await loadMissing(entities.flatMap((entity) => heldKeys(declaration, entity)));
   for (const association of associationsFrom(declarations, type)) {
     // Each look-up counts as a use, so a list is not asked for again once it is complete.
     let lists = ids.map((from) => ({ kind: 'list' as const, from, type: association.type }));

@@ -346,10 +346,10 @@ export class NodeReadSession implements ReadSession {
     return index <= this.#options.progress.applied ? null : this.#waitFor(index);
   }
 
-  beginRun(isLoading = false): void {
+  beginRun(): void {
     this.#runIndex = this.#indexForRun();
     // A miss at the index of older results must lead to newer ones.
-    this.#keepsIndex = isLoading && this.#runIndex === this.#options.cache.appliedIndex;
+    this.#keepsIndex = this.#runIndex === this.#options.cache.appliedIndex;
     this.#pinned.readAt(this.#runIndex);
     this.#memoryQueries?.beginRun();
     this.#hasLeftIndex = false;

@@ -29,6 +29,19 @@ export function orElse<Value>(
   }
 }
 
+/** Like `try` and `finally`: calls `end` when the work has ended in any way, also if it had to wait. */
+export function withEnd<Value>(work: () => MaybePromise<Value>, end: () => void): MaybePromise<Value> {
+  let value: MaybePromise<Value> | undefined;
+  try {
+    value = work();
+    // `Promise.finally` would create four promises. Who waits for the value comes after `end`.
+    if (isPromise(value)) void value.then(end, end);
+    return value;
+  } finally {
+    if (!isPromise(value)) end();
+  }
+}
+
 /** All values, in order: immediately if all of them are available. */
 export function allOf<Value>(values: readonly MaybePromise<Value>[]): MaybePromise<readonly Value[]> {
   return values.every(isReady) ? values : handled(Promise.all(values));

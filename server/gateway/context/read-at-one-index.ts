@@ -1,6 +1,6 @@
 import type { ReadSession } from '#server/cluster/node-service.ts';
 import { GraphError } from '#server/graph/errors.ts';
-import { andThen, isPromise, orElse, type MaybePromise } from './maybe-promise.ts';
+import { andThen, orElse, withEnd, type MaybePromise } from './maybe-promise.ts';
 import { Reader } from './reader.ts';
 
 /** How often something is read before it fails with BUSY. */
@@ -26,13 +26,7 @@ export function readAtOneIndex<Value>(
   };
   // A run may end without waiting for a value that it has missed, as when another part of a condition decides it.
   const runAgain = (runs: number): Promise<Value> => reader.untilFilled().then(() => run(runs));
-  let value: MaybePromise<Value> | undefined;
-  try {
-    value = run(0);
-    return isPromise(value) ? value.finally(() => session.close()) : value;
-  } finally {
-    if (!isPromise(value)) session.close();
-  }
+  return withEnd(() => run(0), () => session.close());
 }
 
 /** A value that was loaded may only be readable in the next run. */

@@ -80,7 +80,7 @@ export class Reader {
     this.#work?.drop();
     this.#dependencies?.clear();
     this.#loader?.clearAll();
-    this.#session?.beginRun(true);
+    this.#session?.beginRun();
   }
 
   /** Counts the runs. Each sees the graph at its own log index. */

@@ -7,7 +7,7 @@ import type { Log } from '#server/observability/logger.ts';
 import type { AsyncFunctions } from '../context/async-functions.ts';
 import type { ModuleService } from '../context/module-services.ts';
 import type { GatewayCounters } from '../gateway-options.ts';
-import { andThen, isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import { andThen, isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
 import { OperationContext } from '../context/operation-context.ts';
 import { runsMax } from '../context/read-at-one-index.ts';
 import { Reader, type Need } from '../context/reader.ts';
@@ -243,32 +243,15 @@ export class OperationExecutor {
       request,
       keyOf,
     });
-    let result: MaybePromise<ExecutionResult>;
-    try {
+    const start = (): MaybePromise<ExecutionResult> => {
       const isWhole = request.asText === true && operation.type === OperationTypeNode.QUERY;
       const parts = isWhole && session !== null ? new AnswerParts({ responseCache, reader, session, context }) : null;
       const program = operation.program.start({ rootValue, context, variableValues, parts });
-      if (!('run' in program)) result = this.refused(program);
-      else {
-        const execution: Execution = {
-          ...begun,
-          session,
-          cacheKey,
-          reader,
-          context,
-          program,
-          parts,
-          shared: parts && SharedAnswer.of(request, parts),
-          runs: 0,
-          misses: null,
-        };
-        result = this.#actAndRun(execution);
-      }
-    } catch (error) {
-      session?.close();
-      throw error;
-    }
-    return closedAfter(result, session);
+      if (!('run' in program)) return this.refused(program);
+      const shared = parts && SharedAnswer.of(request, parts);
+      return this.#actAndRun({ ...begun, session, cacheKey, reader, context, program, parts, shared, runs: 0, misses: null });
+    };
+    return withEnd(start, () => session?.close());
   }
 
   /** The cached response, if it is still true. */
@@ -465,27 +448,6 @@ function decodedText(answer: CachedResponse): JsonText {
   const text = new JsonText(Buffer.from(answer.data, 'latin1').toString());
   decodedTexts.set(answer, new WeakRef(text));
   return text;
-}
-
-function closedAfter(
-  result: MaybePromise<ExecutionResult>,
-  session: ReadSession | null,
-): MaybePromise<ExecutionResult> {
-  if (!isPromise(result)) {
-    session?.close();
-    return result;
-  }
-  // Like `finally`, which would create four promises.
-  return result.then(
-    (value) => {
-      session?.close();
-      return value;
-    },
-    (error: unknown) => {
-      session?.close();
-      throw error;
-    },
-  );
 }
 
 /** For a run that has waited. Its errors depend on the order in which values arrived, and it could not cache the parts that had to wait. */

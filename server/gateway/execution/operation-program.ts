@@ -38,7 +38,7 @@ import type { Entity, JsonValue } from '#server/graph/entity.ts';
 import { heapBytes } from '#server/graph/heap-bytes.ts';
 import { oncePer } from '#server/graph/once-per.ts';
 import { repeatedVariables } from '../documents/input-limits.ts';
-import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
+import { isPromise, withEnd, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
@@ -200,14 +200,7 @@ export class StartedProgram {
   /** Throws or rejects with `oversized` if the answer would be too large. `onLate`: called if the run goes on in later macrotasks. */
   run(onLate?: () => void): MaybePromise<ProgramResult> {
     const run = (this.#run = new ProgramRun(this.#parts, onLate));
-    const end = (): void => void (this.#run = null);
-    let result: MaybePromise<ProgramResult> | undefined;
-    try {
-      result = run.result(this.#answer(run));
-      return isPromise(result) ? result.finally(end) : result;
-    } finally {
-      if (!isPromise(result)) end();
-    }
+    return withEnd(() => run.result(this.#answer(run)), () => (this.#run = null));
   }
 
   /** Null: a field has failed that must not be null. */

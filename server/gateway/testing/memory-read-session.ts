@@ -38,7 +38,6 @@ export class MemoryReadSession implements ReadSession {
   #hits = 0;
   #misses = 0;
   #fetches = 0;
-  #isLoading = false;
   #hasLeftIndex = false;
   #runIndex: LogIndex;
   closed = false;
@@ -81,7 +80,6 @@ export class MemoryReadSession implements ReadSession {
   query(query: StoreQuery, note?: OnDependencies): StoreResult | undefined {
     note?.(dependenciesOfQuery(query, this.#state.declarations));
     const result = this.#results.get(JSON.stringify(query));
-    if (result === undefined && !this.#isLoading) this.leaveIndex();
     return result;
   }
 
@@ -111,8 +109,7 @@ export class MemoryReadSession implements ReadSession {
     return this.#hasLeftIndex || this.#runIndex < this.#state.appliedIndex;
   }
 
-  beginRun(isLoading = false): void {
-    this.#isLoading = isLoading;
+  beginRun(): void {
     this.#hasLeftIndex = false;
     this.#runIndex = this.#state.appliedIndex;
   }
@@ -167,7 +164,6 @@ export class MemoryReadSession implements ReadSession {
     const { known } = this.#state;
     if (known !== null && (known.get(text) ?? 0) < length) {
       this.#misses++;
-      if (!this.#isLoading) this.leaveIndex();
       return undefined;
     }
     this.#hits++;

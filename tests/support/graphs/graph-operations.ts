@@ -64,7 +64,7 @@ export interface ReadOutcome<Value> {
   readonly runs: number;
 }
 
-/** Repeats the same reads like the gateway, and fetches what was missing, until one run had no cache miss. */
+/** Repeats the same reads, and fetches what was missing, until one run had no cache miss. */
 export async function read<Value>(
   node: InstafaceNode,
   look: (session: ReadSession, misses: Misses) => Value,
@@ -77,7 +77,10 @@ export async function read<Value>(
       session.beginRun();
       const misses: Misses = { keys: [], queries: [] };
       const value = look(session, misses);
-      if (misses.keys.length + misses.queries.length > 0) await session.fetch(misses.keys, misses.queries);
+      if (misses.keys.length + misses.queries.length > 0) {
+        session.leaveIndex();
+        await session.fetch(misses.keys, misses.queries);
+      }
       if (await session.endRun()) return { value, session, runs };
     }
   } finally {

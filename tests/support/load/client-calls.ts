@@ -17,7 +17,7 @@ export interface LookThrough {
 }
 
 /**
- * Repeats the same reads like the gateway, until one run had no cache miss and saw a single log index. Null if none
+ * Reads like the gateway: a run fetches what it misses, and is repeated until it has seen a single log index. Null if none
  * did. Rejects like the session.
  */
 export async function lookThrough(
@@ -29,25 +29,35 @@ export async function lookThrough(
     session = await node.openRead(options);
     for (let run = 0; run < runsMax; run++) {
       session.beginRun();
+      const result = query && (session.query(query) ?? (await fetchedResult(session, query)));
       const values: { key: CacheKey; value: CacheValue }[] = [];
-      const missing: CacheKey[] = [];
-      const result = query === null ? null : session.query(query);
-      for (const key of [...keys, ...keysOf(result ?? null)]) {
-        const value = lookUp(session, key);
-        if (value === undefined) missing.push(key);
-        else values.push({ key, value });
-        const ticks = otherTicks(run);
-        if (ticks !== null) await ticks;
+      let missing = [...keys, ...keysOf(result ?? null)];
+      for (const isFetched of [false, true]) {
+        if (isFetched && missing.length > 0) await session.fetch(missing, []);
+        const wanted = missing;
+        missing = [];
+        for (const key of wanted) {
+          const value = lookUp(session, key);
+          if (value === undefined) missing.push(key);
+          else values.push({ key, value });
+          const ticks = otherTicks(run);
+          if (ticks !== null) await ticks;
+        }
       }
-      const unanswered = query === null || result !== undefined ? [] : [query];
-      if (missing.length + unanswered.length > 0) await session.fetch(missing, unanswered);
-      if ((await session.endRun()) && missing.length + unanswered.length === 0)
+      const isComplete = result !== undefined && missing.length === 0;
+      if (!isComplete) session.leaveIndex();
+      if ((await session.endRun()) && isComplete)
         return { index: session.index(), values, found: query && result ? { query, result } : null };
     }
     return null;
   } finally {
     session?.close();
   }
+}
+
+async function fetchedResult(session: ReadSession, query: IndexedQuery): Promise<StoreResult | undefined> {
+  await session.fetch([], [query]);
+  return session.query(query);
 }
 
 /** Converts an error that a healthy node may return for a mutation to what the client then knows about the outcome. */
