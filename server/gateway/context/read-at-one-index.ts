@@ -26,7 +26,10 @@ export function readAtOneIndex<Value>(
   };
   // A run may end without waiting for a value that it has missed, as when another part of a condition decides it.
   const runAgain = (runs: number): Promise<Value> => reader.untilFilled().then(() => run(runs));
-  return withEnd(() => run(0), () => session.close());
+  return withEnd(
+    () => run(0),
+    () => session.close(),
+  );
 }
 
 /** A value that was loaded may only be readable in the next run. */

@@ -249,7 +249,18 @@ export class OperationExecutor {
       const program = operation.program.start({ rootValue, context, variableValues, parts });
       if (!('run' in program)) return this.refused(program);
       const shared = parts && SharedAnswer.of(request, parts);
-      return this.#actAndRun({ ...begun, session, cacheKey, reader, context, program, parts, shared, runs: 0, misses: null });
+      return this.#actAndRun({
+        ...begun,
+        session,
+        cacheKey,
+        reader,
+        context,
+        program,
+        parts,
+        shared,
+        runs: 0,
+        misses: null,
+      });
     };
     return withEnd(start, () => session?.close());
   }

@@ -43,8 +43,8 @@ import type { OperationContext } from '../context/operation-context.ts';
 import { fragmentOf } from '../documents/root-fields.ts';
 import type { FieldInfo, Resolver } from '../resolvers/resolver.ts';
 import { compileArguments, compileVariables, type Inputs, type Variables } from './compiled-inputs.ts';
-import { answerBytesMax, nulled, objectsPerClockReading, oversized, paused, ProgramRun } from './program-run.ts';
-import type { CachedParts, Complete, ProgramResult, Readable, RunParts } from './program-run.ts';
+import { answerBytesMax, nulled, objectsPerClockReading, oversized, ProgramRun } from './program-run.ts';
+import type { CachedParts, Complete, ProgramResult, Readable, RunParts, Slot } from './program-run.ts';
 
 export interface OperationProgram {
   /** Checks their size before anything else. */
@@ -60,11 +60,8 @@ export interface ProgramInput {
   readonly parts: CachedParts | null;
 }
 
-interface Step extends Readable {
+interface Step extends Readable, Slot {
   readonly responseName: string;
-  readonly complete: Complete;
-  /** If the field fails, the object around it becomes null, too. */
-  readonly isRequired: boolean;
   /** How long reading it may take, in objects (`ProgramRun.isLate`). 0: it is never postponed. */
   readonly weight: number;
 }
@@ -200,7 +197,10 @@ export class StartedProgram {
   /** Throws or rejects with `oversized` if the answer would be too large. `onLate`: called if the run goes on in later macrotasks. */
   run(onLate?: () => void): MaybePromise<ProgramResult> {
     const run = (this.#run = new ProgramRun(this.#parts, onLate));
-    return withEnd(() => run.result(this.#answer(run)), () => (this.#run = null));
+    return withEnd(
+      () => run.result(this.#answer(run)),
+      () => (this.#run = null),
+    );
   }
 
   /** Null: a field has failed that must not be null. */
@@ -229,77 +229,28 @@ function answerOf(selected: Selected, source: unknown, run: ProgramRun): Readonl
   const answer = (hasProto ? Object.create(null) : {}) as Record<string, unknown>;
   const { unfinished } = run;
   if ((run.bytes += bytes) > answerBytesMax) throw oversized;
-  for (let at = 0; at < steps.length; at++) {
-    let before = unfinished.length;
-    // One `try` serves all fields up to the first that fails, since it is entered for every object.
+  // A closure in this loop would take memory for every field.
+  for (const step of steps) {
+    const { responseName: key, weight } = step;
+    const before = unfinished.length;
+    let hasFailed = false;
     try {
-      for (; at < steps.length; at++) {
-        const step = steps[at] as Step;
-        const { responseName, complete, weight } = step;
-        if (weight === 0) {
-          answer[responseName] = complete(run.read(step, source), run);
-          continue;
-        }
-        if (run.isLate(weight)) {
-          // The name keeps its position among the others.
-          answer[responseName] = null;
-          postpone(
-            run,
-            step,
-            () => run.read(step, source),
-            (value) => (answer[responseName] = complete(value, run)),
-          );
-        } else answer[responseName] = complete(run.read(step, source), run);
-        if (unfinished.length === before) continue;
-        run.locate(before, [responseName], Number(step.isRequired));
-        before = unfinished.length;
+      if (weight > 0 && run.isLate(weight))
+        answer[key] = run.postpone({ slot: step, holder: answer, key }, run.read.bind(run, step, source));
+      else {
+        const value = run.read(step, source);
+        answer[key] = isPromise(value)
+          ? run.wait({ slot: step, holder: answer, key }, value)
+          : step.complete(value, run);
       }
     } catch (error) {
-      const step = steps[at] as Step;
-      const { responseName, complete, isRequired } = step;
-      const hasFailed = onThrown(run, step, error, (value) => (answer[responseName] = complete(value, run)));
-      run.locate(before, [responseName], Number(isRequired));
-      if (hasFailed && isRequired) throw nulled;
-      answer[responseName] = null;
+      answer[key] = run.fail(error, step.nodes);
+      hasFailed = true;
     }
+    if (unfinished.length > before) run.locate(before, [key], Number(step.isRequired));
+    if (hasFailed && step.isRequired) throw nulled;
   }
   return answer;
-}
-
-type Slot = Pick<Step, 'nodes' | 'isRequired'>;
-/** Completes the value of a field or an item, and puts it into its slot, which is null until then. */
-type Put = (value: unknown) => void;
-
-function postpone(run: ProgramRun, slot: Slot, read: () => unknown, put: Put, ended?: Promise<void>): void {
-  run.postpone(
-    () => {
-      try {
-        put(read());
-      } catch (error) {
-        if (onThrown(run, slot, error, put) && slot.isRequired) throw nulled;
-      }
-    },
-    ended && { field: slot.nodes[0], ended },
-  );
-}
-
-/** Records the error of a field or an item. False: it has not failed, and is completed when its resolver has ended. */
-function onThrown(run: ProgramRun, slot: Slot, thrown: unknown, put: Put): boolean {
-  if (thrown !== paused) {
-    run.fail(thrown, slot.nodes);
-    return true;
-  }
-  let read = (): unknown => null;
-  const settled = run.awaited.then(
-    (value) => void (read = () => value),
-    (error: unknown) => {
-      read = () => {
-        throw error;
-      };
-    },
-  );
-  postpone(run, slot, () => read(), put, settled);
-  return false;
 }
 
 class Compiler {
@@ -425,13 +376,8 @@ class Compiler {
   #present(type: GraphQLOutputType, selectionSets: readonly SelectionSetNode[], site: FieldSite): Complete {
     if (isListType(type)) {
       const item = this.#item(type.ofType, selectionSets, this.#complete(type.ofType, selectionSets, site));
-      return checked(
-        listCompleter(item, {
-          isRequired: isNonNullType(type.ofType),
-          nodes: site.nodes,
-          weight: Math.min(1, selectionSets.length),
-        }),
-      );
+      const slot = { complete: item, isRequired: isNonNullType(type.ofType), nodes: site.nodes };
+      return checked(listCompleter(slot, Math.min(1, selectionSets.length)));
     }
     if (isLeafType(type)) return leaf(type);
     if (isObjectType(type)) return checked(this.#object(type, selectionSets));
@@ -534,46 +480,41 @@ function holdsVariable(value: NonNullable<FieldNode['arguments']>[number]['value
   }
 }
 
-/** For values that may be errors, or not there yet. */
+/** For values that may be errors. */
 function checked(complete: Complete): Complete {
   return (value, run) => {
     if (value instanceof Error) throw value;
-    return isPromise(value) ? run.wait(value) : complete(value, run);
+    return complete(value, run);
   };
 }
 
-function listCompleter(complete: Complete, item: Pick<Step, 'isRequired' | 'nodes' | 'weight'>): Complete {
-  const { isRequired, weight } = item;
-  return (value, run) => {
-    const values = value as readonly unknown[];
+/** `weight`: that of an item, as of a `Step`. */
+function listCompleter(slot: Slot, weight: number): Complete {
+  const { complete, isRequired, nodes } = slot;
+  return (list, run) => {
     const items: unknown[] = [];
     const { unfinished } = run;
-    for (let at = 0; at < values.length; at++) {
-      let before = unfinished.length;
+    for (const value of list as readonly unknown[]) {
+      const [before, key] = [unfinished.length, items.length];
+      let hasFailed = false;
       try {
-        for (; at < values.length; at++) {
-          if (weight > 0 && run.isLate(weight)) {
-            const index = items.push(null) - 1;
-            postpone(
-              run,
-              item,
-              () => values[index],
-              (ready) => (items[index] = complete(ready, run)),
-            );
-          } else items.push(complete(values[at], run));
-          if (unfinished.length === before) continue;
-          run.locate(before, [at], Number(isRequired));
-          before = unfinished.length;
-        }
+        if (isPromise(value)) items.push(run.wait({ slot, holder: items, key }, value));
+        else if (weight > 0 && run.isLate(weight))
+          items.push(run.postpone({ slot, holder: items, key }, constant(value)));
+        else items.push(complete(value, run));
       } catch (error) {
-        const index = items.push(null) - 1;
-        const hasFailed = onThrown(run, item, error, (ready) => (items[index] = complete(ready, run)));
-        run.locate(before, [at], Number(isRequired));
-        if (hasFailed && isRequired) throw nulled;
+        items.push(run.fail(error, nodes));
+        hasFailed = true;
       }
+      if (unfinished.length > before) run.locate(before, [key], Number(isRequired));
+      if (hasFailed && isRequired) throw nulled;
     }
     return items;
   };
+}
+
+function constant(value: unknown): () => unknown {
+  return () => value;
 }
 
 function leaf(type: GraphQLLeafType): Complete {

@@ -1,7 +1,8 @@
+import { AsyncResource } from 'node:async_hooks';
 import { GraphQLError, locatedError, type FieldNode } from 'graphql';
 import { GraphError } from '#server/graph/errors.ts';
 import { askingField } from '../context/asking-field.ts';
-import type { MaybePromise } from '../context/maybe-promise.ts';
+import { isPromise, type MaybePromise } from '../context/maybe-promise.ts';
 import type { OperationContext } from '../context/operation-context.ts';
 import { inLaterSlice, isSliceOver, shortWorkMs } from '../context/time-slices.ts';
 import type { Entity } from '#server/graph/entity.ts';
@@ -22,11 +23,6 @@ export const oversized = new GraphError(
 /** Thrown when the error of a field is recorded, and the object around it becomes null, too. */
 export const nulled = new Error('a field that must not be null has failed');
 
-/** Thrown in place of the value of a field or an item whose resolver waits. `ProgramRun.awaited` has its promise. */
-export const paused = new Error('the resolver has not ended yet');
-
-const noValue = Promise.resolve(null);
-
 let lastRun = 0;
 
 type Path = (string | number)[];
@@ -40,9 +36,25 @@ interface Unfinished {
   readonly failure: { readonly error: unknown; readonly nodes: readonly FieldNode[] } | null;
 }
 
+/** A field, or the items of a list. */
+export interface Slot {
+  readonly nodes: readonly FieldNode[];
+  readonly complete: Complete;
+  /** If it fails, the object or the list around it becomes null, too. */
+  readonly isRequired: boolean;
+}
+
+/** Where one value belongs in the answer. */
+interface Place {
+  readonly slot: Slot;
+  readonly holder: object;
+  readonly key: string | number;
+}
+
 interface Postponed extends Unfinished {
-  /** Throws `nulled` if it has failed and must not be null. */
-  readonly complete: () => void;
+  readonly place: Place;
+  /** Returns the value, or a promise of it. */
+  read: () => unknown;
 }
 
 /** Makes what the answer shows of a value. */
@@ -85,8 +97,6 @@ export class ProgramRun {
   readonly unfinished: Unfinished[] = [];
   /** An estimate of the memory that the data takes. */
   bytes = 0;
-  /** The value for which `paused` was thrown last. */
-  awaited: Promise<unknown> = noValue;
   /** The weight of what was completed since the clock was last read. */
   #weight = 0;
   readonly #number = ++lastRun;
@@ -96,6 +106,7 @@ export class ProgramRun {
   #isCompleting = true;
   /** It began before `askingField` was set. */
   #firstWaiting: FieldNode | undefined;
+  #scopes: Map<Readable, AsyncResource> | null = null;
   readonly #onLate: () => void;
   /** Monotonic milliseconds. Null: the time slice was not over so far. */
   #shortUntilMs: number | null = null;
@@ -122,9 +133,18 @@ export class ProgramRun {
     const value =
       this.#firstWaiting === undefined
         ? field.read(source, this)
-        : askingField.run({ run: this.#number, field: field.nodes[0] }, field.read, source, this);
+        : this.#scopeOf(field).runInAsyncScope(field.read, null, source, this);
     this.#reading = null;
     return value;
+  }
+
+  /** Entering a scope is several times cheaper than setting `askingField` for each object. */
+  #scopeOf(field: Readable): AsyncResource {
+    const scopes = (this.#scopes ??= new Map());
+    let scope = scopes.get(field);
+    if (scope === undefined)
+      scopes.set(field, (scope = askingField.run({ run: this.#number, field: field.nodes[0] }, newScope)));
+    return scope;
   }
 
   /** The field for which something is looked up now. */
@@ -153,28 +173,51 @@ export class ProgramRun {
     return nowMs >= (this.#shortUntilMs ??= nowMs + shortWorkMs);
   }
 
-  /** Completes a field or an item in a later time slice. `waiting`: not before its resolver has ended. */
-  postpone(
-    complete: () => void,
-    waiting?: { readonly field: FieldNode | undefined; readonly ended: Promise<void> },
-  ): void {
-    if (this.#postponed.length === 0) this.#onLate();
-    const postponed = { complete, path: [], required: 0, failure: null };
-    this.unfinished.push(postponed);
-    if (waiting === undefined) return void this.#postponed.push(postponed);
-    this.#paused += 1;
-    this.#firstWaiting ??= waiting.field;
-    void waiting.ended.then(() => {
+  /** Completes a field or an item in a later time slice. Returns what it is until then. */
+  postpone(place: Place, read: () => unknown): null {
+    this.#postponed.push(this.#addUnfinished(place, read));
+    return null;
+  }
+
+  /** The same, but not before its value is there. */
+  wait(place: Place, value: Promise<unknown>): null {
+    const postponed = this.#addUnfinished(place, () => value);
+    const resume = (read: () => unknown): void => {
+      postponed.read = read;
       this.#paused -= 1;
       this.#postponed.push(postponed);
       this.#onResumed?.();
-    });
+    };
+    this.#paused += 1;
+    this.#firstWaiting ??= place.slot.nodes[0];
+    value.then(
+      (ready) => resume(() => ready),
+      (error: unknown) =>
+        resume(() => {
+          throw error;
+        }),
+    );
+    return null;
   }
 
-  /** For a value that is not there yet. */
-  wait(value: Promise<unknown>): never {
-    this.awaited = value;
-    throw paused;
+  #addUnfinished(place: Place, read: () => unknown): Postponed {
+    if (this.#postponed.length === 0) this.#onLate();
+    const postponed = { place, read, path: [], required: 0, failure: null };
+    this.unfinished.push(postponed);
+    return postponed;
+  }
+
+  /** False: it has failed, and must not be null. */
+  #complete({ place, read }: Postponed): boolean {
+    const { slot, holder, key } = place;
+    try {
+      const value = read();
+      Reflect.set(holder, key, isPromise(value) ? this.wait(place, value) : slot.complete(value, this));
+      return true;
+    } catch (error) {
+      this.fail(error, slot.nodes);
+      return !slot.isRequired;
+    }
   }
 
   /** Adds the key of a field or an item to the paths of what is unfinished within it. `before`: how many were unfinished before. */
@@ -185,16 +228,17 @@ export class ProgramRun {
     }
   }
 
-  /** For a field or an item that has failed. Throws if the run ends. */
-  fail(error: unknown, nodes: readonly FieldNode[]): void {
+  /** Returns the value of a field or an item that has failed. Throws if the run ends. */
+  fail(error: unknown, nodes: readonly FieldNode[]): null {
     if (error === oversized) throw error;
-    if (error === nulled) return;
+    if (error === nulled) return null;
     this.#errors += 1;
     const code = codeOf(error);
     const codes = (this.#codes ??= new Set());
-    if (this.#errors > errorsMax && codes.has(code)) return;
+    if (this.#errors > errorsMax && codes.has(code)) return null;
     codes.add(code);
     this.unfinished.push({ failure: { error, nodes }, path: [], required: 0 });
+    return null;
   }
 
   /** The answer, when nothing is postponed any more. */
@@ -216,12 +260,7 @@ export class ProgramRun {
         next = isSliceOver() ? undefined : this.#postponed.pop()
       ) {
         const before = this.unfinished.length;
-        try {
-          next.complete();
-        } catch (error) {
-          if (error !== nulled) throw error;
-          failed.push(next);
-        }
+        if (!this.#complete(next)) failed.push(next);
         this.locate(before, next.path, next.required);
       }
       this.#isCompleting = false;
@@ -241,6 +280,10 @@ export class ProgramRun {
     );
     return { data, errors, errorsLeftOut: this.#errors - errors.length };
   }
+}
+
+function newScope(): AsyncResource {
+  return new AsyncResource('field');
 }
 
 /** `path`: from the inside out. Nothing happens if a value around that path is null already. */
